@@ -3,6 +3,7 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Quorum;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Changes;
 
@@ -68,13 +69,14 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
     {
         // (2)
         DriveHandle[] drives =
-            [.. engine.Drives.Where(drive => drive.State is DriveState.Online or DriveState.Recovering)];
+            [.. engine.Drives.Where(IsAsked)];
         DriveResult<IReadOnlyList<ChangeNote>>[] noted =
             await Task.WhenAll(drives.Select(drive => drive.ListNotesAsync(Ballot.Zero, PageSize).AsTask()));
 
         // Asked after the notes: whoever follows by now follows from behind them.
         if ((await log.ReadStateAsync(stopping)).Value is not { } state)
         {
+            _merging.Fail();
             return false;
         }
 
@@ -91,15 +93,29 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
         }
 
         // (5)
-        DriveFault[] faults = await Task.WhenAll(drives.Select((drive, index) =>
+        Task<DriveFault>[] drops = [.. drives.Select((drive, index) =>
         {
             Ballot[] done =
             [
                 .. (noted[index].Value ?? []).Select(note => note.Ballot).Where(ballot => !isFollowed || _known.Contains(ballot)),
             ];
             return done.Length == 0 ? Task.FromResult(DriveFault.None) : drive.ClearNotesAsync(done).AsTask();
-        }));
-        return isSealed && faults.All(fault => fault == DriveFault.None) && noted.Any(page => page.Value?.Count == PageSize);
+        })];
+
+        // A drive that hangs holds up nobody: it is asked again.
+        _ = await Task.WhenAll(drops).EndsWithinAsync(Period, engine.Environment.Time);
+        if (!isSealed)
+        {
+            _merging.Fail();
+        }
+
+        bool areDropped = true;
+        foreach (Task<DriveFault> drop in drops.Where(drop => drop.IsCompleted))
+        {
+            areDropped &= await drop == DriveFault.None;
+        }
+
+        return isSealed && areDropped && noted.Any(page => page.Value?.Count == PageSize);
     }
 
     // (1)
@@ -109,7 +125,7 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
         bool areMany = false;
         foreach (DriveHandle drive in engine.Drives)
         {
-            if (drive is { IsOwn: true, State: DriveState.Online or DriveState.Recovering }
+            if (drive.IsOwn && IsAsked(drive)
                 && await drive.ListNotesAsync(Ballot.Zero, _pause > Period ? PageSize : 1) is { IsOk: true, Value.Count: > 0 } page)
             {
                 Ballot first = page.Value[0].Ballot;
@@ -220,16 +236,24 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
         }
 
         int count = (int)Math.Min(state.Trimmed - state.Removed, RemovedAtOnce);
-        if (!_removing.IsDue(state.Removed, count == RemovedAtOnce ? TimeSpan.Zero : RemovalPause)
-            || await log.Segments.RemoveAsync(state.Removed + 1, count, stopping) != ObjectError.None
+        if (!_removing.IsDue(state.Removed, count == RemovedAtOnce ? TimeSpan.Zero : RemovalPause))
+        {
+            return false;
+        }
+
+        if (await log.Segments.RemoveAsync(state.Removed + 1, count, stopping) != ObjectError.None
             || await log.NoteRemovedAsync(state.Removed + count, stopping) != ObjectError.None)
         {
+            _removing.Fail();
             return false;
         }
 
         _removing.Keep();
         return true;
     }
+
+    private static bool IsAsked(DriveHandle drive) =>
+        drive.State is DriveState.Online or DriveState.Recovering && !drive.Timing.IsAside;
 
     private static List<ChangeNote> Cut(List<ChangeNote> notes)
     {

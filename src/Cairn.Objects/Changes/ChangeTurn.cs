@@ -16,7 +16,11 @@ internal sealed class ChangeTurn<T>(StoreEngine engine)
 {
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(2);
 
+    /// <summary>What failed is tried again after so long, since trying may cost the drives as much as the work.</summary>
+    private static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);
+
     private (T State, long Since)? _left;
+    private long? _failed;
     private bool _isOwn;
 
     /// <summary>There is work left.</summary>
@@ -24,6 +28,11 @@ internal sealed class ChangeTurn<T>(StoreEngine engine)
     /// <param name="pause">What is left may lie for so long, whoever's turn it is.</param>
     public bool IsDue(T state, TimeSpan pause)
     {
+        if (_failed is { } failed && engine.Environment.Time.GetElapsedTime(failed) < Retry)
+        {
+            return false;
+        }
+
         if (_left is not { } left || left.State.CompareTo(state) < 0)
         {
             _left = left = (state, engine.Environment.Time.GetTimestamp());
@@ -36,7 +45,10 @@ internal sealed class ChangeTurn<T>(StoreEngine engine)
     public void Rest() => _left = null;
 
     /// <summary>This node got on with the work.</summary>
-    public void Keep() => _isOwn = true;
+    public void Keep() => (_isOwn, _failed) = (true, null);
+
+    /// <summary>It did not work now.</summary>
+    public void Fail() => _failed = engine.Environment.Time.GetTimestamp();
 
     /// <summary>Another node does the work as well.</summary>
     public void Yield() => (_isOwn, _left) = (false, null);

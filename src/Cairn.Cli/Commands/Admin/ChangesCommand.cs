@@ -43,7 +43,9 @@ internal static class ChangesCommand
         {
             using var client = new AdminClient(target);
             string followed = parsed.GetRequiredValue(bucket);
-            string follower = parsed.GetValue(name) ?? followed;
+
+            // A follower has one position in the log of the whole store: to share one over buckets would leave out changes.
+            string follower = parsed.GetValue(name) is { } own ? $"{own}/{followed}" : followed;
             if (parsed.GetValue(end))
             {
                 await client.EndFollowingAsync(follower, cancellationToken);
