@@ -47,7 +47,7 @@ internal sealed class S3Endpoint(HostStyle hosts) : IRequestEndpoint
 
     // Only a preflight comes this far without an operation.
     public Task<S3Error?> RunAsync(S3Call call) =>
-        VersionName.IsOrigin(call.Query.Find("versionId"), out _) && !ReplicationHeaders.MakeVersion(call)
+        !CorsAnswer.IsPreflight(call) && VersionName.IsOrigin(call.Query.Find("versionId"), out _) && !ReplicationHeaders.MakeVersion(call)
         ? RunWithVersionAsync(call)
         : (call.Operation?.Handler ?? CorsAnswer.HandlePreflightAsync)(call);
 

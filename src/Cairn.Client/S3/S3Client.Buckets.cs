@@ -36,6 +36,24 @@ public sealed partial class S3Client
         using HttpResponseMessage response = await SendAsync(request.With(setting, ""), cancellationToken);
     }
 
+    /// <summary>Whether somebody has made the setting; by S3's name for it, such as lifecycle.</summary>
+    public async Task<bool> HasBucketSettingAsync(string bucket, string setting, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using HttpResponseMessage response = await SendAsync(
+                new S3Request(HttpMethod.Get, bucket).With(setting, ""), cancellationToken);
+
+            // Only this one has an answer where nothing was set.
+            return setting != "versioning"
+                || (await response.Content.ReadAsStringAsync(cancellationToken)).Contains("<Status>", StringComparison.Ordinal);
+        }
+        catch (S3Exception missing) when (missing.Status == HttpStatusCode.NotFound)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Whether the bucket exists and may be seen.</summary>
     public async Task<bool> HasBucketAsync(string bucket, CancellationToken cancellationToken)
     {

@@ -151,7 +151,8 @@ internal sealed class UploadCompletion(
 
         Ballot version = clock.Next();
         VersionRecord plan = planned.Value;
-        plan = plan with { Fields = plan.Fields.WithDefault(bucket.Lock, origin?.Modified ?? version.Time) };
+        plan = plan with { Fields = plan.Fields.WithDefault(
+            origin is { IsNullVersion: true } ? null : bucket.Lock, origin?.Modified ?? version.Time) };
         bool isVersioned = origin is null ? bucket.Versioning == BucketVersioning.Enabled : !origin.IsNullVersion;
         UploadRecord begun = upload.Record.Begin(version, isVersioned, plan.Pieces, origin?.Birth);
         ObjectResult<HeldUpload> moved = await uploads.MoveAsync(upload, begun, cancellationToken); // (4)

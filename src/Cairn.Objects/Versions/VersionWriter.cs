@@ -118,7 +118,7 @@ internal sealed class VersionWriter(
             Pieces = [bytes.Piece],
             Metadata = request.Metadata,
             Tags = request.Tags,
-            Fields = bucket.Lock is null ? fields : fields.WithDefault(
+            Fields = bucket.Lock is null || request.Origin is { IsNullVersion: true } ? fields : fields.WithDefault(
                 bucket.Lock, request.Origin?.Modified ?? clock.Next().Time),
         };
         RegisterDraft draft = new()

@@ -38,7 +38,7 @@ internal static class OperationAuthorization
             // Policies for replication do not allow the action on versions. But where one denies it, it counts here, too.
             return row.VersionAction is not null
                 && call.Authorize(row.VersionAction, call.Bucket, call.Key) is { } denied
-                && call.Decision.Reason == AccessReason.StatementDenies
+                && call.Decision.Reason is AccessReason.StatementDenies or AccessReason.ValueIsNotKnown
                     ? denied
                     : call.Authorize(row.Action, call.Bucket, call.Key) ?? call.Authorize(replication, call.Bucket, call.Key);
         }

@@ -23,7 +23,8 @@ internal static class CompleteMultipartUpload
         VersionOrigin? origin = null;
         S3Error? error = WriteConditions.TryParse(call, out WriteCondition? condition)
             ?? CompletionClaims.ReadSize(call, out expectedSize)
-            ?? ReplicationHeaders.TryReadCompletion(call, out origin);
+            ?? ReplicationHeaders.TryReadCompletion(call, out origin)
+            ?? (origin is null ? null : call.Authorize("s3:ReplicateObject", call.Bucket, call.Key));
         if (error is not null)
         {
             return error;

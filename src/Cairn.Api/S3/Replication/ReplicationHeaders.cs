@@ -43,11 +43,16 @@ internal static class ReplicationHeaders
 
             // The name of a key of the other store means nothing here, and the data comes in clear.
             Encryption = request.Encryption?.Kind == EncryptionKind.SseKms
-                ? new EncryptionRequest(EncryptionKind.SseS3)
+                ? call.BucketModel.Encryption ?? new EncryptionRequest(EncryptionKind.SseS3)
                 : request.Encryption,
             StorageClass = request.StorageClass == StorageClasses.ReducedRedundancy ? request.StorageClass : StorageClasses.Standard,
         };
-        return error;
+
+        // Such a version can be replaced, which no lock would stop.
+        return error
+            ?? (origin!.IsNullVersion && (request.Retention is not null || request.LegalHold == true)
+                ? ObjectError.NullVersion.ToS3()
+                : null);
     }
 
     /// <summary>Reads which version is handed over.</summary>

@@ -22,6 +22,8 @@ internal static class ObjectOperations
         },
         new("CopyObject", "PUT", Level, "", "s3:PutObject")
         {
+            // Only a replicated change names a version: it may replace the tags, by which policies may decide.
+            VersionAction = "s3:PutObjectVersionTagging",
             Missing = KnownInputs.MissingForNewObjects,
             ReplicationAction = "s3:ReplicateObject",
             Distinction = Distinction.CopySource,

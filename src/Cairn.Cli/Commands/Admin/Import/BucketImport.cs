@@ -10,6 +10,7 @@ internal sealed class BucketImport(S3Client client, ImportReport report)
 {
     private const string Versioning = "versioning.xml";
     private const string Lock = "object-lock.xml";
+    private const string Lifecycle = "lifecycle.xml";
 
     /// <summary>Files by the setting that they are, in the order in which they need each other.</summary>
     private static readonly (string File, string Setting)[] Settings =
@@ -20,7 +21,6 @@ internal sealed class BucketImport(S3Client client, ImportReport report)
         ("tagging.xml", "tagging"),
         ("policy.json", "policy"),
         ("cors.xml", "cors"),
-        ("lifecycle.xml", "lifecycle"),
         ("notification.xml", "notification"),
         ("replication.xml", "replication"),
     ];
@@ -48,8 +48,15 @@ internal sealed class BucketImport(S3Client client, ImportReport report)
                 {
                     await report.TryAsync(
                         $"{setting} of bucket {bucket}",
-                        () => client.PutBucketSettingAsync(bucket, setting, document, cancellationToken));
+                        () => client.PutBucketSettingAsync(bucket, setting, document, cancellationToken),
+                        () => client.HasBucketSettingAsync(bucket, setting, cancellationToken));
                 }
+            }
+
+            if (documents.Remove(Lifecycle))
+            {
+                report.Refuse(
+                    $"lifecycle of bucket {bucket}", "Set it when all versions have come: rules judge a key by the versions that are there.");
             }
 
             foreach (string file in documents.Keys.Order(StringComparer.Ordinal))

@@ -28,9 +28,11 @@ internal sealed class IdentityImport(AdminClient client, ImportReport report)
             await AddGroupAsync(group.Name, group.Value, cancellationToken);
         }
 
+        HashSet<(string, string?)> keys =
+            [.. (await client.ListKeysAsync(cancellationToken)).Select(key => (key.AccessKey, (string?)key.User))];
         foreach (JsonProperty key in files.ReadIdentities("svcaccts.json"))
         {
-            await AddKeyAsync(key.Name, key.Value, cancellationToken);
+            await AddKeyAsync(key.Name, key.Value, keys, cancellationToken);
         }
 
         await AttachAsync(files.ReadIdentities("user_mappings.json"), isGroup: false, cancellationToken);
@@ -73,7 +75,12 @@ internal sealed class IdentityImport(AdminClient client, ImportReport report)
         }
     }
 
-    private async Task AddKeyAsync(string name, JsonElement key, CancellationToken cancellationToken)
+    /// <param name="name">Of the key.</param>
+    /// <param name="key">What the file says of it.</param>
+    /// <param name="present">The keys that are there, with their users: a key of that name may be somebody else's.</param>
+    /// <param name="cancellationToken">It may or may not be there.</param>
+    private async Task AddKeyAsync(
+        string name, JsonElement key, HashSet<(string Key, string? User)> present, CancellationToken cancellationToken)
     {
         bool hasPolicy = key.TryGetProperty("sessionPolicy", out JsonElement policy) && policy.ValueKind == JsonValueKind.Object;
         bool isExpiring = DateTimeOffset.TryParse(
@@ -90,7 +97,9 @@ internal sealed class IdentityImport(AdminClient client, ImportReport report)
             Description = Text(key, "description") ?? Text(key, "name"),
         };
         bool isThere = await report.TryAsync(
-            $"access key {name} of {request.User}", () => client.CreateKeyAsync(request, cancellationToken));
+            $"access key {name} of {request.User}",
+            () => client.CreateKeyAsync(request, cancellationToken),
+            () => Task.FromResult(present.Contains((name, request.User))));
         if (isThere && Text(key, "status") == "off")
         {
             await report.TryAsync($"access key {name} is disabled", () => client.DisableKeyAsync(name, cancellationToken));

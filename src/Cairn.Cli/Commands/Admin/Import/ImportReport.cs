@@ -1,4 +1,3 @@
-using System.Net;
 using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
@@ -14,11 +13,18 @@ internal sealed class ImportReport(TextWriter output)
     /// <summary>Does one thing.</summary>
     /// <param name="name">For people, such as "user alice".</param>
     /// <param name="act">An answer that it is there already is a success.</param>
+    /// <param name="isPresent">Asked before; what is there stays as it is.</param>
     /// <returns>Whether it is there now.</returns>
-    public async Task<bool> TryAsync(string name, Func<Task> act)
+    public async Task<bool> TryAsync(string name, Func<Task> act, Func<Task<bool>>? isPresent = null)
     {
         try
         {
+            if (isPresent is not null && await isPresent())
+            {
+                output.WriteLine($"present  {SafeText.Of(name)}");
+                return true;
+            }
+
             await act();
             _taken++;
             output.WriteLine($"taken    {SafeText.Of(name)}");
@@ -51,7 +57,7 @@ internal sealed class ImportReport(TextWriter output)
 
     private static bool IsConflict(Exception failure) => failure switch
     {
-        AdminException { Status: HttpStatusCode.Conflict } => true,
+        AdminException { Code: "UserExists" or "GroupExists" } => true,
         S3Exception { Code: "BucketAlreadyOwnedByYou" } => true,
         _ => false,
     };
