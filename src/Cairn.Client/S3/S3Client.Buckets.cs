@@ -106,12 +106,13 @@ public sealed partial class S3Client
         XElement root = await S3Xml.ReadAsync(response, cancellationToken);
         return new S3ObjectPage(
             [.. root.Elements(Xmlns + "Contents").Select(ReadListedObject)],
-            [.. root.Elements(Xmlns + "CommonPrefixes").Select(p => Uri.UnescapeDataString(S3Xml.Text(p, "Prefix")))],
+            [.. root.Elements(Xmlns + "CommonPrefixes").Select(p => WebUtility.UrlDecode(S3Xml.Text(p, "Prefix")))],
             S3Xml.OptionalText(root, "NextContinuationToken"));
     }
 
+    // AWS and MinIO write a space as a plus sign.
     private static S3ListedObject ReadListedObject(XElement element) => new(
-        Uri.UnescapeDataString(S3Xml.Text(element, "Key")),
+        WebUtility.UrlDecode(S3Xml.Text(element, "Key")),
         S3Xml.Number(element, "Size"),
         S3Xml.Text(element, "ETag"),
         S3Xml.Time(element, "LastModified"));

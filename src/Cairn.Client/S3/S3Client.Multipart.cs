@@ -7,9 +7,14 @@ namespace Cairn.Client.S3;
 public sealed partial class S3Client
 {
     /// <summary>Begins an upload.</summary>
-    public async Task<S3Upload> CreateUploadAsync(string bucket, string key, CancellationToken cancellationToken)
+    public Task<S3Upload> CreateUploadAsync(string bucket, string key, CancellationToken cancellationToken) =>
+        CreateUploadAsync(bucket, key, [], cancellationToken);
+
+    /// <summary>The same with headers for the object, such as metadata. Their names are in lower case.</summary>
+    public async Task<S3Upload> CreateUploadAsync(
+        string bucket, string key, IEnumerable<KeyValuePair<string, string>> headers, CancellationToken cancellationToken)
     {
-        S3Request request = new S3Request(HttpMethod.Post, bucket, key).With("uploads", "");
+        S3Request request = new S3Request(HttpMethod.Post, bucket, key).With("uploads", "").WithHeaders(headers);
         using HttpResponseMessage response = await SendAsync(request, cancellationToken);
         XElement root = await S3Xml.ReadAsync(response, cancellationToken);
         return new S3Upload(bucket, key, S3Xml.Text(root, "UploadId"));

@@ -13,11 +13,19 @@ public sealed partial class S3Client
 
     /// <summary>Puts an object from memory; its content is signed.</summary>
     /// <returns>The ETag, with quotes.</returns>
+    public Task<string> PutObjectAsync(string bucket, string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
+        PutObjectAsync(bucket, key, content, [], cancellationToken);
+
+    /// <summary>The same with headers, such as metadata. Their names are in lower case.</summary>
     public async Task<string> PutObjectAsync(
-        string bucket, string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+        string bucket,
+        string key,
+        ReadOnlyMemory<byte> content,
+        IEnumerable<KeyValuePair<string, string>> headers,
+        CancellationToken cancellationToken)
     {
         using HttpResponseMessage response = await SendAsync(
-            new S3Request(HttpMethod.Put, bucket, key) { Body = content }, cancellationToken);
+            new S3Request(HttpMethod.Put, bucket, key) { Body = content }.WithHeaders(headers), cancellationToken);
         return ETagOf(response);
     }
 
@@ -64,6 +72,15 @@ public sealed partial class S3Client
         {
             return null;
         }
+    }
+
+    /// <summary>The tags of an object.</summary>
+    public async Task<Dictionary<string, string>> ReadTagsAsync(string bucket, string key, CancellationToken cancellationToken)
+    {
+        using HttpResponseMessage response = await SendAsync(
+            new S3Request(HttpMethod.Get, bucket, key).With("tagging", ""), cancellationToken);
+        XElement root = await S3Xml.ReadAsync(response, cancellationToken);
+        return root.Descendants(root.Name.Namespace + "Tag").ToDictionary(tag => S3Xml.Text(tag, "Key"), tag => S3Xml.Text(tag, "Value"));
     }
 
     /// <summary>Deletes an object; one that is not there is deleted successfully.</summary>

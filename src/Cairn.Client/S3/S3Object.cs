@@ -17,6 +17,10 @@ public sealed class S3Object : IDisposable
     /// <summary>The bytes, in order, once.</summary>
     public Stream Content { get; }
 
+    /// <summary>All headers of the answer as they came, with names in lower case.</summary>
+    public Dictionary<string, string> GetHeaders() => _response.Headers.NonValidated.Concat(_response.Content.Headers.NonValidated)
+        .ToDictionary(header => header.Key.ToLowerInvariant(), header => header.Value.ToString());
+
     public void Dispose()
     {
         Content.Dispose();

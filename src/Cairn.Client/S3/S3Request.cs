@@ -26,6 +26,12 @@ internal sealed class S3Request(HttpMethod method, string bucket = "", string ke
 
     public long StreamLength { get; init; }
 
+    public S3Request WithHeaders(IEnumerable<KeyValuePair<string, string>> headers)
+    {
+        Headers.AddRange(headers);
+        return this;
+    }
+
     /// <summary>Adds a parameter; null is left out.</summary>
     public S3Request With(string name, string? value)
     {

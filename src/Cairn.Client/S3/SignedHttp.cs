@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Security.Cryptography;
+using System.Text;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.SigV4;
 
@@ -29,6 +30,8 @@ internal sealed class SignedHttp : IDisposable
             UseCookies = false,
             SslOptions = options.BuildTls(host: null),
             AutomaticDecompression = DecompressionMethods.None,
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
+            ResponseHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
 
             // A name that moves to another address is followed within minutes.
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),

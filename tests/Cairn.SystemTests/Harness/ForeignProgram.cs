@@ -20,7 +20,8 @@ internal sealed class ForeignProgram(string filePath, string homeFolder, IReadOn
         }
     }
 
-    public async Task<ProgramResult> RunAsync(IReadOnlyList<string> arguments, TimeSpan? timeout = null)
+    /// <summary>Starts the program; the caller reads its output and ends it.</summary>
+    public Process Start(IReadOnlyList<string> arguments)
     {
         Require(filePath);
         var start = new ProcessStartInfo(filePath)
@@ -47,8 +48,13 @@ internal sealed class ForeignProgram(string filePath, string homeFolder, IReadOn
             start.ArgumentList.Add(argument);
         }
 
+        return Process.Start(start)!;
+    }
+
+    public async Task<ProgramResult> RunAsync(IReadOnlyList<string> arguments, TimeSpan? timeout = null)
+    {
         var commandLine = $"{Path.GetFileName(filePath)} {string.Join(' ', arguments)}";
-        using var process = Process.Start(start)!;
+        using var process = Start(arguments);
         process.StandardInput.Close();
         var output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
         var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);

@@ -1,0 +1,115 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using System.Text;
+using Cairn.Cli.Commands.Admin;
+using Cairn.Cli.Mirror;
+using Cairn.Cli.Output;
+using Cairn.Client.Admin;
+using Cairn.Client.S3;
+
+namespace Cairn.Cli.Commands;
+
+/// <summary><c>cairn mirror</c>: copies a bucket to any S3 server, once or as it changes.</summary>
+internal sealed class MirrorCommand
+{
+    private const string KeyVariable = "TARGET_ACCESS_KEY_ID";
+    private const string SecretVariable = "TARGET_SECRET_ACCESS_KEY";
+
+    private readonly Argument<string> _source = new("SOURCE") { Description = "BUCKET or BUCKET/FOLDER at --endpoint." };
+    private readonly Argument<string> _target = new("TARGET") { Description = "The URL of a bucket, or of a folder in it." };
+    private readonly Option<bool> _watch = new("--watch") { Description = "Go on copying changes until the command is stopped." };
+    private readonly Option<bool> _remove = new("--remove") { Description = "Delete objects of the target that the source lacks." };
+
+    private readonly Option<string?> _region =
+        new("--target-region") { Description = "The region of the target (default: --region).", HelpName = "name" };
+
+    public static Command Build()
+    {
+        MirrorCommand mirror = new();
+        var command = new CommandWithExamples(
+            "mirror",
+            "Copies the current objects of a bucket to any S3 server, once or as they change.",
+            [
+                new("Copy what is missing or differs", "cairn mirror photos https://backup:9000/photos --endpoint http://node1:9000"),
+                new("Keep a folder equal, deletions too", "cairn mirror photos/2026 https://backup:9000/recent --watch --remove"),
+            ])
+        {
+            Notes = $"""
+                The credential for the target comes from {KeyVariable} and {SecretVariable}. Its bucket must exist.
+                Content, metadata and tags are copied; older versions, locks and encryption are not. --watch reads the change log of a
+                Cairn source; other sources are compared every minute. The exit code is 4 if a server refused some objects.
+                """,
+        };
+        command.Add(mirror._source);
+        command.Add(mirror._target);
+        command.Add(mirror._watch);
+        command.Add(mirror._remove);
+        command.Add(mirror._region);
+        AdminAction.Set(command, "mirror", mirror.RunAsync);
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parsed, S3ClientOptions from, CancellationToken cancellationToken)
+    {
+        if (!Uri.TryCreate(parsed.GetValue(_target), UriKind.Absolute, out Uri? url)
+            || url is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" })
+        {
+            return await FailAsync(ExitCodes.Usage, "TARGET: accepted: a URL such as https://backup:9000/photos, without a password");
+        }
+
+        if (Environment.GetEnvironmentVariable(KeyVariable) is not { Length: > 0 } key
+            || Environment.GetEnvironmentVariable(SecretVariable) is not { Length: > 0 } secret)
+        {
+            return await FailAsync(ExitCodes.Usage, $"set {KeyVariable} and {SecretVariable} to a credential of the target");
+        }
+
+        using S3Client sourceClient = new(from);
+        using S3Client targetClient = new(
+            from with { Endpoint = url, AccessKey = key, SecretKey = secret, Region = parsed.GetValue(_region) ?? from.Region });
+        var source = MirrorSide.Parse(sourceClient, parsed.GetRequiredValue(_source));
+        var target = MirrorSide.Parse(targetClient, Uri.UnescapeDataString(url.AbsolutePath));
+        if (FindProblem(source, target, isSameServer: from.Endpoint.Authority == url.Authority) is { } problem)
+        {
+            return await FailAsync(ExitCodes.Usage, problem);
+        }
+
+        string subject = "SOURCE: ";
+        try
+        {
+            // A misspelt name or a wrong key ends the command; --watch would try again for ever.
+            await source.ListAsync(cancellationToken).AnyAsync(cancellationToken);
+            subject = "TARGET: ";
+            await target.ListAsync(cancellationToken).AnyAsync(cancellationToken);
+            subject = "";
+            BucketMirror mirror = new(source, target, parsed.GetValue(_remove), Console.Out);
+            if (!parsed.GetValue(_watch))
+            {
+                return await mirror.CompareAsync(cancellationToken) == 0 ? ExitCodes.Success : ExitCodes.Findings;
+            }
+
+            using AdminClient log = new(from);
+            string pair = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{source} {url.Authority}/{target}")))[..12];
+            await new MirrorWatch(mirror, log, source.Bucket, $"mirror-{pair}/{source.Bucket}", Console.Error).RunAsync(cancellationToken);
+            return ExitCodes.Success;
+        }
+        catch (Exception failure) when (MirrorWatch.IsOfServer(failure))
+        {
+            return await FailAsync(failure is S3Exception ? ExitCodes.Failure : ExitCodes.Unavailable, subject + failure.Message);
+        }
+    }
+
+    private static string? FindProblem(MirrorSide source, MirrorSide target, bool isSameServer) =>
+        source.Bucket.Length == 0 || target.Bucket.Length == 0 ? "SOURCE and TARGET must each name a bucket"
+        : isSameServer && (Contains(source, target) || Contains(target, source))
+            ? "SOURCE and TARGET overlap, so the mirror would copy or remove its own objects; choose another bucket or folder"
+            : null;
+
+    private static bool Contains(MirrorSide outer, MirrorSide inner) =>
+        outer.Bucket == inner.Bucket && inner.Prefix.StartsWith(outer.Prefix, StringComparison.Ordinal);
+
+    private static async Task<int> FailAsync(int exitCode, string message)
+    {
+        await Console.Error.WriteLineAsync($"cairn mirror: {SafeText.Of(message)}");
+        return exitCode;
+    }
+}
