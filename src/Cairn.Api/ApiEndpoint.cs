@@ -74,6 +74,7 @@ public sealed class ApiEndpoint
         _metrics = new MetricsEndpoint(services.Hosts, administration, parts.Credentials, parts.AreMetricsOpen);
         _admin = new AdminEndpoint(services.Hosts, administration, AdminTable.Protocol);
         _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
+        Telemetry = new NodeTelemetry(parts, administration);
         _sts = new StsEndpoint(services.Hosts, parts.Credentials.Identities is { } identities
             ? new StsServices(
                 identities, new OpenIdProviders(parts.OpenId, parts.Time, parts.Logs.CreateLogger<OpenIdProviders>()), parts.Ldap)
@@ -85,6 +86,9 @@ public sealed class ApiEndpoint
         _console = new ConsoleEndpoint(
             new RequestPipeline(ofConsole, parts.Logs.CreateLogger<RequestPipeline>()), administration, parts.ConsolePage);
     }
+
+    /// <summary>The host starts and disposes it.</summary>
+    public NodeTelemetry Telemetry { get; }
 
     /// <summary>Answers one request.</summary>
     public Task HandleAsync(HttpContext context)

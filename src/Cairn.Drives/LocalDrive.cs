@@ -222,6 +222,11 @@ public sealed class LocalDrive : IDrive
             () => DriveDocuments.ReadAsync(_parts.Files, DriveFolders.DocumentPath(name), cancellationToken),
             cancellationToken);
 
+    /// <summary>Whether the folder still holds the drive: somebody may have emptied it a moment ago.</summary>
+    public async ValueTask<bool> HasFormatAsync(CancellationToken cancellationToken) =>
+        await UseAsync(() => _parts.Files.ExistsAsync(DriveFormat.FileName, cancellationToken), cancellationToken)
+            is { IsOk: true, Value: true };
+
     /// <summary>Puts or replaces a document, atomically. Durable on success. One writer per name at a time.</summary>
     public async ValueTask<DriveFault> WriteDocumentAsync(
         string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)

@@ -636,6 +636,9 @@ public sealed class ObjectStore : IAsyncDisposable
     public IReadOnlyList<OwnDriveStatus> GetOwnDrives() =>
         [.. _bays.Select(bay => new OwnDriveStatus(bay.Id.ToString(), bay.Name, bay.Problem))];
 
+    /// <summary>A file of this node on its own drives.</summary>
+    public NodeDocument GetNodeDocument(string name) => new(name, _bays, _engine.Environment.Time);
+
     /// <summary>How healing stands.</summary>
     public HealStatus GetHealStatus() => _healer.GetStatus();
 

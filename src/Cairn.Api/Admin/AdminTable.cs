@@ -18,6 +18,7 @@ internal static class AdminTable
     [
         new("GetCluster", "GET", AdminPaths.Cluster, "admin:ServerInfo", GetCluster.HandleAsync),
         new("GetVerdict", "GET", AdminPaths.Verdict, "admin:ServerInfo", VerdictOperations.GetAsync),
+        new("GetMetricHistory", "GET", AdminPaths.Metrics, "admin:Prometheus", GetMetricHistory.HandleAsync),
         new("GetCapacity", "GET", AdminPaths.Capacity, "admin:ServerInfo", VerdictOperations.GetCapacityAsync),
         new("GetOpenApi", "GET", AdminPaths.OpenApi, "admin:ServerInfo", OpenApiDocument.HandleAsync),
         new("GetHeal", "GET", AdminPaths.Heal, "admin:Heal", HealOperations.GetAsync),

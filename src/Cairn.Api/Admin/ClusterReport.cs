@@ -96,6 +96,8 @@ internal sealed class ClusterReport(ClusterSources sources, ObjectStore store, S
                 Version = Text(status.Member.ProgramVersion),
                 SilentSeconds = name == sources.OwnNode ? null : status.Silence?.TotalSeconds,
                 RoundTripMs = status.RoundTrip?.TotalMilliseconds,
+                Probes = name == sources.OwnNode ? null : status.Probes,
+                LostProbes = name == sources.OwnNode ? null : status.LostProbes,
                 ClockDeviationSeconds = status.ClockDeviation?.TotalSeconds,
             };
         }

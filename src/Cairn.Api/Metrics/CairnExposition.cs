@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cairn.Client.Admin;
+using Cairn.Objects.Usage;
 
 namespace Cairn.Api.Metrics;
 
@@ -7,26 +8,33 @@ namespace Cairn.Api.Metrics;
 /// <remarks>Invariant: what is not known has no value, and never a zero that looks like one.</remarks>
 internal static class CairnExposition
 {
-    public static void Write(MetricText text, MetricReading reading)
+    public static void Write(MetricWriter writer, MetricReading reading)
     {
-        text.Begin(CairnMetrics.Version);
-        text.Add(1, ("version", reading.Own?.Version ?? ""));
-        WriteRequests(text, reading.Requests);
-        WriteQuorum(text, reading);
-        WriteLayout(text, reading.Cluster.Layout);
-        WriteNodes(text, reading.Cluster.Nodes);
-        WriteDrives(text, reading);
-        WriteHealing(text, reading);
-        WriteJobs(text, reading.Own?.Jobs ?? []);
-        text.Write(CairnMetrics.QueuedAudit, reading.QueuedAuditBytes);
-        WriteCertificates(text, ("clients", reading.CertificateEnd), ("nodes", reading.ClusterCertificateEnd));
-        WriteProcess(text, reading.Process);
+        writer.Begin(CairnMetrics.Version);
+        writer.Add(1, ("version", reading.Own?.Version ?? ""));
+        WriteRequests(writer, reading.Requests);
+        WriteQuorum(writer, reading);
+        WriteLayout(writer, reading.Cluster.Layout);
+        WriteNodes(writer, reading.Cluster.Nodes);
+        WriteDrives(writer, reading);
+        WriteBuckets(writer, CairnMetrics.BucketBytes, reading, totals => totals.Bytes);
+        WriteBuckets(writer, CairnMetrics.BucketObjects, reading, totals => totals.Objects);
+        WriteBuckets(writer, CairnMetrics.BucketVersions, reading, totals => totals.Versions);
+        WriteHealing(writer, reading);
+        WriteJobs(writer, reading.Own?.Jobs ?? []);
+        writer.Write(CairnMetrics.QueuedAudit, reading.QueuedAuditBytes);
+        WriteCertificates(writer, ("clients", reading.CertificateEnd), ("nodes", reading.ClusterCertificateEnd));
+        WriteProcess(writer, reading.Process);
+        writer.Write(CairnMetrics.MachineBusy, reading.Machine?.BusySeconds);
+        writer.Write(CairnMetrics.MachineIdle, reading.Machine?.IdleSeconds);
+        writer.Write(CairnMetrics.MachineMemory, reading.Machine?.MemoryBytes);
+        writer.Write(CairnMetrics.MachineAvailable, reading.Machine?.AvailableBytes);
     }
 
-    private static void WriteRequests(MetricText text, RequestMeter requests)
+    private static void WriteRequests(MetricWriter writer, RequestMeter requests)
     {
         OperationCounters[] used = [.. requests.Operations.Where(operation => operation.IsUsed)];
-        text.Begin(CairnMetrics.Requests);
+        writer.Begin(CairnMetrics.Requests);
         foreach (OperationCounters operation in used)
         {
             foreach (RequestOutcome outcome in Enum.GetValues<RequestOutcome>())
@@ -34,7 +42,7 @@ internal static class CairnExposition
                 // Hardly any operation ends in all ways. The good one is there from the start, so that rates can be compared.
                 if (operation.EndedIn(outcome) is var count && (count > 0 || outcome == RequestOutcome.Ok))
                 {
-                    text.Add(
+                    writer.Add(
                         count,
                         ("api", operation.Api),
                         ("operation", operation.Operation),
@@ -44,162 +52,180 @@ internal static class CairnExposition
             }
         }
 
-        text.Write(CairnMetrics.RequestsInFlight, requests.InFlight);
-        WriteHistogram(text, CairnMetrics.RequestSeconds, used, operation => operation.Duration);
-        WriteHistogram(text, CairnMetrics.FirstByteSeconds, used, operation => operation.FirstByte);
-        WriteBytes(text, CairnMetrics.Received, used, operation => operation.Received);
-        WriteBytes(text, CairnMetrics.Sent, used, operation => operation.Sent);
+        writer.Write(CairnMetrics.RequestsInFlight, requests.InFlight);
+        WriteHistogram(writer, CairnMetrics.RequestSeconds, used, operation => operation.Duration);
+        WriteHistogram(writer, CairnMetrics.FirstByteSeconds, used, operation => operation.FirstByte);
+        WriteBytes(writer, CairnMetrics.Received, used, operation => operation.Received);
+        WriteBytes(writer, CairnMetrics.Sent, used, operation => operation.Sent);
     }
 
     private static void WriteHistogram(
-        MetricText text, MetricFamily family, OperationCounters[] used, Func<OperationCounters, HistogramReading> read)
+        MetricWriter writer, MetricFamily family, OperationCounters[] used, Func<OperationCounters, HistogramReading> read)
     {
-        text.Begin(family);
+        writer.Begin(family);
         foreach (OperationCounters operation in used)
         {
-            text.Add(read(operation), ("api", operation.Api), ("operation", operation.Operation));
+            writer.Add(read(operation), ("api", operation.Api), ("operation", operation.Operation));
         }
     }
 
-    private static void WriteBytes(MetricText text, MetricFamily family, OperationCounters[] used, Func<OperationCounters, long> read)
+    private static void WriteBytes(MetricWriter writer, MetricFamily family, OperationCounters[] used, Func<OperationCounters, long> read)
     {
-        text.Begin(family);
+        writer.Begin(family);
         foreach (OperationCounters operation in used)
         {
-            text.Add(read(operation), ("api", operation.Api), ("operation", operation.Operation));
+            writer.Add(read(operation), ("api", operation.Api), ("operation", operation.Operation));
         }
     }
 
-    private static void WriteQuorum(MetricText text, MetricReading reading)
+    private static void WriteQuorum(MetricWriter writer, MetricReading reading)
     {
-        text.Write(CairnMetrics.Ready, Flag(reading.Readiness.IsReady));
-        text.Begin(CairnMetrics.Condition);
+        writer.Write(CairnMetrics.Ready, Flag(reading.Readiness.IsReady));
+        writer.Begin(CairnMetrics.Condition);
         foreach (string code in reading.Readiness.Reasons.Select(reason => reason.Code).Distinct())
         {
-            text.Add(1, ("code", code));
+            writer.Add(1, ("code", code));
         }
 
-        text.Write(CairnMetrics.CanRead, Flag(reading.Quorum.CanRead));
-        text.Write(CairnMetrics.CanWrite, Flag(reading.Quorum.CanWrite));
-        text.Write(CairnMetrics.Partitions, reading.Quorum.Partitions);
-        text.Write(CairnMetrics.UnreadablePartitions, reading.Quorum.Unreadable);
-        text.Write(CairnMetrics.UnwritablePartitions, reading.Quorum.Unwritable);
-        text.Write(CairnMetrics.ReadQuorum, reading.Quorum.ReadQuorum);
-        text.Write(CairnMetrics.WriteQuorum, reading.Quorum.WriteQuorum);
-        text.Write(CairnMetrics.AbsentDrives, reading.Quorum.AbsentDrives);
+        writer.Write(CairnMetrics.CanRead, Flag(reading.Quorum.CanRead));
+        writer.Write(CairnMetrics.CanWrite, Flag(reading.Quorum.CanWrite));
+        writer.Write(CairnMetrics.Partitions, reading.Quorum.Partitions);
+        writer.Write(CairnMetrics.UnreadablePartitions, reading.Quorum.Unreadable);
+        writer.Write(CairnMetrics.UnwritablePartitions, reading.Quorum.Unwritable);
+        writer.Write(CairnMetrics.ReadQuorum, reading.Quorum.ReadQuorum);
+        writer.Write(CairnMetrics.WriteQuorum, reading.Quorum.WriteQuorum);
+        writer.Write(CairnMetrics.AbsentDrives, reading.Quorum.AbsentDrives);
     }
 
-    private static void WriteLayout(MetricText text, LayoutStatus layout)
+    private static void WriteLayout(MetricWriter writer, LayoutStatus layout)
     {
-        text.Write(CairnMetrics.LayoutEpoch, layout.Epoch);
-        text.Write(CairnMetrics.LayoutWidth, layout.Width);
-        text.Begin(CairnMetrics.LayoutParity);
-        text.Add(layout.StandardParity, ("class", "STANDARD"));
-        text.Add(layout.ReducedParity, ("class", "REDUCED_REDUNDANCY"));
+        writer.Write(CairnMetrics.LayoutEpoch, layout.Epoch);
+        writer.Write(CairnMetrics.LayoutWidth, layout.Width);
+        writer.Begin(CairnMetrics.LayoutParity);
+        writer.Add(layout.StandardParity, ("class", "STANDARD"));
+        writer.Add(layout.ReducedParity, ("class", "REDUCED_REDUNDANCY"));
     }
 
-    private static void WriteNodes(MetricText text, IReadOnlyList<NodeStatus> nodes)
+    private static void WriteNodes(MetricWriter writer, IReadOnlyList<NodeStatus> nodes)
     {
-        WriteNodes(text, CairnMetrics.NodeOnline, nodes, node => Flag(node.State == "active"));
-        WriteNodes(text, CairnMetrics.NodeClock, nodes, node => node.ClockDeviationSeconds);
-        WriteNodes(text, CairnMetrics.NodeRoundTrip, nodes, node => node.RoundTripMs / 1_000);
+        WriteNodes(writer, CairnMetrics.NodeOnline, nodes, node => Flag(node.State == "active"));
+        WriteNodes(writer, CairnMetrics.NodeClock, nodes, node => node.ClockDeviationSeconds);
+        WriteNodes(writer, CairnMetrics.NodeRoundTrip, nodes, node => node.RoundTripMs / 1_000);
+        WriteNodes(writer, CairnMetrics.NodeProbes, nodes, node => node.Probes);
+        WriteNodes(writer, CairnMetrics.NodeLostProbes, nodes, node => node.LostProbes);
     }
 
     private static void WriteNodes(
-        MetricText text, MetricFamily family, IReadOnlyList<NodeStatus> nodes, Func<NodeStatus, double?> read)
+        MetricWriter writer, MetricFamily family, IReadOnlyList<NodeStatus> nodes, Func<NodeStatus, double?> read)
     {
-        text.Begin(family);
+        writer.Begin(family);
         foreach (NodeStatus node in nodes)
         {
             if (read(node) is { } value)
             {
-                text.Add(value, ("node", node.Name));
+                writer.Add(value, ("node", node.Name));
             }
         }
     }
 
-    private static void WriteDrives(MetricText text, MetricReading reading)
+    private static void WriteDrives(MetricWriter writer, MetricReading reading)
     {
-        text.Begin(CairnMetrics.DriveState);
+        writer.Begin(CairnMetrics.DriveState);
         foreach ((NodeStatus node, DriveStatus drive) in reading.Drives)
         {
-            text.Add(1, ("node", node.Name), ("drive", drive.Id), ("path", drive.Path ?? ""), ("state", drive.State));
+            writer.Add(1, ("node", node.Name), ("drive", drive.Id), ("path", drive.Path ?? ""), ("state", drive.State));
         }
 
-        WriteDrives(text, CairnMetrics.DriveUsed, reading, drive => drive.UsedBytes);
-        WriteDrives(text, CairnMetrics.DriveFree, reading, drive => drive.FreeBytes);
-        WriteDrives(text, CairnMetrics.DriveFull, reading, drive => Flag(drive.IsFull));
-        WriteDrives(text, CairnMetrics.DriveAside, reading, drive => Flag(drive.Aside is not null));
-        WriteDrives(text, CairnMetrics.DriveHealing, reading, drive => Flag(drive.Healing != "idle"));
-        WriteDrives(text, CairnMetrics.DriveProgress, reading, drive => drive.HealProgress);
-        WriteDrives(text, CairnMetrics.DriveUnhealed, reading, drive => drive.HealFailures);
+        WriteDrives(writer, CairnMetrics.DriveUsed, reading, drive => drive.UsedBytes);
+        WriteDrives(writer, CairnMetrics.DriveFree, reading, drive => drive.FreeBytes);
+        WriteDrives(writer, CairnMetrics.DriveFull, reading, drive => Flag(drive.IsFull));
+        WriteDrives(writer, CairnMetrics.DriveAside, reading, drive => Flag(drive.Aside is not null));
+        WriteDrives(writer, CairnMetrics.DriveHealing, reading, drive => Flag(drive.Healing != "idle"));
+        WriteDrives(writer, CairnMetrics.DriveProgress, reading, drive => drive.HealProgress);
+        WriteDrives(writer, CairnMetrics.DriveUnhealed, reading, drive => drive.HealFailures);
+        WriteDrives(writer, CairnMetrics.DriveReads, reading, drive => reading.CallsOf(drive).Reads);
+        WriteDrives(writer, CairnMetrics.DriveWrites, reading, drive => reading.CallsOf(drive).Writes);
+        WriteDrives(writer, CairnMetrics.DriveWaited, reading, drive => reading.CallsOf(drive).Waited.TotalSeconds);
+        WriteDrives(writer, CairnMetrics.DriveErrors, reading, drive => reading.CallsOf(drive).Errors);
     }
 
-    private static void WriteDrives(MetricText text, MetricFamily family, MetricReading reading, Func<DriveStatus, double?> read)
+    private static void WriteDrives(MetricWriter writer, MetricFamily family, MetricReading reading, Func<DriveStatus, double?> read)
     {
-        text.Begin(family);
+        writer.Begin(family);
         foreach ((NodeStatus node, DriveStatus drive) in reading.Drives)
         {
             if (read(drive) is { } value)
             {
-                text.Add(value, ("node", node.Name), ("drive", drive.Id), ("path", drive.Path ?? ""));
+                writer.Add(value, ("node", node.Name), ("drive", drive.Id), ("path", drive.Path ?? ""));
             }
         }
     }
 
-    private static void WriteHealing(MetricText text, MetricReading reading)
+    private static void WriteBuckets(MetricWriter writer, MetricFamily family, MetricReading reading, Func<UsageTotals, long> read)
     {
-        text.Write(CairnMetrics.Whole, Flag(reading.Healing.IsWhole));
-        text.Write(CairnMetrics.QueuedRepairs, reading.Healing.QueuedRepairs);
-        text.Write(CairnMetrics.Repaired, reading.Healing.Repaired);
+        writer.Begin(family);
+        foreach ((string bucket, UsageTotals totals) in reading.CountedBuckets)
+        {
+            writer.Add(read(totals), ("bucket", bucket));
+        }
     }
 
-    private static void WriteJobs(MetricText text, IReadOnlyList<JobReport> jobs)
+    private static void WriteHealing(MetricWriter writer, MetricReading reading)
+    {
+        writer.Write(CairnMetrics.Whole, Flag(reading.Healing.IsWhole));
+        writer.Write(CairnMetrics.QueuedRepairs, reading.Healing.QueuedRepairs);
+        writer.Write(CairnMetrics.Repaired, reading.Healing.Repaired);
+        writer.Write(CairnMetrics.Healed, reading.Healing.Drives.Sum(drive => drive.HealedBytes));
+    }
+
+    private static void WriteJobs(MetricWriter writer, IReadOnlyList<JobReport> jobs)
     {
         // Several pieces of work may have one name, and values must differ in their labels.
         IGrouping<(string Name, string Drive), JobReport>[] named = [.. jobs.GroupBy(job => (job.Name, job.Drive ?? ""))];
-        WriteJobs(text, CairnMetrics.JobRunning, named, job => Flag(job.Any(one => one.State == "running")));
-        WriteJobs(text, CairnMetrics.JobFailing, named, job => Flag(job.Any(one => one.State == "failing")));
-        WriteJobs(text, CairnMetrics.JobSetAside, named, job => job.Sum(one => one.SetAside));
+        WriteJobs(writer, CairnMetrics.JobRunning, named, job => Flag(job.Any(one => one.State == "running")));
+        WriteJobs(writer, CairnMetrics.JobFailing, named, job => Flag(job.Any(one => one.State == "failing")));
+        WriteJobs(writer, CairnMetrics.JobSetAside, named, job => job.Sum(one => one.SetAside));
     }
 
     private static void WriteJobs(
-        MetricText text,
+        MetricWriter writer,
         MetricFamily family,
         IGrouping<(string Name, string Drive), JobReport>[] jobs,
         Func<IEnumerable<JobReport>, double> read)
     {
-        text.Begin(family);
+        writer.Begin(family);
         foreach (IGrouping<(string Name, string Drive), JobReport> job in jobs)
         {
-            text.Add(read(job), ("job_name", job.Key.Name), ("drive", job.Key.Drive));
+            writer.Add(read(job), ("job_name", job.Key.Name), ("drive", job.Key.Drive));
         }
     }
 
-    private static void WriteCertificates(MetricText text, params ReadOnlySpan<(string Use, DateTimeOffset? End)> certificates)
+    private static void WriteCertificates(MetricWriter writer, params ReadOnlySpan<(string Use, DateTimeOffset? End)> certificates)
     {
-        text.Begin(CairnMetrics.CertificateEnd);
+        writer.Begin(CairnMetrics.CertificateEnd);
         foreach ((string use, DateTimeOffset? end) in certificates)
         {
             if (end is { } known)
             {
-                text.Add(known.ToUnixTimeSeconds(), ("use", use));
+                writer.Add(known.ToUnixTimeSeconds(), ("use", use));
             }
         }
     }
 
-    private static void WriteProcess(MetricText text, ProcessReading process)
+    private static void WriteProcess(MetricWriter writer, ProcessReading process)
     {
-        text.Write(CairnMetrics.Started, process.Started.ToUnixTimeMilliseconds() / 1_000.0);
-        text.Write(CairnMetrics.Processor, process.ProcessorTime.TotalSeconds);
-        text.Write(CairnMetrics.Resident, process.ResidentBytes);
-        text.Write(CairnMetrics.OpenFiles, process.OpenFiles);
-        text.Write(CairnMetrics.Threads, process.Threads);
-        text.Write(CairnMetrics.Managed, process.ManagedBytes);
-        text.Begin(CairnMetrics.Collections);
+        writer.Write(CairnMetrics.Started, process.Started.ToUnixTimeMilliseconds() / 1_000.0);
+        writer.Write(CairnMetrics.Processor, process.ProcessorTime.TotalSeconds);
+        writer.Write(CairnMetrics.Resident, process.ResidentBytes);
+        writer.Write(CairnMetrics.OpenFiles, process.OpenFiles);
+        writer.Write(CairnMetrics.Threads, process.Threads);
+        writer.Write(CairnMetrics.Managed, process.ManagedBytes);
+        writer.Write(CairnMetrics.LinkSent, process.LinkSentBytes);
+        writer.Write(CairnMetrics.LinkReceived, process.LinkReceivedBytes);
+        writer.Begin(CairnMetrics.Collections);
         for (int generation = 0; generation < process.Collections.Count; generation++)
         {
-            text.Add(process.Collections[generation], ("generation", generation.ToString(CultureInfo.InvariantCulture)));
+            writer.Add(process.Collections[generation], ("generation", generation.ToString(CultureInfo.InvariantCulture)));
         }
     }
 

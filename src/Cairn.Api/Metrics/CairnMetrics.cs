@@ -61,6 +61,18 @@ internal static class CairnMetrics
     public static readonly MetricFamily NodeRoundTrip = Gauge(
         "cairn_node_round_trip_seconds", "Time to another node and back.");
 
+    public static readonly MetricFamily NodeProbes = Counter(
+        "cairn_node_probes_total", "Pings that the answering node sent to another one.");
+
+    public static readonly MetricFamily NodeLostProbes = Counter(
+        "cairn_node_probes_lost_total", "Pings that got no answer in time.");
+
+    public static readonly MetricFamily LinkSent = Counter(
+        "cairn_link_sent_bytes_total", "Bytes sent to other nodes.");
+
+    public static readonly MetricFamily LinkReceived = Counter(
+        "cairn_link_received_bytes_total", "Bytes received from other nodes.");
+
     public static readonly MetricFamily AbsentDrives = Gauge(
         "cairn_drives_absent", "Drives of the layout that do not answer, or take no writes.");
 
@@ -76,6 +88,18 @@ internal static class CairnMetrics
     public static readonly MetricFamily DriveAside = Gauge(
         "cairn_drive_set_aside", "1 if the answering node asks other drives first, because this one or its node is slow or silent.");
 
+    public static readonly MetricFamily DriveReads = Counter(
+        "cairn_drive_reads_total", "Reads of the answering node from a drive, without those that its own memory served.");
+
+    public static readonly MetricFamily DriveWrites = Counter(
+        "cairn_drive_writes_total", "Writes of the answering node to a drive. Several writes may share one sync.");
+
+    public static readonly MetricFamily DriveWaited = Counter(
+        "cairn_drive_wait_seconds_total", "The time that these reads and writes took, the network included.");
+
+    public static readonly MetricFamily DriveErrors = Counter(
+        "cairn_drive_errors_total", "Reads and writes that timed out, or met a failing device or damaged data.");
+
     public static readonly MetricFamily DriveHealing = Gauge(
         "cairn_drive_healing", "1 while a drive is brought what it lacks, or waits for it.");
 
@@ -85,6 +109,12 @@ internal static class CairnMetrics
     public static readonly MetricFamily DriveUnhealed = Gauge(
         "cairn_drive_heal_failures", "Values that could not be healed in the last pass over a drive.");
 
+    public static readonly MetricFamily BucketBytes = Gauge("cairn_bucket_bytes", "The size of all versions in a bucket, without parity.");
+
+    public static readonly MetricFamily BucketObjects = Gauge("cairn_bucket_objects", "Current objects in a bucket.");
+
+    public static readonly MetricFamily BucketVersions = Gauge("cairn_bucket_versions", "Versions in a bucket, without delete markers.");
+
     public static readonly MetricFamily Whole = Gauge(
         "cairn_whole", "1 if every drive is online and nothing is known to be missing, as /health/whole says.");
 
@@ -92,6 +122,9 @@ internal static class CairnMetrics
         "cairn_repairs_queued", "Damaged shards that wait for their repair, as far as the node has met them.");
 
     public static readonly MetricFamily Repaired = Counter("cairn_repairs_total", "Damaged shards that were repaired and verified.");
+
+    public static readonly MetricFamily Healed = Counter(
+        "cairn_healed_bytes_total", "Bytes that the node brought to drives that were away or replaced.");
 
     public static readonly MetricFamily JobRunning = Gauge("cairn_job_running", "1 while a piece of background work of the node runs.");
 
@@ -106,6 +139,18 @@ internal static class CairnMetrics
 
     public static readonly MetricFamily CertificateEnd = Gauge(
         "cairn_certificate_end_seconds", "When the certificate ends that clients or other nodes see, in seconds since 1970.");
+
+    public static readonly MetricFamily MachineBusy = Counter(
+        "cairn_machine_cpu_busy_seconds_total", "Time that the processors of the machine worked, for any program.");
+
+    public static readonly MetricFamily MachineIdle = Counter(
+        "cairn_machine_cpu_idle_seconds_total", "Time that the processors of the machine were idle.");
+
+    public static readonly MetricFamily MachineMemory = Gauge(
+        "cairn_machine_memory_bytes", "Memory of the machine.");
+
+    public static readonly MetricFamily MachineAvailable = Gauge(
+        "cairn_machine_memory_available_bytes", "Memory that programs can still get without swapping.");
 
     public static readonly MetricFamily Started = Gauge("process_start_time_seconds", "When the process started, in seconds since 1970.");
 

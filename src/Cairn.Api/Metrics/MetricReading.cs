@@ -1,6 +1,8 @@
 using Cairn.Client.Admin;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
+using Cairn.Objects.Quorum;
+using Cairn.Objects.Usage;
 
 namespace Cairn.Api.Metrics;
 
@@ -13,8 +15,23 @@ namespace Cairn.Api.Metrics;
 internal sealed record MetricReading(
     ClusterStatus Cluster, ReadinessReport Readiness, QuorumStatus Quorum, HealStatus Healing, ProcessReading Process)
 {
+    private readonly Dictionary<string, DriveHealStatus> _healing = Healing.Drives.ToDictionary(drive => drive.Drive.ToString());
+
     /// <summary>Requests of this node.</summary>
     public required RequestMeter Requests { get; init; }
+
+    public MachineReading? Machine { get; init; }
+
+    /// <summary>Null: the store does not keep the sizes of buckets, or cannot read them now.</summary>
+    public IReadOnlyList<BucketUsage>? Buckets { get; init; }
+
+    /// <summary>The buckets whose sizes are known.</summary>
+    public IEnumerable<(string Name, UsageTotals Totals)> CountedBuckets =>
+        (Buckets ?? []).Where(bucket => bucket.Totals is not null).Select(bucket => (bucket.Bucket.Name, bucket.Totals!.Value));
+
+    /// <summary>The sum of all buckets; null unless all are known.</summary>
+    public UsageTotals? Stored =>
+        Buckets?.Aggregate((UsageTotals?)new UsageTotals(), (sum, bucket) => bucket.Totals is { } totals ? sum?.Plus(totals) : null);
 
     /// <summary>The end of the certificate that clients see; null: there is none.</summary>
     public DateTimeOffset? CertificateEnd { get; init; }
@@ -34,4 +51,21 @@ internal sealed record MetricReading(
     /// <summary>All drives, each with its node.</summary>
     public IEnumerable<(NodeStatus Node, DriveStatus Drive)> Drives =>
         Cluster.Nodes.SelectMany(node => node.Drives, (node, drive) => (node, drive));
+
+    /// <summary>This node's calls to a drive.</summary>
+    public DriveCallCounts CallsOf(DriveStatus drive) => _healing.GetValueOrDefault(drive.Id)?.Calls ?? default;
+
+    /// <summary>The room on all drives that tell their size.</summary>
+    public CapacityReport ComputeCapacity(DateTimeOffset now)
+    {
+        var byKnown = Drives.ToLookup(pair => pair.Drive is { UsedBytes: not null, FreeBytes: not null });
+        long used = byKnown[true].Sum(pair => pair.Drive.UsedBytes!.Value);
+        long raw = used + byKnown[true].Sum(pair => pair.Drive.FreeBytes!.Value);
+        double share = (double)(Cluster.Layout.Width - Cluster.Layout.StandardParity) / Cluster.Layout.Width;
+        return new CapacityReport((long)(raw * share), (long)(used * share), raw, used)
+        {
+            AsOf = now,
+            Missing = [.. byKnown[false].Select(pair => pair.Node.Name).Distinct()],
+        };
+    }
 }

@@ -9,7 +9,7 @@ namespace Cairn.Api.Metrics;
 
 /// <summary>Reads how the node and its cluster are doing, when somebody asks.</summary>
 /// <remarks>
-/// Purpose: any number of monitors may ask, and a node that nobody asks does nothing. Everything comes from what the node keeps anyhow;
+/// Purpose: any number of monitors may ask. Everything comes from what the node keeps anyhow;
 /// no other node is asked for its metrics. Concurrency: callers within a second share one reading.
 /// </remarks>
 /// <param name="requests">Counts all the time.</param>
@@ -24,8 +24,11 @@ internal sealed class MetricSource(
     private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
+    private readonly BucketFigures _buckets = new(store.Usage, time);
     private Task<MetricReading>? _last;
     private long _readAt;
+
+    public RequestMeter Requests => requests;
 
     /// <summary>Tells the end of the certificate that clients see; null: there is none.</summary>
     public Func<DateTimeOffset>? CertificateEnd { get; init; }
@@ -42,7 +45,6 @@ internal sealed class MetricSource(
         {
             if (_last is null || (_last.IsCompleted && (!_last.IsCompletedSuccessfully || time.GetElapsedTime(_readAt) >= Freshness)))
             {
-                _readAt = time.GetTimestamp();
                 _last = ReadAsync();
             }
 
@@ -55,9 +57,14 @@ internal sealed class MetricSource(
     {
         ReadinessReport ready = await readiness.RunAsync(CancellationToken.None);
         QuorumStatus quorum = await store.ReadQuorumStatusAsync(withoutOwnDrives: false, CancellationToken.None);
+
+        // The age counts from here. Otherwise a slow reading would be too old for the very next caller.
+        _readAt = time.GetTimestamp();
         return new MetricReading(cluster.Create([jobs.Own], ready), ready, quorum, store.GetHealStatus(), ProcessReading.Take())
         {
             Requests = requests,
+            Machine = MachineReading.Take(),
+            Buckets = _buckets.Get(),
             CertificateEnd = CertificateEnd?.Invoke(),
             ClusterCertificateEnd = ClusterCertificateEnd?.Invoke(),
             QueuedAuditBytes = Audit?.QueuedBytes,

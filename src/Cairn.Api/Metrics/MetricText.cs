@@ -9,7 +9,7 @@ namespace Cairn.Api.Metrics;
 /// end a label or a line is escaped.
 /// See: https://prometheus.io/docs/instrumenting/exposition_formats/
 /// </remarks>
-internal sealed class MetricText
+internal sealed class MetricText : MetricWriter
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -19,9 +19,8 @@ internal sealed class MetricText
 
     public override string ToString() => _text.ToString();
 
-    /// <summary>Begins a metric; the values follow.</summary>
     /// <exception cref="InvalidOperationException">It was written already.</exception>
-    public void Begin(MetricFamily family)
+    public override void Begin(MetricFamily family)
     {
         if (!_begun.Add(family.Name))
         {
@@ -34,21 +33,9 @@ internal sealed class MetricText
             .Append("\n# TYPE ").Append(_name).Append(' ').Append(NameOf(family.Kind)).Append('\n');
     }
 
-    /// <summary>Writes a metric that has one value, or none when that is not known.</summary>
-    public void Write(MetricFamily family, double? value)
-    {
-        if (value is { } known)
-        {
-            Begin(family);
-            Add(known);
-        }
-    }
+    public override void Add(double value, params ReadOnlySpan<(string Name, string Value)> labels) => AddLine("", value, labels, null);
 
-    /// <summary>Adds a value to the metric that was begun last.</summary>
-    public void Add(double value, params ReadOnlySpan<(string Name, string Value)> labels) => AddLine("", value, labels, null);
-
-    /// <summary>Adds a histogram to the metric that was begun last.</summary>
-    public void Add(in HistogramReading histogram, params ReadOnlySpan<(string Name, string Value)> labels)
+    public override void Add(in HistogramReading histogram, params ReadOnlySpan<(string Name, string Value)> labels)
     {
         long count = 0;
         for (int index = 0; index < histogram.Counts.Length; index++)

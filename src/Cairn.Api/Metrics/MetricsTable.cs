@@ -28,7 +28,7 @@ internal static class MetricsTable
         }.Select(name => Row(SecondRoot + name, (text, reading) => MinioMetrics.WriteSecond(text, reading, name))),
         Row(ThirdRoot, (text, reading) => MinioMetrics.WriteThird(text, reading, "")),
         .. MinioMetrics.Collections
-            .SelectMany(path => new[] { path, path[..path.IndexOf('/', StringComparison.Ordinal)] })
+            .SelectMany(path => new[] { path, path[..path.LastIndexOf('/')], path[..path.IndexOf('/', StringComparison.Ordinal)] })
             .Distinct()
             .Select(path => Row($"{ThirdRoot}/{path}", (text, reading) => MinioMetrics.WriteThird(text, reading, path))),
     ];

@@ -1,4 +1,5 @@
 using Cairn.Client.Admin;
+using Cairn.Objects.Usage;
 
 namespace Cairn.Api.Metrics;
 
@@ -20,11 +21,15 @@ internal static class MinioMetrics
     private const string Requests = "api/requests";
     private const string Drive = "system/drive";
     private const string Process = "system/process";
+    private const string Internode = "system/network/internode";
+    private const string StoreUsage = "cluster/usage/objects";
+    private const string BucketsUsage = "cluster/usage/buckets";
 
     /// <summary>The collections of version 3 that have something in them.</summary>
-    public static IReadOnlyList<string> Collections { get; } = [Requests, Drive, Process, Health, ErasureSet, Config];
+    public static IReadOnlyList<string> Collections { get; } =
+        [Requests, Drive, Process, Internode, Health, ErasureSet, Config, StoreUsage, BucketsUsage];
 
-    public static IReadOnlyList<MinioMetric> All { get; } = [.. OfCluster(), .. OfRequests(), .. OfDrives(), .. OfProcess()];
+    public static IReadOnlyList<MinioMetric> All { get; } = [.. OfCluster(), .. OfRequests(), .. OfDrives(), .. OfProcess(), .. OfUsage()];
 
     /// <summary>Writes one collection of version 2.</summary>
     public static void WriteSecond(MetricText text, MetricReading reading, string collection)
@@ -88,9 +93,10 @@ internal static class MinioMetrics
     private static MinioMetric[] OfRequests() =>
     [
         OfOperations("total", "Requests that have ended.", operation => operation.Ended),
-        OfOperations("errors_total", "Requests that ended in an error.", operation => CountErrors(operation, "4xx", "5xx")),
-        OfOperations("4xx_errors_total", "Requests that ended in an error of the client.", operation => CountErrors(operation, "4xx")),
-        OfOperations("5xx_errors_total", "Requests that ended in an error of the server.", operation => CountErrors(operation, "5xx")),
+        OfOperations(
+            "errors_total", "Requests that ended in an error.", operation => operation.EndedInClass("4xx") + operation.EndedInClass("5xx")),
+        OfOperations("4xx_errors_total", "Requests that ended in an error of the client.", operation => operation.EndedInClass("4xx")),
+        OfOperations("5xx_errors_total", "Requests that ended in an error of the server.", operation => operation.EndedInClass("5xx")),
         Gauge("Requests that are being served.", reading => reading.Requests.InFlight) with
         {
             Second = (ClusterCollection, "minio_s3_requests_inflight_total"),
@@ -131,6 +137,42 @@ internal static class MinioMetrics
         OfProcess(
             MetricKind.Gauge, "How long the process runs.", "uptime_seconds", "uptime_seconds",
             reading => (DateTimeOffset.UtcNow - reading.Process.Started).TotalSeconds),
+        OfLinks("sent", "sent", "Bytes sent to other nodes.", reading => reading.Process.LinkSentBytes),
+        OfLinks("received", "recv", "Bytes received from other nodes.", reading => reading.Process.LinkReceivedBytes),
+    ];
+
+    private static MinioMetric[] OfUsage() =>
+    [
+        .. OfUsage("total_bytes", "total_bytes", "The size of all versions.", totals => totals.Bytes),
+        .. OfUsage("object_total", "objects_count", "Current objects.", totals => totals.Objects),
+        .. OfUsage("version_total", "versions_count", "Versions, with delete markers.", totals => totals.Entries),
+        .. OfUsage("deletemarker_total", "delete_markers_count", "Delete markers.", totals => totals.DeleteMarkers),
+        Gauge("Buckets.", reading => reading.Buckets?.Count) with
+        {
+            Second = (ClusterCollection, "minio_cluster_bucket_total"),
+            Third = (StoreUsage, "minio_cluster_usage_objects_buckets_count"),
+        },
+    ];
+
+    /// <summary>One figure for the whole store, and for each bucket.</summary>
+    private static MinioMetric[] OfUsage(string second, string third, string help, Func<UsageTotals, long> read) =>
+    [
+        Gauge(help, reading => reading.Stored is { } totals ? read(totals) : null) with
+        {
+            Second = (ClusterCollection, "minio_cluster_usage_" + second),
+            Third = (StoreUsage, "minio_cluster_usage_objects_" + third.Replace("objects_", "", StringComparison.Ordinal)),
+        },
+        new(MetricKind.Gauge, help, (text, reading) =>
+        {
+            foreach ((string bucket, UsageTotals totals) in reading.CountedBuckets)
+            {
+                text.Add(read(totals), ("server", reading.Node), ("bucket", bucket));
+            }
+        })
+        {
+            Second = (BucketCollection, "minio_bucket_usage_" + second),
+            Third = (BucketsUsage, "minio_cluster_usage_buckets_" + third),
+        },
     ];
 
     private static bool IsOnline(NodeStatus node) => node.State == "active";
@@ -143,34 +185,28 @@ internal static class MinioMetrics
     private static double DataShare(MetricReading reading) =>
         1 - ((double)reading.Cluster.Layout.StandardParity / reading.Cluster.Layout.Width);
 
-    private static long CountErrors(OperationCounters operation, params ReadOnlySpan<string> classes)
+    private static MinioMetric Gauge(string help, Func<MetricReading, double?> read) => new(MetricKind.Gauge, help, (text, reading) =>
     {
-        long count = 0;
-        foreach (RequestOutcome outcome in Enum.GetValues<RequestOutcome>())
+        if (read(reading) is { } value)
         {
-            count += classes.Contains(RequestOutcomes.ClassOf(outcome)) ? operation.EndedIn(outcome) : 0;
+            text.Add(value, ("server", reading.Node));
         }
-
-        return count;
-    }
-
-    private static MinioMetric Gauge(string help, Func<MetricReading, double> read) =>
-        new(MetricKind.Gauge, help, (text, reading) => text.Add(read(reading), ("server", reading.Node)));
+    });
 
     // Version 2 calls one drive's state by the singular, and a number a total.
-    private static MinioMetric OfHealth(string name, string help, Func<MetricReading, double> read) => Gauge(help, read) with
+    private static MinioMetric OfHealth(string name, string help, Func<MetricReading, double?> read) => Gauge(help, read) with
     {
         Second = (ClusterCollection, $"minio_cluster_{name.Replace("drives", "drive", StringComparison.Ordinal)}_total"),
         Third = (Health, $"minio_cluster_health_{name}_count"),
     };
 
-    private static MinioMetric OfCapacity(string name, string help, Func<MetricReading, double> read) => Gauge(help, read) with
+    private static MinioMetric OfCapacity(string name, string help, Func<MetricReading, double?> read) => Gauge(help, read) with
     {
         Second = (ClusterCollection, $"minio_cluster_capacity_{name}_bytes"),
         Third = (Health, $"minio_cluster_health_capacity_{name}_bytes"),
     };
 
-    private static MinioMetric OfQuorum(string second, string third, string help, Func<MetricReading, double> read) =>
+    private static MinioMetric OfQuorum(string second, string third, string help, Func<MetricReading, double?> read) =>
         Gauge(help, read) with
         {
             Second = (ClusterCollection, "minio_cluster_" + second),
@@ -210,11 +246,19 @@ internal static class MinioMetrics
         };
 
     private static MinioMetric OfProcess(
-        MetricKind kind, string help, string second, string third, Func<MetricReading, double> read) => Gauge(help, read) with
+        MetricKind kind, string help, string second, string third, Func<MetricReading, double?> read) => Gauge(help, read) with
     {
         Kind = kind,
         Second = (NodeCollection, "minio_node_process_" + second),
         Third = (Process, "minio_system_process_" + third),
+    };
+
+    private static MinioMetric OfLinks(
+        string second, string third, string help, Func<MetricReading, double?> read) => Gauge(help, read) with
+    {
+        Kind = MetricKind.Counter,
+        Second = (ClusterCollection, $"minio_inter_node_traffic_{second}_bytes"),
+        Third = (Internode, $"minio_system_network_internode_{third}_bytes_total"),
     };
 
     private static IEnumerable<OperationCounters> FindUsed(MetricReading reading) =>

@@ -38,6 +38,10 @@ internal sealed class OperationCounters(string api, string operation)
     /// <summary>Requests that ended in one way.</summary>
     public long EndedIn(RequestOutcome outcome) => Read((int)outcome);
 
+    /// <summary>Requests that ended with a status of a class, such as 4xx.</summary>
+    public long EndedInClass(string name) =>
+        Enum.GetValues<RequestOutcome>().Where(outcome => RequestOutcomes.ClassOf(outcome) == name).Sum(EndedIn);
+
     /// <param name="outcome">How the request ended.</param>
     /// <param name="firstByte">From its start to the first byte of the answer.</param>
     /// <param name="duration">From its start to its end.</param>

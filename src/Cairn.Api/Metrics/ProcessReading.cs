@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cairn.Cluster.Transport.Sockets;
 
 namespace Cairn.Api.Metrics;
 
@@ -25,6 +26,12 @@ internal sealed record ProcessReading
     /// <summary>Collections of garbage by generation.</summary>
     public required IReadOnlyList<int> Collections { get; init; }
 
+    /// <summary>Bytes sent to other nodes.</summary>
+    public long LinkSentBytes { get; init; }
+
+    /// <summary>Bytes received from other nodes.</summary>
+    public long LinkReceivedBytes { get; init; }
+
     public static ProcessReading Take()
     {
         using Process process = Process.GetCurrentProcess();
@@ -37,6 +44,8 @@ internal sealed record ProcessReading
             OpenFiles = Directory.Exists(Descriptors) ? Directory.EnumerateFileSystemEntries(Descriptors).Count() : null,
             ManagedBytes = GC.GetTotalMemory(forceFullCollection: false),
             Collections = [.. Enumerable.Range(0, GC.MaxGeneration + 1).Select(GC.CollectionCount)],
+            LinkSentBytes = LinkTraffic.SentBytes,
+            LinkReceivedBytes = LinkTraffic.ReceivedBytes,
         };
     }
 }

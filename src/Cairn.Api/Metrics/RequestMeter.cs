@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using Cairn.Api.Admin;
 using Cairn.Api.Admin.Minio;
+using Cairn.Api.Metrics.Otlp;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Routing;
@@ -47,6 +48,9 @@ internal sealed class RequestMeter
 
     public IReadOnlyList<OperationCounters> Operations { get; }
 
+    /// <summary>Null: nothing is sent to a collector.</summary>
+    public OtlpExport? Otlp { get; set; }
+
     /// <summary>Requests that have begun and not ended.</summary>
     public long InFlight
     {
@@ -82,6 +86,8 @@ internal sealed class RequestMeter
         OperationCounters operation = row is not null && _byRow.TryGetValue(row, out OperationCounters? found) ? found : _other;
         int status = call.Error?.Status ?? call.Response.StatusCode;
         operation.Add(RequestOutcomes.Of(status), firstByte, duration, call.ReceivedBytes, CountSent(call, status));
+        Otlp?.Instruments.Record(operation, firstByte, duration);
+        Otlp?.Spans.Record(call, operation, status, duration);
     }
 
     // Nobody knows how much was sent of an answer that broke off after its status had gone out.

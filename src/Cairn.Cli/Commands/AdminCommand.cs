@@ -13,6 +13,7 @@ internal static class AdminCommand
         var command = new Command("admin", "Looks at a running cluster and administers it, through any of its nodes.");
         command.Add(StatusCommand.Build());
         command.Add(VerdictCommand.Build());
+        command.Add(MetricsCommand.Build());
         command.Add(CapacityCommand.Build());
         command.Add(HealCommand.Build());
         command.Add(ChangesCommand.Build());

@@ -20,6 +20,7 @@ namespace Cairn.Client.Admin;
 [JsonSerializable(typeof(LayoutPlanReport))]
 [JsonSerializable(typeof(LayoutReport))]
 [JsonSerializable(typeof(LifecycleForecast))]
+[JsonSerializable(typeof(MetricHistory))]
 [JsonSerializable(typeof(ReadinessReport))]
 [JsonSerializable(typeof(RestartReceipt))]
 [JsonSerializable(typeof(RotationStatus))]

@@ -24,6 +24,9 @@ public static class AdminPaths
     /// <summary>GET: <see cref="CapacityReport"/>.</summary>
     public const string Capacity = "capacity";
 
+    /// <summary>GET: <see cref="MetricHistory"/>.</summary>
+    public const string Metrics = "metrics";
+
     /// <summary>
     /// POST of a <see cref="ShareRequest"/>: <see cref="ShareReceipt"/> with a link. GET with ?bucket= and ?key=: <see cref="ShareList"/>.
     /// DELETE with ?id= ends a link.

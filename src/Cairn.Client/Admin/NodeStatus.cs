@@ -39,4 +39,10 @@ public sealed record NodeStatus
 
     /// <summary>In the order of the layout.</summary>
     public required IReadOnlyList<DriveStatus> Drives { get; init; }
+
+    /// <summary>How often the answering node has probed this one; null for the answering node itself.</summary>
+    public long? Probes { get; init; }
+
+    /// <summary>Probes whose first ping got no answer in time.</summary>
+    public long? LostProbes { get; init; }
 }

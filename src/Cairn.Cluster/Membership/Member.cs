@@ -34,6 +34,10 @@ internal sealed class Member(MemberRecord record)
 
     public ClockSkewEstimate Clock { get; } = new();
 
+    public long Probes { get; set; }
+
+    public long LostProbes { get; set; }
+
     public NodeId Id => Record.Id;
 
     public string Address => Record.Address;

@@ -13,4 +13,11 @@ public sealed record MemberStatus(
     TimeSpan? RoundTrip,
     TimeSpan? ClockSkew,
     TimeSpan ClockError,
-    TimeSpan? ClockDeviation);
+    TimeSpan? ClockDeviation)
+{
+    /// <summary>How often this node has probed the member.</summary>
+    public long Probes { get; init; }
+
+    /// <summary>Probes whose first ping got no answer in time.</summary>
+    public long LostProbes { get; init; }
+}

@@ -29,6 +29,7 @@ internal sealed partial class MembershipProtocol
     private void StartProbe(Member target, Instant now)
     {
         uint sequence = NextSequence();
+        target.Probes++;
         _probes.Add(new Probe(target, sequence, now.Elapsed, ComputeProbeTimeout(target)));
         SendPing(target, sequence, now);
     }
@@ -98,6 +99,7 @@ internal sealed partial class MembershipProtocol
     private void AskOthers(Probe probe, Instant now)
     {
         Member target = probe.Target;
+        target.LostProbes++;
         List<Member> able = [.. _members.Values.Where(member =>
             member != target && member.IsPresent && member.Liveness == Liveness.Alive && member.IsDirect)];
         Member[] helpers = [.. _random.Take(able, _options.IndirectProbes)];

@@ -201,7 +201,11 @@ internal sealed partial class MembershipProtocol
                     member.RoundTrip.Mean,
                     member.Clock.Skew,
                     member.Clock.Error,
-                    member.Clock.Skew - median))
+                    member.Clock.Skew - median)
+                {
+                    Probes = member.Probes,
+                    LostProbes = member.LostProbes,
+                })
                 .Append(self)
                 .OrderBy(status => status.Member.Id)],
             HealthScore = _health.Score,

@@ -40,4 +40,9 @@ public sealed record DriveHealStatus(
 
     /// <summary>The drive is too full to take data.</summary>
     public bool IsFull { get; init; }
+
+    /// <summary>Shard bytes that this node has healed onto the drive in all runs since the node started.</summary>
+    public long HealedBytes { get; init; }
+
+    public DriveCallCounts Calls { get; init; }
 }

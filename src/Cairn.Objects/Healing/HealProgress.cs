@@ -5,6 +5,7 @@ internal sealed class HealProgress(TimeProvider time)
 {
     private long _objects;
     private long _bytes;
+    private long _bytesOfAllRuns;
     private long _failed;
     private long _seen;
     private long _expected;
@@ -21,6 +22,8 @@ internal sealed class HealProgress(TimeProvider time)
     public long Objects => Interlocked.Read(ref _objects);
 
     public long Bytes => Interlocked.Read(ref _bytes);
+
+    public long BytesOfAllRuns => Interlocked.Read(ref _bytesOfAllRuns);
 
     public long Failed => Interlocked.Read(ref _failed);
 
@@ -93,6 +96,7 @@ internal sealed class HealProgress(TimeProvider time)
         {
             Interlocked.Increment(ref _objects);
             Interlocked.Add(ref _bytes, outcome.Bytes);
+            Interlocked.Add(ref _bytesOfAllRuns, outcome.Bytes);
         }
         else if (!outcome.IsWhole)
         {

@@ -100,6 +100,8 @@ internal sealed class Healer
             TotalBytes = usage?.TotalBytes,
             FreeBytes = usage?.FreeBytes,
             IsFull = usage is { IsFull: true },
+            HealedBytes = drive.Progress.BytesOfAllRuns,
+            Calls = drive.Target.Timing.Counts,
         };
     }
 

@@ -37,6 +37,10 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
     private volatile bool _isDoubted;
     private long _doubtedSince;
     private int _isToldOut;
+    private long _reads;
+    private long _writes;
+    private long _errors;
+    private long _waitedTicks;
 
     /// <summary>
     /// Told once when the drive itself is the reason to set it aside, and once (None) when it has answered in time again.
@@ -122,10 +126,21 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         }
     }
 
+    public DriveCallCounts Counts => new(
+        Volatile.Read(ref _reads), Volatile.Read(ref _writes), Volatile.Read(ref _errors), new TimeSpan(Volatile.Read(ref _waitedTicks)));
+
     public long Begin() => time.GetTimestamp();
 
     public void End(DriveCall call, long started, DriveFault fault)
     {
+        TimeSpan waited = time.GetElapsedTime(started);
+        Interlocked.Increment(ref call is DriveCall.Write or DriveCall.Seal ? ref _writes : ref _reads);
+        Interlocked.Add(ref _waitedTicks, waited.Ticks);
+        if (fault is DriveFault.Timeout or DriveFault.Io or DriveFault.Corrupt)
+        {
+            Interlocked.Increment(ref _errors);
+        }
+
         if (fault == DriveFault.Timeout)
         {
             int silences = Interlocked.Increment(ref _silences);
@@ -144,7 +159,7 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         Volatile.Write(ref _lates, 0);
         if (call is DriveCall.Read or DriveCall.ReadShard)
         {
-            (call == DriveCall.Read ? _read : _readShard).Add(time.GetElapsedTime(started));
+            (call == DriveCall.Read ? _read : _readShard).Add(waited);
         }
     }
 

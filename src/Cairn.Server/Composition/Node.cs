@@ -62,6 +62,8 @@ internal sealed class Node : IAsyncDisposable
 
     private AuditLog? Audit { get; init; }
 
+    public required IAsyncDisposable Telemetry { private get; init; }
+
     public StoreLayout Layout => _formation.Layout;
 
     /// <summary>Whether reads and writes find their quorums now.</summary>
@@ -134,11 +136,12 @@ internal sealed class Node : IAsyncDisposable
                 Time = environment.Time,
                 Logs = logs,
             });
+            api.Telemetry.Start(model.Otlp);
             ClientEndpoints endpoints = await ClientEndpoints.StartAsync(addresses, api, logs); // (5)
             formation.Connections?.Membership.Agent.Activate();
             store.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
             store.StartLifecycle(LifecycleOf(model, own, formation));
-            return new Node(drives, formation, endpoints, serving, driveLog, logger) { Audit = audit };
+            return new Node(drives, formation, endpoints, serving, driveLog, logger) { Audit = audit, Telemetry = api.Telemetry };
         }
         catch
         {
@@ -174,6 +177,7 @@ internal sealed class Node : IAsyncDisposable
     {
         _driveLog.Unfollow();
         await _endpoints.DisposeAsync();
+        await Telemetry.DisposeAsync();
         await (Audit?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _formation.DisposeAsync();
         await Drives.DisposeAsync();

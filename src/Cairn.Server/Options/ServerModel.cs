@@ -1,5 +1,6 @@
 using Cairn.Api.Audit;
 using Cairn.Api.Http;
+using Cairn.Api.Metrics.Otlp;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
@@ -45,6 +46,9 @@ internal sealed record ServerModel
 
     /// <summary>Everybody may read the metrics.</summary>
     public bool AreMetricsOpen { get; init; }
+
+    /// <summary>Null: nothing is sent to a collector.</summary>
+    public OtlpOptions? Otlp { get; init; }
 
     /// <summary>Null: take it from <see cref="CredentialsFile"/>, or generate it there.</summary>
     public required RootCredential? RootCredential { get; init; }

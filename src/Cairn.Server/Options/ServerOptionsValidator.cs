@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cairn.Api.Audit;
 using Cairn.Api.Http;
+using Cairn.Api.Metrics.Otlp;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
@@ -70,6 +71,8 @@ internal sealed class ServerOptionsValidator
             ConsoleAddress = ReadConsoleAddress(address),
             MetricsAddress = _options[ServerSettings.MetricsAddress] is null ? null : ReadAddress(ServerSettings.MetricsAddress),
             AreMetricsOpen = ReadChoice(ServerSettings.MetricsAccess, "token", "jwt", "public") == "public",
+            Otlp = _options[ServerSettings.OtlpEndpoint] is null ? null : new OtlpOptions(
+                ReadReceiver(ServerSettings.OtlpEndpoint), ReadNumber(ServerSettings.OtlpTracePercent, 0, 100)),
             RootCredential = ReadRootCredential(),
             RootPasswordFile = _options.FileOf(ServerSettings.RootPassword),
             OldRootPassword = _options[ServerSettings.OldRootPassword],
@@ -424,11 +427,7 @@ internal sealed class ServerOptionsValidator
             return null;
         }
 
-        if (!AuditWebhookOptions.TryParseAddress(address, out Uri? uri))
-        {
-            Refuse(ServerSettings.AuditWebhook, "the address cannot be used", null);
-        }
-
+        Uri uri = ReadReceiver(ServerSettings.AuditWebhook);
         string? token = _options[ServerSettings.AuditWebhookToken];
         if (token?.Any(c => c is < ' ' or > '~') == true)
         {
@@ -437,7 +436,7 @@ internal sealed class ServerOptionsValidator
 
         int batch = ReadNumber(ServerSettings.AuditWebhookBatch, 1, AuditWebhookOptions.MaxBatchSize);
         string queue = _options[ServerSettings.AuditQueue] ?? Path.Combine(Path.GetDirectoryName(credentialsFile)!, ".cairn-audit");
-        return new AuditWebhookOptions(uri!, token, batch, Path.GetFullPath(queue));
+        return new AuditWebhookOptions(uri, token, batch, Path.GetFullPath(queue));
     }
 
     private OpenIdOptions? ReadProvider(IGrouping<string, (Setting Setting, string Value)> provider) => new OpenIdSettings(provider.Key)
@@ -449,6 +448,16 @@ internal sealed class ServerOptionsValidator
         string key = provider.Key.Length == 0 ? setting.Key : setting.EnvironmentName + provider.Key;
         _problems.Add($"{key}: {found}; accepted: {setting.Accepted}");
     });
+
+    private Uri ReadReceiver(Setting setting)
+    {
+        if (!AuditWebhookOptions.TryParseAddress(_options[setting]!, out Uri? uri))
+        {
+            Refuse(setting, "the address cannot be used", null);
+        }
+
+        return uri!;
+    }
 
     private int ReadNumber(Setting setting, int smallest, int largest)
     {

@@ -69,6 +69,21 @@ internal static class ServerSettings
         Aliases = ["MINIO_PROMETHEUS_AUTH_TYPE"],
     };
 
+    public static readonly Setting OtlpEndpoint = new(
+        "OTLP_ENDPOINT",
+        "url",
+        "Sends metrics, traces and the log to an OpenTelemetry collector, by OTLP over HTTP.",
+        "http://... or https://..., without a password, such as http://collector:4318")
+    {
+        Aliases = ["RUSTFS_OBS_ENDPOINT"],
+    };
+
+    public static readonly Setting OtlpTracePercent = new(
+        "OTLP_TRACE_PERCENT", "percent", "The share of requests that the collector gets as spans.", "0 to 100")
+    {
+        Default = "1",
+    };
+
     public static readonly Setting ClusterAddress = new(
         "CLUSTER_ADDRESS",
         "[host]:port",
@@ -405,7 +420,7 @@ internal static class ServerSettings
     /// <summary>In the order of the help text and of the reference page.</summary>
     public static IReadOnlyList<Setting> All { get; } =
     [
-        Drives, Address, ServerUrl, ConsoleAddress, ConsoleEnable, MetricsAddress, MetricsAccess,
+        Drives, Address, ServerUrl, ConsoleAddress, ConsoleEnable, MetricsAddress, MetricsAccess, OtlpEndpoint, OtlpTracePercent,
         ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode,
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, RootUser, RootPassword, OldRootPassword, CredentialsFile,
         MasterKeyFile, MasterKey, ForgetStore, Region, Domain, WalDirectory,

@@ -1,3 +1,6 @@
+using System.Text.Json.Nodes;
+using Cairn.Client.Admin;
+using Cairn.Client.S3;
 using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Operation;
@@ -35,6 +38,7 @@ public sealed class PrometheusTests
         // Each node has compared the clocks of all.
         await prometheus.WaitForAsync("cairn_node_clock_deviation_seconds", 16, Limit);
         await prometheus.WaitForAsync("ALERTS{alertstate=\"firing\"}", 0, Limit);
+        await AssertDashboardIsFilledAsync(prometheus, cluster.Endpoints[0]);
 
         ProcessNode fallen = cluster.Nodes[^1];
         await fallen.KillAsync();
@@ -43,6 +47,7 @@ public sealed class PrometheusTests
         await prometheus.WaitForAsync(isDown, 1, Limit);
         await prometheus.WaitForAsync(isMissed, 1, Limit);
         await prometheus.WaitForAsync("max(cairn_drives_absent) == 1", 1, Limit);
+        await prometheus.WaitForAsync($"max(cairn_node_probes_lost_total{{node=\"{fallen.Endpoint.Authority}\"}}) > 0", 1, Limit);
 
         await fallen.StartAsync();
         await prometheus.WaitForAsync("ALERTS{alertname=\"NodeDown\"}", 0, Limit);
@@ -70,5 +75,24 @@ public sealed class PrometheusTests
         await File.WriteAllTextAsync(file, metrics, TestContext.Current.CancellationToken);
         ForeignProgram shell = new("/bin/sh", node.HomeFolder, new Dictionary<string, string>());
         await shell.CallAsync("-c", $"{Promtool} check metrics < metrics");
+    }
+
+    private static async Task AssertDashboardIsFilledAsync(PrometheusServer prometheus, TestEndpoint node)
+    {
+        using S3Client client = new(node.ToOptions());
+        using AdminClient admin = new(node.ToOptions());
+        await client.CreateBucketAsync("charted", TestContext.Current.CancellationToken);
+        await client.PutObjectAsync("charted", "key", new byte[1234], TestContext.Current.CancellationToken);
+        await admin.KeepUsageAsync(TestContext.Current.CancellationToken);
+        await prometheus.WaitForAsync("max(cairn_bucket_bytes) == 1234", 1, Limit);
+        await prometheus.WaitForAsync("sum by (drive) (cairn_drive_writes_total) > 0", 4, Limit);
+        JsonNode dashboard = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(RepositoryFolder.Root, "deploy/grafana/cairn.json")))!;
+        foreach (JsonNode? target in dashboard["panels"]!.AsArray().SelectMany(panel => panel!["targets"]!.AsArray()))
+        {
+            string query = ((string)target!["expr"]!)
+                .Replace("$job", "cairn", StringComparison.Ordinal)
+                .Replace("$__rate_interval", "1m", StringComparison.Ordinal);
+            await prometheus.WaitForAsync($"count({query})", 1, Limit);
+        }
     }
 }

@@ -15,6 +15,7 @@ internal static class OperationDocuments
         {
             ["GetCluster"] = (null, Cluster.ClusterStatus, ["jobs"]),
             ["GetVerdict"] = (null, Cluster.VerdictReport, []),
+            ["GetMetricHistory"] = (null, Cluster.MetricHistory, ["from", "to", "node", "names"]),
             ["GetCapacity"] = (null, Cluster.CapacityReport, []),
             ["GetHeal"] = (null, Cluster.HealReport, []),
             ["StartHeal"] = (Cluster.HealRequest, Cluster.HealReport, []),

@@ -30,18 +30,6 @@ internal static class VerdictOperations
     public static async Task<S3Error?> GetCapacityAsync(AdminCall call)
     {
         MetricReading reading = await call.Services.Metrics.ReadAsync(call.Cancellation);
-        DriveStatus[] known =
-            [.. reading.Drives.Select(pair => pair.Drive).Where(drive => drive is { UsedBytes: not null, FreeBytes: not null })];
-        long used = known.Sum(drive => drive.UsedBytes!.Value);
-        long raw = used + known.Sum(drive => drive.FreeBytes!.Value);
-        LayoutStatus layout = reading.Cluster.Layout;
-        double share = (double)(layout.Width - layout.StandardParity) / layout.Width;
-        return await call.AnswerAsync(
-            new CapacityReport((long)(raw * share), (long)(used * share), raw, used)
-            {
-                AsOf = call.Request.Time.GetUtcNow(),
-                Missing = [.. reading.Drives.Where(pair => !known.Contains(pair.Drive)).Select(pair => pair.Node.Name).Distinct()],
-            },
-            AdminJson.Default.CapacityReport);
+        return await call.AnswerAsync(reading.ComputeCapacity(call.Request.Time.GetUtcNow()), AdminJson.Default.CapacityReport);
     }
 }

@@ -137,6 +137,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
             _buffer.AsSpan(_start, have).CopyTo(whole);
             _start = _end = 0;
             await stream.ReadExactlyAsync(whole.AsMemory(have, size - have), cancellationToken);
+            LinkTraffic.CountReceived(size - have);
             frame = Frame.RentReceived(length);
             Open(whole.AsSpan(0, size), frame);
             return frame;
@@ -190,6 +191,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
 
         int read = await stream.ReadAsync(_buffer.AsMemory(_end, BufferSize - _end), cancellationToken);
         _end += read;
+        LinkTraffic.CountReceived(read);
         return read > 0;
     }
 

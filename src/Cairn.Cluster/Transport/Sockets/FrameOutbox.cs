@@ -151,6 +151,7 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
                 // First, since it may replace the batch by a larger one.
                 int length = FillBatch(Take());
                 await stream.WriteAsync(_batch.AsMemory(0, length), CancellationToken.None);
+                LinkTraffic.CountSent(length);
             }
             while (!IsDone());
         }

@@ -41,6 +41,7 @@ it.each(['light', 'dark'] as const)('has no finding of axe in %s', async scheme 
   await signIn(page, address);
   for (const [path, heading] of [
     ['/', 'All is well'],
+    ['/metrics', 'Metrics'],
     ['/cluster', '4 nodes'],
     ['/cluster/layout', 'Add or drain'],
     ['/cluster/restart', 'All nodes run'],
@@ -67,6 +68,40 @@ it('finds a drive by a few letters', async () => {
   await page.keyboard.press('Enter');
   await page.getByRole('complementary').getByText('Drain this drive').waitFor();
   expect(page.url()).toContain('/cluster?drive=');
+});
+
+it('charts the requests of another node, and zooms all charts at once', async () => {
+  const { page, faults } = await openPage(browser);
+  await fetch(`http://${store.nodes[1]!.name}/refused`);
+  await signIn(page, `${store.nodes[0]!.console}/metrics?node=${store.nodes[1]!.name}`);
+  const chart = page.getByRole('img', { name: /^Requests: .* highest (?!0\/s)/ });
+  await chart.waitFor({ timeout: 60_000 });
+  await chart.dragTo(chart, { sourcePosition: { x: 100, y: 50 }, targetPosition: { x: 200, y: 50 } });
+  await page.waitForURL(/from=\d+&to=\d+/);
+  // That was long before the nodes started: a gap, and not a line of zeros.
+  await page.getByRole('img', { name: 'Throughput: nothing measured' }).waitFor();
+  await page.goBack();
+  await page.getByRole('switch', { name: 'As tables' }).click();
+  await page.getByRole('region', { name: 'Errors' }).getByRole('cell', { name: '100 %' }).waitFor();
+  expect(faults).toEqual([]);
+});
+
+it.each([
+  ['/', 240_000],
+  ['/buckets/any/', 240_000],
+  ['/access', 380_000],
+])('loads %s within its budget', async (path, budget) => {
+  const { page } = await openPage(browser);
+  await signIn(page, store.nodes[0]!.console + path);
+  await page.getByRole('navigation', { name: 'Where you are' }).waitFor();
+  const size = await page.evaluate(async () => {
+    await document.fonts.ready;
+    const files = performance.getEntriesByType('resource') as PerformanceResourceTiming[];
+    return files.filter(f => f.name.includes('/assets/')).reduce((sum, f) => sum + f.encodedBodySize, 0);
+  });
+  console.log(`${path}: ${size} bytes`);
+  expect(size).toBeGreaterThan(50_000);
+  expect(size).toBeLessThan(budget);
 });
 
 it('tells what a dead node means, and that it is back', async () => {

@@ -3,6 +3,7 @@ export {
   IconAlertTriangle,
   IconArrowRight,
   IconBucket,
+  IconChartLine,
   IconCheck,
   IconChevronDown,
   IconChevronRight,

@@ -36,6 +36,24 @@ export interface Verdict {
   advice: Advice[];
 }
 
+export interface MetricMark {
+  time: string;
+  node: string;
+  kind: string;
+  text: string;
+}
+
+export interface MetricHistory {
+  asOf: string;
+  missing: string[];
+  stepSeconds: number;
+  /** Seconds since 1970. */
+  times: number[];
+  /** A value for each time; null where nothing was measured. */
+  series: Record<string, (number | null)[]>;
+  marks: MetricMark[];
+}
+
 export interface Capacity {
   usable: number;
   used: number;

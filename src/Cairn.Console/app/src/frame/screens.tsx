@@ -1,5 +1,5 @@
 import { lazy, type ComponentType, type ReactNode } from 'react';
-import { IconBucket, IconHome, IconStack2, IconUsers } from '../icons';
+import { IconBucket, IconChartLine, IconHome, IconStack2, IconUsers } from '../icons';
 
 export interface Screen {
   /** The first segment of its addresses; empty: the overview. */
@@ -47,6 +47,14 @@ export const screens: Screen[] = [
     icon: <IconStack2 size={20} stroke={1.6} />,
     needs: ['admin:ServerInfo'],
     view: load(() => import('../screens/cluster')),
+  },
+  {
+    path: 'metrics',
+    name: 'Metrics',
+    group: 'Watching',
+    icon: <IconChartLine size={20} stroke={1.6} />,
+    needs: ['admin:Prometheus'],
+    view: load(() => import('../screens/metrics')),
   },
 ];
 

@@ -14,14 +14,17 @@ import { useBuckets, useCapacity, useCluster, useLayout, useVerdict } from '../.
 import { goingOn } from '../../store/work';
 import { Cairns } from '../cluster/Cairns';
 import { deedOf } from './advice';
+import { Forecast } from './Forecast';
 import { Spares } from './Spares';
+import { Traffic } from './Traffic';
 import css from './Overview.module.css';
 
 const MostAdvice = 5;
 
 /** Is all well? The answer in words, what needs somebody, and what it rests on. */
 export default function Overview() {
-  const isAllowed = useMay()('admin:ServerInfo');
+  const may = useMay();
+  const isAllowed = may('admin:ServerInfo');
   // Who may not see the machines begins with the data.
   useEffect(() => {
     if (!isAllowed) navigate('/buckets', { replace: true });
@@ -37,6 +40,7 @@ export default function Overview() {
           {v => <Answer verdict={v} cluster={cluster.data} />}
         </Loaded>
         {buckets.data?.length === 0 && <Begin />}
+        {may('admin:Prometheus') && <Traffic />}
         <div className={css.panels}>
           <Panel
             title="Nodes and drives"
@@ -118,6 +122,7 @@ function Answer({ verdict, cluster }: { verdict: Verdict; cluster: Cluster | und
 }
 
 function Room() {
+  const may = useMay();
   const capacity = useCapacity();
   const share = capacity.data === undefined || capacity.data.usable === 0 ? 0 : capacity.data.used / capacity.data.usable;
   return (
@@ -138,6 +143,7 @@ function Room() {
                 ? 'Add drives soon: a store that is full refuses writes, and healing needs room, too.'
                 : `With what protects them, objects take ${bytesOf(c.rawUsed, c.raw)} of the drives.`}
             </p>
+            {c.missing.length === 0 && may('admin:Prometheus') && <Forecast capacity={c} />}
             {c.missing.length > 0 && <p className="note">Without drives of {names(c.missing)}, which do not tell their size.</p>}
           </div>
         )}

@@ -1,0 +1,16 @@
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.Api.Metrics.Otlp;
+
+/// <summary>Events of the export by OTLP.</summary>
+internal static partial class Log
+{
+    [LoggerMessage(
+        8750,
+        LogLevel.Warning,
+        "The OTLP collector takes no {Signal}: {Problem}. Check that --otlp-endpoint names its HTTP port, usually 4318")]
+    public static partial void CollectorFails(ILogger logger, string signal, string problem);
+
+    [LoggerMessage(8751, LogLevel.Information, "The OTLP collector takes {Signal} again")]
+    public static partial void CollectorIsBack(ILogger logger, string signal);
+}

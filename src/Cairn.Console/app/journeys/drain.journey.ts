@@ -1,0 +1,31 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { findings, openBrowser, openPage, picture, signIn } from './browser.ts';
+import { Store } from './nodes.ts';
+
+it('drains a drive, and shows the move to its end', { timeout: 300_000 }, async () => {
+  const store = await Store.start(4, 2);
+  onTestFinished(() => store.end());
+  const browser = await openBrowser();
+  onTestFinished(() => browser.close());
+  const address = store.nodes[0]!.console;
+  const { page, faults } = await openPage(browser);
+  await signIn(page, `${address}/cluster/layout`);
+  const headers = { 'X-Cairn-Console': '1' };
+  const objects = Array.from({ length: 20 }, (_, i) => `${address}/s3/kept/${i}`);
+  await page.request.put(`${address}/s3/kept`, { headers });
+  for (const url of objects) await page.request.put(url, { headers, data: url });
+
+  await page.getByRole('button', { name: 'Single drives' }).click();
+  await page.getByRole('checkbox', { name: /^Drive 2/ }).first().click();
+  await page.getByRole('heading', { name: 'What would move' }).waitFor();
+  await picture(page, 'layout-plan');
+  expect(await findings(page)).toEqual([]);
+  await page.getByRole('button', { name: 'Begin to move' }).click();
+  await page.getByRole('button', { name: 'Stop it' }).waitFor();
+  await page.getByText('Choose what is to join or to leave.').waitFor({ timeout: 240_000 });
+
+  await page.goto(`${address}/cluster`);
+  await page.getByRole('heading', { name: '4 nodes, 7 drives' }).waitFor();
+  for (const url of objects) expect(await (await page.request.get(url)).text()).toBe(url);
+  expect(faults).toEqual([]);
+});

@@ -1,0 +1,93 @@
+import { about, bytes } from '../../format';
+
+export interface Line {
+  /** The server's name of the series. */
+  series: string;
+  name: string;
+  /** A token, without its dashes. */
+  colour: string;
+  isFilled?: boolean;
+}
+
+export interface ChartKind {
+  title: string;
+  /** The first line gives the large figure, unless the lines add up. */
+  lines: Line[];
+  isSum?: boolean;
+  format: (value: number) => string;
+  /** The axis reaches at least so high, so that a flat line of zeros has a scale. */
+  least: number;
+}
+
+const digits = (n: number) => (n >= 100 ? about(n) : String(Number(n.toPrecision(n >= 1 ? 3 : 2))));
+const byteRate = (n: number) => `${bytes(n)}/s`;
+const seconds = (n: number) => (n >= 1 ? `${digits(n)} s` : `${digits(n * 1000)} ms`);
+
+export const traffic: ChartKind[] = [
+  {
+    title: 'Throughput',
+    lines: [
+      { series: 'sentBytesPerSecond', name: 'out', colour: 'c1', isFilled: true },
+      { series: 'receivedBytesPerSecond', name: 'in', colour: 'c2' },
+    ],
+    isSum: true,
+    format: byteRate,
+    least: 1000,
+  },
+  {
+    title: 'Requests',
+    lines: [{ series: 'requestsPerSecond', name: 'all kinds of S3', colour: 'c1', isFilled: true }],
+    format: n => `${digits(n)}/s`,
+    least: 1,
+  },
+  {
+    title: 'Errors',
+    lines: [
+      { series: 'serverErrorShare', name: 'store', colour: 'bad' },
+      { series: 'clientErrorShare', name: 'clients', colour: 'c6' },
+    ],
+    format: n => `${digits(n * 100)} %`,
+    least: 0.004,
+  },
+  {
+    title: 'Time to first byte',
+    lines: [
+      { series: 'firstByteMedianSeconds', name: 'median', colour: 'c1', isFilled: true },
+      { series: 'firstByteP99Seconds', name: '99 of 100', colour: 'c3' },
+    ],
+    format: seconds,
+    least: 0.002,
+  },
+];
+
+export const allCharts: ChartKind[] = [
+  ...traffic,
+  {
+    title: 'Drive latency',
+    lines: [
+      { series: 'driveSlowestSeconds', name: 'slowest drive', colour: 'c2' },
+      { series: 'driveMeanSeconds', name: 'mean', colour: 'c1', isFilled: true },
+    ],
+    format: seconds,
+    least: 0.002,
+  },
+  { title: 'Healing', lines: [{ series: 'healedBytesPerSecond', name: 'rebuilt', colour: 'c3' }], format: byteRate, least: 1000 },
+  {
+    title: 'Memory of the nodes',
+    lines: [
+      { series: 'memoryLargestBytes', name: 'largest', colour: 'c1', isFilled: true },
+      { series: 'memorySmallestBytes', name: 'smallest', colour: 'c4' },
+    ],
+    format: bytes,
+    least: 1000,
+  },
+  {
+    title: 'Between nodes',
+    lines: [{ series: 'linkBytesPerSecond', name: 'network', colour: 'c1', isFilled: true }],
+    format: byteRate,
+    least: 1000,
+  },
+  { title: 'Objects', lines: [{ series: 'versions', name: 'with versions', colour: 'c1', isFilled: true }], format: about, least: 10 },
+];
+
+export const markColour = (kind: string) => (kind === 'drive' ? 'bad' : kind === 'update' ? 'c1' : 'c3');
