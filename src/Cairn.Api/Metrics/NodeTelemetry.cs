@@ -37,6 +37,6 @@ public sealed class NodeTelemetry : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _history.SaveAsync();
-        _export?.Dispose();
+        await (_export?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 }

@@ -37,7 +37,7 @@ internal sealed class MirrorCommand
             Notes = $"""
                 The credential for the target comes from {KeyVariable} and {SecretVariable}. Its bucket must exist.
                 Content, metadata and tags are copied; older versions, locks and encryption are not. --watch reads the change log of a
-                Cairn source; other sources are compared every minute. The exit code is 4 if a server refused some objects.
+                Cairn source; other sources are compared every minute. The exit code is 4 if some objects could not be copied.
                 """,
         };
         command.Add(mirror._source);
@@ -68,9 +68,9 @@ internal sealed class MirrorCommand
             from with { Endpoint = url, AccessKey = key, SecretKey = secret, Region = parsed.GetValue(_region) ?? from.Region });
         var source = MirrorSide.Parse(sourceClient, parsed.GetRequiredValue(_source));
         var target = MirrorSide.Parse(targetClient, Uri.UnescapeDataString(url.AbsolutePath));
-        if (FindProblem(source, target, isSameServer: from.Endpoint.Authority == url.Authority) is { } problem)
+        if (source.Bucket.Length == 0 || target.Bucket.Length == 0)
         {
-            return await FailAsync(ExitCodes.Usage, problem);
+            return await FailAsync(ExitCodes.Usage, "SOURCE and TARGET must each name a bucket");
         }
 
         string subject = "SOURCE: ";
@@ -81,10 +81,16 @@ internal sealed class MirrorCommand
             subject = "TARGET: ";
             await target.ListAsync(cancellationToken).AnyAsync(cancellationToken);
             subject = "";
+            if ((Contains(source, target) || Contains(target, source))
+                && (from.Endpoint.Authority == url.Authority || await source.IsAlsoAtAsync(targetClient, cancellationToken)))
+            {
+                return await FailAsync(ExitCodes.Usage, "SOURCE and TARGET overlap in one store; choose another bucket or folder");
+            }
+
             BucketMirror mirror = new(source, target, parsed.GetValue(_remove), Console.Out);
             if (!parsed.GetValue(_watch))
             {
-                return await mirror.CompareAsync(cancellationToken) == 0 ? ExitCodes.Success : ExitCodes.Findings;
+                return await mirror.CompareAsync(cancellationToken) is [] ? ExitCodes.Success : ExitCodes.Findings;
             }
 
             using AdminClient log = new(from);
@@ -92,17 +98,11 @@ internal sealed class MirrorCommand
             await new MirrorWatch(mirror, log, source.Bucket, $"mirror-{pair}/{source.Bucket}", Console.Error).RunAsync(cancellationToken);
             return ExitCodes.Success;
         }
-        catch (Exception failure) when (MirrorWatch.IsOfServer(failure))
+        catch (Exception failure) when (BucketMirror.IsOfServer(failure))
         {
             return await FailAsync(failure is S3Exception ? ExitCodes.Failure : ExitCodes.Unavailable, subject + failure.Message);
         }
     }
-
-    private static string? FindProblem(MirrorSide source, MirrorSide target, bool isSameServer) =>
-        source.Bucket.Length == 0 || target.Bucket.Length == 0 ? "SOURCE and TARGET must each name a bucket"
-        : isSameServer && (Contains(source, target) || Contains(target, source))
-            ? "SOURCE and TARGET overlap, so the mirror would copy or remove its own objects; choose another bucket or folder"
-            : null;
 
     private static bool Contains(MirrorSide outer, MirrorSide inner) =>
         outer.Bucket == inner.Bucket && inner.Prefix.StartsWith(outer.Prefix, StringComparison.Ordinal);

@@ -1,6 +1,9 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Xml;
 using Cairn.Cli.Output;
+using Cairn.Client.Admin;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Mirror;
@@ -8,23 +11,31 @@ namespace Cairn.Cli.Mirror;
 /// <summary>Makes the target's objects equal to the current objects of the source.</summary>
 /// <remarks>
 /// Invariant: listings and changes only say which names to look at. What the source has at that moment decides, so neither their order
-/// nor their age matters. Failure: an object that a server refuses is named and left out; no answer at all ends the call.
+/// nor their age matters. Failure: an object that fails is named and left out; many failures end the call.
 /// </remarks>
 internal sealed class BucketMirror(MirrorSide source, MirrorSide target, bool mayRemove, TextWriter output)
 {
     /// <summary>Each holds one part in memory.</summary>
     private const int Workers = 8;
 
+    /// <summary>With more failures than this, the fault is not in single objects.</summary>
+    public const int MostFailures = 1000;
+
     private readonly ObjectCopy _copy = new(source, target);
 
+    /// <summary>Whether a server caused the failure, by its answer or its silence.</summary>
+    public static bool IsOfServer(Exception failure) => failure
+        is S3Exception or AdminException or HttpRequestException or IOException or XmlException or TimeoutException
+        or OperationCanceledException;
+
     /// <summary>Lists both sides, and brings over what differs.</summary>
-    /// <returns>How many objects were refused.</returns>
-    public Task<int> CompareAsync(CancellationToken cancellationToken) =>
+    /// <returns>The keys of the source that failed.</returns>
+    public Task<string[]> CompareAsync(CancellationToken cancellationToken) =>
         BringAsync(FindDifferencesAsync(cancellationToken), cancellationToken);
 
     /// <summary>Brings over keys of the source that have changed.</summary>
-    /// <returns>How many objects were refused.</returns>
-    public Task<int> ApplyAsync(IEnumerable<string> keys, CancellationToken cancellationToken) => BringAsync(
+    /// <returns>The keys of the source that failed.</returns>
+    public Task<string[]> ApplyAsync(IEnumerable<string> keys, CancellationToken cancellationToken) => BringAsync(
         keys.Where(key => key.StartsWith(source.Prefix, StringComparison.Ordinal))
             .Distinct()
             .Select(key => (key[source.Prefix.Length..], (string?)null))
@@ -58,9 +69,9 @@ internal sealed class BucketMirror(MirrorSide source, MirrorSide target, bool ma
         }
     }
 
-    private async Task<int> BringAsync(IAsyncEnumerable<(string Name, string? ETag)> objects, CancellationToken cancellationToken)
+    private async Task<string[]> BringAsync(IAsyncEnumerable<(string Name, string? ETag)> objects, CancellationToken cancellationToken)
     {
-        int refused = 0;
+        ConcurrentQueue<string> failed = [];
         ParallelOptions options = new() { MaxDegreeOfParallelism = Workers, CancellationToken = cancellationToken };
 
         // The object that stands for the folder itself has an empty name, and a request without a key would mean the bucket.
@@ -73,13 +84,14 @@ internal sealed class BucketMirror(MirrorSide source, MirrorSide target, bool ma
                     await BringAsync(one.Name, token);
                 }
             }
-            catch (S3Exception failure)
+            catch (Exception failure) when (IsOfServer(failure) && !token.IsCancellationRequested && failed.Count < MostFailures
+                && failure is not HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError })
             {
-                Interlocked.Increment(ref refused);
-                await output.WriteLineAsync(SafeText.Of($"REFUSED  {one.Name}: {failure.Message}"));
+                failed.Enqueue(source.Prefix + one.Name);
+                await output.WriteLineAsync(SafeText.Of($"FAILED   {one.Name}: {failure.Message}"));
             }
         });
-        return refused;
+        return [.. failed];
     }
 
     private async Task BringAsync(string name, CancellationToken cancellationToken)

@@ -37,4 +37,18 @@ internal sealed record MirrorSide(S3Client Client, string Bucket, string Prefix)
         }
         while (!string.IsNullOrEmpty(next));
     }
+
+    /// <summary>Whether the other server is this store under another name: it lists our first object with the very same date.</summary>
+    public async Task<bool> IsAlsoAtAsync(S3Client other, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ListAsync(cancellationToken).FirstOrDefaultAsync(cancellationToken) is { } first
+                && first == await (this with { Client = other }).ListAsync(cancellationToken).FirstOrDefaultAsync(cancellationToken);
+        }
+        catch (S3Exception denied) when (denied.Code == "AccessDenied")
+        {
+            return false;
+        }
+    }
 }

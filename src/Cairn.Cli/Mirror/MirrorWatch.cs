@@ -2,14 +2,13 @@ using System.Diagnostics;
 using System.Net;
 using Cairn.Cli.Output;
 using Cairn.Client.Admin;
-using Cairn.Client.S3;
 
 namespace Cairn.Cli.Mirror;
 
 /// <summary>Keeps a mirror up to date by the source's change log, or by comparisons where there is none.</summary>
 /// <remarks>
 /// Steps: (1) follow the log; (2) compare, which covers everything before that; (3) apply changes and confirm them.
-/// Failure: after a server was away it goes on at the confirmed position. Refused objects make another comparison due.
+/// Failure: after a server was away it goes on at the confirmed position. Objects that failed are tried again every minute.
 /// </remarks>
 internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string bucket, string follower, TextWriter messages)
 {
@@ -17,12 +16,12 @@ internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string b
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ComparePause = TimeSpan.FromMinutes(1);
 
-    private bool _isComparisonDue = true;
-    private bool _isFallbackTold;
+    private HashSet<string> _failed = [];
 
-    /// <summary>Whether a server caused the failure, by its answer or its silence.</summary>
-    public static bool IsOfServer(Exception failure) =>
-        failure is S3Exception or AdminException or HttpRequestException or IOException or TimeoutException or OperationCanceledException;
+    /// <summary>All changes up to here were tried; null before the first comparison.</summary>
+    private long? _position;
+
+    private bool _isFallbackTold;
 
     /// <summary>Ends only by cancellation.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -32,16 +31,23 @@ internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string b
             try
             {
                 FollowerReport? following = await TryFollowAsync(cancellationToken); // (1)
-                _isComparisonDue |= following is not { IsNew: false };
-                _isComparisonDue = _isComparisonDue && await mirror.CompareAsync(cancellationToken) > 0; // (2)
-                await (following is null
-                    ? Task.Delay(ComparePause, cancellationToken)
-                    : ApplyChangesAsync(following.Position, cancellationToken)); // (3)
+                if (following is { IsNew: false } && following.Position <= _position)
+                {
+                    _failed = [.. await mirror.ApplyAsync(_failed, cancellationToken)];
+                }
+                else
+                {
+                    _position = null;
+                    _failed.UnionWith(await mirror.CompareAsync(cancellationToken)); // (2)
+                    _position = following?.Position;
+                }
+
+                await (_position is { } position
+                    ? ApplyChangesAsync(position, cancellationToken) // (3)
+                    : Task.Delay(ComparePause, cancellationToken));
             }
-            catch (Exception failure) when (IsOfServer(failure) && !cancellationToken.IsCancellationRequested)
+            catch (Exception failure) when (BucketMirror.IsOfServer(failure) && !cancellationToken.IsCancellationRequested)
             {
-                // The follower was given up, or the bucket is gone: the log does not tell what was missed.
-                _isComparisonDue |= failure is AdminException { Status: HttpStatusCode.NotFound };
                 await messages.WriteLineAsync(SafeText.Of($"cairn mirror: {failure.Message} Trying again."));
                 await Task.Delay(RetryPause, cancellationToken);
             }
@@ -50,12 +56,18 @@ internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string b
 
     private async Task<FollowerReport?> TryFollowAsync(CancellationToken cancellationToken)
     {
+        FollowerReport? following = null;
         try
         {
-            return await log.FollowAsync(follower, bucket, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
+            following = await log.FollowAsync(follower, bucket, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
+
+            // Reading needs other rights than following.
+            _ = await ReadAsync(following.Position, cancellationToken);
+            return following;
         }
-        catch (AdminException refused)
+        catch (AdminException refused) when (_position is null || refused.Status < HttpStatusCode.InternalServerError)
         {
+            await (following is null ? Task.CompletedTask : log.EndFollowingAsync(follower, cancellationToken));
             if (!_isFallbackTold)
             {
                 _isFallbackTold = true;
@@ -67,17 +79,19 @@ internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string b
         }
     }
 
+    private Task<ChangesReport> ReadAsync(long position, CancellationToken cancellationToken) =>
+        log.GetChangesAsync(follower, bucket, position, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
+
     private async Task ApplyChangesAsync(long position, CancellationToken cancellationToken)
     {
         long began = Stopwatch.GetTimestamp();
-        while (!_isComparisonDue || Stopwatch.GetElapsedTime(began) < ComparePause)
+        while (_failed.Count == 0 || (_failed.Count <= BucketMirror.MostFailures && Stopwatch.GetElapsedTime(began) < ComparePause))
         {
-            ChangesReport report =
-                await log.GetChangesAsync(follower, bucket, position, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
-            _isComparisonDue |= await mirror.ApplyAsync(report.Changes.Select(change => change.Key), cancellationToken) > 0;
+            ChangesReport report = await ReadAsync(position, cancellationToken);
+            _failed.UnionWith(await mirror.ApplyAsync(report.Changes.Select(change => change.Key), cancellationToken));
             if (report.Position > position)
             {
-                position = report.Position;
+                _position = position = report.Position;
                 await log.ConfirmChangesAsync(follower, position, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
             }
 

@@ -1,3 +1,4 @@
+using System.Text;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Mirror;
@@ -15,8 +16,14 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target)
     /// <summary>S3's limit.</summary>
     private const int MostParts = 10_000;
 
+    /// <summary>S3 allows 2 KiB. An object with more than this has no room for the tag, and may be copied again.</summary>
+    private const int MostMetadataBytes = 1900;
+
     private static readonly string[] KeptHeaders =
-        ["cache-control", "content-disposition", "content-encoding", "content-language", "content-type", "expires"];
+    [
+        "cache-control", "content-disposition", "content-encoding", "content-language", "content-type", "expires",
+        "x-amz-website-redirect-location",
+    ];
 
     /// <summary>Whether the target's object was copied from content with this ETag.</summary>
     public async Task<bool> IsCopyOfAsync(string name, string eTag, CancellationToken cancellationToken)
@@ -76,7 +83,11 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target)
         Dictionary<string, string> kept = all
             .Where(header => KeptHeaders.Contains(header.Key) || header.Key.StartsWith(MetadataPrefix, StringComparison.Ordinal))
             .ToDictionary();
-        kept[MetadataPrefix + SourceTag] = original.Description.ETag.Trim('"');
+        if (original.Description.Metadata.Sum(entry => Encoding.UTF8.GetByteCount(entry.Key + entry.Value)) <= MostMetadataBytes)
+        {
+            kept[MetadataPrefix + SourceTag] = original.Description.ETag.Trim('"');
+        }
+
         if (all.ContainsKey("x-amz-tagging-count"))
         {
             Dictionary<string, string> tags = await source.Client.ReadTagsAsync(source.Bucket, source.Prefix + name, cancellationToken);

@@ -25,7 +25,7 @@ public sealed partial class S3Client
     public async Task<string> UploadPartAsync(
         S3Upload upload, int partNumber, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
-        S3Request request = new S3Request(HttpMethod.Put, upload.Bucket, upload.Key) { Body = content }
+        S3Request request = WithMd5(new S3Request(HttpMethod.Put, upload.Bucket, upload.Key) { Body = content })
             .With("partNumber", Number(partNumber))
             .With("uploadId", upload.Id);
         using HttpResponseMessage response = await SendAsync(request, cancellationToken);

@@ -25,7 +25,7 @@ public sealed partial class S3Client
         CancellationToken cancellationToken)
     {
         using HttpResponseMessage response = await SendAsync(
-            new S3Request(HttpMethod.Put, bucket, key) { Body = content }.WithHeaders(headers), cancellationToken);
+            WithMd5(new S3Request(HttpMethod.Put, bucket, key) { Body = content }).WithHeaders(headers), cancellationToken);
         return ETagOf(response);
     }
 
@@ -113,7 +113,7 @@ public sealed partial class S3Client
         ];
     }
 
-    // S3 demands an integrity header on this request; MD5 is the one every server has always understood.
+    // S3 demands an integrity header on DeleteObjects and on locked objects; MD5 is the one every server understands.
     private static S3Request WithMd5(S3Request request)
     {
 #pragma warning disable CA5351 // Not a defence against forgery: the signature covers the content.

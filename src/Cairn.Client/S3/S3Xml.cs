@@ -12,6 +12,8 @@ internal static class S3Xml
     /// <summary>Reads the whole body; an error inside a 200 answer is an exception as well.</summary>
     public static async Task<XElement> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
+        // The XML reader ignores the token while it waits for bytes.
+        await response.Content.LoadIntoBufferAsync(cancellationToken);
         await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
         using XmlReader reader = XmlReader.Create(body, Settings);
         XElement root = await XElement.LoadAsync(reader, LoadOptions.None, cancellationToken);

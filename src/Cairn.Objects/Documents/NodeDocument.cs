@@ -11,8 +11,8 @@ namespace Cairn.Objects.Documents;
 /// </remarks>
 public sealed class NodeDocument
 {
-    /// <summary>One copy survives the loss of a drive.</summary>
-    private const int Copies = 2;
+    /// <summary>With up to four drives all have a copy, so a start without some of them still finds one.</summary>
+    private const int Copies = 4;
 
     private static readonly TimeSpan ReadPatience = TimeSpan.FromSeconds(30);
 

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Scheduling;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
@@ -13,14 +14,14 @@ namespace Cairn.Api.Metrics.Otlp;
 /// <remarks>
 /// Failure: the SDK sends from threads of its own and bounds its queues. A collector that is away loses data and delays no request.
 /// </remarks>
-internal sealed class OtlpExport : IDisposable
+internal sealed class OtlpExport : IAsyncDisposable
 {
     public const string Scope = "Cairn";
 
     /// <summary>Label sets of one metric: one for each of 10,000 buckets.</summary>
     private const int MostBuckets = 10_000;
 
-    /// <summary>A node that stops waits so long for each of the three signals.</summary>
+    /// <summary>For one request, and for all that is left when the node stops.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     private readonly OtlpOptions _options;
@@ -68,11 +69,10 @@ internal sealed class OtlpExport : IDisposable
     public RequestSpans Spans { get; }
 
     /// <summary>Sends what is left.</summary>
-    public void Dispose()
+    public async ValueTask DisposeAsync()
     {
-        _metrics.Dispose();
-        _traces.Dispose();
-        _logging.Dispose();
+        _ = await Task.WhenAll(Task.Run(_metrics.Dispose), Task.Run(_traces.Dispose), Task.Run(_logging.Dispose))
+            .EndsWithinAsync(Patience, TimeProvider.System);
         Instruments.Dispose();
         Spans.Dispose();
     }
