@@ -10,6 +10,7 @@ using Cairn.Api.S3.Routing;
 using Cairn.Api.Sts;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Api.WebConsole;
+using Cairn.Cluster.Questions;
 using Cairn.Objects.Jobs;
 using Cairn.Security.Keys;
 using Microsoft.AspNetCore.Http;
@@ -55,11 +56,13 @@ public sealed class ApiEndpoint
         _requests = new RequestPipeline(services, parts.Logs.CreateLogger<RequestPipeline>());
         _s3 = new S3Endpoint(services.Hosts);
         ClusterJobs jobs = parts.Cluster.Jobs ?? new ClusterJobs(parts.Store, parts.Cluster.OwnNode, static () => [], parts.Time);
+        ClusterQuestions questions = parts.Cluster.Questions ?? new ClusterQuestions(parts.Cluster.OwnNode, parts.Time);
         ClusterReport cluster = new(parts.Cluster, parts.Store, parts.Serving);
         SessionCookie cookie = new($"cairn-{parts.Cluster.Deployment}");
         AdminServices administration = new(
             parts.Store, jobs, cluster, readiness, parts.Serving, parts.Cluster.Administration)
         {
+            Questions = questions,
             Identities = parts.Credentials.Identities,
             PublicAddress = parts.PublicAddress,
             SignIn = new ConsoleSignIn(parts.Credentials, parts.Ldap, cookie, parts.Time),

@@ -1,6 +1,7 @@
 using Cairn.Api.Health;
 using Cairn.Api.Metrics;
 using Cairn.Api.WebConsole;
+using Cairn.Cluster.Questions;
 using Cairn.Objects;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Rebalance;
@@ -24,6 +25,9 @@ internal sealed record AdminServices(
     ServingState Serving,
     LayoutAdministration? Layout)
 {
+    /// <summary>Asks all nodes what only they know.</summary>
+    public required ClusterQuestions Questions { get; init; }
+
     /// <summary>Replaces master keys.</summary>
     public required MasterKeyRotation Rotation { get; init; }
 

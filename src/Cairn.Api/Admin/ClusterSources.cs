@@ -1,4 +1,5 @@
 using Cairn.Cluster.Membership;
+using Cairn.Cluster.Questions;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
@@ -30,6 +31,9 @@ public sealed record ClusterSources
 
     /// <summary>Background work of all nodes; null: there is only this one.</summary>
     public ClusterJobs? Jobs { get; init; }
+
+    /// <summary>Asks all nodes; null: there is only this one.</summary>
+    public ClusterQuestions? Questions { get; init; }
 
     /// <summary>Tells when the certificate ends that this node shows to the others; null of a node alone.</summary>
     public Func<DateTimeOffset?>? CertificateEnd { get; init; }

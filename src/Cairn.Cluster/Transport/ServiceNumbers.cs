@@ -14,4 +14,7 @@ public static class ServiceNumbers
 
     /// <summary>Background work: how it stands, and checks of drives. Nodes of the first release do not have it.</summary>
     public const byte Jobs = 4;
+
+    /// <summary>Named questions of upper layers. Nodes of older releases do not have it.</summary>
+    public const byte Questions = 5;
 }

@@ -1,6 +1,8 @@
 using Cairn.Cluster.Agreement;
+using Cairn.Cluster.Questions;
 using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Topology;
+using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Objects.Jobs;
@@ -55,6 +57,9 @@ public sealed class StoreFormation : IAsyncDisposable
     /// <summary>Background work of all nodes.</summary>
     public required ClusterJobs Jobs { get; init; }
 
+    /// <summary>Asks all nodes what only they know.</summary>
+    public required ClusterQuestions Questions { get; init; }
+
     /// <param name="parts">The drives stay the caller's; the port does not.</param>
     /// <param name="stop">Gives up; what was agreed stays.</param>
     /// <exception cref="FormationException">The nodes, the drives or the configuration contradict each other.</exception>
@@ -68,8 +73,9 @@ public sealed class StoreFormation : IAsyncDisposable
         OwnDrives ownDrives = new(parts.Own.Name, bays);
         FormationService service = new(description, acceptor, ownDrives.Standing, new Candidates(environment.Time));
         JobService jobs = new(parts.Own.Name);
+        ClusterQuestions questions = new(parts.Own.Name, environment.Time);
         ClusterConnections? connections = parts.Topology.IsDistributed // (1)
-            ? ClusterConnections.Open(parts, parts.OpenPort(), ownDrives.Fenced, service, jobs)
+            ? ClusterConnections.Open(parts, parts.OpenPort(), ownDrives.Fenced, service, jobs, questions)
             : null;
         try
         {
@@ -104,7 +110,9 @@ public sealed class StoreFormation : IAsyncDisposable
             {
                 Administration = new LayoutAdministration(formed.Register, service.Candidates),
                 Jobs = new ClusterJobs(store, parts.Own.Name, () => connections?.GetOthers() ?? [], environment.Time),
+                Questions = questions,
             };
+            questions.Others = formation.GetOthers;
             connections?.Membership.Agent.SetCluster(formed.Deployment.Value);
             connections?.Membership.Follow(store, () => formation.Layout);
             await formation.ServeAsync(formed, environment, stop);
@@ -131,6 +139,10 @@ public sealed class StoreFormation : IAsyncDisposable
             await Connections.DisposeAsync().AsTask().EndsWithinAsync(CloseLimit, _time);
         }
     }
+
+    // A node that was drained and switched off keeps its link, but nobody should miss it.
+    private IEnumerable<(string Node, NodeLink Link)> GetOthers() =>
+        Connections?.GetOthers().Where(other => other.Link.IsConnected || Layout.HasNode(other.Node)) ?? [];
 
     private static ObjectStore OpenStore(
         StoreFormationParts parts, FormedLayout formed, OwnDrives own, ClusterConnections? connections, LinkedNodes nodes)

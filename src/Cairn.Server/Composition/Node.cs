@@ -299,6 +299,7 @@ internal sealed class Node : IAsyncDisposable
         Layout = () => formation.Layout,
         Administration = formation.Administration,
         Jobs = formation.Jobs,
+        Questions = formation.Questions,
         AddressOf = model.Topology.IsDistributed ? name => model.Topology.AddressOf(name).ToString() : null,
         Membership = formation.Connections?.Membership.Agent,
         CertificateEnd = formation.Connections?.CertificateEnd,

@@ -30,12 +30,15 @@ internal sealed class TcpEnds : IAsyncDisposable
     public NodeServer Server => _server;
 
     public static TcpEnds Start(
-        ClusterSecurity security, ServedDrives drives, TcpOptions? options = null, ILogger? logger = null)
+        ClusterSecurity security, ServedDrives drives, TcpOptions? options = null, ILogger? logger = null) =>
+        Serve(security, [new DriveService(drives, TimeProvider.System)], options, logger);
+
+    public static TcpEnds Serve(ClusterSecurity security, INodeService[] services, TcpOptions? options = null, ILogger? logger = null)
     {
         TransportParts parts = LinkEnds.Parts("server");
         RefusalLog refusals = new(TimeProvider.System, logger ?? NullLogger.Instance);
         TcpNodeListener listener = Listen(security, refusals, options);
-        NodeServer server = new(parts, listener, [new DriveService(drives, TimeProvider.System)], refusals);
+        NodeServer server = new(parts, listener, services, refusals);
         server.Start();
         return new TcpEnds(listener, server, refusals);
     }

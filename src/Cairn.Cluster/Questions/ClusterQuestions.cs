@@ -1,0 +1,135 @@
+using System.Collections.Concurrent;
+using Cairn.Cluster.Transport;
+
+namespace Cairn.Cluster.Questions;
+
+/// <summary>Answers a question. It begins on the thread that reads the link, so it must hand slow work to another thread.</summary>
+/// <param name="request">Valid until the handler ends.</param>
+/// <param name="cancellationToken">The asking node has given up.</param>
+/// <returns>At most <see cref="ClusterQuestions.MaxAnswerBytes"/>; with a longer answer the node counts as missing.</returns>
+public delegate ValueTask<byte[]> QuestionHandler(ReadOnlyMemory<byte> request, CancellationToken cancellationToken);
+
+/// <summary>Asks all nodes a named question, and answers theirs.</summary>
+/// <remarks>
+/// Purpose: upper layers gather what each node knows (its log, its settings) without a service of their own.
+/// Failure: a node that does not answer in time is listed as missing; nothing is sent twice. Concurrency: any caller.
+/// See: docs/formats/wire.md.
+/// </remarks>
+/// <param name="node">What the layout calls this node.</param>
+/// <param name="time">For the time limit.</param>
+public sealed class ClusterQuestions(string node, TimeProvider time) : INodeService
+{
+    /// <summary>Half of the largest frame. Answers share their connection with calls of drives, so most should be far shorter.</summary>
+    public const int MaxAnswerBytes = Frame.MaxPayload / 2;
+
+    private const byte Ask = 1;
+    private const int MaxTopicBytes = 64;
+
+    private readonly ConcurrentDictionary<string, QuestionHandler> _handlers = new(StringComparer.Ordinal);
+
+    public byte Number => ServiceNumbers.Questions;
+
+    public string OwnNode => node;
+
+    /// <summary>The links to all other nodes; a node alone has none.</summary>
+    public Func<IEnumerable<(string Node, NodeLink Link)>> Others { private get; set; } = static () => [];
+
+    /// <summary>The names of all nodes that a question goes to.</summary>
+    public IReadOnlyList<string> Nodes => [.. Others().Select(other => other.Node).Append(node).Order(StringComparer.Ordinal)];
+
+    /// <summary>Has this node answer a topic. Topics are on the wire: never rename one.</summary>
+    public void Answer(string topic, QuestionHandler handler) => _handlers[topic] = handler;
+
+    /// <summary>Asks all nodes at once, this one included.</summary>
+    /// <param name="topic">Selects the handler on each node.</param>
+    /// <param name="request">The same for all nodes.</param>
+    /// <param name="limit">How long to wait for answers.</param>
+    /// <param name="onlyNode">Asks only this node; null asks all.</param>
+    /// <param name="cancellationToken">Nodes may have handled the question all the same.</param>
+    public async Task<NodeAnswers<byte[]>> AskAsync(
+        string topic, ReadOnlyMemory<byte> request, TimeSpan limit, string? onlyNode, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource deadline = new(limit, time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        (string Node, NodeLink? Link)[] nodes = [.. Others(), (node, null)];
+        Outcome[] outcomes = await Task.WhenAll(nodes
+            .Where(asked => onlyNode is null || asked.Node == onlyNode)
+            .OrderBy(asked => asked.Node, StringComparer.Ordinal)
+            .Select(asked => AskOneAsync(asked.Node, asked.Link, topic, request, either.Token)));
+        cancellationToken.ThrowIfCancellationRequested();
+        return new NodeAnswers<byte[]>(
+            [.. outcomes.Where(one => one.Status == CallStatus.Ok).Select(one => (one.Node, one.Answer))],
+            [.. outcomes.Where(one => one.Status != CallStatus.Ok).Select(one => new MissingNode(one.Node, one.IsUnknown))]);
+    }
+
+    public IServiceSession Open(IServicePeer peer) => new Session(this);
+
+    private async Task<Outcome> AskOneAsync(
+        string name, NodeLink? link, string topic, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (link is null)
+            {
+                return await AnswerAsync(topic, request, cancellationToken).WaitAsync(cancellationToken);
+            }
+
+            Frame frame = Frame.To(ServiceNumbers.Questions, Ask);
+            MessageWriter writer = new(frame);
+            writer.Text(topic);
+            writer.Raw(request.Span);
+            using CallReply reply = await link.CallAsync(frame, cancellationToken);
+            return new Outcome(name, reply.Status, reply.Payload.ToArray());
+        }
+        catch (OperationCanceledException)
+        {
+            return new Outcome(name, CallStatus.Lost, []);
+        }
+    }
+
+    private async Task<Outcome> AnswerAsync(string topic, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    {
+        if (!_handlers.TryGetValue(topic, out QuestionHandler? handler))
+        {
+            // A node without any handler is still starting, and must not pass for an older one.
+            return new Outcome(node, _handlers.IsEmpty ? CallStatus.Busy : CallStatus.Unknown, []);
+        }
+
+        byte[] answer = await handler(request, cancellationToken);
+        return answer.Length <= MaxAnswerBytes ? new Outcome(node, CallStatus.Ok, answer) : new Outcome(node, CallStatus.Failed, []);
+    }
+
+    private sealed record Outcome(string Node, CallStatus Status, byte[] Answer)
+    {
+        public bool IsUnknown => Status == CallStatus.Unknown;
+    }
+
+    private sealed class Session(ClusterQuestions questions) : IServiceSession
+    {
+        public async ValueTask<CallReply> CallAsync(byte operation, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+        {
+            if (operation != Ask)
+            {
+                return CallReply.Of(CallStatus.Unknown);
+            }
+
+            MessageReader reader = new(request);
+            Outcome outcome = await questions.AnswerAsync(reader.Text(MaxTopicBytes), reader.Rest(), cancellationToken);
+            if (outcome.Status != CallStatus.Ok)
+            {
+                return CallReply.Of(outcome.Status);
+            }
+
+            Frame frame = Frame.Rent(FrameKind.Response, outcome.Answer.Length);
+            new MessageWriter(frame).Raw(outcome.Answer);
+            return CallReply.Of(frame);
+        }
+
+        public void Receive(byte operation, ReadOnlyMemory<byte> message)
+        {
+            // This service has no one-way messages.
+        }
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
+}
