@@ -97,4 +97,7 @@ public enum ObjectError
 
     /// <summary>The request asks for what this version of the store cannot do (such as an unknown storage class).</summary>
     InvalidStorageClass,
+
+    /// <summary>The bucket would hold more than its quota. Nothing happened.</summary>
+    QuotaExceeded,
 }

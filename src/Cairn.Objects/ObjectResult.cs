@@ -10,6 +10,10 @@ public readonly record struct ObjectResult<T>(ObjectError Error, T? Value)
     [MemberNotNullWhen(true, nameof(Value))]
     public bool IsOk => Error == ObjectError.None;
 
+    /// <summary>The value, for a job whose step is tried again when it throws.</summary>
+    /// <exception cref="IOException">There is none.</exception>
+    internal T Demand() => IsOk ? Value : throw new IOException($"The store answered {Error}.");
+
     public static implicit operator ObjectResult<T>(T value) => new(ObjectError.None, value);
 
     public static implicit operator ObjectResult<T>(ObjectError error) => new(error, default);

@@ -24,6 +24,7 @@ using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
 using Cairn.Objects.Scanning;
 using Cairn.Objects.Scrub;
+using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 
@@ -83,10 +84,12 @@ public sealed class ObjectStore : IAsyncDisposable
         _catalog = new BucketCatalog(registers, engine.Environment, parts.Peers);
         _requirement = new VersionRequirement(engine, parts.Register);
         Documents = new DocumentCatalog(engine, parts.Peers, _requirement);
-        Changes = new ChangeLog(engine, Documents, _requirement, isAlone: parts.Register is null);
+        Changes = new ChangeLog(engine, Documents, _requirement, parts.Peers, isAlone: parts.Register is null);
         engine.Commits.KindOf = Changes.KindOf;
         engine.Commits.IsFollowed = Changes.IsFollowedAsync;
         _settings = new BucketSettingsCatalog(_catalog, Documents);
+        Usage = new UsageCatalog(engine, Documents, Changes, _catalog);
+        QuotaGuard quotas = new(engine, Usage);
         _bucketRemoval = new BucketRemoval(
             registers, _catalog, _settings, new BucketGates(engine), new VacancyCheck(engine), uploadRemover);
         _buckets = new BucketWrites(_catalog, _bucketRemoval);
@@ -95,7 +98,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _reader = new VersionReader(registers, data, _catalog, _keys);
         KeyVersions versions = new(registers);
         _origins = new OriginWriter(registers, versions, _buckets, _requirement, engine.Clock, engine.Environment.Time);
-        _writer = new VersionWriter(registers, data, _buckets, _keys, _origins, _requirement, engine.Clock);
+        _writer = new VersionWriter(registers, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock);
         _remover = new VersionRemover(registers, _buckets, engine.Environment.Time);
         _copier = new VersionCopier(registers, _buckets, _reader, _writer, _keys, _requirement);
         _changer = new VersionChanger(registers, _buckets);
@@ -109,8 +112,8 @@ public sealed class ObjectStore : IAsyncDisposable
         _uploads = new UploadCatalog(registers, engine.Clock, _origins, _buckets, _keys, _requirement);
         UploadWithdrawal withdrawal = new(registers, versions, _uploads, uploadRemover);
         _uploadReader = new UploadReader(_catalog, _uploads, _keys);
-        _parts = new PartWriter(registers, data, _buckets, _uploads, _keys);
-        _completion = new UploadCompletion(registers, engine.Clock, _origins, _buckets, _uploads, withdrawal, uploadRemover)
+        _parts = new PartWriter(registers, data, _buckets, _uploads, _keys, quotas);
+        _completion = new UploadCompletion(registers, engine.Clock, _origins, _buckets, _uploads, withdrawal, uploadRemover, quotas)
         {
             SmallestPart = parts.SmallestPart,
         };
@@ -152,6 +155,9 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>What was written and removed, for those who follow the store.</summary>
     public ChangeLog Changes { get; }
+
+    /// <summary>Sizes of buckets and prefixes.</summary>
+    public UsageCatalog Usage { get; }
 
     /// <summary>Makes a bucket. BucketAlreadyExists carries the existing one.</summary>
     public ValueTask<ObjectResult<BucketDescription>> CreateBucketAsync(
@@ -460,6 +466,10 @@ public sealed class ObjectStore : IAsyncDisposable
             string document = record[1..];
             Documents.Forget(document);
             Array.Find(_passes, pass => pass.Document == document)?.Want();
+        }
+        else if (record == ChangeNews.Record)
+        {
+            Changes.News.Receive();
         }
         else
         {

@@ -27,6 +27,9 @@ internal static class AdminTable
         new("ListFollowers", "GET", AdminPaths.ChangesFollowers, "admin:GetBucketTarget", ChangeOperations.ListFollowersAsync),
         new("AddFollower", "POST", AdminPaths.ChangesFollowers, "admin:SetBucketTarget", ChangeOperations.FollowAsync),
         new("RemoveFollower", "DELETE", AdminPaths.ChangesFollowers, "admin:SetBucketTarget", ChangeOperations.EndAsync),
+        new("KeepUsage", "POST", AdminPaths.Usage, UsageOperations.Action, UsageOperations.KeepAsync),
+        new("GetQuota", "GET", AdminPaths.Quota, "admin:GetBucketQuota", QuotaOperations.GetAsync),
+        new("SetQuota", "PUT", AdminPaths.Quota, "admin:SetBucketQuota", QuotaOperations.PutAsync),
         new("GetLayout", "GET", AdminPaths.Layout, "admin:PoolInfo", LayoutOperations.GetAsync),
         new("PlanLayout", "POST", AdminPaths.LayoutPlan, "admin:PoolInfo", LayoutOperations.PlanAsync),
         new("ApplyLayout", "POST", AdminPaths.LayoutApply, "admin:Rebalance", LayoutOperations.ApplyAsync),
@@ -45,6 +48,8 @@ internal static class AdminTable
 
     private static readonly AdminOperation[] OfAccounts =
     [
+        new("GetBuckets", "GET", AdminPaths.Buckets, "s3:ListBucket", UsageOperations.ListBucketsAsync) { IsAuthorizedByObject = true },
+        new("GetUsage", "GET", AdminPaths.Usage, "s3:ListBucket", UsageOperations.GetAsync) { IsAuthorizedByObject = true },
         new("TryLifecycle", "GET", AdminPaths.LifecycleTry, "admin:DataUsageInfo", TryLifecycle.HandleAsync),
         new("CreateShare", "POST", AdminPaths.Shares, ShareOperations.Action, ShareOperations.CreateAsync) { IsAuthorizedByObject = true },
         new("ListShares", "GET", AdminPaths.Shares, ShareOperations.Action, ShareOperations.ListAsync) { IsAuthorizedByObject = true },

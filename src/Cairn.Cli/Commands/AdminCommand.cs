@@ -14,6 +14,8 @@ internal static class AdminCommand
         command.Add(StatusCommand.Build());
         command.Add(VerdictCommand.Build());
         command.Add(CapacityCommand.Build());
+        command.Add(UsageCommand.Build());
+        command.Add(QuotaCommand.Build());
         command.Add(HealCommand.Build());
         command.Add(ChangesCommand.Build());
         command.Add(RestartCommand.Build());

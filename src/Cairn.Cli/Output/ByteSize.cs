@@ -2,13 +2,13 @@ using System.Globalization;
 
 namespace Cairn.Cli.Output;
 
-/// <summary>Sizes as people write them: 4096, 4KiB, 64MiB. K, M and G alone are binary too.</summary>
+/// <summary>Sizes as people write them: 4096, 4KiB, 64MiB. K, M, G and T alone are binary too.</summary>
 internal static class ByteSize
 {
     private static readonly (string Suffix, long Bytes)[] Units =
     [
-        ("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30),
-        ("K", 1L << 10), ("M", 1L << 20), ("G", 1L << 30), ("B", 1),
+        ("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30), ("TiB", 1L << 40),
+        ("K", 1L << 10), ("M", 1L << 20), ("G", 1L << 30), ("T", 1L << 40), ("B", 1),
     ];
 
     public static bool TryParse(string text, out long bytes)
@@ -24,9 +24,9 @@ internal static class ByteSize
             }
         }
 
-        bool isNumber = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out bytes);
-        bytes *= unit;
-        return isNumber && bytes / unit <= long.MaxValue / unit && bytes >= 0;
+        bool isNumber = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number);
+        bytes = number * unit;
+        return isNumber && number <= long.MaxValue / unit;
     }
 
     public static string Format(double bytes) => bytes switch

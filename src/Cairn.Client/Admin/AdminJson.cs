@@ -7,6 +7,7 @@ namespace Cairn.Client.Admin;
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(AdminError))]
+[JsonSerializable(typeof(BucketsReport))]
 [JsonSerializable(typeof(CapacityReport))]
 [JsonSerializable(typeof(ChangeReport))]
 [JsonSerializable(typeof(ChangesReport))]
@@ -20,6 +21,8 @@ namespace Cairn.Client.Admin;
 [JsonSerializable(typeof(LayoutPlanReport))]
 [JsonSerializable(typeof(LayoutReport))]
 [JsonSerializable(typeof(LifecycleForecast))]
+[JsonSerializable(typeof(PrefixReport))]
+[JsonSerializable(typeof(QuotaSetting))]
 [JsonSerializable(typeof(ReadinessReport))]
 [JsonSerializable(typeof(RestartReceipt))]
 [JsonSerializable(typeof(RotationStatus))]

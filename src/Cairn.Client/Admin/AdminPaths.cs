@@ -45,6 +45,15 @@ public static class AdminPaths
     /// </summary>
     public const string ChangesFollowers = "changes/followers";
 
+    /// <summary>GET, with ?prefix= and ?after= for names: <see cref="BucketsReport"/>.</summary>
+    public const string Buckets = "buckets";
+
+    /// <summary>GET with ?bucket= and ?prefix=: <see cref="PrefixReport"/>. POST: the store keeps all figures from now on.</summary>
+    public const string Usage = "usage";
+
+    /// <summary>GET and PUT with ?bucket=: <see cref="QuotaSetting"/>.</summary>
+    public const string Quota = "quota";
+
     /// <summary>GET: <see cref="EncryptionStatus"/>.</summary>
     public const string Encryption = "encryption";
 

@@ -8,7 +8,8 @@ public sealed record JobReport
     /// for it), move (partitions to other drives), settle (writes whose node died), sweep (what a crash left), layout (watches
     /// for changes), propose (drives that wait to be taken in), master-keys (watches their file), rotate-keys (wraps the
     /// keys of objects anew), lifecycle (deletes what the rules of buckets say), calendar (starts that after midnight), changes
-    /// (writes the change log), calls (work that is left of requests). There may be more.
+    /// (writes the change log), usage (counts buckets), events:TARGET (sends events),
+    /// calls (work that is left of requests). There may be more.
     /// </summary>
     public required string Name { get; init; }
 

@@ -40,8 +40,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes know ids that another store gave to versions. No other messages.</summary>
     public const byte WithOrigins = 10;
 
+    /// <summary>The first version whose nodes count sizes, enforce quotas and send events. A note can be of an amendment.</summary>
+    public const byte WithUsage = 11;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithOrigins);
+    public static ProtocolRange Current => new(1, WithUsage);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)

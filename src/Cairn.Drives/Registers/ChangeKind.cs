@@ -14,4 +14,7 @@ public enum ChangeKind : byte
 
     /// <summary>A version was removed.</summary>
     Removal = 3,
+
+    /// <summary>A version that was committed earlier got other tags, a lock or the like. In doubt such a change is a Put.</summary>
+    Amendment = 4,
 }

@@ -190,6 +190,24 @@ internal sealed class BucketCatalog(RegisterQuorum registers, StoreEnvironment e
         return listed.Error != ObjectError.None ? listed.Error : new BucketPage(listed.Value.Buckets, listed.Value.Next);
     }
 
+    public async ValueTask<ObjectResult<List<BucketDescription>>> ListAllAsync(CancellationToken cancellationToken)
+    {
+        List<BucketDescription> all = [];
+        for (string? after = ""; after is not null;)
+        {
+            ObjectResult<BucketPage> page = await ListAsync("", after, ListLimits.WalkEntries, cancellationToken);
+            if (!page.IsOk)
+            {
+                return page.Error;
+            }
+
+            all.AddRange(page.Value.Buckets);
+            after = page.Value.Next;
+        }
+
+        return all;
+    }
+
     /// <summary>The next look-up reads the record again.</summary>
     public void Forget(string name) => _cache.Forget(name);
 

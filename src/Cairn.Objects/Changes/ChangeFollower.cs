@@ -11,4 +11,12 @@ public sealed record ChangeFollower(string Name, long Position, DateTimeOffset S
     /// <summary>It was taken in just now: there is nothing that it was told before.</summary>
     [JsonIgnore]
     public bool IsNew { get; init; }
+
+    /// <summary>Only for the store's own followers: the log has all changes for it from this time on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DateTimeOffset Since { get; init; }
+
+    /// <summary>One of the store's own followers fell too far behind, and has missed changes before Since.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasGap { get; init; }
 }

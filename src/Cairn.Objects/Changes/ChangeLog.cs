@@ -1,6 +1,7 @@
 using System.Text;
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
+using Cairn.Objects.Caching;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Quorum;
 using Cairn.Objects.Rebalance;
@@ -25,8 +26,14 @@ public sealed class ChangeLog
     /// <summary>Every follower is looked at with each change of the document.</summary>
     public const int MostFollowers = 100;
 
+    /// <summary>Begins the names of the followers that are parts of the store.</summary>
+    public const string OwnPrefix = "cairn:";
+
     /// <summary>The followers that are farthest behind are given up when the log gets longer: some GiB on each drive.</summary>
     internal const long MostSegments = 1 << 16;
+
+    /// <summary>Segments. With fewer, a full log would change the document all the time.</summary>
+    private const long SkippedAtOnce = 1024;
 
     private const string Name = "changes";
 
@@ -44,16 +51,22 @@ public sealed class ChangeLog
     // When it was last in vain to ask who follows; 0: it was not.
     private long _failed;
 
-    internal ChangeLog(StoreEngine engine, DocumentCatalog documents, VersionRequirement requirement, bool isAlone)
+    internal ChangeLog(StoreEngine engine, DocumentCatalog documents, VersionRequirement requirement, ICachePeers? peers, bool isAlone)
     {
         _engine = engine;
         _documents = documents;
         _requirement = requirement;
         _isAlone = isAlone;
         Segments = new ChangeSegments(engine);
+        News = new ChangeNews(engine, peers);
+        Own = new OwnFollowers(engine, this);
     }
 
     internal ChangeSegments Segments { get; }
+
+    internal ChangeNews News { get; }
+
+    internal OwnFollowers Own { get; }
 
     /// <summary>Every node knows the log, so that somebody may follow it.</summary>
     internal bool IsPossible => _isAlone || _engine.Layout.LeastVersion >= ProtocolRange.WithChanges;
@@ -65,6 +78,25 @@ public sealed class ChangeLog
         // A node that did not know of it would have nothing noted. Whoever followed first has seen to that, for ever.
         bool wasFollowed = (await _documents.ReadAsync(Name, cancellationToken)).Error == ObjectError.None;
         return wasFollowed ? null : await _requirement.EnsureEverywhereAsync(ProtocolRange.WithChanges, cancellationToken);
+    }
+
+    /// <summary>Takes a part of the store in as a follower, unless it is one. There is no way back to programs without it.</summary>
+    /// <returns>Null: it follows. Otherwise, in a sentence, what is in the way and what to do.</returns>
+    internal async ValueTask<string?> EnsureOwnAsync(string follower, CancellationToken cancellationToken)
+    {
+        if ((await FindStateAsync(cancellationToken)).Value?.Find(follower) is not null)
+        {
+            return null;
+        }
+
+        return await _requirement.EnsureAsync(ProtocolRange.WithUsage, cancellationToken)
+            ?? await AllowAsync(cancellationToken)
+            ?? (await FollowAsync(follower, cancellationToken)).Error switch
+            {
+                ObjectError.None => null,
+                ObjectError.Conflict => $"The change log is busy, or has its {MostFollowers} followers: end one, and try again.",
+                _ => "Too few drives answer: try again.",
+            };
     }
 
     /// <summary>Takes a follower in, from the present end of the log on. One that is there already stays where it is.</summary>
@@ -96,7 +128,11 @@ public sealed class ChangeLog
                     return null;
                 }
 
-                taken = new ChangeFollower(follower, Math.Max(end.Value, state.Trimmed), now) { IsNew = true };
+                taken = new ChangeFollower(follower, Math.Max(end.Value, state.Trimmed), now)
+                {
+                    IsNew = true,
+                    Since = follower.StartsWith(OwnPrefix, StringComparison.Ordinal) ? now : default,
+                };
                 return state.With(taken).Encode();
             },
             cancellationToken);
@@ -202,13 +238,29 @@ public sealed class ChangeLog
     /// <param name="cancellationToken">The next pass sees to it.</param>
     internal async ValueTask GiveUpLapsedAsync(ChangeLogState seen, long last, CancellationToken cancellationToken)
     {
-        DateTimeOffset oldest = _engine.Environment.Time.GetUtcNow() - MostSilence;
+        DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
         if (seen.Followers.Any(IsLapsed))
         {
             await DropAsync(IsLapsed, cancellationToken);
         }
 
-        bool IsLapsed(ChangeFollower follower) => follower.Position < last - MostSegments || follower.Seen < oldest;
+        // Nobody would take the store's own followers in again, so they only lose the oldest part of what waits for them.
+        if (seen.Followers.Any(MustSkip))
+        {
+            await ChangeAsync(state => state with { Followers = [.. state.Followers.Select(Skip)] }, end: 0, cancellationToken);
+        }
+
+        bool IsBehind(ChangeFollower follower) => follower.Position < last - MostSegments;
+
+        bool MustSkip(ChangeFollower follower) => follower.Since != default && IsBehind(follower);
+
+        ChangeFollower Skip(ChangeFollower follower) => MustSkip(follower)
+            ? follower with { Position = last - MostSegments + SkippedAtOnce, Since = now, HasGap = true }
+            : follower;
+
+        bool IsLapsed(ChangeFollower follower) => follower.Since == default
+            ? IsBehind(follower) || now - follower.Seen > MostSilence
+            : follower.Name == ChangeListener.Follower && now - follower.Seen > ChangeListener.MostSilence;
     }
 
     /// <summary>Segments up to a number are removed.</summary>
@@ -223,10 +275,11 @@ public sealed class ChangeLog
         Describe(await _documents.ReadAsync(Name, cancellationToken));
 
     /// <summary>What a drive would note with the commit of a value, if somebody follows.</summary>
-    internal ChangeKind KindOf(RegisterKey key, bool isRemoval, ReadOnlyMemory<byte> body) =>
+    internal ChangeKind KindOf(RegisterKey key, bool isRemoval, bool isAmendment, ReadOnlyMemory<byte> body) =>
         !IsPossible || key.Space != RegisterSpace.Objects ? ChangeKind.None
         : isRemoval ? ChangeKind.Removal
         : VersionRecordCodec.IsDeleteMarker(body.Span) ? ChangeKind.DeleteMarker
+        : isAmendment && (_isAlone || _engine.Layout.LeastVersion >= ProtocolRange.WithUsage) ? ChangeKind.Amendment
         : ChangeKind.Put;
 
     /// <summary>Whether a change that began before the call is to be noted.</summary>
@@ -252,9 +305,10 @@ public sealed class ChangeLog
         Ballot = change.Ballot,
         IsRemoval = change.Kind == ChangeKind.Removal,
         IsDeleteMarker = change.Kind == ChangeKind.DeleteMarker,
+        IsAmendment = change.Kind == ChangeKind.Amendment,
     };
 
-    private async ValueTask<ObjectResult<long>> FindEndAsync(CancellationToken cancellationToken)
+    internal async ValueTask<ObjectResult<long>> FindEndAsync(CancellationToken cancellationToken)
     {
         ObjectResult<ChangeLogState> state = await ReadStateAsync(cancellationToken);
         return state.IsOk ? await Segments.FindEndAsync(state.Value.Trimmed, cancellationToken) : state.Error;

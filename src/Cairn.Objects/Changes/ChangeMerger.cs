@@ -50,10 +50,7 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
     private bool _isEnd;
 
     public Task RunAsync(CancellationToken stopping) => _job.RunAsync(
-        async token => log.IsPossible && (await RemoveAsync(token) | (await IsDueAsync() && await MergeAsync(token)))
-            ? TimeSpan.Zero
-            : Period,
-        stopping);
+        async token => log.IsPossible && await TakeTurnAsync(token) ? TimeSpan.Zero : Period, stopping);
 
     /// <summary>How long notes wait for others to share their segment.</summary>
     /// <remarks>
@@ -116,6 +113,13 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
         }
 
         return isSealed && areDropped && noted.Any(page => page.Value?.Count == PageSize);
+    }
+
+    private async ValueTask<bool> TakeTurnAsync(CancellationToken stopping)
+    {
+        ChangeLogState? state = (await log.FindStateAsync(stopping)).Value;
+        log.Own.Start(state);
+        return await RemoveAsync(state, stopping) | (await IsDueAsync() && await MergeAsync(stopping));
     }
 
     // (1)
@@ -194,6 +198,7 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
             _last = next;
             _merging.Keep();
             Remember(segment);
+            log.News.Announce();
         }
         else
         {
@@ -227,9 +232,9 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
     }
 
     // (6)
-    private async ValueTask<bool> RemoveAsync(CancellationToken stopping)
+    private async ValueTask<bool> RemoveAsync(ChangeLogState? state, CancellationToken stopping)
     {
-        if ((await log.FindStateAsync(stopping)).Value is not { } state || state.Removed >= state.Trimmed)
+        if (state is null || state.Removed >= state.Trimmed)
         {
             _removing.Rest();
             return false;

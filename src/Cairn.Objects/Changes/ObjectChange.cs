@@ -21,6 +21,9 @@ public sealed record ObjectChange
     /// <summary>What was written is a delete marker.</summary>
     public required bool IsDeleteMarker { get; init; }
 
+    /// <summary>Only tags, a lock or the like have changed. False where that is not certain.</summary>
+    public bool IsAmendment { get; init; }
+
     /// <summary>By the clock of the node that made the change.</summary>
     public DateTimeOffset Time => Ballot.Time;
 }

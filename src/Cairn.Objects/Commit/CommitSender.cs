@@ -24,8 +24,8 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     /// <summary>Called for each drive that missed a write.</summary>
     public Action<DriveHandle>? Missed { get; set; }
 
-    /// <summary>What the change log would tell of a value (register, whether it is a removal, body).</summary>
-    public Func<RegisterKey, bool, ReadOnlyMemory<byte>, ChangeKind> KindOf { get; set; } = static (_, _, _) => ChangeKind.None;
+    /// <summary>What the change log would tell of a value (register, whether it is a removal, an amendment, body).</summary>
+    public Func<RegisterKey, bool, bool, ReadOnlyMemory<byte>, ChangeKind> KindOf { get; set; } = static (_, _, _, _) => ChangeKind.None;
 
     /// <summary>Whether somebody follows the change log, so that drives are to note a change that began before.</summary>
     public Func<ValueTask<bool>> IsFollowed { get; set; } = static () => ValueTask.FromResult(false);
@@ -63,7 +63,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
         Start(
             partition,
             new CommitRequest(proposal.Key, proposal.Slot, proposal.Ballot, Tell(partition, missing)),
-            KindOf(proposal.Key, proposal.IsRemoved, proposal.Body),
+            KindOf(proposal.Key, proposal.IsRemoved, proposal.IsAmendment, proposal.Body),
             holders,
             proposal.IsRemoved && missing.IsEmpty);
     }
@@ -79,7 +79,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
         Start(
             partition,
             new CommitRequest(key, group.Entry.Slot, group.Ballot, Tell(partition, missing)),
-            KindOf(key, group.Entry.IsRemoved, group.Entry.Body),
+            KindOf(key, group.Entry.IsRemoved, false, group.Entry.Body),
             group.VotersAtBallot,
             group.Entry.IsRemoved && missing.IsEmpty);
     }
@@ -88,7 +88,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
     public void SendLate(Partition partition, Proposal proposal, int position) => Start(
         partition,
         new CommitRequest(proposal.Key, proposal.Slot, proposal.Ballot, []),
-        KindOf(proposal.Key, proposal.IsRemoved, proposal.Body),
+        KindOf(proposal.Key, proposal.IsRemoved, proposal.IsAmendment, proposal.Body),
         PositionSet.Of(position),
         isForgotten: false);
 

@@ -16,6 +16,9 @@ internal sealed record Proposal
 
     public required Ballot Ballot { get; init; }
 
+    /// <summary>Changes the record of a version whose creation a drive has committed, and so has noted for the change log.</summary>
+    public bool IsAmendment { get; init; }
+
     /// <summary>A version that was not there before; for the null version, a new birth of it.</summary>
     public bool IsNewVersion { get; init; }
 

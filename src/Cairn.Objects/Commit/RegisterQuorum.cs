@@ -219,10 +219,11 @@ internal sealed class RegisterQuorum
         // change of the past: it may stand below versions that were acknowledged long ago.
         Proposal proposal = Proposal.Of(key, draft, prepared.Ballot, keptBirth);
         Check.Invariant(draft.OwnBirth is null || proposal.Birth < proposal.Ballot);
-        bool isNew = !draft.IsRemoval && draft.OwnBirth is null && !IsLive(prepared.Judgement, proposal.Slot);
+        bool isNew = !draft.IsRemoval && draft.OwnBirth is null && FindLive(prepared.Judgement, proposal.Slot) is null;
         return proposal with
         {
             IsNewVersion = proposal.IsNewVersion || isNew,
+            IsAmendment = draft.KeepsBirth && FindLive(prepared.Judgement, proposal.Slot) is { IsCommitted: true },
             ExcludesYounger = prepared.Views!.HasNothingYounger(proposal.Birth),
 
             // A removal tells nothing, so that drives that forget it remember all of it: its writer may ask for it, too.
@@ -230,8 +231,10 @@ internal sealed class RegisterQuorum
         };
     }
 
-    private static bool IsLive(RegisterJudgement state, VersionId slot) =>
-        state.Asked?.Entry.Slot == slot || state.Current?.Entry.Slot == slot;
+    private static ValueGroup? FindLive(RegisterJudgement state, VersionId slot) =>
+        state.Asked?.Entry.Slot == slot ? state.Asked
+        : state.Current?.Entry.Slot == slot ? state.Current
+        : null;
 
     private static ValueGroup? NullVersionOf(PreparedRegister prepared) =>
         prepared.Judgement.Asked is { Entry.Slot.IsNull: true } asked ? asked

@@ -171,6 +171,19 @@ public sealed class DocumentCatalog
         return listed.Error != ObjectError.None ? listed.Error : new DocumentPage(listed.Value.Documents, listed.Value.Next);
     }
 
+    /// <summary>As UpdateAsync, for figures: other nodes are not told, and may find the former content for two more seconds.</summary>
+    /// <returns>Whether the change gave new content; or as all changes.</returns>
+    internal async ValueTask<ObjectResult<bool>> UpdateQuietlyAsync(
+        string name, Func<Document?, byte[]?> change, CancellationToken cancellationToken)
+    {
+        DocumentResult changed = await ChangeAsync(
+            name,
+            present => change(present) is { } content ? Write(content) : MutationDecision.Stop(ObjectError.PreconditionFailed),
+            isAnnounced: false,
+            cancellationToken);
+        return changed.Error is ObjectError.None or ObjectError.PreconditionFailed ? changed.IsOk : changed.Error;
+    }
+
     /// <summary>The next look-up reads the document again.</summary>
     internal void Forget(string name) => _cache.Forget(name);
 
@@ -206,8 +219,12 @@ public sealed class DocumentCatalog
             new RegisterDraft { Slot = VersionId.Null, KeepsBirth = true, Body = DocumentRecordCodec.Encode(record) });
     }
 
+    private ValueTask<DocumentResult> ChangeAsync(
+        string name, Func<Document?, MutationDecision> decide, CancellationToken cancellationToken) =>
+        ChangeAsync(name, decide, isAnnounced: true, cancellationToken);
+
     private async ValueTask<DocumentResult> ChangeAsync(
-        string name, Func<Document?, MutationDecision> decide, CancellationToken cancellationToken)
+        string name, Func<Document?, MutationDecision> decide, bool isAnnounced, CancellationToken cancellationToken)
     {
         RegisterKey key = KeyOf(name);
         if (await _requirement.EnsureAsync(ProtocolRange.WithDocuments, cancellationToken) is { } problem)
@@ -232,7 +249,14 @@ public sealed class DocumentCatalog
         finally
         {
             // Also after a refusal: what was in doubt before is certain now, and others may remember what it has replaced.
-            await _cache.AnnounceAsync(name);
+            if (isAnnounced)
+            {
+                await _cache.AnnounceAsync(name);
+            }
+            else
+            {
+                _cache.Forget(name);
+            }
         }
     }
 }

@@ -10,4 +10,7 @@ public readonly record struct DocumentResult(ObjectError Error, Document? Docume
 {
     [MemberNotNullWhen(true, nameof(Document))]
     public bool IsOk => Error == ObjectError.None;
+
+    /// <summary>The same for a reader to whom a missing document is no error, but null.</summary>
+    internal ObjectResult<Document?> OrNone() => new(Error == ObjectError.NoSuchDocument ? ObjectError.None : Error, Document);
 }

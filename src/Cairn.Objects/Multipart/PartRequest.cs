@@ -11,4 +11,7 @@ public sealed record PartRequest(string Bucket, string Key, string UploadId, int
 {
     /// <summary>The client's key for an upload that is encrypted with one.</summary>
     public CustomerKey? CustomerKey { get; init; }
+
+    /// <summary>The most bytes that the bucket may hold with it; 0: any number.</summary>
+    public long Quota { get; init; }
 }

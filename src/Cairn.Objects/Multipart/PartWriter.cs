@@ -4,6 +4,7 @@ using Cairn.Objects.Commit;
 using Cairn.Objects.Data;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Records;
+using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 
@@ -18,7 +19,7 @@ namespace Cairn.Objects.Multipart;
 /// behind without a part.
 /// </remarks>
 internal sealed class PartWriter(
-    RegisterQuorum registers, DataStore data, BucketWrites buckets, UploadCatalog uploads, ObjectKeys keys)
+    RegisterQuorum registers, DataStore data, BucketWrites buckets, UploadCatalog uploads, ObjectKeys keys, QuotaGuard quotas)
 {
     public async ValueTask<ObjectResult<ObjectPart>> PutAsync(
         PartRequest request, IObjectBody body, CancellationToken cancellationToken)
@@ -42,6 +43,11 @@ internal sealed class PartWriter(
         if (locked != ObjectError.None)
         {
             return locked;
+        }
+
+        if (request.Quota > 0 && await quotas.CheckAsync(id, body.Length ?? 0, request.Quota) is not ObjectError.None and var refused)
+        {
+            return refused;
         }
 
         RegisterKey register = RegisterNames.OfPart(id, key, uploadId, partNumber);

@@ -1,6 +1,7 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Records;
+using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;
 using Cairn.Primitives;
 using Cairn.Primitives.Clocks;
@@ -43,7 +44,8 @@ internal sealed class UploadCompletion(
     BucketWrites buckets,
     UploadCatalog uploads,
     UploadWithdrawal withdrawal,
-    UploadRemover remover)
+    UploadRemover remover,
+    QuotaGuard quotas)
 {
     /// <summary>Attempts that may be lost to other coordinators, or to parts that change, before giving up.</summary>
     private const int MostAttempts = 8;
@@ -149,8 +151,20 @@ internal sealed class UploadCompletion(
             return error;
         }
 
+        return await (request.Quota > 0 ? quotas.WriteAsync(bucket.Id, request.Key, planned.Value.Size, request.Quota, Commit) : Commit());
+
+        ValueTask<ObjectResult<PutReceipt>> Commit() => CommitAsync(bucket, upload, planned.Value, origin, request, cancellationToken);
+    }
+
+    private async ValueTask<ObjectResult<PutReceipt>> CommitAsync(
+        BucketDescription bucket,
+        HeldUpload upload,
+        VersionRecord plan,
+        VersionOrigin? origin,
+        CompleteRequest request,
+        CancellationToken cancellationToken)
+    {
         Ballot version = clock.Next();
-        VersionRecord plan = planned.Value;
         plan = plan with { Fields = plan.Fields.WithDefault(
             origin is { IsNullVersion: true } ? null : bucket.Lock, origin?.Modified ?? version.Time) };
         bool isVersioned = origin is null ? bucket.Versioning == BucketVersioning.Enabled : !origin.IsNullVersion;

@@ -5,6 +5,7 @@ using Cairn.Objects.Data;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
+using Cairn.Objects.Usage;
 using Cairn.Primitives;
 using Cairn.Primitives.Clocks;
 
@@ -25,6 +26,7 @@ internal sealed class VersionWriter(
     ObjectKeys keys,
     OriginWriter origins,
     VersionRequirement requirement,
+    QuotaGuard quotas,
     HybridClock clock)
 {
     public async ValueTask<ObjectResult<PutReceipt>> PutAsync(
@@ -47,11 +49,7 @@ internal sealed class VersionWriter(
         }
 
         RegisterKey register = RegisterNames.OfObject(bucket.Value.Id, request.Key);
-        // The answer is decided again with the write; here it saves reading a body that cannot be stored.
-        ObjectError early = request.Origin is not null
-            ? await origins.CheckAsync(bucket.Value, register, request.Origin, cancellationToken)
-            : request.Condition is not null ? await CheckAsync(register, request.Condition, cancellationToken)
-            : ObjectError.None;
+        ObjectError early = await CheckEarlyAsync(bucket.Value, register, request, body.Length ?? 0, cancellationToken);
         if (early != ObjectError.None)
         {
             return early;
@@ -82,6 +80,7 @@ internal sealed class VersionWriter(
         ObjectError kept = await keys.KeepAsync(register, encryption?.Sealed);
         ObjectResult<PutReceipt> put = !bucket.IsOk ? bucket.Error
             : kept != ObjectError.None ? kept
+            : request.Quota > 0 ? await PutWithinQuotaAsync(bucket.Value, register, request, encryption, staged.Value)
             : await PutAsync(bucket.Value, register, request, encryption, staged.Value);
 
         // With an unknown outcome the data may be a version's by now; if not, the next start of the drives sweeps it.
@@ -98,6 +97,25 @@ internal sealed class VersionWriter(
         return put;
     }
 
+    private static long SizeOf(StagedData bytes, ObjectEncryption? encryption) =>
+        encryption is null ? bytes.Piece.Size : SealedSizes.ContentOf(bytes.Piece.Size);
+
+    // The answer is decided again with the write; here it saves reading a body that cannot be stored.
+    private async ValueTask<ObjectError> CheckEarlyAsync(
+        BucketDescription bucket, RegisterKey register, PutRequest request, long size, CancellationToken cancellationToken)
+    {
+        ObjectError error = request.Origin is not null ? await origins.CheckAsync(bucket, register, request.Origin, cancellationToken)
+            : request.Condition is not null ? await CheckAsync(register, request.Condition, cancellationToken)
+            : ObjectError.None;
+        return error == ObjectError.None && request.Quota > 0 ? await quotas.CheckAsync(bucket.Id, size, request.Quota) : error;
+    }
+
+    // A method of its own, so that puts without a quota allocate no closure.
+    private ValueTask<ObjectResult<PutReceipt>> PutWithinQuotaAsync(
+        BucketDescription bucket, RegisterKey register, PutRequest request, ObjectEncryption? encryption, StagedData bytes) =>
+        quotas.WriteAsync(
+            bucket.Id, request.Key, SizeOf(bytes, encryption), request.Quota, () => PutAsync(bucket, register, request, encryption, bytes));
+
     /// <summary>Commits staged bytes as a new version.</summary>
     private async ValueTask<ObjectResult<PutReceipt>> PutAsync(
         BucketDescription bucket, RegisterKey register, PutRequest request, ObjectEncryption? encryption, StagedData bytes)
@@ -111,7 +129,7 @@ internal sealed class VersionWriter(
         ReadOnlySpan<byte> md5 = bytes.Digest.Md5.Span;
         VersionRecord record = new()
         {
-            Size = encryption is null ? bytes.Piece.Size : SealedSizes.ContentOf(bytes.Piece.Size),
+            Size = SizeOf(bytes, encryption),
             StorageClass = request.StorageClass,
             ETag = ETag.TryParse(request.Origin?.ETag, partCount: 0) ?? encryption?.ETagOf(md5) ?? ETag.Of(md5, partCount: 0),
             Checksum = bytes.Digest.Checksum,

@@ -82,6 +82,9 @@ public sealed class ImportTests(ClientNode node) : ClientSession(node)
             new GetObjectLockConfigurationRequest { BucketName = Bucket });
         Assert.Equal(ObjectLockEnabled.Enabled, locked.ObjectLockConfiguration.ObjectLockEnabled);
 
+        await AdministerAsync("import", Write("quota.zip", ($"{Bucket}/quota.json", """{"quota":2048,"quotatype":"hard"}""")));
+        Assert.Equal("2.0 KiB", (await AdministerAsync("quota", "show", Bucket)).Output.Trim());
+
         ProgramResult unknown = await AdministerAsync("import", Write("unknown.zip", ($"{Bucket}/unheard-of.xml", "<A><B/></A>")));
         Assert.Contains("unheard-of.xml", unknown.Output, StringComparison.Ordinal);
         Assert.Equal(Findings, unknown.ExitCode);

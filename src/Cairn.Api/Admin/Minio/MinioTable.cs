@@ -19,9 +19,17 @@ internal static class MinioTable
         new("CreateMasterKey", "POST", "kms/key/create", "admin:KMSCreateKey", MinioMasterKeys.CreateKeyAsync),
     ];
 
+    private static readonly AdminOperation[] OfQuotas =
+    [
+        new("GetQuota", "GET", "get-bucket-quota", "admin:GetBucketQuota", MinioUsage.GetQuotaAsync),
+        new("SetQuota", "PUT", "set-bucket-quota", "admin:SetBucketQuota", MinioUsage.SetQuotaAsync),
+    ];
+
     public static readonly AdminOperation[] Rows =
     [.. new AdminOperation[]
     {
+        new("GetDataUsage", "GET", "datausageinfo", "admin:DataUsageInfo", MinioUsage.GetUsageAsync),
+        new("GetAccountUsage", "GET", "accountinfo", "s3:ListBucket", MinioUsage.GetAccountAsync) { IsAuthorizedByObject = true },
         new("AddUser", "PUT", "add-user", "admin:CreateUser", MinioUsers.AddAsync),
         new("RemoveUser", "DELETE", "remove-user", "admin:DeleteUser", MinioUsers.RemoveAsync),
         new("SetUserStatus", "PUT", "set-user-status", "admin:EnableUser", MinioUsers.SwitchAsync),
@@ -47,7 +55,7 @@ internal static class MinioTable
         new("ListKeys", "GET", "list-service-accounts", "admin:ListServiceAccounts", MinioKeys.ListAsync),
         new("RevokeSessions", "POST", "revoke-tokens/builtin", "admin:RemoveServiceAccount", MinioKeys.RevokeSessionsAsync),
         new("ListAllKeys", "GET", "list-access-keys-bulk", "admin:ListServiceAccounts", MinioKeys.ListAllAsync),
-    }.Select(row => row with { IsOfAccount = true }), .. OfKeyService];
+    }.Select(row => row with { IsOfAccount = true }), .. OfKeyService, .. OfQuotas];
 
     /// <summary>Clients sign for no region, which no client of S3 does: minio is a bucket name like any other.</summary>
     public static AdminProtocol Protocol { get; } = new(

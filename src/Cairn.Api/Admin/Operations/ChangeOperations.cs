@@ -36,7 +36,7 @@ internal static class ChangeOperations
 
     public static async Task<S3Error?> FollowAsync(AdminCall call)
     {
-        string name = ReadName(call, "name");
+        string name = ReadClientName(call, "name");
 
         // The first follower ends the way back to older releases: not for a bucket whose name is misspelt.
         if (call.Query("bucket") is not null && await FindBucketAsync(call) is { IsOk: false } missing)
@@ -66,7 +66,7 @@ internal static class ChangeOperations
 
     public static async Task<S3Error?> ConfirmAsync(AdminCall call)
     {
-        string follower = ReadName(call, "follower");
+        string follower = ReadClientName(call, "follower");
         long position = ReadPosition(call, "position")
             ?? throw new S3Exception(S3Error.InvalidArgument.Because("position: accepted: the position of an answer to GET changes."));
         return Answer(call, await call.Services.Store.Changes.ConfirmAsync(follower, position, call.Cancellation));
@@ -127,6 +127,12 @@ internal static class ChangeOperations
             ? name
             : throw new S3Exception(S3Error.InvalidArgument.Because(
                 $"{parameter}: accepted: a name for the follower, of {LongestName} characters at most."));
+
+    private static string ReadClientName(AdminCall call, string parameter) =>
+        ReadName(call, parameter) is var name && !name.StartsWith(ChangeLog.OwnPrefix, StringComparison.Ordinal)
+            ? name
+            : throw new S3Exception(S3Error.InvalidArgument.Because(
+                $"{parameter}: names that begin with {ChangeLog.OwnPrefix} belong to the store itself. Choose another one."));
 
     private static long? ReadPosition(AdminCall call, string parameter) => call.Query(parameter) is not { } text
         ? null

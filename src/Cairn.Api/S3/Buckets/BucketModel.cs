@@ -56,6 +56,9 @@ internal sealed record BucketModel
     /// <summary>Null when nothing goes by itself.</summary>
     public LifecycleRules? Lifecycle { get; private init; }
 
+    /// <summary>In bytes; 0: there is none.</summary>
+    public long Quota { get; private init; }
+
     /// <summary>Why nobody can know who may use the bucket; null when the settings were read.</summary>
     public S3Error? Problem { get; private init; }
 
@@ -101,6 +104,7 @@ internal sealed record BucketModel
                 Ownership = ObjectOwnership.Read(settings),
                 Encryption = BucketEncryption.Read(settings),
                 Lifecycle = ReadLifecycle(settings),
+                Quota = BucketQuota.Read(settings),
                 Cors = settings.Find(BucketSetting.Cors.Name) is { } cors ? CorsRules.Read(cors) : null,
             };
         }

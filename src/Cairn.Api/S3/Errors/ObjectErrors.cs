@@ -5,6 +5,9 @@ namespace Cairn.Api.S3.Errors;
 /// <summary>What the store's errors are called in S3.</summary>
 internal static class ObjectErrors
 {
+    /// <exception cref="S3Exception">The result has no value.</exception>
+    public static T OrThrow<T>(this ObjectResult<T> result) => result.IsOk ? result.Value : throw new S3Exception(result.Error.ToS3());
+
     /// <summary>The S3 error for a reason of the store, which must not be None.</summary>
     public static S3Error ToS3(this ObjectError error) => error switch
     {
@@ -36,6 +39,7 @@ internal static class ObjectErrors
             "Write quorum lost: too few drives take writes. Nothing happened; try again."),
         ObjectError.OutcomeUnknown => S3Error.OutcomeUnknown,
         ObjectError.StorageFull => S3Error.StorageFull,
+        ObjectError.QuotaExceeded => S3Error.QuotaExceeded,
         ObjectError.NodesOutdated => S3Error.ServiceUnavailable.Because(
             "Another node runs an older release, which does not know what was to be stored. Update it, and try again."),
         ObjectError.NoMasterKey => S3Error.NotImplemented.Because(

@@ -313,4 +313,7 @@ internal sealed record S3Error(string Code, int Status, string Message)
         "XMinioStorageFull",
         507,
         "Storage backend has reached its minimum free drive threshold. Please delete a few objects to proceed.");
+
+    /// <summary>S3 has no quotas. Clients know MinIO's code, and some compare its message.</summary>
+    public static readonly S3Error QuotaExceeded = new("XMinioAdminBucketQuotaExceeded", 400, "Bucket quota exceeded");
 }

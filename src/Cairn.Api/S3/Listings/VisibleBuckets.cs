@@ -17,12 +17,12 @@ internal static class VisibleBuckets
     /// </summary>
     private const int LookedThrough = 1_000;
 
-    /// <summary>A page of them by name.</summary>
-    public static async Task<ObjectResult<BucketPage>> ListAsync(S3Call call, string prefix, string after, int limit)
+    /// <summary>A page of them by name; with seesAll, of all that the account has.</summary>
+    public static async Task<ObjectResult<BucketPage>> ListAsync(S3Call call, string prefix, string after, int limit, bool seesAll = false)
     {
         Account account = call.Signature.Identity.Account;
         string owner = account.IsStore ? "" : account.Id;
-        bool seesAll = call.Authorize("s3:ListAllMyBuckets", "", "") is null;
+        seesAll |= call.Authorize("s3:ListAllMyBuckets", "", "") is null;
         var visible = new List<BucketDescription>();
         string? next = after;
         for (int size = limit; next is not null && visible.Count <= limit; size = Math.Max(limit, LookedThrough))

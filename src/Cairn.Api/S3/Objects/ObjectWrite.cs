@@ -63,6 +63,7 @@ internal static class ObjectWrite
         request = new PutRequest
         {
             Bucket = call.Bucket,
+            Quota = call.BucketModel.Quota,
             Key = call.Key,
             Metadata = metadata,
             Tags = tags,

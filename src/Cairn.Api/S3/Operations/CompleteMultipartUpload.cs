@@ -50,6 +50,7 @@ internal static class CompleteMultipartUpload
         var request = new CompleteRequest
         {
             Bucket = call.Bucket,
+            Quota = call.BucketModel.Quota,
             Key = call.Key,
             UploadId = uploadId,
             Parts = parts,

@@ -39,7 +39,9 @@ internal static class UploadPart
 
         using RequestBody body = RequestBody.Open(call, claims, UploadChecksum.KeptBy(upload.Value));
         ObjectResult<ObjectPart> result = await call.Store.PutPartAsync(
-            new PartRequest(call.Bucket, call.Key, uploadId, number) { CustomerKey = customerKey }, body, call.Cancellation);
+            new PartRequest(call.Bucket, call.Key, uploadId, number) { CustomerKey = customerKey, Quota = call.BucketModel.Quota },
+            body,
+            call.Cancellation);
         if (!result.IsOk)
         {
             return UploadAddress.ToError(call, result.Error);

@@ -54,7 +54,11 @@ internal static class UploadPartCopy
             return error;
         }
 
-        PartRequest part = new(call.Bucket, call.Key, UploadAddress.IdOf(call), number) { CustomerKey = customerKey };
+        PartRequest part = new(call.Bucket, call.Key, UploadAddress.IdOf(call), number)
+        {
+            CustomerKey = customerKey,
+            Quota = call.BucketModel.Quota,
+        };
         return await KeepAliveAnswer.RunAsync(
             call,
             CopyAsync(call, part, reader, range, UploadChecksum.KeptBy(upload.Value)),

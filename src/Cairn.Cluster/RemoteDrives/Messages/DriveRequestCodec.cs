@@ -328,7 +328,7 @@ internal static class DriveRequestCodec
     private static ChangeKind ReadKind(ref MessageReader reader)
     {
         byte kind = reader.Byte();
-        return kind <= (byte)ChangeKind.Removal
+        return kind <= (byte)ChangeKind.Amendment
             ? (ChangeKind)kind
             : throw new MessageFormatException($"There is no change of kind {kind}.");
     }

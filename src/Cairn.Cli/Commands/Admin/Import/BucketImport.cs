@@ -1,12 +1,13 @@
 using System.Text;
 using System.Xml;
 using System.Xml.Linq;
+using Cairn.Client.Admin;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Commands.Admin.Import;
 
 /// <summary>Makes the buckets that are missing, and gives them their settings by the requests that any client of S3 would send.</summary>
-internal sealed class BucketImport(S3Client client, ImportReport report)
+internal sealed class BucketImport(S3Client client, AdminClient admin, ImportReport report)
 {
     private const string Versioning = "versioning.xml";
     private const string Lock = "object-lock.xml";
@@ -51,6 +52,14 @@ internal sealed class BucketImport(S3Client client, ImportReport report)
                         () => client.PutBucketSettingAsync(bucket, setting, document, cancellationToken),
                         () => client.HasBucketSettingAsync(bucket, setting, cancellationToken));
                 }
+            }
+
+            if (documents.Remove("quota.json", out byte[]? quota))
+            {
+                await report.TryAsync(
+                    $"quota of bucket {bucket}",
+                    () => admin.SetQuotaAsync(bucket, MinioQuota.Parse(quota), cancellationToken),
+                    async () => (await admin.GetQuotaAsync(bucket, cancellationToken)).Size > 0);
             }
 
             if (documents.Remove(Lifecycle))

@@ -41,7 +41,7 @@ internal static class ImportCommand
             {
                 await (archive.HasIdentities
                     ? new IdentityImport(admin, report).RunAsync(archive, cancellationToken)
-                    : new BucketImport(s3, report).RunAsync(archive, cancellationToken));
+                    : new BucketImport(s3, admin, report).RunAsync(archive, cancellationToken));
             }
 
             return report.End();

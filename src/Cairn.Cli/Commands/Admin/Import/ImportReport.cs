@@ -35,7 +35,7 @@ internal sealed class ImportReport(TextWriter output)
             output.WriteLine($"present  {SafeText.Of(name)}");
             return true;
         }
-        catch (Exception failure) when (failure is AdminException or S3Exception)
+        catch (Exception failure) when (failure is AdminException or S3Exception or FormatException)
         {
             Refuse(name, failure.Message);
             return false;

@@ -1,0 +1,93 @@
+using System.CommandLine;
+using System.Globalization;
+using Cairn.Cli.Commands.Admin.Identities;
+using Cairn.Cli.Output;
+using Cairn.Client.Admin;
+
+namespace Cairn.Cli.Commands.Admin;
+
+/// <summary><c>cairn admin usage</c>: how much buckets and prefixes hold.</summary>
+internal static class UsageCommand
+{
+    public static Command Build()
+    {
+        var command = new CommandWithExamples(
+            "usage",
+            "Shows size, objects and growth of all buckets, or of a prefix.",
+            [
+                new("All buckets", "cairn admin usage --endpoint http://node1:9000"),
+                new("A folder", "cairn admin usage photos/2026/ --endpoint http://node1:9000"),
+            ])
+        {
+            Notes = "Sizes include old versions, but neither parity nor unfinished uploads.",
+        };
+        Argument<string?> target = new("BUCKET/PREFIX") { Description = "By default all buckets.", Arity = ArgumentArity.ZeroOrOne };
+        Option<bool> keep = new("--keep")
+        {
+            Description = "Keep the figures of all buckets from now on. This ends the way back to releases that do not.",
+        };
+        Option<bool> json = NamedCommand.Json();
+        command.Add(target);
+        command.Add(keep);
+        command.Add(json);
+        AdminAction.Set(command, "admin usage", async (parsed, endpoint, cancellationToken) =>
+        {
+            using var client = new AdminClient(endpoint);
+            if (parsed.GetValue(keep))
+            {
+                await client.KeepUsageAsync(cancellationToken);
+            }
+
+            if (parsed.GetValue(target)?.Split('/', 2) is { } path)
+            {
+                PrefixReport prefix = await client.GetUsageAsync(path[0], path.ElementAtOrDefault(1) ?? "", cancellationToken);
+                IdentityOutput.Write(prefix, AdminJson.Default.PrefixReport, parsed.GetValue(json), Write);
+            }
+            else
+            {
+                BucketsReport all = await client.ListBucketsAsync("", cancellationToken);
+                IdentityOutput.Write(all, AdminJson.Default.BucketsReport, parsed.GetValue(json), Write);
+            }
+
+            return ExitCodes.Success;
+        });
+        return command;
+    }
+
+    private static void Write(BucketsReport report, TextWriter output)
+    {
+        var table = new TextTable("BUCKET", "SIZE", "OBJECTS", "VERSIONS", "30 DAYS", "QUOTA");
+        foreach (BucketReport bucket in report.Buckets)
+        {
+            string growth = bucket.Growth is { } bytes ? (bytes < 0 ? "-" : "+") + Size(Math.Abs(bytes)) : "-";
+            UsageFigures? usage = bucket.Usage;
+            table.Add(bucket.Name, Size(usage?.Size), Count(usage?.Objects), Count(usage?.Versions), growth, Size(bucket.Quota));
+        }
+
+        table.Write(output);
+        if (!report.IsKept)
+        {
+            output.WriteLine("For growth, and for the size of large buckets, run 'cairn admin usage --keep' once.");
+        }
+        else if (report.Buckets.Any(bucket => bucket.Usage is null))
+        {
+            output.WriteLine("Buckets without a size are still being counted, or you may not list them.");
+        }
+    }
+
+    private static void Write(PrefixReport report, TextWriter output)
+    {
+        UsageFigures usage = report.Usage;
+        var table = new TextTable("SIZE", "CURRENT", "OBJECTS", "VERSIONS", "NEW IN 30 DAYS");
+        table.Add(Size(usage.Size), Size(usage.CurrentSize), Count(usage.Objects), Count(usage.Versions), Size(report.RecentSize));
+        table.Write(output);
+        if (!report.IsComplete)
+        {
+            output.WriteLine("There is more than one request can count. If you have not yet, run 'cairn admin usage --keep'.");
+        }
+    }
+
+    private static string Size(long? bytes) => bytes is null ? "-" : ByteSize.Format(bytes.Value);
+
+    private static string Count(long? count) => count?.ToString("N0", CultureInfo.InvariantCulture) ?? "-";
+}

@@ -1,0 +1,88 @@
+using Cairn.Objects.Documents;
+using Cairn.Objects.Quorum;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Usage;
+
+/// <summary>Brings the range table and the summary of one bucket up to date, or nearer to it.</summary>
+/// <remarks>
+/// Steps: (1) read the table; (2) mark the ranges of changed keys stale; (3) count some stale ranges; (4) write the table, unless
+/// somebody else has written it since (1); (5) write the summary, unless it is of a later table.
+/// Concurrency: another node may be counting a range while a key of it changes. So (4) happens even where all marks were set already:
+/// it makes that node's write fail.
+/// </remarks>
+internal sealed class BucketRecount(StoreEngine engine, DocumentCatalog documents, int smallestRange)
+{
+    /// <summary>Ranges grow with their bucket, so that it has about so many at most.</summary>
+    private const int MostRanges = 1000;
+
+    /// <summary>Then other buckets get their turn, and what was counted is saved.</summary>
+    private const int RangesAtOnce = 16;
+
+    /// <returns>What was written; null: another node came in between, and the changes are not recorded.</returns>
+    /// <exception cref="IOException">Too few drives answer.</exception>
+    public async Task<UsageSummary?> RunAsync(BucketId bucket, long epoch, IEnumerable<byte[]> changed, CancellationToken stopping)
+    {
+        Document? seen = (await documents.ReadAsync(RangeTable.NameOf(bucket), stopping)).OrNone().Demand(); // (1)
+        RangeTable before = seen?.Decode(UsageCodec.DecodeTable) ?? RangeTable.Uncounted;
+        HashSet<int> touched = [.. changed.Select(key => RangeTable.IndexOf(before.Ranges, key))]; // (2)
+        List<KeyRange> ranges =
+        [
+            .. before.Ranges.Select((range, index) =>
+                before.Epoch != epoch || touched.Contains(index) ? range with { IsStale = true } : range),
+        ];
+
+        long size = Math.Max(smallestRange, before.Totals.Entries / MostRanges);
+        byte[] cursor = await CountAsync(new RangeCounter(engine, bucket, []), ranges, before.Cursor, size, stopping); // (3)
+        RangeTable table = new RangeTable(before.Generation + 1, epoch, cursor, ranges).Compact(size);
+        ObjectResult<bool> written = await documents.UpdateQuietlyAsync( // (4)
+            RangeTable.NameOf(bucket), present => present?.Version == seen?.Version ? UsageCodec.Encode(table) : null, stopping);
+        if (!written.Demand())
+        {
+            return null;
+        }
+
+        int today = DayBytes.DayOf(engine.Environment.Time.GetUtcNow());
+        UsageSummary? summary = null;
+        written = await documents.UpdateQuietlyAsync( // (5)
+            UsageSummary.NameOf(bucket),
+            present =>
+            {
+                UsageSummary? former = present?.Decode(UsageCodec.DecodeSummary);
+                summary = UsageSummary.Of(table, former, today);
+                return former?.Generation > table.Generation ? null : UsageCodec.Encode(summary);
+            },
+            stopping);
+        written.Demand();
+        return summary;
+    }
+
+    private static async ValueTask<byte[]> CountAsync(
+        RangeCounter counter, List<KeyRange> ranges, byte[] cursor, long size, CancellationToken stopping)
+    {
+        for (int done = 0; done < RangesAtOnce; done++)
+        {
+            int index = ranges.FindIndex(RangeTable.IndexOf(ranges, cursor), range => range.IsStale);
+            index = index >= 0 ? index : ranges.FindIndex(range => range.IsStale);
+            if (index < 0)
+            {
+                break;
+            }
+
+            // A range may grow to twice the size before it is cut, or each new key would split a sliver off a full one.
+            KeyRange former = ranges[index];
+            long enough = former.WasCounted && former.Totals.Entries < 2 * size ? 2 * size : size;
+            (KeyRange counted, byte[]? next) =
+                (await counter.CountAsync(former.From, RangeTable.EndOf(ranges, index), enough, stopping)).Demand();
+            ranges[index] = counted;
+            if (next is not null)
+            {
+                ranges.Insert(index + 1, former with { From = next, Totals = former.Totals.Minus(counted.Totals), Written = [] });
+            }
+
+            cursor = RangeTable.EndOf(ranges, index) ?? [];
+        }
+
+        return cursor;
+    }
+}

@@ -1,0 +1,82 @@
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Usage;
+
+/// <summary>The writes to one bucket that this node has admitted and that no count has seen yet.</summary>
+/// <remarks>Concurrency: any thread.</remarks>
+internal sealed class QuotaLedger
+{
+    /// <summary>Beyond so many, the finished writes of each range are joined into one.</summary>
+    private const int MostClaims = 10_000;
+
+    /// <summary>The log tells of a write long before this. A range that is not stale by then has it, whatever its stamp says.</summary>
+    private static readonly TimeSpan LongestLag = TimeSpan.FromMinutes(5);
+
+    private static readonly TimeSpan SettlePeriod = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private List<(byte[] Key, long Bytes, Ballot Stamp)> _written = [];
+    private RangeTable _table = RangeTable.Uncounted;
+    private DateTimeOffset _settled;
+    private long _writtenBytes;
+    private long _reservedBytes;
+
+    /// <summary>Whether nothing was asked for so long that the ledger can be dropped.</summary>
+    public bool IsIdle(DateTimeOffset now)
+    {
+        lock (_gate)
+        {
+            return _reservedBytes == 0 && _settled != default && now - _settled > LongestLag;
+        }
+    }
+
+    /// <summary>Whether bytes fit beside the counted ones and those of this ledger; reserves them if asked.</summary>
+    public bool Fits(RangeTable table, long bytes, long quota, bool reserves, DateTimeOffset now)
+    {
+        lock (_gate)
+        {
+            if (table.Generation > _table.Generation || now - _settled > SettlePeriod)
+            {
+                (_table, _settled) = (table.Generation > _table.Generation ? table : _table, now);
+                _written.RemoveAll(write => IsCounted(write.Key, write.Stamp));
+                _writtenBytes = _written.Sum(write => write.Bytes);
+            }
+
+            bool fits = bytes <= quota - _table.Totals.Bytes - _writtenBytes - _reservedBytes;
+            _reservedBytes += fits && reserves ? bytes : 0;
+            return fits;
+        }
+    }
+
+    /// <summary>Ends a reservation.</summary>
+    /// <param name="key">Of the object.</param>
+    /// <param name="bytes">As reserved.</param>
+    /// <param name="stamp">Drawn before the write began; null: the write failed.</param>
+    public void Release(byte[] key, long bytes, Ballot? stamp)
+    {
+        lock (_gate)
+        {
+            _reservedBytes -= bytes;
+            if (stamp is { } written && !IsCounted(key, written))
+            {
+                _written.Add((key, bytes, written));
+                _writtenBytes += bytes;
+            }
+
+            if (_written.Count > MostClaims)
+            {
+                _written =
+                [
+                    .. _written.GroupBy(write => RangeTable.IndexOf(_table.Ranges, write.Key))
+                        .Select(same => same.MaxBy(write => write.Stamp) with { Bytes = same.Sum(write => write.Bytes) }),
+                ];
+            }
+        }
+    }
+
+    private bool IsCounted(byte[] key, Ballot stamp)
+    {
+        KeyRange range = _table.Ranges[RangeTable.IndexOf(_table.Ranges, key)];
+        return range.Counted > stamp || (!range.IsStale && _settled - stamp.Time > LongestLag);
+    }
+}

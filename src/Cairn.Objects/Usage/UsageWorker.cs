@@ -1,0 +1,116 @@
+using System.Text;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Changes;
+using Cairn.Objects.Documents;
+using Cairn.Objects.Quorum;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Usage;
+
+/// <summary>Follows the change log, and has the buckets counted again where they have changed.</summary>
+/// <remarks>
+/// Failure: the log is confirmed only when the range tables have its changes, so any node can go on after a crash.
+/// See: docs/design/usage.md.
+/// </remarks>
+internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents, ChangeLog log, UsageCatalog catalog)
+{
+    /// <summary>Bounds the keys in memory to 16 MiB. The log gets so many segments in a minute of steady writes.</summary>
+    private const int MostSegments = 256;
+
+    /// <summary>Buckets in one step that have stale ranges and no new changes.</summary>
+    private const int MostResumed = 32;
+
+    /// <summary>The worker rests so many times as long as it has worked: it takes a twentieth of the time.</summary>
+    private const int Rest = 19;
+
+    /// <summary>The same while a bucket has no figures yet, for which somebody waits.</summary>
+    private const int FirstRest = 3;
+
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
+
+    /// <summary>A step that was slow because drives were must not leave quotas without figures for long.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
+
+    /// <summary>The log does not tell of deleted buckets.</summary>
+    private static readonly TimeSpan SurveyPeriod = TimeSpan.FromHours(1);
+
+    private readonly TimeProvider _time = engine.Environment.Time;
+    private List<BucketId> _stale = [];
+    private long _confirmed = -1;
+    private long _surveyed;
+
+    public async ValueTask<TimeSpan?> TakeStepAsync(ChangeFollower follower, CancellationToken stopping)
+    {
+        // A position that this worker did not confirm is another node's, which may have left stale ranges.
+        if (follower.Position != _confirmed || _time.GetElapsedTime(_surveyed) > SurveyPeriod)
+        {
+            _stale = await SurveyAsync(follower.Since.UtcTicks, stopping);
+            (_confirmed, _surveyed) = (follower.Position, _time.GetTimestamp());
+        }
+
+        long started = _time.GetTimestamp();
+        (ILookup<BucketId, byte[]> changed, long position) = await ReadLogAsync(follower, stopping);
+        BucketId[] buckets = [.. changed.Select(keys => keys.Key).Union(_stale.Take(MostResumed))];
+        BucketRecount recount = new(engine, documents, catalog.SmallestRange);
+        bool isFirstCount = false;
+        foreach (BucketId bucket in buckets)
+        {
+            if (await recount.RunAsync(bucket, follower.Since.UtcTicks, changed[bucket], stopping) is not { } summary)
+            {
+                return ShortestPause;
+            }
+
+            isFirstCount |= summary.History.Length == 0;
+            _stale.Remove(bucket);
+            _stale.AddRange(summary.IsStale ? [bucket] : []);
+        }
+
+        long pause = _time.GetElapsedTime(started).Ticks * (isFirstCount ? FirstRest : Rest);
+        if (position > follower.Position && await log.ConfirmAsync(follower.Name, position, stopping) == ObjectError.None)
+        {
+            _confirmed = position;
+        }
+
+        return buckets.Length == 0 ? null
+            : position - follower.Position >= MostSegments ? ShortestPause
+            : TimeSpan.FromTicks(Math.Clamp(pause, isFirstCount ? 0 : ShortestPause.Ticks, LongestPause.Ticks));
+    }
+
+    private async ValueTask<(ILookup<BucketId, byte[]>, long)> ReadLogAsync(ChangeFollower follower, CancellationToken stopping)
+    {
+        List<(BucketId Bucket, byte[] Key)> changed = [];
+        ChangePage page = new([], follower.Position);
+        do
+        {
+            page = (await log.ReadAsync(follower.Name, page.Position, stopping)).Demand();
+            foreach (ObjectChange change in page.Changes.Where(change => !change.IsAmendment))
+            {
+                // A count is stamped later than the writes that caused it, whatever the clocks say: quotas rely on it.
+                engine.Clock.Observe(change.Ballot);
+                changed.Add((change.Bucket, Encoding.UTF8.GetBytes(change.Key)));
+            }
+        }
+        while (page.Changes.Count > 0 && page.Position - follower.Position < MostSegments);
+
+        return (changed.ToLookup(change => change.Bucket, change => change.Key), page.Position);
+    }
+
+    /// <summary>Finds the buckets that need a count, and removes the figures of deleted ones.</summary>
+    private async ValueTask<List<BucketId>> SurveyAsync(long epoch, CancellationToken stopping)
+    {
+        // In this order: a summary whose bucket is missing afterwards is not that of a new bucket.
+        Dictionary<BucketId, UsageSummary> summaries = (await catalog.ListSummariesAsync(stopping)).Demand();
+        IReadOnlyList<BucketEntry> entries = await new BucketWalk(engine.Quorum).TryListAsync(stopping)
+            ?? throw new IOException("Too few drives answer to list the buckets.");
+        BucketId[] buckets = [.. entries.Where(entry => entry.Record is not null).Select(entry => entry.Record!.Id)];
+        foreach (BucketId gone in buckets.Length == entries.Count ? summaries.Keys.Except(buckets) : [])
+        {
+            if ((await documents.DeleteAsync(RangeTable.NameOf(gone), stopping)).OrNone().IsOk)
+            {
+                await documents.DeleteAsync(UsageSummary.NameOf(gone), stopping);
+            }
+        }
+
+        return [.. buckets.Where(bucket => summaries.GetValueOrDefault(bucket) is not { IsStale: false } known || known.Epoch != epoch)];
+    }
+}

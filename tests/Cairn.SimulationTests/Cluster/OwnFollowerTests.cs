@@ -1,0 +1,87 @@
+using Cairn.Objects;
+using Cairn.Objects.Listing;
+using Cairn.Objects.Usage;
+using Cairn.Objects.Versions;
+using Cairn.Testing.Simulation;
+using Cairn.Testing.Simulation.Clusters;
+using Cairn.Testing.Simulation.Stores;
+using Cairn.Testing.Simulation.Stores.Mutations;
+using Xunit;
+
+namespace Cairn.SimulationTests.Cluster;
+
+/// <summary>What rests on the change log stays right though the node that does the work dies in the middle of it.</summary>
+public sealed class OwnFollowerTests
+{
+    private const string Bucket = "bucket";
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    [Fact]
+    public void Sizes_are_exact_without_the_first_node_and_after_its_return() => Run(async (cluster, client) =>
+    {
+        foreach (SimNode node in cluster.Nodes)
+        {
+            node.Store!.Usage.SmallestRange = 2;
+        }
+
+        await WriteAsync(cluster, "before", 20);
+        Assert.Null(await client.CallAsync(store => store.Usage.KeepAsync(default).AsTask()));
+        await Task.WhenAll(WriteAsync(cluster, "during", 20), KillFirstAsync(cluster));
+        await AwaitExactAsync();
+        await Task.WhenAll(WriteAsync(cluster, "before", 30), cluster.StartAllAsync(Patience));
+        await AwaitExactAsync();
+
+        async Task AwaitExactAsync()
+        {
+            IReadOnlyList<ObjectDescription> listed = (await client.CallAsync(
+                store => store.ListVersionsAsync(new VersionQuery { Bucket = Bucket }, default).AsTask())).Value!.Versions;
+            long bytes = listed.Sum(version => version.Size);
+            UsageTotals expected = new(bytes, bytes, listed.Count, listed.Count, 0);
+            UsageTotals? found = null;
+            for (TimeSpan end = cluster.World.Now + Patience; found != expected && cluster.World.Now < end;)
+            {
+                await cluster.World.DelayAsync(TimeSpan.FromSeconds(1));
+                found = (await client.CallAsync(store => store.Usage.FindAllAsync(default).AsTask()))?[0].Totals;
+            }
+
+            Assert.Equal(expected, found);
+        }
+    });
+
+    private static void Run(Func<SimCluster, SimNode, Task> steps)
+    {
+        for (ulong seed = 0; seed < 2; seed++)
+        {
+            World world = new(seed);
+            world.Run(async () =>
+            {
+                SimCluster cluster = new(world, nodes: 3, drivesPerNode: 2, StoreMutation.None);
+                await cluster.StartAllAsync(Patience);
+                Assert.True(await cluster.TryAwaitAsync(() => cluster.IsWhole, Patience), cluster.Condition());
+                Assert.True((await cluster.Nodes[^1].CallAsync(store => store.CreateBucketAsync(Bucket, default).AsTask())).IsOk);
+                await steps(cluster, cluster.Nodes[^1]);
+            });
+        }
+    }
+
+    private static async Task KillFirstAsync(SimCluster cluster)
+    {
+        await cluster.World.DelayAsync(SimRandom.Named(cluster.World.Seed, "kill").Between(TimeSpan.Zero, TimeSpan.FromSeconds(2)));
+        cluster.HoldDown(cluster.Nodes[0]);
+        cluster.Nodes[0].Kill(losesPower: true);
+    }
+
+    private static async Task WriteAsync(SimCluster cluster, string folder, int count)
+    {
+        SimRandom random = SimRandom.Named(cluster.World.Seed, folder);
+        Contents contents = new();
+        for (int number = 0; number < count;)
+        {
+            using SimBody body = new(cluster.World, random, contents.Create(count + number), breaks: false);
+            PutRequest request = new() { Bucket = Bucket, Key = $"{folder}/{number}" };
+            ObjectResult<PutReceipt> put = await cluster.Nodes[^1].CallAsync(store => store.PutAsync(request, body, default).AsTask());
+            number += put.IsOk ? 1 : 0;
+            await cluster.World.DelayAsync(TimeSpan.FromMilliseconds(100));
+        }
+    }
+}
