@@ -15,6 +15,8 @@ internal static class AdminCommand
         command.Add(VerdictCommand.Build());
         command.Add(MetricsCommand.Build());
         command.Add(CapacityCommand.Build());
+        command.Add(UsageCommand.Build());
+        command.Add(QuotaCommand.Build());
         command.Add(HealCommand.Build());
         command.Add(ChangesCommand.Build());
         command.Add(RestartCommand.Build());
