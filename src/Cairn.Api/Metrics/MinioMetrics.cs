@@ -177,10 +177,10 @@ internal static class MinioMetrics
 
     private static bool IsOnline(NodeStatus node) => node.State == "active";
 
-    private static double TotalBytes(MetricReading reading) =>
+    private static double? TotalBytes(MetricReading reading) =>
         reading.Drives.Sum(entry => (double)((entry.Drive.UsedBytes + entry.Drive.FreeBytes) ?? 0));
 
-    private static double FreeBytes(MetricReading reading) => reading.Drives.Sum(entry => (double)(entry.Drive.FreeBytes ?? 0));
+    private static double? FreeBytes(MetricReading reading) => reading.Drives.Sum(entry => (double)(entry.Drive.FreeBytes ?? 0));
 
     private static double DataShare(MetricReading reading) =>
         1 - ((double)reading.Cluster.Layout.StandardParity / reading.Cluster.Layout.Width);

@@ -49,7 +49,7 @@ internal sealed class MirrorCommand
         return command;
     }
 
-    private async Task<int> RunAsync(ParseResult parsed, S3ClientOptions from, CancellationToken cancellationToken)
+    private async Task<int> RunAsync(ParseResult parsed, S3ClientOptions home, CancellationToken cancellationToken)
     {
         if (!Uri.TryCreate(parsed.GetValue(_target), UriKind.Absolute, out Uri? url)
             || url is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" })
@@ -63,9 +63,9 @@ internal sealed class MirrorCommand
             return await FailAsync(ExitCodes.Usage, $"set {KeyVariable} and {SecretVariable} to a credential of the target");
         }
 
-        using S3Client sourceClient = new(from);
+        using S3Client sourceClient = new(home);
         using S3Client targetClient = new(
-            from with { Endpoint = url, AccessKey = key, SecretKey = secret, Region = parsed.GetValue(_region) ?? from.Region });
+            home with { Endpoint = url, AccessKey = key, SecretKey = secret, Region = parsed.GetValue(_region) ?? home.Region });
         var source = MirrorSide.Parse(sourceClient, parsed.GetRequiredValue(_source));
         var target = MirrorSide.Parse(targetClient, Uri.UnescapeDataString(url.AbsolutePath));
         if (source.Bucket.Length == 0 || target.Bucket.Length == 0)
@@ -82,7 +82,7 @@ internal sealed class MirrorCommand
             await target.ListAsync(cancellationToken).AnyAsync(cancellationToken);
             subject = "";
             if ((Contains(source, target) || Contains(target, source))
-                && (from.Endpoint.Authority == url.Authority || await source.IsAlsoAtAsync(targetClient, cancellationToken)))
+                && (home.Endpoint.Authority == url.Authority || await source.IsAlsoAtAsync(targetClient, cancellationToken)))
             {
                 return await FailAsync(ExitCodes.Usage, "SOURCE and TARGET overlap in one store; choose another bucket or folder");
             }
@@ -93,7 +93,7 @@ internal sealed class MirrorCommand
                 return await mirror.CompareAsync(cancellationToken) is [] ? ExitCodes.Success : ExitCodes.Findings;
             }
 
-            using AdminClient log = new(from);
+            using AdminClient log = new(home);
             string pair = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{source} {url.Authority}/{target}")))[..12];
             await new MirrorWatch(mirror, log, source.Bucket, $"mirror-{pair}/{source.Bucket}", Console.Error).RunAsync(cancellationToken);
             return ExitCodes.Success;

@@ -71,8 +71,7 @@ internal sealed class ServerOptionsValidator
             ConsoleAddress = ReadConsoleAddress(address),
             MetricsAddress = _options[ServerSettings.MetricsAddress] is null ? null : ReadAddress(ServerSettings.MetricsAddress),
             AreMetricsOpen = ReadChoice(ServerSettings.MetricsAccess, "token", "jwt", "public") == "public",
-            Otlp = _options[ServerSettings.OtlpEndpoint] is null ? null : new OtlpOptions(
-                ReadReceiver(ServerSettings.OtlpEndpoint), ReadNumber(ServerSettings.OtlpTracePercent, 0, 100)),
+            Otlp = ReadOtlp(),
             RootCredential = ReadRootCredential(),
             RootPasswordFile = _options.FileOf(ServerSettings.RootPassword),
             OldRootPassword = _options[ServerSettings.OldRootPassword],
@@ -448,6 +447,10 @@ internal sealed class ServerOptionsValidator
         string key = provider.Key.Length == 0 ? setting.Key : setting.EnvironmentName + provider.Key;
         _problems.Add($"{key}: {found}; accepted: {setting.Accepted}");
     });
+
+    private OtlpOptions? ReadOtlp() => _options[ServerSettings.OtlpEndpoint] is null
+        ? null
+        : new OtlpOptions(ReadReceiver(ServerSettings.OtlpEndpoint), ReadNumber(ServerSettings.OtlpTracePercent, 0, 100));
 
     private Uri ReadReceiver(Setting setting)
     {

@@ -10,7 +10,7 @@ namespace Cairn.Api.Admin.Operations;
 internal static class GetMetricHistory
 {
     public static readonly JsonTopic<HistoryRange, HistoryExcerpt> Topic =
-        new("metrics", HistoryJson.Default.HistoryRange, HistoryJson.Default.HistoryExcerpt);
+        new("metrics", static () => (HistoryJson.Default.HistoryRange, HistoryJson.Default.HistoryExcerpt));
 
     private const int DefaultSeconds = 3600;
 
