@@ -1,12 +1,15 @@
-import { expect, it, onTestFinished } from 'vitest';
+import type { Browser } from 'playwright-core';
+import { afterAll, expect, it } from 'vitest';
 import { findings, openBrowser, openPage, picture, signIn } from './browser.ts';
 import { Store } from './nodes.ts';
 
+let store: Store;
+let browser: Browser;
+
+afterAll(() => Promise.all([browser?.close(), store?.end()]));
+
 it('drains a drive, and shows the move to its end', { timeout: 300_000 }, async () => {
-  const store = await Store.start(4, 2);
-  onTestFinished(() => store.end());
-  const browser = await openBrowser();
-  onTestFinished(() => browser.close());
+  [store, browser] = await Promise.all([Store.start(4, 2), openBrowser()]);
   const address = store.nodes[0]!.console;
   const { page, faults } = await openPage(browser);
   await signIn(page, `${address}/cluster/layout`);

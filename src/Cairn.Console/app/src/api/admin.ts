@@ -42,6 +42,12 @@ const get = <R>(path: string, signal?: AbortSignal) => call<R>('GET', path, unde
 const post = <R = void>(path: string, body?: unknown) => call<R>('POST', path, body);
 const remove = (path: string) => call<void>('DELETE', path);
 
+/** Screens number drives by their order, and people expect drive 2 to be /data2. */
+function sortDrives(cluster: T.Cluster): T.Cluster {
+  cluster.nodes.forEach(n => n.drives.sort((a, b) => (a.path ?? '').localeCompare(b.path ?? '', 'en', { numeric: true })));
+  return cluster;
+}
+
 /** The admin API of the store, one function for each request. Failures are {@link ApiError}. */
 export const admin = {
   session: () => get<T.Session>('session'),
@@ -54,7 +60,7 @@ export const admin = {
     get<T.MetricHistory>(`metrics${query(question)}`, signal),
   capacity: (signal?: AbortSignal) => get<T.Capacity>('capacity', signal),
   /** With the background work and the drives' paths of all nodes; a silent node takes two seconds. */
-  cluster: (signal?: AbortSignal) => get<T.Cluster>('cluster?jobs=all', signal),
+  cluster: (signal?: AbortSignal) => get<T.Cluster>('cluster?jobs=all', signal).then(sortDrives),
   restart: () => post<{ instance: string }>('restart'),
 
   heal: (signal?: AbortSignal) => get<T.Heal>('heal', signal),
