@@ -45,8 +45,9 @@ trap 'rm -rf "$unfinished"' EXIT
 folder=$unfinished/cairn
 
 # Intermediate files of their own: the runtime-specific restore must not disturb the development build's.
+# Analyzers take half the time of a build, and ./test.sh runs them.
 dotnet publish src/Cairn.Server/Cairn.Server.csproj -c Release --nologo -v quiet -r "linux-$platform" --self-contained \
-  -p:PublishReadyToRun=true -p:DebugType=none -p:GenerateDocumentationFile=true \
+  -p:RunAnalyzers=false -p:PublishReadyToRun=true -p:DebugType=none -p:GenerateDocumentationFile=true \
   -p:ArtifactsPath="$PWD/artifacts/publish" -o "$folder"
 rm -f "$folder"/*.xml "$folder"/*.pdb
 

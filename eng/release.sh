@@ -15,7 +15,7 @@ source=$(mktemp -d)
 trap 'rm -rf "$source"' EXIT
 git archive "$commit" | tar -x -C "$source"
 # ContinuousIntegrationBuild stays off: it looks for a git repository.
-env -u CI dotnet build "$source/src/Cairn.Server/Cairn.Server.csproj" -c Release --nologo -v quiet >&2
+env -u CI dotnet build "$source/src/Cairn.Server/Cairn.Server.csproj" -c Release --nologo -v quiet -p:RunAnalyzers=false >&2
 mkdir -p "$(dirname "$output")"
 rm -rf "$output.new"
 cp -r "$source/artifacts/bin/Cairn.Server/release" "$output.new"

@@ -20,6 +20,7 @@ internal static class HttpArea
         new EncryptedRow("encrypted-gets", "get", Clients: 4),
         new EncryptedRow("encrypted-secure-put", "put", Clients: 4) { IsSecure = true },
         new EncryptedRow("encrypted-secure-gets", "get", Clients: 4) { IsSecure = true },
+        new ChangeLogRow(),
         new ListingRow(),
         new MemoryRow(),
         new StartRow(),

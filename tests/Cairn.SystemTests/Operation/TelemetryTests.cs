@@ -64,7 +64,7 @@ public sealed class TelemetryTests
         await Eventually.HoldsAsync(() => Got("metrics", "cairn_drive_free_bytes", "cairn_request_duration_seconds", "CreateBucket"));
         await Eventually.HoldsAsync(() => node.CountInLog("collector takes metrics again") > 0);
         Assert.Equal(0, await node.StopAsync());
-        await Eventually.HoldsAsync(() => Got("logs", "Cairn.Server", "Draining"));
+        await Eventually.HoldsAsync(() => Got("logs", "Cairn.Server", "requests in flight"));
 
         bool Got(string signal, params string[] texts) => received.Any(request =>
             request.Path == $"ours /otlp/v1/{signal}" && texts.All(text => request.Body.Contains(text, StringComparison.Ordinal)));
