@@ -63,6 +63,7 @@ internal static class SessionOperations
                 User = identity.Name,
                 Account = identity.Account.Id,
                 IsRoot = identity.Kind == IdentityKind.Root,
+                Endpoint = call.Services.PublicAddress?.GetLeftPart(UriPartial.Authority),
                 End = identity.Session!.Expires,
                 Actions = FindActions(call.Request, identity.Account),
             },

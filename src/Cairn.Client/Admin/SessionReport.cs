@@ -12,6 +12,9 @@ public sealed record SessionReport
     /// <summary>The root of the account.</summary>
     public required bool IsRoot { get; init; }
 
+    /// <summary>Where programs reach the S3 API; null if the node does not know.</summary>
+    public string? Endpoint { get; init; }
+
     /// <summary>From then on one has to sign in again.</summary>
     public required DateTimeOffset End { get; init; }
 

@@ -5,6 +5,8 @@ export interface Session {
   account?: string;
   isRoot: boolean;
   end: string;
+  /** Where programs reach the S3 API. */
+  endpoint?: string;
   /** Admin actions that the caller is allowed, such as admin:ServerInfo. */
   actions: string[];
 }

@@ -18,7 +18,7 @@ export function Running() {
     <>
       <button type="button" popoverTarget={id} className={css.button} aria-label={`${sum} running`}>
         <span className={css.ring} aria-hidden />
-        {sum}
+        {sum}{' '}
         <span className={css.word}>running</span>
       </button>
       <div id={id} popover="auto" className={css.list}>

@@ -120,12 +120,12 @@ export function Copy({ text, label = 'Copy' }: { text: string; label?: string })
   );
 }
 
-/** A command that does the same as the screen. */
-export function Command({ children }: { children: string }) {
+/** A command that does the same as the screen. `copied` is its real text where the shown one masks a secret. */
+export function Command({ children, copied = children }: { children: string; copied?: string }) {
   return (
     <div className={css.command}>
       <pre>{children}</pre>
-      <Copy text={children} label="Copy the command" />
+      <Copy text={copied} label="Copy the command" />
     </div>
   );
 }

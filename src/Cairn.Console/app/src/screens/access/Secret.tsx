@@ -1,24 +1,21 @@
-import { useState } from 'react';
+import { useState, type ReactNode } from 'react';
 import type { KeyReceipt } from '../../api/types';
 import { IconDownload, IconEye, IconEyeOff } from '../../icons';
 import { Copy } from '../../parts/Answers';
 import { Button, IconButton } from '../../parts/Button';
 import { Buttons, Dialog } from '../../parts/Dialog';
 import { Note } from '../../parts/State';
+import { saveBlob } from '../objects/download';
 import css from './Access.module.css';
 
 /** The only time that a secret is seen. It is masked, since somebody may look over the shoulder. */
-export function Secret({ receipt, onClose }: { receipt: KeyReceipt; onClose: () => void }) {
+export function Secret({ receipt, onClose, children }: { receipt: KeyReceipt; onClose: () => void; children?: ReactNode }) {
   const [isShown, show] = useState(false);
   const { accessKey = '', secretKey = '' } = receipt;
   const save = () => {
     // The form that the command line of AWS and many other programs read.
     const text = `[default]\naws_access_key_id = ${accessKey}\naws_secret_access_key = ${secretKey}\n`;
-    const link = document.createElement('a');
-    link.href = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));
-    link.download = `${accessKey}.credentials`;
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
+    saveBlob(new Blob([text], { type: 'text/plain' }), `${accessKey}.credentials`);
   };
 
   return (
@@ -41,6 +38,7 @@ export function Secret({ receipt, onClose }: { receipt: KeyReceipt; onClose: () 
           <Copy text={secretKey} label="Copy the secret key" />
         </dd>
       </dl>
+      {children}
       <Buttons>
         <Button kind="main" icon={<IconDownload size={18} />} onClick={save}>
           Download

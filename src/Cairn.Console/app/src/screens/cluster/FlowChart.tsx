@@ -36,7 +36,7 @@ export function FlowChart({ flows, figure }: { flows: Flow[]; figure: (shards: n
   const scale = 230 / all;
   const [from, to] = [stack(flows, 'from', scale), stack(flows, 'to', scale)];
   const height = Math.max(...[from, to].map(side => side.at(-1)!.y + Math.max(side.at(-1)!.height, 10))) + 8;
-  const [left, right] = [130, Width - 150];
+  const [left, right] = [190, Width - 198];
   const bands = to.flatMap((target, i) =>
     from.flatMap(source => {
       const flow = flows.find(f => f.from === source.name && f.to === target.name);
@@ -89,4 +89,4 @@ export function FlowChart({ flows, figure }: { flows: Flow[]; figure: (shards: n
   );
 }
 
-const short = (name: string) => (name.length > 14 ? `${name.slice(0, 13)}…` : name);
+const short = (name: string) => (name.length > 16 ? `${name.slice(0, 15)}…` : name);

@@ -1,8 +1,7 @@
-import { s3Xml } from '../../api/s3';
 import { time, utc } from '../../format';
 import { Facts } from '../../parts/Panel';
 import { TagEditor } from '../buckets/TagEditor';
-import { checked, copySource } from './parts';
+import { copyObject } from './copy';
 import css from './Details.module.css';
 
 /** Headers that come with an object as they were stored; all others are entries of its users. */
@@ -53,13 +52,7 @@ export function Metadata({
   const entries = readMetadata(headers);
   const save = async (next: [string, string][]) => {
     // S3 changes metadata by copying an object onto itself.
-    const changed = {
-      ...metadataHeaders(next),
-      'x-amz-copy-source': copySource(bucket, objectKey),
-      'x-amz-metadata-directive': 'REPLACE',
-      ...(storageClass === null ? {} : { 'x-amz-storage-class': storageClass }),
-    };
-    checked(await s3Xml('PUT', bucket, objectKey, {}, { headers: changed }));
+    await copyObject(bucket, { key: objectKey }, objectKey, { ...metadataHeaders(next), 'x-amz-metadata-directive': 'REPLACE' });
     onChanged();
   };
 

@@ -1,26 +1,22 @@
+import { useState } from 'react';
 import { bytes, count } from '../../format';
-import { IconDownload, IconTrash, IconX } from '../../icons';
+import { IconDownload, IconFolder, IconTag, IconTrash, IconX } from '../../icons';
+import { zip, type Chosen } from './bulk';
+import { BulkDialog } from './BulkDialog';
 import { download } from './download';
-import type { Row } from './listing';
-import { selectedRows, type Selection } from './selection';
+import { selectedRows } from './selection';
 import css from './Objects.module.css';
 
-/** Browsers ask before they save several files, and more of them would be a nuisance. */
-const MostDownloads = 10;
-
-export function SelectionBar({
-  bucket,
-  rows,
-  selection,
-  onClear,
-  onDelete,
-}: {
-  bucket: string;
-  rows: Row[];
-  selection: Selection;
+interface Props {
+  chosen: Chosen;
   onClear: () => void;
   onDelete: () => void;
-}) {
+  onChanged: () => void;
+}
+
+export function SelectionBar({ chosen, onClear, onDelete, onChanged }: Props) {
+  const { question, rows, selection } = chosen;
+  const [deed, ask] = useState<'Move' | 'Tag' | null>(null);
   const objects = selectedRows(rows, selection);
   const hasFolders = selection.isAll || objects.length < selection.keys.size;
   const size = objects.reduce((n, o) => n + o.size, 0);
@@ -29,18 +25,33 @@ export function SelectionBar({
       ? 'Everything here'
       : `Everything but ${count(selection.keys.size)}`
     : `${count(selection.keys.size)} selected`;
+  const only = !hasFolders && objects.length === 1 ? objects[0] : undefined;
+  if (deed !== null) {
+    const begun = (work: Promise<void>) => {
+      onClear();
+      void work.then(onChanged);
+    };
+    return <BulkDialog deed={deed} chosen={chosen} onClose={() => ask(null)} onBegun={begun} />;
+  }
+
   return (
     <div className={css.selection} role="region" aria-label="Selection">
       <strong>
         {what}
         {!hasFolders && <em>, {bytes(size)}</em>}
       </strong>
-      {!hasFolders && objects.length <= MostDownloads && (
-        <button type="button" onClick={() => objects.forEach(o => download(bucket, o.key))}>
-          <IconDownload size={18} />
-          Download
-        </button>
-      )}
+      <button type="button" onClick={() => (only ? download(question.bucket, only.key) : void zip(chosen))}>
+        <IconDownload size={18} />
+        {only ? 'Download' : 'Download as ZIP'}
+      </button>
+      <button type="button" onClick={() => ask('Move')}>
+        <IconFolder size={18} />
+        Move
+      </button>
+      <button type="button" onClick={() => ask('Tag')}>
+        <IconTag size={18} />
+        Tag
+      </button>
       <button type="button" onClick={onDelete}>
         <IconTrash size={18} />
         Delete

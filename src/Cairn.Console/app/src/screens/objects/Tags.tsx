@@ -5,15 +5,17 @@ import { tagging } from '../buckets/bucket';
 import { TagEditor } from '../buckets/TagEditor';
 import css from './Details.module.css';
 
+export async function readTags(bucket: string, key: string, version: string | null, signal: AbortSignal) {
+  const xml = await s3Xml('GET', bucket, key, { tagging: '', versionId: version }, { signal });
+  return (xml.first('TagSet')?.all('Tag') ?? []).map((t): [string, string] => [t.text('Key') ?? '', t.text('Value') ?? '']);
+}
+
 export function Tags({ bucket, objectKey, version }: { bucket: string; objectKey: string; version: string | null }) {
   const client = useQueryClient();
   const queryKey = ['object', bucket, objectKey, 'tags', version];
   const tags = useQuery({
     queryKey,
-    queryFn: async ({ signal }) => {
-      const xml = await s3Xml('GET', bucket, objectKey, { tagging: '', versionId: version }, { signal });
-      return (xml.first('TagSet')?.all('Tag') ?? []).map((t): [string, string] => [t.text('Key') ?? '', t.text('Value') ?? '']);
-    },
+    queryFn: ({ signal }) => readTags(bucket, objectKey, version, signal),
   });
   return (
     <section className={css.section}>

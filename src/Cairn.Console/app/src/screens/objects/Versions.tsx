@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { ApiError } from '../../api/request';
-import { deleteObjects, listVersions, s3, s3Xml, type Version } from '../../api/s3';
+import { deleteObjects, listVersions, s3, type Version } from '../../api/s3';
 import { bytes, counted, time, utc } from '../../format';
 import { IconHistory, IconTrash } from '../../icons';
 import { Button, IconButton, Link } from '../../parts/Button';
@@ -10,7 +10,7 @@ import { Tag } from '../../parts/State';
 import { toast } from '../../parts/toasts';
 import { bucketSettingsPath } from '../../routes';
 import { useRules } from '../bucket-settings/useRules';
-import { checked, copySource } from './parts';
+import { copyObject } from './copy';
 import css from './Details.module.css';
 
 /**
@@ -44,7 +44,7 @@ export function useVersions(bucket: string, key: string) {
 
 /** Copies an old version on top. Nothing is lost by it: what was current becomes an old version. */
 async function restore(bucket: string, key: string, version: string): Promise<void> {
-  checked(await s3Xml('PUT', bucket, key, {}, { headers: { 'x-amz-copy-source': copySource(bucket, key, version) } }));
+  await copyObject(bucket, { key, version }, key);
 }
 
 export function Versions({

@@ -15,3 +15,11 @@ export function download(bucket: string, key: string): void {
   link.download = nameOf(key);
   link.click();
 }
+
+export function saveBlob(content: Blob, name: string): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(content);
+  link.download = name;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
+}

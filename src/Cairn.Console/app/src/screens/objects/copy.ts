@@ -1,0 +1,24 @@
+import { s3, s3Xml } from '../../api/s3';
+import { checked, copySource } from './parts';
+
+/** S3 gives a copy neither the encryption nor the storage class of its source, unless the request repeats them. */
+const Repeated = ['x-amz-server-side-encryption', 'x-amz-server-side-encryption-aws-kms-key-id', 'x-amz-storage-class'];
+
+/** Copies an object inside its bucket, and answers the ETag that the source had. */
+export async function copyObject(
+  bucket: string,
+  from: { key: string; version?: string },
+  to: string,
+  more: Record<string, string> = {},
+): Promise<string> {
+  const source = (await s3('HEAD', bucket, from.key, { versionId: from.version }, { cache: 'no-store' })).headers;
+  const etag = source.get('etag')!;
+  const headers = {
+    ...Object.fromEntries(Repeated.filter(name => source.has(name)).map(name => [name, source.get(name)!])),
+    'x-amz-copy-source': copySource(bucket, from.key, from.version),
+    'x-amz-copy-source-if-match': etag,
+    ...more,
+  };
+  checked(await s3Xml('PUT', bucket, to, {}, { headers }));
+  return etag;
+}
