@@ -1,6 +1,7 @@
 using Cairn.Api.Admin;
 using Cairn.Api.Admin.Minio;
 using Cairn.Api.Audit;
+using Cairn.Api.Events;
 using Cairn.Api.Health;
 using Cairn.Api.Metrics;
 using Cairn.Api.Requests;
@@ -46,6 +47,7 @@ public sealed class ApiEndpoint
             new Authenticator(parts.Options, parts.Credentials, parts.Time),
             new HostStyle(parts.Options.Domains))
         {
+            Listeners = new BucketListeners(parts.Serving, parts.Credentials.Identities),
             Audit = parts.Audit is null
                 ? null
                 : new AuditTrail(parts.Audit, parts.Cluster.Deployment, parts.Cluster.OwnNode, parts.Time),

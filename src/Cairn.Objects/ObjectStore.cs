@@ -10,6 +10,7 @@ using Cairn.Objects.Commit;
 using Cairn.Objects.Data;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Events;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
@@ -90,6 +91,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _settings = new BucketSettingsCatalog(_catalog, Documents);
         Usage = new UsageCatalog(engine, Documents, Changes, _catalog);
         QuotaGuard quotas = new(engine, Usage);
+        Events = new EventCatalog(engine, Documents, Changes, _catalog, _settings);
         _bucketRemoval = new BucketRemoval(
             registers, _catalog, _settings, new BucketGates(engine), new VacancyCheck(engine), uploadRemover);
         _buckets = new BucketWrites(_catalog, _bucketRemoval);
@@ -158,6 +160,9 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>Sizes of buckets and prefixes.</summary>
     public UsageCatalog Usage { get; }
+
+    /// <summary>Tells webhooks and listeners of new and removed objects.</summary>
+    public EventCatalog Events { get; }
 
     /// <summary>Makes a bucket. BucketAlreadyExists carries the existing one.</summary>
     public ValueTask<ObjectResult<BucketDescription>> CreateBucketAsync(

@@ -30,6 +30,7 @@ internal static class AdminTable
         new("KeepUsage", "POST", AdminPaths.Usage, UsageOperations.Action, UsageOperations.KeepAsync),
         new("GetQuota", "GET", AdminPaths.Quota, "admin:GetBucketQuota", QuotaOperations.GetAsync),
         new("SetQuota", "PUT", AdminPaths.Quota, "admin:SetBucketQuota", QuotaOperations.PutAsync),
+        new("ListEventTargets", "GET", AdminPaths.EventTargets, "admin:ServerInfo", ListEventTargets.HandleAsync),
         new("GetLayout", "GET", AdminPaths.Layout, "admin:PoolInfo", LayoutOperations.GetAsync),
         new("PlanLayout", "POST", AdminPaths.LayoutPlan, "admin:PoolInfo", LayoutOperations.PlanAsync),
         new("ApplyLayout", "POST", AdminPaths.LayoutApply, "admin:Rebalance", LayoutOperations.ApplyAsync),

@@ -1,4 +1,4 @@
-using System.Net.Http.Headers;
+using Cairn.Api.Http;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Api.Audit;
@@ -25,18 +25,7 @@ internal sealed class AuditWebhook : IAsyncDisposable
         _queue = queue;
         _time = time;
         _logger = logger;
-        _http = new HttpClient(new SocketsHttpHandler
-        {
-            // The address is what the operator wrote, and nobody else's word changes it.
-            AllowAutoRedirect = false,
-            UseProxy = false,
-            UseCookies = false,
-            // A name that moved to another address is noticed.
-            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-        })
-        {
-            Timeout = AuditLimits.AnswerTime,
-        };
+        _http = WebhookClient.Create(AuditLimits.AnswerTime);
         _work = Task.Run(WorkAsync);
     }
 
@@ -120,27 +109,13 @@ internal sealed class AuditWebhook : IAsyncDisposable
         return size;
     }
 
-    private async Task<string?> PostAsync(ReadOnlyMemory<byte> lines)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Post, _options.Address) { Content = new ReadOnlyMemoryContent(lines) };
-        request.Content.Headers.ContentType = new MediaTypeHeaderValue(
-            _options.BatchSize == 1 ? "application/json" : "application/x-ndjson");
-        if (_options.Authorization is { } authorization)
-        {
-            request.Headers.TryAddWithoutValidation("Authorization", authorization);
-        }
-
-        try
-        {
-            using HttpResponseMessage response = await _http.SendAsync(
-                request, HttpCompletionOption.ResponseHeadersRead, _end.Token);
-            return response.IsSuccessStatusCode ? null : $"it answered {(int)response.StatusCode}";
-        }
-        catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
-        {
-            return failure is HttpRequestException ? failure.Message : "it did not answer in time";
-        }
-    }
+    private Task<string?> PostAsync(ReadOnlyMemory<byte> lines) => WebhookClient.PostAsync(
+        _http,
+        _options.Address,
+        _options.Authorization,
+        lines,
+        _options.BatchSize == 1 ? "application/json" : "application/x-ndjson",
+        _end.Token);
 
     private async Task<bool> PauseAsync(TimeSpan pause)
     {

@@ -1,3 +1,5 @@
+using Cairn.Api.Http;
+
 namespace Cairn.Api.Audit;
 
 /// <summary>Where records are sent, and how.</summary>
@@ -12,8 +14,7 @@ public sealed record AuditWebhookOptions(Uri Address, string? Token, int BatchSi
     /// <summary>The address without what may be secret in it.</summary>
     internal string Name => Address.GetLeftPart(UriPartial.Path);
 
-    /// <summary>As MinIO has it: a token of one word is a bearer's, and two words are the whole header.</summary>
-    internal string? Authorization => Token is null || Token.Contains(' ', StringComparison.Ordinal) ? Token : $"Bearer {Token}";
+    internal string? Authorization => WebhookClient.AuthorizationOf(Token);
 
     /// <summary>Reads an address.</summary>
     public static bool TryParseAddress(string text, out Uri? address) =>

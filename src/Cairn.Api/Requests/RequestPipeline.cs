@@ -6,7 +6,6 @@ using Cairn.Api.S3.Cors;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Routing;
 using Cairn.Objects.Data;
-using Cairn.Objects.Quorum;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
@@ -33,8 +32,8 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
     /// <summary>Answers one request.</summary>
     public async Task HandleAsync(HttpContext context, IRequestEndpoint endpoint)
     {
-        using ClientTime.Use serving = endpoint.UsesDrives ? services.Store.Clients.Enter() : default;
         using var call = new S3Call(services, context, _ids.Next());
+        call.UseOfDrives = endpoint.UsesDrives ? services.Store.Clients.Enter() : default;
         using RequestMeter.Use metered = services.Meter.Begin(call);
         call.ResetResponse();
         S3Error? error;

@@ -1,5 +1,6 @@
 using Cairn.Api.Admin;
 using Cairn.Api.Audit;
+using Cairn.Api.Events;
 using Cairn.Api.S3.Authentication;
 using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Buckets;
@@ -11,6 +12,7 @@ using Cairn.Api.S3.Routing;
 using Cairn.Api.Sts;
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Quorum;
 using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Identities;
@@ -46,6 +48,11 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
     public Md5Combiner GetMd5(long? length) => services.GetMd5(length);
 
     public Authenticator Authenticator => services.Authenticator;
+
+    public BucketListeners Listeners => services.Listeners;
+
+    /// <summary>Slows rebuilds down until the request ends.</summary>
+    public ClientTime.Use UseOfDrives { private get; set; }
 
     public RawTarget Target { get; set; }
 
@@ -167,8 +174,16 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
         FormHeaders.Replace(Request.Headers, form);
     }
 
+    /// <summary>For a request that mostly waits from now on.</summary>
+    public void EndUseOfDrives()
+    {
+        UseOfDrives.Dispose();
+        UseOfDrives = default;
+    }
+
     public void Dispose()
     {
+        EndUseOfDrives();
         Audit?.End(this);
         _headers?.Dispose();
     }

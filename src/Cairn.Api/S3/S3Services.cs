@@ -1,4 +1,6 @@
 using Cairn.Api.Audit;
+using Cairn.Api.Events;
+using Cairn.Api.Health;
 using Cairn.Api.Metrics;
 using Cairn.Api.S3.Authentication;
 using Cairn.Api.S3.Routing;
@@ -22,6 +24,8 @@ internal sealed record S3Services(
     /// pieces of large ones, which are hashed when nobody else needs the processor.
     /// </summary>
     public Md5Combiner GetMd5(long? length) => length <= SmallBody ? _small : _large;
+
+    public BucketListeners Listeners { get; init; } = new(new ServingState(), identities: null);
 
     /// <summary>Counts requests.</summary>
     public RequestMeter Meter { get; } = new(Time);

@@ -43,4 +43,8 @@ public sealed partial class AdminClient
         using HttpResponseMessage response = await SendAsync(
             Request(HttpMethod.Put, AdminPaths.Quota, body).With("bucket", bucket), cancellationToken);
     }
+
+    /// <summary>The receivers of events, and how the delivery to each stands.</summary>
+    public Task<EventTargetReport[]> ListEventTargetsAsync(CancellationToken cancellationToken) => SendAsync(
+        Request(HttpMethod.Get, AdminPaths.EventTargets), AdminJson.Default.EventTargetReportArray, cancellationToken);
 }

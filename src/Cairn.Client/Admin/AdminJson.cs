@@ -13,6 +13,7 @@ namespace Cairn.Client.Admin;
 [JsonSerializable(typeof(ChangesReport))]
 [JsonSerializable(typeof(ClusterStatus))]
 [JsonSerializable(typeof(EncryptionStatus))]
+[JsonSerializable(typeof(EventTargetReport[]))]
 [JsonSerializable(typeof(FollowerReport))]
 [JsonSerializable(typeof(FollowerReport[]))]
 [JsonSerializable(typeof(HealReport))]

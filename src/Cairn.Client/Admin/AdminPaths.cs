@@ -54,6 +54,9 @@ public static class AdminPaths
     /// <summary>GET and PUT with ?bucket=: <see cref="QuotaSetting"/>.</summary>
     public const string Quota = "quota";
 
+    /// <summary>GET: a list of <see cref="EventTargetReport"/>.</summary>
+    public const string EventTargets = "events/targets";
+
     /// <summary>GET: <see cref="EncryptionStatus"/>.</summary>
     public const string Encryption = "encryption";
 

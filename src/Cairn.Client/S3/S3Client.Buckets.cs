@@ -44,9 +44,10 @@ public sealed partial class S3Client
             using HttpResponseMessage response = await SendAsync(
                 new S3Request(HttpMethod.Get, bucket).With(setting, ""), cancellationToken);
 
-            // Only this one has an answer where nothing was set.
-            return setting != "versioning"
-                || (await response.Content.ReadAsStringAsync(cancellationToken)).Contains("<Status>", StringComparison.Ordinal);
+            // Only these have an answer where nothing was set.
+            string? sign = setting switch { "versioning" => "<Status>", "notification" => "<Event>", _ => null };
+            return sign is null
+                || (await response.Content.ReadAsStringAsync(cancellationToken)).Contains(sign, StringComparison.Ordinal);
         }
         catch (S3Exception missing) when (missing.Status == HttpStatusCode.NotFound)
         {

@@ -114,7 +114,11 @@ internal sealed class VersionWriter(
     private ValueTask<ObjectResult<PutReceipt>> PutWithinQuotaAsync(
         BucketDescription bucket, RegisterKey register, PutRequest request, ObjectEncryption? encryption, StagedData bytes) =>
         quotas.WriteAsync(
-            bucket.Id, request.Key, SizeOf(bytes, encryption), request.Quota, () => PutAsync(bucket, register, request, encryption, bytes));
+            bucket.Id,
+            request.Key,
+            SizeOf(bytes, encryption),
+            request.Quota,
+            () => PutAsync(bucket, register, request, encryption, bytes));
 
     /// <summary>Commits staged bytes as a new version.</summary>
     private async ValueTask<ObjectResult<PutReceipt>> PutAsync(

@@ -2,6 +2,7 @@ using System.Reflection;
 using Cairn.Api;
 using Cairn.Api.Admin;
 using Cairn.Api.Audit;
+using Cairn.Api.Events;
 using Cairn.Api.Health;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Lifecycle;
@@ -102,6 +103,7 @@ internal sealed class Node : IAsyncDisposable
             ObjectStore store = formation.Store;
             DriveLog driveLog = new(logger, drives.Bays);
             driveLog.Follow(store);
+            store.Events.Start(model.Webhooks, NotificationDocument.Find);
             masterKeys.Follow(store.Documents);
             await StartAsync(new MasterKeyWatch(
                 new MasterKeyFile(model), masterKeys, new MasterKeyRotation(store, environment.Time), formation.Jobs, environment, logger),

@@ -1,4 +1,5 @@
 using Cairn.Api.Audit;
+using Cairn.Api.Events;
 using Cairn.Api.Http;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Cluster.Membership;
@@ -115,6 +116,8 @@ internal sealed record ServerModel
 
     /// <summary>Whose users may have temporary keys.</summary>
     public required IReadOnlyList<OpenIdOptions> OpenId { get; init; }
+
+    public required IReadOnlyList<EventWebhook> Webhooks { get; init; }
 
     /// <summary>Null: no directory vouches for users.</summary>
     public LdapOptions? Ldap { get; init; }

@@ -36,16 +36,13 @@ public sealed class ForeignSigningTests(S3Server server)
     [Theory]
     [InlineData("")]
     [InlineData("&ping=10&prefix=&suffix=")]
-    public async Task Listening_for_events_is_signed_in_the_order_of_the_values_and_not_there(string more)
+    public async Task Listening_for_events_is_signed_in_the_order_of_the_values(string more)
     {
         string bucket = await server.NewBucketAsync();
         string events = "events=s3%3AObjectCreated%3A%2A&events=s3%3AObjectAccessed%3A%2A" + more;
-        foreach (string path in (string[])[$"/{bucket}/", "/"])
-        {
-            RawResponse got = await SendAsync("GET", path, events, events);
-            Assert.Equal((501, "NotImplemented"), (got.Status, got.Code));
-            Assert.Contains("List the bucket", got.Text, StringComparison.Ordinal);
-        }
+        RawResponse got = await SendAsync("GET", "/", events, events);
+        Assert.Equal((501, "NotImplemented"), (got.Status, got.Code));
+        Assert.Equal("NoSuchBucket", (await SendAsync("GET", $"/{bucket}-not/", events, events)).Code);
 
         string other = "events=s3%3AObjectAccessed%3A%2A&events=s3%3AObjectRemoved%3A%2A" + more;
         Assert.Equal("SignatureDoesNotMatch", (await SendAsync("GET", $"/{bucket}/", events, other)).Code);

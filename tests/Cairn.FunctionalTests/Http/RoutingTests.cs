@@ -36,7 +36,6 @@ public sealed class RoutingTests(S3Server server)
     [InlineData("GET", "accelerate")]
     [InlineData("GET", "replication")]
     [InlineData("GET", "website")]
-    [InlineData("GET", "notification")]
     [InlineData("GET", "inventory&id=1")]
     [InlineData("PUT", "logging")]
     [InlineData("DELETE", "website")]

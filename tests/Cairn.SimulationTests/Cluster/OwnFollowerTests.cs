@@ -48,11 +48,35 @@ public sealed class OwnFollowerTests
         }
     });
 
+    [Fact]
+    public void Events_that_waited_on_a_killed_node_are_sent_by_the_next() => Run(async (cluster, client) =>
+    {
+        SimEventTarget target = new();
+        foreach (SimNode node in cluster.Nodes)
+        {
+            target.Attach(node.Store!);
+        }
+
+        Assert.Null(await client.CallAsync(store => store.Events.EnsureQueueAsync(target.Name, default).AsTask()));
+        await WriteAsync(cluster, "calm", 10);
+        await AwaitKeysAsync(10);
+        Assert.Equal(10, target.Received.Count);
+
+        target.IsAway = true;
+        await WriteAsync(cluster, "waiting", 20);
+        await Task.WhenAll(WriteAsync(cluster, "during", 20), KillFirstAsync(cluster));
+        target.IsAway = false;
+        await AwaitKeysAsync(50);
+
+        async Task AwaitKeysAsync(int count) =>
+            Assert.True(await cluster.TryAwaitAsync(() => target.Received.DistinctBy(told => told.Change.Key).Count() == count, Patience));
+    });
+
     private static void Run(Func<SimCluster, SimNode, Task> steps)
     {
         for (ulong seed = 0; seed < 2; seed++)
         {
-            World world = new(seed);
+            World world = new(seed) { ExpectsFailure = failure => failure is IOException };
             world.Run(async () =>
             {
                 SimCluster cluster = new(world, nodes: 3, drivesPerNode: 2, StoreMutation.None);

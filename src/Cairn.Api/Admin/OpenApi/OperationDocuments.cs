@@ -37,6 +37,7 @@ internal static class OperationDocuments
             ["KeepUsage"] = (null, null, []),
             ["GetQuota"] = (null, Cluster.QuotaSetting, ["bucket"]),
             ["SetQuota"] = (Cluster.QuotaSetting, null, ["bucket"]),
+            ["ListEventTargets"] = (null, Cluster.EventTargetReportArray, []),
             ["TryLifecycle"] = (null, Cluster.LifecycleForecast, ["bucket", "from"]),
             ["TryLifecycleDraft"] = (null, Cluster.LifecycleForecast, ["bucket", "from"]),
             ["CreateShare"] = (Cluster.ShareRequest, Cluster.ShareReceipt, []),

@@ -1,4 +1,5 @@
 using System.Text;
+using Cairn.Api.Events;
 using Cairn.Api.S3.Bodies;
 using Cairn.Api.S3.Cors;
 using Cairn.Api.S3.Encryption;
@@ -19,8 +20,8 @@ namespace Cairn.Api.S3.Buckets;
 /// </remarks>
 /// <param name="Name">Under which it is kept; never to be changed.</param>
 /// <param name="Missing">The answer where it was never set.</param>
-/// <param name="Parse">Reads what a client sent, and returns what is kept. Throws S3Exception.</param>
-internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, ReadOnlyMemory<byte>, string> Parse)
+/// <param name="Parse">Reads what a client sent, and returns what is kept (null: nothing). Throws S3Exception.</param>
+internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, ReadOnlyMemory<byte>, string?> Parse)
 {
     public static readonly BucketSetting Policy = new("policy", S3Error.NoSuchBucketPolicy, BucketPolicy.Parse)
     {
@@ -51,6 +52,13 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
     public static readonly BucketSetting Lifecycle =
         new("lifecycle", S3Error.NoSuchLifecycleConfiguration, LifecycleDocument.Parse);
 
+    public static readonly BucketSetting Notification =
+        new(NotificationDocument.Name, S3Error.InternalError, static (_, document) => NotificationDocument.Parse(document))
+        {
+            FindDefault = static _ => NotificationDocument.Render([]),
+            PrepareAsync = NotificationDocument.PrepareAsync,
+        };
+
     public string ContentType { get; private init; } = "application/xml";
 
     /// <summary>Of the answer to a client that has put it.</summary>
@@ -76,7 +84,11 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
             return S3Error.MissingRequestBody;
         }
 
-        string text = Parse(call, document);
+        if (Parse(call, document) is not { } text)
+        {
+            return await UpdateAsync(call, settings => settings.With(Name, null));
+        }
+
         if (PrepareAsync is not null && await PrepareAsync(call, text) is { } problem)
         {
             return problem;

@@ -277,8 +277,18 @@ internal static class BucketOperations
             Level,
             "metadataJournalTable",
             "s3:UpdateBucketMetadataJournalTableConfiguration"),
-        new("GetBucketNotificationConfiguration", "GET", Level, "notification", "s3:GetBucketNotification"),
-        new("PutBucketNotificationConfiguration", "PUT", Level, "notification", "s3:PutBucketNotification"),
+        new("GetBucketNotificationConfiguration", "GET", Level, "notification", "s3:GetBucketNotification")
+        {
+            Handler = BucketSetting.Notification.GetAsync,
+        },
+        new("PutBucketNotificationConfiguration", "PUT", Level, "notification", "s3:PutBucketNotification")
+        {
+            Missing = "other targets than webhooks; other events than created and removed objects",
+            Heeds = KnownInputs.Body,
+            // No test event is sent in any case.
+            Ignores = ["x-amz-skip-destination-validation"],
+            Handler = BucketSetting.Notification.PutAsync,
+        },
         new("GetObjectLockConfiguration", "GET", Level, "object-lock", "s3:GetBucketObjectLockConfiguration")
         {
             Handler = GetObjectLockConfiguration.HandleAsync,
@@ -345,7 +355,9 @@ internal static class BucketOperations
         new("DeleteBucketWebsite", "DELETE", Level, "website", "s3:DeleteBucketWebsite"),
         new("ListenBucketNotification", "GET", Level, "events", "s3:ListenBucketNotification")
         {
-            Alternative = ServiceOperations.InsteadOfListening,
+            Missing = "other events than created and removed objects",
+            Heeds = ["ping", "prefix", "suffix"],
+            Handler = static call => call.Listeners.HandleAsync(call),
         },
     ];
 }

@@ -50,6 +50,7 @@ internal static class OperationTable
         "prefix",
         "select-type",
         "start-after",
+        "suffix",
         "upload-id-marker",
         "version-id-marker",
         "versionId");

@@ -5,9 +5,6 @@ namespace Cairn.Api.S3.Routing;
 /// <summary>Operations on the service.</summary>
 internal static class ServiceOperations
 {
-    /// <summary>Listening is MinIO's own, and so are its clients.</summary>
-    public const string InsteadOfListening = " List the bucket again to find what is new.";
-
     private const ResourceLevel Level = ResourceLevel.Service;
 
     public static readonly OperationRow[] Rows =
@@ -30,7 +27,7 @@ internal static class ServiceOperations
             "s3-object-lambda:WriteGetObjectResponse"),
         new("ListenNotification", "GET", Level, "events", "s3:ListenNotification")
         {
-            Alternative = InsteadOfListening,
+            Alternative = " Listen to each bucket.",
         },
     ];
 }

@@ -18,6 +18,8 @@ internal static class DocumentShapes
     /// <summary>MinIO's rules by which all versions of an object go at once.</summary>
     private const string AllVersions = "Expiration of all versions of an object at once is not implemented.";
 
+    private const string OtherTargets = "Events go to the targets of the store only. Name one in a QueueConfiguration.";
+
     public static readonly FrozenDictionary<string, DocumentShape> ByRoot = new[]
     {
         Of(
@@ -29,6 +31,17 @@ internal static class DocumentShapes
                     "Grant",
                     Of("Grantee", Text("ID"), Text("DisplayName"), Text("EmailAddress"), Text("URI")),
                     Text("Permission")))),
+        Of(
+            "NotificationConfiguration",
+            Repeated(
+                "QueueConfiguration",
+                Text("Id"),
+                Text("Queue"),
+                Repeated("Event"),
+                Of("Filter", Of("S3Key", Repeated("FilterRule", Text("Name"), Text("Value"))))),
+            Refused("TopicConfiguration", OtherTargets),
+            Refused("CloudFunctionConfiguration", OtherTargets),
+            Refused("EventBridgeConfiguration", OtherTargets)),
         Of(
             "CompleteMultipartUpload",
             Repeated(

@@ -120,7 +120,7 @@ public sealed class ChangeLogTests
     {
         await FollowAsync(store, Me);
         await FollowAsync(store, "other");
-        await store.DelayAsync(ChangeLog.MostSilence);
+        store.SkipTime(ChangeLog.MostSilence);
         Assert.Equal(ObjectError.None, await store.Store.Changes.ConfirmAsync("other", 0, default));
         await store.PutAsync("a");
         await store.DelayAsync(TimeSpan.FromSeconds(5));

@@ -72,6 +72,9 @@ internal sealed class StoreFixture : IAsyncDisposable
     /// <summary>The same drives as OtherStore sees them.</summary>
     public FaultyDrive[] OtherDrives { get; private set; } = [];
 
+    /// <summary>Sets the clock forward. Waiting for days would simulate every turn of the background work.</summary>
+    public void SkipTime(TimeSpan time) => _process.Time.Skew += time;
+
     /// <summary>Runs a scenario under several seeds, so that interleavings differ.</summary>
     public static void Run(Func<StoreFixture, Task> scenario, int drives = 4, int seeds = 3)
     {

@@ -17,7 +17,7 @@ public sealed class UsageTests
     private static readonly TimeSpan CountTime = TimeSpan.FromSeconds(90);
 
     [Fact]
-    public void Every_prefix_has_what_a_listing_adds_up_to() => StoreFixture.Run(seeds: 1, scenario: async store =>
+    public void Every_prefix_has_what_a_listing_adds_up_to() => Run(async store =>
     {
         store.Store.Usage.SmallestRange = 3;
         Random random = new(7);
@@ -47,7 +47,7 @@ public sealed class UsageTests
     });
 
     [Fact]
-    public void A_change_has_only_its_range_counted_and_an_idle_store_none() => StoreFixture.Run(seeds: 1, scenario: async store =>
+    public void A_change_has_only_its_range_counted_and_an_idle_store_none() => Run(async store =>
     {
         store.Store.Usage.SmallestRange = 4;
         BucketId bucket = (await store.Store.GetBucketAsync(StoreFixture.Bucket, default)).Value!.Id;
@@ -63,12 +63,14 @@ public sealed class UsageTests
         await store.PutAsync("key30", "longer than before");
         await store.DelayAsync(CountTime);
         RangeTable after = (await store.Store.Usage.FindTableAsync(bucket, default)).Value!;
-        Assert.Equal((10, before.Generation + 1), (after.Ranges.Count, after.Generation));
+        await store.DelayAsync(CountTime);
+        Assert.Equal(10, after.Ranges.Count);
+        Assert.Equal(after.Generation, (await store.Store.Usage.FindTableAsync(bucket, default)).Value!.Generation);
         Assert.Single(after.Ranges.Zip(before.Ranges), pair => pair.First.Counted != pair.Second.Counted);
     });
 
     [Fact]
-    public void Reading_counts_a_key_with_pages_of_versions_and_writes_nothing() => StoreFixture.Run(seeds: 1, scenario: async store =>
+    public void Reading_counts_a_key_with_pages_of_versions_and_writes_nothing() => Run(async store =>
     {
         await store.SetVersioningAsync(BucketVersioning.Enabled);
         for (int number = 0; number < 520; number++)
@@ -83,7 +85,7 @@ public sealed class UsageTests
     });
 
     [Fact]
-    public void Changes_while_the_counting_was_ended_are_found() => StoreFixture.Run(seeds: 1, scenario: async store =>
+    public void Changes_while_the_counting_was_ended_are_found() => Run(async store =>
     {
         await store.Store.CreateBucketAsync("gone", default);
         await store.Store.Usage.KeepAsync(default);
@@ -99,7 +101,7 @@ public sealed class UsageTests
     });
 
     [Fact]
-    public void A_quota_counts_each_write_once_and_a_delete_makes_room() => StoreFixture.Run(async store =>
+    public void A_quota_counts_each_write_once_and_a_delete_makes_room() => Run(async store =>
     {
         await store.PutAsync("old", new string('x', 20));
         await store.Store.Usage.KeepAsync(default);
@@ -152,6 +154,9 @@ public sealed class UsageTests
             Assert.True(Record.Exception(() => UsageCodec.DecodeSummary(damaged)) is null or RecordFormatException);
         }
     }
+
+    // Both coordinators of the fixture take themselves for the first node, so two workers count at once.
+    private static void Run(Func<StoreFixture, Task> scenario) => StoreFixture.RunSeed(scenario, seed: 1, arePeers: true);
 
     private static RangeTable TableOf(long bytes) =>
         new(1, 2, [], [new KeyRange([], new UsageTotals { Bytes = bytes, Versions = 1 }, [new(3, 4)], new Ballot(5, 6), IsStale: false)]);

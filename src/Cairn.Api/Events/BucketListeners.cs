@@ -1,0 +1,131 @@
+using System.Buffers;
+using System.Globalization;
+using System.IO.Pipelines;
+using Cairn.Api.Health;
+using Cairn.Api.S3;
+using Cairn.Api.S3.Authorization;
+using Cairn.Api.S3.Errors;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Events;
+using Cairn.Security.Identities;
+
+namespace Cairn.Api.Events;
+
+/// <summary>MinIO's ListenBucketNotification: a line of JSON for each event, as long as the client stays.</summary>
+/// <remarks>
+/// The answer ends when the node leaves, the bucket goes, the caller loses the right, or events would be missing. Clients then ask again.
+/// Concurrency: any number of requests.
+/// </remarks>
+internal sealed class BucketListeners(ServingState serving, IdentityStore? identities)
+{
+    /// <summary>Of one account on one node. Each listener reads the whole change log.</summary>
+    private const int MostListeners = 100;
+
+    private const int LongestPingSeconds = 3600;
+
+    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
+
+    private readonly Lock _gate = new();
+    private readonly List<Account> _listening = [];
+
+    public async Task<S3Error?> HandleAsync(S3Call call)
+    {
+        if (!int.TryParse(call.Query.FindText("ping") ?? "10", NumberStyles.None, CultureInfo.InvariantCulture, out int ping)
+            || ping is < 1 or > LongestPingSeconds)
+        {
+            return S3Error.InvalidArgument.Because($"ping: accepted: 1 to {LongestPingSeconds} seconds.");
+        }
+
+        EventKinds kinds = EventNames.Parse(
+            [.. call.Query.Parameters.ToArray().Where(one => one.Key == "events").Select(one => one.Value)]);
+        BucketDescription bucket = (await call.Store.GetBucketAsync(call.Bucket, call.Cancellation)).OrThrow();
+        EventListener listener = call.Store.Events.CreateListener(
+            bucket, new EventRule("Config", "", kinds, call.Query.Find("prefix") ?? "", call.Query.Find("suffix") ?? ""));
+        Account owner = call.BucketOwner;
+        lock (_gate)
+        {
+            if (serving.IsLeaving || _listening.Count(other => other == owner) >= MostListeners)
+            {
+                return S3Error.ServiceUnavailable.Because($"This node is stopping, or has its {MostListeners} listeners. Ask another.");
+            }
+
+            _listening.Add(owner);
+        }
+
+        try
+        {
+            if (await listener.StartAsync(call.Cancellation) is { } problem)
+            {
+                return S3Error.ServiceUnavailable.Because($"The store cannot send events now. {problem}");
+            }
+
+            call.EndUseOfDrives();
+            await StreamAsync(call, bucket, listener, TimeSpan.FromSeconds(ping));
+            return null;
+        }
+        catch (OperationCanceledException) when (call.Cancellation.IsCancellationRequested)
+        {
+            // Hanging up is how a client stops listening.
+            return null;
+        }
+        catch (IOException failure)
+        {
+            return S3Error.ServiceUnavailable.Because(failure.Message);
+        }
+        finally
+        {
+            lock (_gate)
+            {
+                _listening.Remove(owner);
+            }
+        }
+    }
+
+    private async Task StreamAsync(S3Call call, BucketDescription bucket, EventListener listener, TimeSpan ping)
+    {
+        call.Response.ContentType = "text/event-stream";
+        call.Response.Headers.CacheControl = "no-cache";
+        call.Response.Headers["X-Accel-Buffering"] = "no";
+        PipeWriter body = call.Response.BodyWriter;
+        await body.FlushAsync(call.Cancellation);
+        for (long sent = call.Time.GetTimestamp(); !serving.IsLeaving;)
+        {
+            IReadOnlyList<ObjectEvent>? events = await listener.ReadAsync(call.Cancellation);
+            if (events?.Count > 0 || call.Time.GetElapsedTime(sent) >= ping)
+            {
+                if (!await IsAllowedAsync(call, bucket))
+                {
+                    return;
+                }
+
+                foreach (ObjectEvent? told in (events ?? []).DefaultIfEmpty())
+                {
+                    body.Write(told is null ? """{"Records":null}"""u8 : EventRecord.ForListener(told, call.Options.Region));
+                    body.Write("\n"u8);
+                }
+
+                await body.FlushAsync(call.Cancellation);
+                sent = call.Time.GetTimestamp();
+            }
+
+            await Task.Delay(events is null ? Period : TimeSpan.Zero, call.Time, call.Cancellation);
+        }
+    }
+
+    private async Task<bool> IsAllowedAsync(S3Call call, BucketDescription bucket)
+    {
+        if (call.Signature.Signer is { } former && identities is not null)
+        {
+            if (await identities.Of(former.Identity.Account).FindPresentAsync(former, call.Cancellation) is not ({ } signer, _))
+            {
+                return false;
+            }
+
+            call.Signature = call.Signature with { Identity = signer.Identity, Signer = signer };
+        }
+
+        call.BucketModel = await BucketLookup.LoadAsync(call, call.Bucket);
+        return (await call.Store.GetBucketAsync(call.Bucket, call.Cancellation)).Value?.Id == bucket.Id
+            && OperationAuthorization.CheckRow(call, call.Operation) is null;
+    }
+}

@@ -1,0 +1,81 @@
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Buckets.Settings;
+using Cairn.Objects.Changes;
+using Cairn.Objects.Documents;
+using Cairn.Objects.Quorum;
+
+namespace Cairn.Objects.Events;
+
+/// <summary>Event notifications: each target follows the change log, which is its queue.</summary>
+/// <remarks>Cost: none until a rule names a target or somebody listens. Concurrency: any caller. See: docs/operating/events.md.</remarks>
+public sealed class EventCatalog
+{
+    internal const string Prefix = ChangeLog.OwnPrefix + "events:";
+
+    /// <summary>Events under way for one receiver. With 50 ms for each, that is 300 a second.</summary>
+    internal const int AtOnce = 16;
+
+    private readonly StoreEngine _engine;
+    private readonly DocumentCatalog _documents;
+    private readonly ChangeLog _log;
+    private readonly BucketCatalog _buckets;
+    private readonly BucketSettingsCatalog _settings;
+    private IReadOnlyList<IEventTarget> _targets = [];
+    private Func<BucketSettings, IReadOnlyList<EventRule>> _rulesOf = static _ => [];
+
+    internal EventCatalog(
+        StoreEngine engine, DocumentCatalog documents, ChangeLog log, BucketCatalog buckets, BucketSettingsCatalog settings) =>
+        (_engine, _documents, _log, _buckets, _settings) = (engine, documents, log, buckets, settings);
+
+    /// <summary>Lets this node take part in sending, until the store is closed. Called once.</summary>
+    /// <param name="targets">Those that the operator has set.</param>
+    /// <param name="rulesOf">Reads the rules of a bucket; called for every change.</param>
+    public void Start(IReadOnlyList<IEventTarget> targets, Func<BucketSettings, IReadOnlyList<EventRule>> rulesOf)
+    {
+        (_targets, _rulesOf) = (targets, rulesOf);
+        _log.Own.Add(Prefix, () => new EventWorker(_engine, _documents, _log, _buckets, this).TakeStepAsync);
+    }
+
+    /// <summary>Those of this node.</summary>
+    public IReadOnlyList<IEventTarget> Targets => _targets;
+
+    public IEventTarget? FindTarget(string name) => _targets.FirstOrDefault(target => target.Name == name);
+
+    /// <summary>Keeps the log for a target from now on. Call this before a rule names it.</summary>
+    /// <returns>Null: it is kept. Otherwise, in a sentence, what is in the way and what to do.</returns>
+    public ValueTask<string?> EnsureQueueAsync(string target, CancellationToken cancellationToken) =>
+        _log.EnsureOwnAsync(Prefix + target, cancellationToken);
+
+    public EventListener CreateListener(BucketDescription bucket, EventRule rule) =>
+        new(_engine.Quorum, new ChangeListener(_log, _engine.Environment.Time), bucket, rule);
+
+    /// <summary>All targets for which the log is kept, whichever node sends to them.</summary>
+    public async ValueTask<ObjectResult<DeliveryStatus[]>> ReadStatusAsync(CancellationToken cancellationToken)
+    {
+        ObjectResult<ChangeLogState> state = await _log.ReadStateAsync(cancellationToken);
+        List<DeliveryStatus> all = [];
+        foreach (ChangeFollower follower in state.Value?.Followers.Where(IsTarget) ?? [])
+        {
+            string target = follower.Name[Prefix.Length..];
+            ObjectResult<Document?> saved = (await _documents.ReadAsync(DeliveryCheckpoint.NameOf(target), cancellationToken)).OrNone();
+            ObjectResult<ChangePage> next = await _log.ReadAsync(follower.Name, follower.Position, cancellationToken);
+            if (!saved.IsOk || !next.IsOk)
+            {
+                return ObjectError.ReadQuorumLost;
+            }
+
+            all.Add(new DeliveryStatus(
+                target,
+                DeliveryCheckpoint.Of(saved.Value),
+                next.Value.Changes is [var oldest, ..] ? oldest.Time : null,
+                follower.HasGap ? follower.Since : null));
+        }
+
+        return state.IsOk ? all.ToArray() : state.Error;
+    }
+
+    internal async ValueTask<EventRule[]> FindRulesAsync(BucketDescription bucket, string target, CancellationToken cancellationToken) =>
+        [.. _rulesOf((await _settings.FindAsync(bucket, cancellationToken)).Demand()).Where(rule => rule.Target == target)];
+
+    private static bool IsTarget(ChangeFollower follower) => follower.Name.StartsWith(Prefix, StringComparison.Ordinal);
+}

@@ -1,0 +1,52 @@
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Changes;
+using Cairn.Objects.Commit;
+using Cairn.Objects.Records;
+using Cairn.Objects.Versions;
+
+namespace Cairn.Objects.Events;
+
+/// <summary>A change that a rule has asked for.</summary>
+/// <param name="Bucket">Its name.</param>
+/// <param name="Change">From the log.</param>
+/// <param name="Kind">Exactly one.</param>
+/// <param name="Version">As it is when the event is sent; null: it is gone.</param>
+/// <param name="RuleId">Of the first rule that wants it.</param>
+public sealed record ObjectEvent(string Bucket, ObjectChange Change, EventKinds Kind, ObjectDescription? Version, string RuleId)
+{
+    /// <returns>Null when no rule wants the change.</returns>
+    /// <exception cref="IOException">Too few drives answer.</exception>
+    internal static async Task<ObjectEvent?> FindAsync(
+        RegisterQuorum registers, BucketDescription bucket, ObjectChange change, EventRule[] rules, CancellationToken cancellationToken)
+    {
+        EventKinds kinds = change.IsRemoval ? EventKinds.Removal : change.IsDeleteMarker ? EventKinds.DeleteMarker : EventKinds.Created;
+        if (change.IsAmendment || FindRule() is null)
+        {
+            return null;
+        }
+
+        ObjectDescription? version = null;
+        if (!change.IsRemoval)
+        {
+            ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
+                RegisterNames.OfObject(bucket.Id, change.Key), change.Version, withInline: false, cancellationToken);
+            version = read.Demand().Slot is { } value
+                ? Descriptions.OfRow(
+                    change.Key, value, VersionRecordCodec.DecodeHead(value.Body.Span), !change.Version.IsNull, withMetadata: true)
+                : null;
+        }
+
+        if (kinds == EventKinds.Created && version is { IsDeleteMarker: false })
+        {
+            kinds = version.PartCount > 0 ? EventKinds.Completion : EventKinds.Put;
+        }
+
+        // Nobody knows how a version that is gone was written, so a rule for either way gets it.
+        return FindRule() is { } rule
+            ? new ObjectEvent(
+                bucket.Name, change, (kinds & rule.Kinds) == EventKinds.Created ? EventKinds.Put : kinds & rule.Kinds, version, rule.Id)
+            : null;
+
+        EventRule? FindRule() => Array.Find(rules, rule => rule.Wants(change.Key, kinds));
+    }
+}

@@ -1,0 +1,42 @@
+using Cairn.Api.Events;
+using Cairn.Api.S3;
+
+namespace Cairn.Server.Options;
+
+/// <summary>The settings of the webhooks that receive events.</summary>
+internal static class WebhookSettings
+{
+    private const string Start = "NOTIFY_WEBHOOK_";
+
+    public static IReadOnlyList<Setting> All { get; } =
+    [
+        Of(
+            EventWebhook.Endpoint,
+            "url",
+            "Receives the events that rules send to arn:minio:sqs::_:webhook. Variables that end in _NAME set a further webhook, "
+            + "arn:minio:sqs::NAME:webhook.",
+            "http://... or https://..., without a password"),
+        Of(EventWebhook.Token, "token", "Goes with each event, as a bearer token.", "printable ASCII") with { IsSecret = true },
+        Of(EventWebhook.Enable, "on|off", "Whether the webhook for events is used; by default if it has an address.", "on, off"),
+    ];
+
+    public static IReadOnlyList<EventWebhook> Read(ServerOptions options, Action<string> refuse) =>
+    [
+        .. options.FindAll(All)
+            .Select(webhook => EventWebhook.Read(
+                webhook.Key,
+                webhook.DistinctBy(pair => pair.Setting).ToDictionary(pair => pair.Setting.Name[Start.Length..], pair => pair.Value),
+                options[ServerSettings.Region] ?? S3Options.DefaultRegion,
+                (name, found) => refuse(
+                    $"{Setting.Prefix}{Start}{name}{webhook.Key}: {found}; "
+                    + $"accepted: {All.Single(one => one.Name == Start + name).Accepted}")))
+            .OfType<EventWebhook>(),
+    ];
+
+    private static Setting Of(string name, string valueName, string description, string accepted) =>
+        new(Start + name, valueName, description, accepted)
+        {
+            IsRepeatable = true,
+            Aliases = ["MINIO_" + Start + name, "RUSTFS_" + Start + name],
+        };
+}
