@@ -32,6 +32,8 @@ export function mockServer(): Plugin {
         const isTrouble = process.env['CAIRN_MOCK'] === 'trouble';
         const answers: Record<string, unknown> = {
           'GET session': session,
+          'GET buckets': { isKept: true, buckets: [] },
+          'GET events/targets': [],
           'POST session': session,
           'DELETE session': null,
           'GET verdict': isTrouble ? trouble.verdict : verdict,

@@ -69,6 +69,15 @@ export const admin = {
   tryLifecycleDraft: (bucket: string, document: string, from?: string) =>
     post<T.LifecycleForecast>(`lifecycle/try${query({ bucket, from })}`, document),
 
+  buckets: (prefix: string, after?: string, signal?: AbortSignal) =>
+    get<T.BucketReports>(`buckets${query({ prefix, after })}`, signal),
+  usage: (bucket: string, prefix: string, hasOutline: boolean, signal?: AbortSignal) =>
+    get<T.PrefixUsage>(`usage${query({ bucket, prefix, outline: String(hasOutline) })}`, signal),
+  keepUsage: () => post('usage'),
+  /** In bytes; 0 lifts it. */
+  setQuota: (bucket: string, size: number) => call<void>('PUT', `quota${query({ bucket })}`, { size }),
+  eventTargets: (signal?: AbortSignal) => get<T.EventTargetReport[]>('events/targets', signal),
+
   shares: async (bucket: string, key: string) => (await get<{ shares: T.Share[] }>(`shares${query({ bucket, key })}`)).shares,
   share: (request: { bucket: string; key: string; version: string | null; seconds: number }) =>
     post<{ id: string; url: string; end: string }>('shares', request),

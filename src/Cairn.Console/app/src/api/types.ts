@@ -181,6 +181,45 @@ export interface LifecycleForecast {
   next?: string;
 }
 
+export interface Usage {
+  /** Of all versions. */
+  size: number;
+  currentSize: number;
+  objects: number;
+}
+
+export interface BucketReport {
+  name: string;
+  /** Missing: not counted yet, or not for the caller to know. */
+  usage?: Usage;
+  /** At the end of each day, oldest first, and then now. */
+  sizes: number[];
+  growth?: number;
+  quota?: number;
+}
+
+export interface BucketReports {
+  isKept: boolean;
+  buckets: BucketReport[];
+  next?: string;
+}
+
+export interface PrefixUsage {
+  usage: Usage;
+  /** False: there is more than was counted. */
+  isComplete: boolean;
+  outline?: { key: string; before: number }[];
+}
+
+export interface EventTargetReport {
+  arn: string;
+  state: 'unused' | 'ok' | 'failing' | 'missing';
+  lastSent?: string;
+  waitingSince?: string;
+  error?: string;
+  lostAt?: string;
+}
+
 export interface Share {
   id: string;
   bucket: string;

@@ -1,17 +1,22 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState, type ReactNode } from 'react';
+import { bytes } from '../../format';
 import { Page } from '../../frame/Page';
 import { Failure } from '../../parts/Answers';
 import { Button } from '../../parts/Button';
 import { SideNav } from '../../parts/SideNav';
 import { bucketSettingsPath, navigate, usePath, useValues } from '../../routes';
+import { useBucketReports } from '../../store/usage';
 import { bucketTabs, useIsPublic, useVersioning } from '../buckets/bucket';
 import { DeleteBucket } from '../buckets/DeleteBucket';
 import { BucketTags } from './BucketTags';
 import { Cors } from './Cors';
 import { Encryption, useEncryption } from './Encryption';
+import { Events } from './Events';
 import { Lifecycle } from './Lifecycle';
 import { Locks, useLocks } from './Locks';
+import { useEventRules } from './notification';
+import { Quota } from './Quota';
 import { Readers } from './Readers';
 import { useRules } from './useRules';
 import { Versions } from './Versions';
@@ -29,6 +34,8 @@ export default function BucketSettings({ bucket }: { bucket: string }) {
   const locks = useLocks(bucket);
   const encryption = useEncryption(bucket);
   const isPublic = useIsPublic(bucket);
+  const report = useBucketReports(bucket).data?.byName.get(bucket);
+  const events = useEventRules(bucket).data;
 
   const sections: { id: string; title: string; about: string; now?: ReactNode; content: ReactNode }[] = [
     {
@@ -53,6 +60,13 @@ export default function BucketSettings({ bucket }: { bucket: string }) {
       content: <Locks bucket={bucket} />,
     },
     {
+      id: 'quota',
+      title: 'Quota',
+      about: 'Writes beyond it are refused.',
+      now: report?.quota ? bytes(report.quota) : report?.usage && 'none',
+      content: <Quota bucket={bucket} />,
+    },
+    {
       id: 'encryption',
       title: 'Encryption',
       about: 'How new objects are kept on the drives.',
@@ -65,6 +79,13 @@ export default function BucketSettings({ bucket }: { bucket: string }) {
       about: 'Beside users, whose policies say what they may do.',
       now: isPublic.data === undefined ? undefined : isPublic.data ? 'everybody' : 'users',
       content: <Readers bucket={bucket} />,
+    },
+    {
+      id: 'events',
+      title: 'Events',
+      about: 'Which programs hear of new and removed objects.',
+      now: events && (events.length || 'none'),
+      content: <Events bucket={bucket} />,
     },
     { id: 'tags', title: 'Tags', about: 'Names and values for programs and for bills.', content: <BucketTags bucket={bucket} /> },
     {

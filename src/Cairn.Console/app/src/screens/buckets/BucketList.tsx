@@ -1,9 +1,11 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useCallback, useMemo, useRef, useState } from 'react';
 import { type Bucket } from '../../api/s3';
+import type { BucketReport } from '../../api/types';
 import { useKeys } from '../../frame/keys';
 import { Page } from '../../frame/Page';
-import { count, counted, day, utc } from '../../format';
+import { useMay } from '../../frame/session';
+import { bytes, count, counted, day, percent, utc } from '../../format';
 import { IconBucket, IconPlus, IconSearch } from '../../icons';
 import { Empty, Failure, Loading } from '../../parts/Answers';
 import { Button, Link } from '../../parts/Button';
@@ -11,18 +13,31 @@ import { TextField } from '../../parts/Field';
 import { Tag } from '../../parts/State';
 import { VirtualGrid } from '../../parts/VirtualGrid';
 import { useBuckets } from '../../store/queries';
+import { fullness, useBucketReports } from '../../store/usage';
 import { navigate, objectsPath, Phone, useMedia, useValues } from '../../routes';
 import { isDenied, useIsPublic, useVersioning } from './bucket';
 import { BucketMenu } from './BucketMenu';
+import { Figures, KeepFigures } from './Figures';
 import { NewBucket } from './NewBucket';
 import { OpenByName } from './OpenByName';
 import css from './Buckets.module.css';
 
+/** What the list can be sorted by beside names, the largest first. */
+const Orders = new Map<string, (bucket: BucketReport | undefined) => number | undefined>([
+  ['size', b => b?.usage?.size],
+  ['objects', b => b?.usage?.objects],
+  ['growth', b => b?.growth],
+]);
+
 export function BucketList() {
   const client = useQueryClient();
   const buckets = useBuckets();
+  const figures = useBucketReports();
+  const reports = figures.data;
+  const may = useMay();
   const [values, change] = useValues();
   const search = values.get('search') ?? '';
+  const order = Orders.get(values.get('sort') ?? '');
   const isNew = values.has('new');
   const [active, setActive] = useState(-1);
   const isPhone = useMedia(Phone);
@@ -31,14 +46,24 @@ export function BucketList() {
 
   const shown = useMemo(() => {
     const words = search.toLowerCase().split(/\s+/).filter(Boolean);
-    return (buckets.data ?? []).filter(b => words.every(w => b.name.includes(w)));
-  }, [buckets.data, search]);
+    const rank = (b: Bucket) => order?.(reports?.byName.get(b.name)) ?? Number.MIN_SAFE_INTEGER;
+    return (buckets.data ?? []).filter(b => words.every(w => b.name.includes(w))).sort((a, b) => rank(b) - rank(a));
+  }, [buckets.data, search, order, reports]);
 
   const open = useCallback((i: number) => navigate(objectsPath(shown[i]!.name)), [shown]);
   const changed = useCallback(() => void client.invalidateQueries({ queryKey: ['buckets'] }), [client]);
   const row = useCallback(
-    (i: number) => <BucketRow key={shown[i]!.name} bucket={shown[i]!} isPhone={isPhone} onDeleted={changed} />,
-    [shown, isPhone, changed],
+    (i: number) => (
+      <BucketRow
+        key={shown[i]!.name}
+        bucket={shown[i]!}
+        report={reports?.byName.get(shown[i]!.name)}
+        total={reports?.total ?? null}
+        isPhone={isPhone}
+        onDeleted={changed}
+      />
+    ),
+    [shown, reports, isPhone, changed],
   );
 
   const create = (
@@ -70,6 +95,12 @@ export function BucketList() {
           {isDenied(buckets.error) && <OpenByName />}
         </div>
       )}
+      {figures.isError && shown.length > 0 && (
+        <div className={css.keep}>
+          <Failure title="The sizes could not be read." error={figures.error} retry={() => void figures.refetch()} />
+        </div>
+      )}
+      {reports?.isKept === false && shown.length > 0 && may('admin:DataUsageInfo') && may('admin:ServerInfo') && <KeepFigures />}
       {buckets.isPending && (
         <div className={css.answer}>
           <Loading rows={6} />
@@ -112,11 +143,26 @@ export function BucketList() {
 }
 
 function Head() {
+  const [values, change] = useValues();
+  const sorting = (text: string, sort: string | null, className: string | undefined) => (
+    <div
+      role="columnheader"
+      className={className}
+      aria-sort={values.get('sort') !== sort ? undefined : sort === null ? 'ascending' : 'descending'}>
+      <button type="button" className={css.sort} onClick={() => change({ sort }, { replace: true })}>
+        {text}
+      </button>
+    </div>
+  );
   return (
     <>
-      <div role="columnheader" className={css.name}>
-        Name
+      {sorting('Name', null, css.name)}
+      {sorting('Size', 'size', css.figure)}
+      <div role="columnheader" className={css.share}>
+        Share
       </div>
+      {sorting('Objects', 'objects', css.figure)}
+      {sorting('30 days', 'growth', css.growth)}
       <div role="columnheader" className={css.marks}>
         Protection
       </div>
@@ -134,7 +180,20 @@ function Head() {
 }
 
 /** Only rows in view exist, so only these ask for their settings. */
-function BucketRow({ bucket, isPhone, onDeleted }: { bucket: Bucket; isPhone: boolean; onDeleted: () => void }) {
+function BucketRow({
+  bucket,
+  report,
+  total,
+  isPhone,
+  onDeleted,
+}: {
+  bucket: Bucket;
+  report: BucketReport | undefined;
+  total: number | null;
+  isPhone: boolean;
+  onDeleted: () => void;
+}) {
+  const full = fullness(report);
   const versioning = useVersioning(bucket.name);
   const isPublic = useIsPublic(bucket.name);
   const protection = versioning.data === 'Enabled' ? 'versions kept' : versioning.data === 'Suspended' ? 'versions paused' : '';
@@ -150,16 +209,18 @@ function BucketRow({ bucket, isPhone, onDeleted }: { bucket: Bucket; isPhone: bo
           </Link>
           {isPhone && (
             <span className="note">
-              {made}
+              {report?.usage ? `${bytes(report.usage.size)}, ${counted(report.usage.objects, 'object')}` : made}
               {protection && `, ${protection}`}
             </span>
           )}
         </div>
+        {full !== null && <Tag state={full < 1 ? 'warn' : 'bad'}>{full < 1 ? `${percent(full)} of quota` : 'Quota reached'}</Tag>}
       </div>
       {isPhone ? (
         readers && <div role="gridcell">{readers}</div>
       ) : (
         <>
+          <Figures report={report} total={total} />
           <div role="gridcell" className={css.marks}>
             {protection}
           </div>

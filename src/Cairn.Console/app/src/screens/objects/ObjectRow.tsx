@@ -1,19 +1,23 @@
-import { bytes, time, utc } from '../../format';
+import { bytes, counted, time, utc } from '../../format';
 import { IconDots, IconFile, IconFolder, IconPhoto } from '../../icons';
 import { Link } from '../../parts/Button';
 import { Check } from '../../parts/Field';
 import { Tag } from '../../parts/State';
+import { useFolderUsage } from '../../store/usage';
 import { addressOf, type Question, type Row } from './listing';
 import { kindOf } from './Preview';
 import css from './Objects.module.css';
 
 export function Head({
   hasVersions,
+  canSelectAll,
   isAll,
   isSome,
   onAll,
 }: {
   hasVersions: boolean;
+  /** Not after a jump: everything would include what is above the list, unseen. */
+  canSelectAll: boolean;
   isAll: boolean;
   isSome: boolean;
   onAll: (isOn: boolean) => void;
@@ -24,6 +28,7 @@ export function Head({
         <Check
           aria-label="Select everything here"
           checked={isAll}
+          disabled={!canSelectAll}
           isMixed={isSome && !isAll}
           onChange={e => onAll(e.target.checked)}
         />
@@ -72,7 +77,7 @@ export function ObjectRow({
       </div>
     );
   const name = row.key.slice(question.prefix.length);
-  const to = row.isFolder ? addressOf({ ...question, prefix: row.key, begins: '' }) : addressOf(question, row.key);
+  const to = row.isFolder ? addressOf({ ...question, prefix: row.key, begins: '', after: '' }) : addressOf(question, row.key);
   return (
     <>
       <div role="gridcell" className={css.check}>
@@ -105,7 +110,7 @@ export function ObjectRow({
       </div>
       {!isPhone && (
         <div role="gridcell" className={css.size}>
-          {row.isFolder || row.isDeleted ? '' : bytes(row.size)}
+          {row.isFolder ? <FolderSize bucket={question.bucket} prefix={row.key} /> : row.isDeleted ? '' : bytes(row.size)}
         </div>
       )}
       {!isPhone && (
@@ -131,4 +136,11 @@ export function ObjectRow({
       </div>
     </>
   );
+}
+
+function FolderSize({ bucket, prefix }: { bucket: string; prefix: string }) {
+  const found = useFolderUsage(bucket, prefix).data;
+  if (found === undefined) return null;
+  const more = found.isComplete ? '' : '> ';
+  return <span title={more + counted(found.usage.objects, 'object')}>{more + bytes(found.usage.currentSize)}</span>;
 }

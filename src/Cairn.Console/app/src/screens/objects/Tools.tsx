@@ -1,6 +1,6 @@
 import { useRef, useState } from 'react';
 import { s3 } from '../../api/s3';
-import { count, counted } from '../../format';
+import { bytes, count, counted } from '../../format';
 import { useKeys } from '../../frame/keys';
 import { IconChevronRight, IconFile, IconFolder, IconFolderPlus, IconSearch, IconUpload } from '../../icons';
 import { Copy, Failure } from '../../parts/Answers';
@@ -9,6 +9,7 @@ import { Buttons, Dialog } from '../../parts/Dialog';
 import { Check, TextField } from '../../parts/Field';
 import { Menu } from '../../parts/Menu';
 import { navigate, objectsPath, useValues } from '../../routes';
+import { usePrefixUsage } from '../../store/usage';
 import { pickedOf } from './files';
 import type { Question, Row } from './listing';
 import { uploads } from './uploads';
@@ -28,6 +29,7 @@ export function Tools({
 }) {
   const { bucket, prefix, begins, hasDeleted } = question;
   const [, change] = useValues();
+  const below = usePrefixUsage(bucket, prefix).data;
   const [isNaming, name] = useState(false);
   const files = useRef<HTMLInputElement>(null);
   const folder = useRef<HTMLInputElement>(null);
@@ -46,7 +48,11 @@ export function Tools({
         <Copy text={`s3://${bucket}/${prefix}`} label="Copy the path" />
         {rows.length > 0 && (
           <span className="note">
-            {isWhole ? counted(rows.length, 'entry', 'entries') : `more than ${count(rows.length)} entries`}
+            {below && begins === ''
+              ? `${below.isComplete ? '' : 'more than '}${counted(below.usage.objects, 'object')}, ${bytes(below.usage.currentSize)}`
+              : isWhole && !question.after
+                ? counted(rows.length, 'entry', 'entries')
+                : `more than ${count(rows.length)} entries`}
           </span>
         )}
       </div>
@@ -64,7 +70,7 @@ export function Tools({
           placeholder="Name begins with"
           icon={<IconSearch size={18} />}
           value={begins}
-          onChange={e => change({ begins: e.target.value || null }, { replace: true })}
+          onChange={e => change({ begins: e.target.value || null, after: null }, { replace: true })}
         />
       </div>
       <IconButton label="New folder" kind="plain" onClick={() => name(true)}>

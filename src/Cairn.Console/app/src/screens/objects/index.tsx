@@ -3,7 +3,7 @@ import { useCallback, useEffect, useMemo, useRef, useState, type DragEvent, type
 import { useKeys } from '../../frame/keys';
 import { Page } from '../../frame/Page';
 import { Empty, Failure, Loading } from '../../parts/Answers';
-import { Button } from '../../parts/Button';
+import { Button, Link } from '../../parts/Button';
 import { toast } from '../../parts/toasts';
 import { VirtualGrid } from '../../parts/VirtualGrid';
 import { navigate, Phone, useMedia, usePath, useValues } from '../../routes';
@@ -13,6 +13,7 @@ import { Details } from './Details';
 import { droppedOf } from './files';
 import { addressOf, useListing, type Question } from './listing';
 import { Head, ObjectRow } from './ObjectRow';
+import { Rail, type RailHandle } from './Rail';
 import { RowMenu, type MenuHandle } from './RowMenu';
 import { has, nothing, toggle, type Selection } from './selection';
 import { SelectionBar } from './SelectionBar';
@@ -32,18 +33,23 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
   const [values, change] = useValues();
   const versioning = useVersioning(bucket);
   const isPhone = useMedia(Phone);
-  const [begins, hasDeleted] = [values.get('begins') ?? '', values.has('deleted')];
-  const question = useMemo((): Question => ({ bucket, prefix, begins, hasDeleted }), [bucket, prefix, begins, hasDeleted]);
+  const [begins, after, hasDeleted] = [values.get('begins') ?? '', values.get('after') ?? '', values.has('deleted')];
+  const question = useMemo(
+    (): Question => ({ bucket, prefix, begins, after, hasDeleted }),
+    [bucket, prefix, begins, after, hasDeleted],
+  );
   const { listing, rows, isWhole, isLoading, error } = useListing(question);
   const [active, setActive] = useState(-1);
   const [selection, setSelection] = useState<Selection>(nothing);
   const [shared, share] = useState<string | null>(null);
   const menu = useRef<MenuHandle>(null);
+  const rail = useRef<RailHandle>(null);
   const selected = values.get('key');
 
   const changed = useCallback(() => {
     void listing.again();
     void client.invalidateQueries({ queryKey: ['object', bucket] });
+    void client.invalidateQueries({ queryKey: ['usage', bucket] });
   }, [listing, client, bucket]);
   const { remove, dialog } = useDelete(bucket, versioning.data === 'Enabled', () => {
     setSelection(nothing);
@@ -53,7 +59,7 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
   useEffect(() => {
     setSelection(nothing);
     setActive(-1);
-  }, [bucket, prefix, question.begins, question.hasDeleted]);
+  }, [question]);
 
   useAfterUploads(changed);
 
@@ -64,7 +70,7 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
     (i: number) => {
       const row = rows[i];
       if (row === undefined) return;
-      navigate(row.isFolder ? addressOf({ ...question, prefix: row.key, begins: '' }) : addressOf(question, row.key));
+      navigate(row.isFolder ? addressOf({ ...question, prefix: row.key, begins: '', after: '' }) : addressOf(question, row.key));
     },
     [rows, question],
   );
@@ -117,13 +123,15 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
   });
 
   const onView = useCallback(
-    (_: number, last: number) => {
+    (first: number, last: number) => {
+      rail.current?.(rows[first]?.key ?? '');
       if (last + Ahead >= rows.length && !isWhole && error === null) void listing.more();
     },
-    [listing, rows.length, isWhole, error],
+    [listing, rows, isWhole, error],
   );
 
   const drop = useDrop(picked => uploads.add(bucket, prefix, picked));
+  const hasRail = !isPhone && begins === '' && (after !== '' || !isWhole || rows.length > Ahead);
   const isAnySelected = selection.isAll || selection.keys.size > 0;
   return (
     <Page crumbs={[{ text: 'Buckets', to: '/buckets' }, { text: bucket }]} tabs={bucketTabs(bucket, path)} isFull>
@@ -142,7 +150,12 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
                 <Loading rows={8} />
               </div>
             )}
-            {rows.length === 0 && isWhole && <Nothing question={question} />}
+            {after !== '' && (
+              <p className={css.after}>
+                Earlier names are not shown. <Link to={addressOf({ ...question, after: '' })}>Go to the start</Link>
+              </p>
+            )}
+            {rows.length === 0 && isWhole && after === '' && <Nothing question={question} />}
             {rows.length > 0 && (
               <div className={css.list}>
                 <VirtualGrid
@@ -160,6 +173,7 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
                     isPhone ? undefined : (
                       <Head
                         hasVersions={question.hasDeleted}
+                        canSelectAll={after === ''}
                         isAll={selection.isAll && selection.keys.size === 0}
                         isSome={isAnySelected}
                         onAll={isOn => setSelection({ isAll: isOn, keys: new Set() })}
@@ -167,6 +181,7 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
                     )
                   }
                 />
+                {hasRail && <Rail question={question} handle={rail} />}
               </div>
             )}
             {isAnySelected && (

@@ -23,13 +23,16 @@ export interface Question {
   prefix: string;
   /** What names below the prefix must begin with. */
   begins: string;
+  /** The list begins after this name below the prefix. */
+  after?: string;
   hasDeleted: boolean;
 }
 
 /** The address of the list as it is, with an object open in it. */
-export function addressOf({ bucket, prefix, begins, hasDeleted }: Question, key?: string, version?: string | null): string {
+export function addressOf({ bucket, prefix, begins, after, hasDeleted }: Question, key?: string, version?: string | null): string {
   const values = new URLSearchParams();
   if (begins !== '') values.set('begins', begins);
+  if (after) values.set('after', after);
   if (hasDeleted) values.set('deleted', '');
   if (key !== undefined) values.set('key', key);
   if (version != null) values.set('version', version);
@@ -114,9 +117,10 @@ export class Listing {
   }
 
   private async read(from: unknown, signal: AbortSignal): Promise<Part> {
-    const { bucket, prefix, begins, hasDeleted } = this.question;
+    const { bucket, prefix, begins, after, hasDeleted } = this.question;
     if (hasDeleted) return this.readVersions(from as VersionPage['next'], signal);
-    const page = await listObjects(bucket, { prefix: prefix + begins, from: from as string | null }, signal);
+    const startAfter = after ? prefix + after : '';
+    const page = await listObjects(bucket, { prefix: prefix + begins, startAfter, from: from as string | null }, signal);
     return {
       rows: [
         ...page.folders.map(folder),
@@ -130,7 +134,7 @@ export class Listing {
   }
 
   private async readVersions(from: VersionPage['next'], signal: AbortSignal): Promise<Part> {
-    const { bucket, prefix, begins } = this.question;
+    const { bucket, prefix, begins, after } = this.question;
     const xml = await s3Xml(
       'GET',
       bucket,
@@ -140,7 +144,7 @@ export class Listing {
         'encoding-type': 'url',
         delimiter: '/',
         prefix: prefix + begins || null,
-        'key-marker': from?.key,
+        'key-marker': from?.key ?? (after ? prefix + after : null),
         'version-id-marker': from?.version || null,
       },
       { signal },
@@ -169,8 +173,11 @@ function join(rows: Row[], more: Row[]): Row[] {
 }
 
 export function useListing(question: Question) {
-  const { bucket, prefix, begins, hasDeleted } = question;
-  const listing = useMemo(() => new Listing({ bucket, prefix, begins, hasDeleted }), [bucket, prefix, begins, hasDeleted]);
+  const { bucket, prefix, begins, after = '', hasDeleted } = question;
+  const listing = useMemo(
+    () => new Listing({ bucket, prefix, begins, after, hasDeleted }),
+    [bucket, prefix, begins, after, hasDeleted],
+  );
   useEffect(() => {
     void listing.more();
     return () => listing.close();
