@@ -11,6 +11,7 @@ using Cairn.Api.S3.Routing;
 using Cairn.Api.Sts;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Api.WebConsole;
+using Cairn.Cluster.Questions;
 using Cairn.Objects.Jobs;
 using Cairn.Security.Keys;
 using Microsoft.AspNetCore.Http;
@@ -57,11 +58,13 @@ public sealed class ApiEndpoint
         _requests = new RequestPipeline(services, parts.Logs.CreateLogger<RequestPipeline>());
         _s3 = new S3Endpoint(services.Hosts);
         ClusterJobs jobs = parts.Cluster.Jobs ?? new ClusterJobs(parts.Store, parts.Cluster.OwnNode, static () => [], parts.Time);
+        ClusterQuestions questions = parts.Cluster.Questions ?? new ClusterQuestions(parts.Cluster.OwnNode, parts.Time);
         ClusterReport cluster = new(parts.Cluster, parts.Store, parts.Serving);
         SessionCookie cookie = new($"cairn-{parts.Cluster.Deployment}");
         AdminServices administration = new(
             parts.Store, jobs, cluster, readiness, parts.Serving, parts.Cluster.Administration)
         {
+            Questions = questions,
             Identities = parts.Credentials.Identities,
             PublicAddress = parts.PublicAddress,
             SignIn = new ConsoleSignIn(parts.Credentials, parts.Ldap, cookie, parts.Time),
@@ -76,6 +79,7 @@ public sealed class ApiEndpoint
         _metrics = new MetricsEndpoint(services.Hosts, administration, parts.Credentials, parts.AreMetricsOpen);
         _admin = new AdminEndpoint(services.Hosts, administration, AdminTable.Protocol);
         _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
+        Telemetry = new NodeTelemetry(parts, administration);
         _sts = new StsEndpoint(services.Hosts, parts.Credentials.Identities is { } identities
             ? new StsServices(
                 identities, new OpenIdProviders(parts.OpenId, parts.Time, parts.Logs.CreateLogger<OpenIdProviders>()), parts.Ldap)
@@ -87,6 +91,9 @@ public sealed class ApiEndpoint
         _console = new ConsoleEndpoint(
             new RequestPipeline(ofConsole, parts.Logs.CreateLogger<RequestPipeline>()), administration, parts.ConsolePage);
     }
+
+    /// <summary>The host starts and disposes it.</summary>
+    public NodeTelemetry Telemetry { get; }
 
     /// <summary>Answers one request.</summary>
     public Task HandleAsync(HttpContext context)

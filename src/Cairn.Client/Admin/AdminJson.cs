@@ -22,6 +22,7 @@ namespace Cairn.Client.Admin;
 [JsonSerializable(typeof(LayoutPlanReport))]
 [JsonSerializable(typeof(LayoutReport))]
 [JsonSerializable(typeof(LifecycleForecast))]
+[JsonSerializable(typeof(MetricHistory))]
 [JsonSerializable(typeof(PrefixReport))]
 [JsonSerializable(typeof(QuotaSetting))]
 [JsonSerializable(typeof(ReadinessReport))]

@@ -133,7 +133,7 @@ public sealed class ChangeLogTests
         await FollowAsync(store, Me);
         for (int day = 0; day < 8; day++)
         {
-            await store.DelayAsync(TimeSpan.FromDays(1));
+            store.SkipTime(TimeSpan.FromDays(1));
             Assert.Empty((await store.Store.Changes.ReadAsync(Me, null, default)).Value!.Changes);
         }
 

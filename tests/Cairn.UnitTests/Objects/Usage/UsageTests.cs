@@ -19,7 +19,7 @@ public sealed class UsageTests
     [Fact]
     public void Every_prefix_has_what_a_listing_adds_up_to() => Run(async store =>
     {
-        store.Store.Usage.SmallestRange = 3;
+        store.Store.Usage.SmallestRange = store.OtherStore.Usage.SmallestRange = 3;
         Random random = new(7);
         string[] folders = ["a/", "a/b/", "é/", "\uFF5E/", "\U0001F600/"];
         BucketDescription bucket = (await store.Store.GetBucketAsync(StoreFixture.Bucket, default)).Value!;
@@ -49,7 +49,7 @@ public sealed class UsageTests
     [Fact]
     public void A_change_has_only_its_range_counted_and_an_idle_store_none() => Run(async store =>
     {
-        store.Store.Usage.SmallestRange = 4;
+        store.Store.Usage.SmallestRange = store.OtherStore.Usage.SmallestRange = 4;
         BucketId bucket = (await store.Store.GetBucketAsync(StoreFixture.Bucket, default)).Value!.Id;
         for (int number = 10; number < 50; number++)
         {
