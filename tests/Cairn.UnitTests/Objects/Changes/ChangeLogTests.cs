@@ -120,7 +120,7 @@ public sealed class ChangeLogTests
     {
         await FollowAsync(store, Me);
         await FollowAsync(store, "other");
-        await store.DelayAsync(ChangeLog.MostSilence);
+        store.SkipTime(ChangeLog.MostSilence);
         Assert.Equal(ObjectError.None, await store.Store.Changes.ConfirmAsync("other", 0, default));
         await store.PutAsync("a");
         await store.DelayAsync(TimeSpan.FromSeconds(5));
@@ -133,7 +133,7 @@ public sealed class ChangeLogTests
         await FollowAsync(store, Me);
         for (int day = 0; day < 8; day++)
         {
-            await store.DelayAsync(TimeSpan.FromDays(1));
+            store.SkipTime(TimeSpan.FromDays(1));
             Assert.Empty((await store.Store.Changes.ReadAsync(Me, null, default)).Value!.Changes);
         }
 
