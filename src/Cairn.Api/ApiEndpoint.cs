@@ -2,6 +2,7 @@ using Cairn.Api.Admin;
 using Cairn.Api.Admin.Minio;
 using Cairn.Api.Audit;
 using Cairn.Api.Health;
+using Cairn.Api.Live;
 using Cairn.Api.Metrics;
 using Cairn.Api.Requests;
 using Cairn.Api.S3;
@@ -47,6 +48,7 @@ public sealed class ApiEndpoint
             new Authenticator(parts.Options, parts.Credentials, parts.Time),
             new HostStyle(parts.Options.Domains))
         {
+            Tracer = new RequestTracer(parts.Cluster, parts.Time),
             Audit = parts.Audit is null
                 ? null
                 : new AuditTrail(parts.Audit, parts.Cluster.Deployment, parts.Cluster.OwnNode, parts.Time),
@@ -75,6 +77,7 @@ public sealed class ApiEndpoint
             },
         };
         _metrics = new MetricsEndpoint(services.Hosts, administration, parts.Credentials, parts.AreMetricsOpen);
+        Topics.Answer(parts, administration, services.Tracer);
         _admin = new AdminEndpoint(services.Hosts, administration, AdminTable.Protocol);
         _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
         _sts = new StsEndpoint(services.Hosts, parts.Credentials.Identities is { } identities

@@ -43,6 +43,9 @@ public sealed record ApiParts
     /// <summary>Where people reach the S3 API: links to objects begin with it. Null: there are no such links.</summary>
     public Uri? PublicAddress { get; init; }
 
+    /// <summary>Log, settings and mounts of the node; null where no host tells them.</summary>
+    public NodeSetup? Setup { get; init; }
+
     /// <summary>Holds the files of the web console's page; null: there are none.</summary>
     public Assembly? ConsolePage { get; init; }
 

@@ -174,8 +174,8 @@ internal sealed class AdminCall(S3Call request, AdminServices services, string a
         await request.Response.Body.WriteAsync(body, request.Cancellation);
     }
 
-    /// <summary>A body can take hours, in which the caller may have lost the action, or the key.</summary>
-    private async Task AuthorizeAgainAsync()
+    /// <summary>A body or a stream can take hours, in which the caller may have lost the action, or the key.</summary>
+    public async Task AuthorizeAgainAsync()
     {
         if (services.FindIdentities(Author.Identity.Account) is not { } identities)
         {

@@ -41,7 +41,7 @@ internal sealed class AdminEndpoint(HostStyle hosts, AdminServices services, Adm
             return denied;
         }
 
-        return hasPath ? S3Error.MethodNotAllowed : protocol.Unknown;
+        return hasPath ? S3Error.MethodNotAllowed : protocol.Unknown(path.ToString());
     }
 
     public Task<S3Error?> RunAsync(S3Call call) =>

@@ -12,7 +12,7 @@ namespace Cairn.Api.Admin;
 internal sealed record AdminProtocol(
     IReadOnlyList<string> Roots,
     IReadOnlyList<AdminOperation> Operations,
-    S3Error Unknown,
+    Func<string, S3Error> Unknown,
     Func<S3Call, S3Error, Task> WriteErrorAsync)
 {
     /// <summary>Whether a request with such a path is meant for it, and not for a bucket of that name; null: always.</summary>
@@ -40,7 +40,7 @@ internal sealed record AdminProtocol(
         hasPath = false;
         foreach (AdminOperation row in Operations)
         {
-            if (path.SequenceEqual(row.Path))
+            if (row.Path.EndsWith('/') ? path.StartsWith(row.Path, StringComparison.Ordinal) : path.SequenceEqual(row.Path))
             {
                 hasPath = true;
                 if (row.Method == method)

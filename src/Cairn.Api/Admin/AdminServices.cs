@@ -1,4 +1,5 @@
 using Cairn.Api.Health;
+using Cairn.Api.Live;
 using Cairn.Api.Metrics;
 using Cairn.Api.WebConsole;
 using Cairn.Cluster.Questions;
@@ -33,6 +34,9 @@ internal sealed record AdminServices(
 
     /// <summary>How the node and its cluster are doing, for monitors.</summary>
     public required MetricSource Metrics { get; init; }
+
+    /// <summary>Serves trace and followed log.</summary>
+    public LiveStreams Streams { get; } = new();
 
     /// <summary>Lets people in to the web console.</summary>
     public ConsoleSignIn? SignIn { get; init; }

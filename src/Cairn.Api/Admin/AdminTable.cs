@@ -20,6 +20,11 @@ internal static class AdminTable
         new("GetVerdict", "GET", AdminPaths.Verdict, "admin:ServerInfo", VerdictOperations.GetAsync),
         new("GetCapacity", "GET", AdminPaths.Capacity, "admin:ServerInfo", VerdictOperations.GetCapacityAsync),
         new("GetOpenApi", "GET", AdminPaths.OpenApi, "admin:ServerInfo", OpenApiDocument.HandleAsync),
+        new("GetTrace", "GET", AdminPaths.Trace, "admin:ServerTrace", LiveOperations.TraceAsync),
+        new("GetLog", "GET", AdminPaths.Log, "admin:ConsoleLog", LiveOperations.GetLogAsync),
+        new("GetAudit", "GET", AdminPaths.Audit, "admin:ServerTrace", LiveOperations.GetAuditAsync),
+        new("GetSettings", "GET", AdminPaths.Settings, "admin:OBDInfo", DoctorOperations.GetSettingsAsync),
+        new("GetDoctor", "GET", AdminPaths.Doctor, "admin:OBDInfo", DoctorOperations.ExamineAsync),
         new("GetHeal", "GET", AdminPaths.Heal, "admin:Heal", HealOperations.GetAsync),
         new("StartHeal", "POST", AdminPaths.Heal, "admin:Heal", HealOperations.StartAsync),
         new("GetChanges", "GET", AdminPaths.Changes, "admin:GetBucketTarget", ChangeOperations.GetAsync),
@@ -79,10 +84,12 @@ internal static class AdminTable
 
     public static readonly AdminOperation[] Rows = [.. OfStore, .. OfAccounts.Select(row => row with { IsOfAccount = true })];
 
+    public static S3Error Unknown { get; } = new("NoSuchOperation", StatusCodes.Status404NotFound, "The admin API has no such operation.");
+
     public static AdminProtocol Protocol { get; } = new(
         [AdminPaths.Root],
         Rows,
-        new S3Error("NoSuchOperation", StatusCodes.Status404NotFound, "The admin API has no such operation."),
+        static _ => Unknown,
         static (call, error) => AdminCall.WriteAsync(
             call, new AdminError(error.Code, error.Message, call.RequestId), AdminJson.Default.AdminError, error.Status));
 }

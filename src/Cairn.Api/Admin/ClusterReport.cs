@@ -15,6 +15,8 @@ internal sealed class ClusterReport(ClusterSources sources, ObjectStore store, S
 {
     private const string Unknown = "unknown";
 
+    public string Deployment => sources.Deployment;
+
     /// <summary>In memory only: no other node is asked.</summary>
     /// <param name="told">By the nodes that were asked.</param>
     /// <param name="readiness">Of this node.</param>

@@ -57,6 +57,17 @@ internal sealed class AuditFile(string path, AuditRotation? rotation, TimeProvid
         }
     }
 
+    /// <summary>The file and those that it followed, the newest first. Any thread may call it.</summary>
+    public IEnumerable<string> ListPaths()
+    {
+        // The folder is listed after the current file was read, so that a rotation in between hides nothing.
+        yield return path;
+        foreach (string finished in ListFinished())
+        {
+            yield return finished;
+        }
+    }
+
     private FileStream Open() => new(path, new FileStreamOptions
     {
         Mode = FileMode.OpenOrCreate,
@@ -85,17 +96,17 @@ internal sealed class AuditFile(string path, AuditRotation? rotation, TimeProvid
         }
 
         file.MoveTo($"{path}.{now.ToString(Stamp, CultureInfo.InvariantCulture)}", overwrite: false);
-        string folder = Path.GetDirectoryName(path)!;
-        string[] finished =
-        [
-            .. Directory.EnumerateFiles(folder)
-                .Where(other => other.StartsWith(path + ".", StringComparison.Ordinal) && DateTime.TryParseExact(
-                    other.AsSpan(path.Length + 1), Stamp, CultureInfo.InvariantCulture, default, out _))
-                .OrderDescending(StringComparer.Ordinal),
-        ];
-        foreach (string old in finished.Skip(limits.Files))
+        foreach (string old in ListFinished().Skip(limits.Files))
         {
             File.Delete(old);
         }
     }
+
+    private string[] ListFinished() =>
+    [
+        .. Directory.EnumerateFiles(Path.GetDirectoryName(path)!)
+            .Where(other => other.StartsWith(path + ".", StringComparison.Ordinal) && DateTime.TryParseExact(
+                other.AsSpan(path.Length + 1), Stamp, CultureInfo.InvariantCulture, default, out _))
+            .OrderDescending(StringComparer.Ordinal),
+    ];
 }

@@ -32,6 +32,7 @@ public sealed class AuditLog : IAsyncDisposable
         {
             var file = new AuditFile(options.File, options.Rotation, time);
             Check(file.Check, options.File);
+            log.File = file;
             log._writers.Add(new AuditWriter(file, time, logger));
         }
 
@@ -47,6 +48,9 @@ public sealed class AuditLog : IAsyncDisposable
 
     /// <summary>Bytes that wait for the webhook; null: there is none.</summary>
     public long? QueuedBytes => _queue?.WaitingBytes;
+
+    /// <summary>Null if records go only to a webhook.</summary>
+    internal AuditFile? File { get; private set; }
 
     /// <summary>Writes what waits; to be called when no request is under way any more.</summary>
     public async ValueTask DisposeAsync()

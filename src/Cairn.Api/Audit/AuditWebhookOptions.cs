@@ -9,8 +9,8 @@ public sealed record AuditWebhookOptions(Uri Address, string? Token, int BatchSi
 {
     public const int MaxBatchSize = 10_000;
 
-    /// <summary>The address without what may be secret in it.</summary>
-    internal string Name => Address.GetLeftPart(UriPartial.Path);
+    /// <summary>For the log, and thus for support bundles: without path and query, which may hold a token.</summary>
+    internal string Name => Address.GetLeftPart(UriPartial.Authority);
 
     /// <summary>As MinIO has it: a token of one word is a bearer's, and two words are the whole header.</summary>
     internal string? Authorization => Token is null || Token.Contains(' ', StringComparison.Ordinal) ? Token : $"Bearer {Token}";

@@ -21,6 +21,9 @@ internal static class AuditedParameters
 
         // The layout, and healing.
         "epoch", "drain", "keep", "weights", "zones", "bucket", "prefix", "verify",
+
+        // What MinIO's clients ask of the nodes.
+        "action", "dry-run",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     public static void Write(Utf8JsonWriter json, S3Call call, ReadOnlyMemory<byte> document)

@@ -42,7 +42,7 @@ internal sealed class MetricsEndpoint(HostStyle hosts, AdminServices services, C
         call.AdminOperation = operation;
         S3Error? denied = isOpen ? null : Authenticate(call) ?? Check(call, operation);
         return denied is not null ? denied
-            : operation is null ? AdminTable.Protocol.Unknown.Because("There are no metrics at this address.")
+            : operation is null ? AdminTable.Unknown.Because("There are no metrics at this address.")
             : call.Request.Method != operation.Method ? S3Error.MethodNotAllowed
             : null;
     }

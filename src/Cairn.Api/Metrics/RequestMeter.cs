@@ -85,7 +85,7 @@ internal sealed class RequestMeter
     }
 
     // Nobody knows how much was sent of an answer that broke off after its status had gone out.
-    private static long CountSent(S3Call call, int status) =>
+    public static long CountSent(S3Call call, int status) =>
         status == call.Response.StatusCode && status != S3Error.NotModified.Status && !HttpMethods.IsHead(call.Request.Method)
             ? call.Response.ContentLength ?? 0
             : 0;

@@ -1,3 +1,4 @@
+using Cairn.Api.Live;
 using Cairn.Api.Metrics;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Authentication;
@@ -36,6 +37,7 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
         using ClientTime.Use serving = endpoint.UsesDrives ? services.Store.Clients.Enter() : default;
         using var call = new S3Call(services, context, _ids.Next());
         using RequestMeter.Use metered = services.Meter.Begin(call);
+        using TracedCall? traced = services.Tracer?.Begin(call);
         call.ResetResponse();
         S3Error? error;
         try
@@ -51,6 +53,7 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
                     error = await AccessInputs.CompleteAsync(call, services.Authenticator, error, endpoint, Prepare);
                 }
 
+                traced?.NoteAuthorized();
                 error ??= await endpoint.RunAsync(call); // (5)
             }
         }

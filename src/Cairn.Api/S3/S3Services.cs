@@ -1,4 +1,5 @@
 using Cairn.Api.Audit;
+using Cairn.Api.Live;
 using Cairn.Api.Metrics;
 using Cairn.Api.S3.Authentication;
 using Cairn.Api.S3.Routing;
@@ -25,6 +26,9 @@ internal sealed record S3Services(
 
     /// <summary>Counts requests.</summary>
     public RequestMeter Meter { get; } = new(Time);
+
+    /// <summary>Shows requests to whoever watches the trace.</summary>
+    public RequestTracer? Tracer { get; init; }
 
     /// <summary>Null when there is no audit log.</summary>
     public AuditTrail? Audit { get; init; }

@@ -16,7 +16,7 @@ internal sealed class SessionEndpoint(AdminServices services, bool isSignIn) : I
     public S3Error? Route(S3Call call)
     {
         call.AdminOperation = SessionTable.Rows.FirstOrDefault(row => row.Method == call.Request.Method);
-        return !call.Target.Path.SequenceEqual(AdminPaths.Root + AdminPaths.Session) ? AdminTable.Protocol.Unknown
+        return !call.Target.Path.SequenceEqual(AdminPaths.Root + AdminPaths.Session) ? AdminTable.Unknown
             : call.AdminOperation is null ? S3Error.MethodNotAllowed
             : null;
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Cairn.Cli.Commands.Admin;
+using Cairn.Cli.Commands.Admin.Diagnostics;
 using Cairn.Cli.Commands.Admin.Identities;
 using Cairn.Cli.Commands.Admin.Import;
 
@@ -16,6 +17,12 @@ internal static class AdminCommand
         command.Add(CapacityCommand.Build());
         command.Add(HealCommand.Build());
         command.Add(ChangesCommand.Build());
+        command.Add(TraceCommand.Build());
+        command.Add(LogsCommand.Build());
+        command.Add(AuditCommand.Build());
+        command.Add(SettingsCommand.Build());
+        command.Add(DoctorCommand.Build());
+        command.Add(SupportBundleCommand.Build());
         command.Add(RestartCommand.Build());
         command.Add(LayoutCommand.Build());
         command.Add(EncryptionCommand.Build());

@@ -26,6 +26,14 @@ public sealed class AdminException : Exception
         response.StatusCode,
         TryParse(body) ?? new AdminError(response.StatusCode.ToString(), response.ReasonPhrase ?? "", ""));
 
+    /// <summary>Why the server ended a stream. The event has no status: the caller is refused, or the node cannot go on.</summary>
+    internal static AdminException FromEvent(string data)
+    {
+        AdminError error = TryParse(data) ?? new AdminError("ServiceUnavailable", "The server ended the stream.", "");
+        bool isRefused = error.Code is "AccessDenied" or "InvalidAccessKeyId";
+        return new AdminException(isRefused ? HttpStatusCode.Forbidden : HttpStatusCode.ServiceUnavailable, error);
+    }
+
     private static AdminError? TryParse(string body)
     {
         try

@@ -151,6 +151,21 @@ public static class AdminPaths
     /// </summary>
     public const string LifecycleTry = "lifecycle/try";
 
+    /// <summary>GET: server-sent events with a <see cref="TraceReport"/> each.</summary>
+    public const string Trace = "trace";
+
+    /// <summary>GET: <see cref="LogReport"/>; with ?follow=true, server-sent events with one each.</summary>
+    public const string Log = "log";
+
+    /// <summary>GET: <see cref="AuditReport"/>.</summary>
+    public const string Audit = "audit";
+
+    /// <summary>GET: <see cref="SettingsReport"/>.</summary>
+    public const string Settings = "settings";
+
+    /// <summary>GET: <see cref="DoctorReport"/>.</summary>
+    public const string Doctor = "doctor";
+
     /// <summary>POST with ?user= or ?all=true: temporary keys that were issued until now do not count any more.</summary>
     public const string KeysRevokeSessions = "keys/revoke-sessions";
 

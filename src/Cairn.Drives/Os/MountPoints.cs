@@ -10,7 +10,9 @@ namespace Cairn.Drives.Os;
 internal static partial class MountPoints
 {
     private const string Table = "/proc/self/mountinfo";
+    private const int DeviceField = 2;
     private const int PathField = 4;
+    private const int OptionsField = 5;
 
     /// <summary>Whether a file system is mounted at this very folder, which exists; false where the system does not tell.</summary>
     /// <exception cref="DriveIoException">The path cannot be followed.</exception>
@@ -37,13 +39,20 @@ internal static partial class MountPoints
         return folder is null || Path.GetDirectoryName(folder) is null ? null : folder;
     }
 
-    private static HashSet<string> ReadTable() => !PathStatus.IsFile(Table) ? [] :
+    /// <summary>All mounts, the earliest first. The last three fields are type, source and options of the file system.</summary>
+    public static Mount[] Read() => !PathStatus.IsFile(Table) ? [] :
     [
         .. OsFault.Guard(() => File.ReadAllLines(Table))
             .Select(line => line.Split(' '))
-            .Where(fields => fields.Length > PathField)
-            .Select(fields => Unescape(fields[PathField])),
+            .Where(fields => fields.Length > OptionsField)
+            .Select(fields => new Mount(
+                Unescape(fields[PathField]),
+                fields[DeviceField],
+                fields[^3],
+                [.. $"{fields[OptionsField]},{fields[^1]}".Split(',').Where(option => !option.Contains('=')).Distinct()])),
     ];
+
+    private static HashSet<string> ReadTable() => [.. Read().Select(mount => mount.Point)];
 
     private static string Unescape(string field) =>
         Octal().Replace(field, match => ((char)Convert.ToInt32(match.Value[1..], 8)).ToString());

@@ -95,7 +95,7 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         Ask(preferred.Count >= Need ? preferred : Proposal.Positions & Partition.WritableAtAll());
     }
 
-    protected override bool IsWrite => true;
+    protected override DriveStep Step => DriveStep.WriteRecord;
 
     protected override ValueTask<DriveResult<AcceptReply>> CallAsync(int position) =>
         Partition.Drives[position].AcceptAsync(Proposal.RequestFor(position));

@@ -57,7 +57,7 @@ internal sealed class PrepareRound(
         }
     }
 
-    protected override bool IsWrite => true;
+    protected override DriveStep Step => DriveStep.Prepare;
 
     protected override ValueTask<DriveResult<PrepareReply>> CallAsync(int position) =>
         Partition.Drives[position].PrepareAsync(key, ballot, slot);

@@ -60,7 +60,7 @@ internal sealed class ReadRound(
         Ask(more);
     }
 
-    protected override bool IsWrite => false;
+    protected override DriveStep Step => DriveStep.ReadRecord;
 
     protected override ValueTask<DriveResult<RegisterView>> CallAsync(int position) =>
         Partition.Drives[position].ReadAsync(key, slot, withInline);

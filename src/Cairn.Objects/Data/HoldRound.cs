@@ -44,7 +44,7 @@ internal sealed class HoldRound(Partition partition, StoreEngine engine, IReadOn
         }
     }
 
-    protected override bool IsWrite => false;
+    protected override DriveStep Step => DriveStep.HoldShards;
 
     protected override ValueTask<DriveResult<IShardHold>> CallAsync(int position) =>
         Partition.Drives[position].HoldShardsAsync(_ids);

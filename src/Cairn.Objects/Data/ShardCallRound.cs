@@ -24,7 +24,7 @@ internal sealed class ShardCallRound(
 
     public void Start(PositionSet positions) => Ask(positions);
 
-    protected override bool IsWrite => true;
+    protected override DriveStep Step => DriveStep.WriteShard;
 
     protected override async ValueTask<DriveResult<bool>> CallAsync(int position)
     {

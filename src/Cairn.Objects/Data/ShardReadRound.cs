@@ -64,7 +64,7 @@ internal sealed class ShardReadRound : DriveRound<bool>
         Ask(more);
     }
 
-    protected override bool IsWrite => false;
+    protected override DriveStep Step => DriveStep.ReadShard;
 
     protected override ValueTask<DriveResult<bool>> CallAsync(int position)
     {

@@ -15,6 +15,7 @@ internal abstract class DriveRound<TReply> : WatchedRound
     private readonly RoundWatch _watch;
     private readonly BackgroundWork _background;
     private readonly TimeSpan _deadline;
+    private readonly DriveTimeline? _timeline = DriveTimeline.Current;
     private RoundPace _pace;
     private TaskCompletionSource? _waiter;
 
@@ -67,6 +68,7 @@ internal abstract class DriveRound<TReply> : WatchedRound
 
         foreach (int position in fresh)
         {
+            _timeline?.NoteCall(Step, Partition.Drives[position].Id, isSubstitute: !isFirst);
             _ = AskAsync(position);
         }
 
@@ -123,7 +125,9 @@ internal abstract class DriveRound<TReply> : WatchedRound
     }
 
     /// <summary>The drive must make something durable before it answers.</summary>
-    protected abstract bool IsWrite { get; }
+    private bool IsWrite => Step is DriveStep.Prepare or DriveStep.WriteRecord or DriveStep.WriteShard;
+
+    protected abstract DriveStep Step { get; }
 
     protected abstract ValueTask<DriveResult<TReply>> CallAsync(int position);
 
@@ -193,6 +197,7 @@ internal abstract class DriveRound<TReply> : WatchedRound
             isLate = Answered.Contains(position);
             if (!isLate)
             {
+                _timeline?.NoteAnswer(Step, Partition.Drives[position].Id, reply.Fault);
                 Replies[position] = reply;
                 Answered = Answered.With(position);
                 GivenUp = isGivenUp ? GivenUp.With(position) : GivenUp;
@@ -227,6 +232,7 @@ internal abstract class DriveRound<TReply> : WatchedRound
         OnAnswer(position, reply);
         foreach (int substitute in next)
         {
+            _timeline?.NoteCall(Step, Partition.Drives[substitute].Id, isSubstitute: true);
             _ = AskAsync(substitute);
         }
 

@@ -79,6 +79,6 @@ internal static class ServerCommand
             return ExitCodes.Usage;
         }
 
-        return await NodeProcess.RunAsync(model with { Ignored = unknown.Ignored });
+        return await NodeProcess.RunAsync(model with { Ignored = unknown.Ignored, Settings = options.Reports });
     }
 }

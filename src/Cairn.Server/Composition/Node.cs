@@ -127,6 +127,7 @@ internal sealed class Node : IAsyncDisposable
                     (text, isProblem) => Log.Identities(logger, isProblem ? LogLevel.Error : LogLevel.Information, text)),
                 Audit = audit,
                 OpenId = model.OpenId,
+                Setup = new NodeSetup(NodeLog.Recent, model.Settings, model.Ignored, FindMount),
                 PublicAddress = addresses.FindPublicAddress(model, own),
                 ConsolePage = Assembly.Load("Cairn.Console"),
                 AreMetricsOpen = model.AreMetricsOpen,
@@ -283,6 +284,9 @@ internal sealed class Node : IAsyncDisposable
     private static TimeSpan? ClockDeviationOf(TopologyNode own, StoreFormation formation) =>
         formation.Connections?.Membership.Agent.GetStatus().Members
             .FirstOrDefault(member => member.Member.Address == own.ClusterAddress)?.ClockDeviation;
+
+    private static Client.Admin.DriveMount? FindMount(string path) =>
+        Mount.Find(path) is { } mount ? new(path, mount.Point, mount.Device, mount.FileSystem, mount.Flags) : null;
 
     private static StorageClassWish WishOf(Setting setting, int? parity) => new(setting.EnvironmentName, setting.Key, parity);
 

@@ -1,3 +1,4 @@
+using Cairn.Api.Live;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
@@ -7,9 +8,12 @@ namespace Cairn.Server.Diagnostics;
 /// <summary>The log of a node: on standard error, so that standard output carries only the start-up summary.</summary>
 internal static class NodeLog
 {
+    /// <summary>The latest entries of this process, for the admin API.</summary>
+    public static RecentLog Recent { get; } = new(TimeProvider.System);
+
     public static ILoggerFactory Open(ServerModel model) => LoggerFactory.Create(builder =>
     {
-        builder.SetMinimumLevel(model.LogLevel);
+        builder.SetMinimumLevel(model.LogLevel).AddProvider(Recent);
 
         // Kestrel tells every connection that a client dropped; that is the client's business.
         builder.AddFilter("Microsoft", level => level >= LogLevel.Warning && level >= model.LogLevel);

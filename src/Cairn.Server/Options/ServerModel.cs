@@ -1,6 +1,7 @@
 using Cairn.Api.Audit;
 using Cairn.Api.Http;
 using Cairn.Api.Sts.OpenId;
+using Cairn.Client.Admin;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
 using Cairn.Objects.Lifecycle;
@@ -125,4 +126,7 @@ internal sealed record ServerModel
 
     /// <summary>What was set and has no effect, as sentences for the log.</summary>
     public IReadOnlyList<string> Ignored { get; init; } = [];
+
+    /// <summary>Each setting with its origin, for the admin API.</summary>
+    public IReadOnlyList<SettingReport> Settings { get; init; } = [];
 }

@@ -1,3 +1,5 @@
+using Cairn.Client.Admin;
+
 namespace Cairn.Server.Options;
 
 /// <summary>What the user set, as text: flags first, then the environment, then the defaults.</summary>
@@ -11,6 +13,9 @@ internal sealed class ServerOptions
     private ServerOptions(IReadOnlyList<string> drives) => DrivePatterns = drives;
 
     public IReadOnlyList<string> DrivePatterns { get; }
+
+    /// <summary>Each setting with its origin, and with its value unless that is secret.</summary>
+    public List<SettingReport> Reports { get; } = [];
 
     /// <summary>Secret files that could not be read, as sentences.</summary>
     public IReadOnlyList<string> Unreadable { get; private init; } = [];
@@ -42,6 +47,7 @@ internal sealed class ServerOptions
         Func<string, string?> environment,
         IReadOnlyCollection<string> variables)
     {
+        string? givenDrives = drives.Count > 0 ? "argument" : null;
         if (drives.Count == 0 && FromEnvironment(ServerSettings.Drives, environment) is { } volumes)
         {
             drives = volumes.Split(' ', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
@@ -50,12 +56,14 @@ internal sealed class ServerOptions
         var unreadable = new List<string>();
         // See: systemd.exec(5), StateDirectory=.
         var options = new ServerOptions(drives) { Unreadable = unreadable, ServiceFolder = environment("STATE_DIRECTORY") };
+        options.Report(ServerSettings.Drives, string.Join(' ', drives), givenDrives, environment);
         foreach (Setting setting in ServerSettings.All.Where(s => !s.IsPositional))
         {
             string? value = (setting.IsSecret ? null : flag(setting))
                 ?? FromEnvironment(setting, environment)
                 ?? options.ReadSecretFile(setting, environment, unreadable)
                 ?? setting.Default;
+            options.Report(setting, value, setting.IsSecret || flag(setting) is null ? null : setting.Flag, environment);
             if (value is not null)
             {
                 options._values.Add(setting, value);
@@ -64,10 +72,10 @@ internal sealed class ServerOptions
 
         foreach ((string name, Setting setting, string ending) in ServerSettings.FindFurther(variables))
         {
-            if (environment(name) is { Length: > 0 } value)
+            // In the order of the names: our own counts before those of others.
+            if (environment(name) is { Length: > 0 } value && options._further.TryAdd((setting, ending), value))
             {
-                // In the order of the names: our own counts before those of others.
-                options._further.TryAdd((setting, ending), value);
+                options.Report(setting with { Name = setting.Name + ending, Aliases = [name] }, value, flag: null, environment);
             }
         }
 
@@ -81,6 +89,16 @@ internal sealed class ServerOptions
     // An empty variable counts as not set: compose files and unit files leave such lines behind.
     private static string? FromEnvironment(Setting setting, Func<string, string?> environment) =>
         setting.EnvironmentNames.Select(environment).FirstOrDefault(value => !string.IsNullOrEmpty(value));
+
+    private void Report(Setting setting, string? value, string? flag, Func<string, string?> environment)
+    {
+        string? variable = setting.EnvironmentNames.FirstOrDefault(name => !string.IsNullOrEmpty(environment(name)));
+        string origin = flag is not null ? "argument" : variable is not null ? "variable" : FileOf(setting) is null ? "default" : "file";
+        Reports.Add(new SettingReport(setting.EnvironmentName, origin, setting.Description)
+        {
+            Value = setting.IsSecret ? null : value, Source = flag ?? variable ?? FileOf(setting), IsSecret = setting.IsSecret,
+        });
+    }
 
     private string? ReadSecretFile(Setting setting, Func<string, string?> environment, List<string> unreadable)
     {

@@ -150,7 +150,7 @@ public sealed class MinioAdminTests(S3Server server)
     [Fact]
     public async Task What_is_not_there_or_not_right_is_told_as_clients_read_it()
     {
-        RawResponse unknown = await SendAsync("GET", "info");
+        RawResponse unknown = await SendAsync("GET", "tier");
         Assert.Equal((501, "NotImplemented"), (unknown.Status, Parse(unknown.Body).GetProperty("Code").GetString()));
         byte[] clear = Encoding.UTF8.GetBytes("""{"secretKey":"alicesecret1","status":"enabled"}""");
         Assert.Equal(400, (await SendAsync("PUT", "add-user", $"accessKey={Alice}", clear)).Status);

@@ -50,6 +50,13 @@ internal sealed class MinioDocument
         _ => throw Wrong(name, "a list of texts"),
     };
 
+    public int? Number(string name) => Find(name) switch
+    {
+        null => null,
+        { ValueKind: JsonValueKind.Number } number when number.TryGetInt32(out int value) => value,
+        _ => throw Wrong(name, "a whole number"),
+    };
+
     public bool IsTrue(string name) => Find(name) switch
     {
         null or { ValueKind: JsonValueKind.False } => false,

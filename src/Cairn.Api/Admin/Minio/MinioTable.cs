@@ -19,6 +19,16 @@ internal static class MinioTable
         new("CreateMasterKey", "POST", "kms/key/create", "admin:KMSCreateKey", MinioMasterKeys.CreateKeyAsync),
     ];
 
+    private static readonly AdminOperation[] OfNodes =
+    [
+        new("GetServerInfo", "GET", "info", "admin:ServerInfo", MinioServers.GetInfoAsync),
+        new("RestartNodes", "POST", "service", "admin:ServiceRestart", MinioServers.ServiceAsync),
+        new("GetBackgroundHeal", "POST", "background-heal/status", "admin:Heal", MinioHeal.GetBackgroundAsync),
+        new("Heal", "POST", MinioHeal.Path, "admin:Heal", MinioHeal.HealAsync),
+        new("GetTrace", "GET", "trace", "admin:ServerTrace", MinioStreams.TraceAsync),
+        new("GetLog", "GET", "log", "admin:ConsoleLog", MinioStreams.FollowLogAsync),
+    ];
+
     public static readonly AdminOperation[] Rows =
     [.. new AdminOperation[]
     {
@@ -47,15 +57,13 @@ internal static class MinioTable
         new("ListKeys", "GET", "list-service-accounts", "admin:ListServiceAccounts", MinioKeys.ListAsync),
         new("RevokeSessions", "POST", "revoke-tokens/builtin", "admin:RemoveServiceAccount", MinioKeys.RevokeSessionsAsync),
         new("ListAllKeys", "GET", "list-access-keys-bulk", "admin:ListServiceAccounts", MinioKeys.ListAllAsync),
-    }.Select(row => row with { IsOfAccount = true }), .. OfKeyService];
+    }.Select(row => row with { IsOfAccount = true }), .. OfKeyService, .. OfNodes];
 
     /// <summary>Clients sign for no region, which no client of S3 does: minio is a bucket name like any other.</summary>
     public static AdminProtocol Protocol { get; } = new(
         ["/minio/admin/v3/", "/minio/admin/v4/", "/minio/kms/v1/"],
         Rows,
-        S3Error.NotImplemented.Because(
-            "Of MinIO's admin API there is what concerns users, groups, policies, access keys and master keys. "
-            + "See 'cairn admin --help' for the rest."),
+        static path => S3Error.NotImplemented.Because(MinioGaps.Describe(path)),
         WriteErrorAsync)
     {
         IsMeant = static request => request.Headers.Authorization.ToString().Contains("//s3/aws4_request", StringComparison.Ordinal),

@@ -61,7 +61,8 @@ internal static class OpenApiDocument
             })]),
             ["responses"] = new JsonObject
             {
-                ["2XX"] = Answer("Done.", answers), ["default"] = Answer("Not done; the message says why.", AdminJson.Default.AdminError),
+                ["2XX"] = Answer("Done.", answers, OperationDocuments.Streams.GetValueOrDefault(row.Name)),
+                ["default"] = Answer("Not done; the message says why.", AdminJson.Default.AdminError),
             },
         };
         if (takes is not null)
@@ -72,17 +73,17 @@ internal static class OpenApiDocument
         return described;
     }
 
-    private static JsonObject Answer(string description, JsonTypeInfo? type)
+    private static JsonObject Answer(string description, JsonTypeInfo? type, string[]? mediaTypes = null)
     {
         JsonObject answer = new() { ["description"] = description };
         if (type is not null)
         {
-            answer["content"] = ContentOf(type);
+            answer["content"] = ContentOf(type, mediaTypes);
         }
 
         return answer;
     }
 
-    private static JsonObject ContentOf(JsonTypeInfo type) =>
-        new() { [Json] = new JsonObject { ["schema"] = type.GetJsonSchemaAsNode(Strict) } };
+    private static JsonObject ContentOf(JsonTypeInfo type, string[]? mediaTypes = null) => new((mediaTypes ?? [Json])
+        .Select(name => KeyValuePair.Create(name, (JsonNode?)new JsonObject { ["schema"] = type.GetJsonSchemaAsNode(Strict) })));
 }

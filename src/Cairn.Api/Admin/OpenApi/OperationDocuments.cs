@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization.Metadata;
+using Cairn.Api.Live;
 using Cairn.Client.Admin;
 
 namespace Cairn.Api.Admin.OpenApi;
@@ -8,6 +9,14 @@ internal static class OperationDocuments
 {
     private static readonly AdminJson Cluster = AdminJson.Default;
     private static readonly IdentityJson People = IdentityJson.Default;
+    private static readonly DiagnosticJson Diagnostics = DiagnosticJson.Default;
+
+    /// <summary>The media types of operations that answer with server-sent events; each event holds the answer's document.</summary>
+    public static IReadOnlyDictionary<string, string[]> Streams { get; } = new Dictionary<string, string[]>
+    {
+        ["GetTrace"] = ["text/event-stream"],
+        ["GetLog"] = ["application/json", "text/event-stream"],
+    };
 
     /// <summary>The type of the body, that of the answer, and the parameters of the query.</summary>
     public static IReadOnlyDictionary<string, (JsonTypeInfo? Takes, JsonTypeInfo? Answers, string[] Query)> All { get; } =
@@ -18,6 +27,11 @@ internal static class OperationDocuments
             ["GetCapacity"] = (null, Cluster.CapacityReport, []),
             ["GetHeal"] = (null, Cluster.HealReport, []),
             ["StartHeal"] = (Cluster.HealRequest, Cluster.HealReport, []),
+            ["GetTrace"] = (null, Diagnostics.TraceReport, [.. RequestFilter.Parameters, "rate", "spans"]),
+            ["GetLog"] = (null, Diagnostics.LogReport, ["node", "text", "level", "since", "until", "limit", "follow"]),
+            ["GetAudit"] = (null, Diagnostics.AuditReport, [.. RequestFilter.Parameters, "since", "until", "limit", "from"]),
+            ["GetSettings"] = (null, Diagnostics.SettingsReport, []),
+            ["GetDoctor"] = (null, Diagnostics.DoctorReport, []),
             ["GetLayout"] = (null, Cluster.LayoutReport, []),
             ["PlanLayout"] = (Cluster.LayoutChangeRequest, Cluster.LayoutPlanReport, []),
             ["ApplyLayout"] = (Cluster.LayoutChangeRequest, Cluster.LayoutPlanReport, []),

@@ -21,17 +21,25 @@ internal static class HealOperations
 
     public static async Task<S3Error?> StartAsync(AdminCall call)
     {
-        HealRequest request = await call.ReadAsync(AdminJson.Default.HealRequest);
+        HealReport report = await BeginAsync(call, await call.ReadAsync(AdminJson.Default.HealRequest));
+        return await call.AnswerAsync(
+            report, AdminJson.Default.HealReport, report.IsNew ? StatusCodes.Status202Accepted : StatusCodes.Status200OK);
+    }
+
+    /// <returns>The new check, or the one that is running already.</returns>
+    /// <exception cref="S3Exception">The request names no bucket that exists.</exception>
+    public static async Task<HealReport> BeginAsync(AdminCall call, HealRequest request)
+    {
         if (string.IsNullOrEmpty(request.Bucket))
         {
             if (!string.IsNullOrEmpty(request.Prefix))
             {
-                return S3Error.InvalidRequest.Because("A prefix needs the bucket that it belongs to.");
+                throw new S3Exception(S3Error.InvalidRequest.Because("A prefix needs the bucket that it belongs to."));
             }
         }
         else if (await FindAsync(call, request.Bucket) is { } problem)
         {
-            return problem;
+            throw new S3Exception(problem);
         }
 
         // Once it has begun it ends, whether or not the client waits.
@@ -44,10 +52,7 @@ internal static class HealOperations
                 Verifies = request.Verify,
             },
             CancellationToken.None);
-        return await call.AnswerAsync(
-            JobReports.OfCheck(nodes, isNew)!,
-            AdminJson.Default.HealReport,
-            isNew ? StatusCodes.Status202Accepted : StatusCodes.Status200OK);
+        return JobReports.OfCheck(nodes, isNew)!;
     }
 
     private static async ValueTask<S3Error?> FindAsync(AdminCall call, string bucket)

@@ -70,10 +70,10 @@ public sealed class AuditWebhookTests : IDisposable
     }
 
     [Fact]
-    public void Neither_the_token_nor_the_query_is_in_messages()
+    public void Neither_the_token_nor_path_and_query_are_in_messages()
     {
         AuditWebhookOptions options = new(new Uri("https://log.test/in?key=hidden"), "secret", 1, _folder);
-        Assert.Equal("AuditWebhookOptions https://log.test/in", options.ToString());
+        Assert.Equal("AuditWebhookOptions https://log.test", options.ToString());
         Assert.Equal("Bearer secret", options.Authorization);
         Assert.Equal("Splunk secret", (options with { Token = "Splunk secret" }).Authorization);
     }

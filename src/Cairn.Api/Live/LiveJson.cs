@@ -1,0 +1,19 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Cairn.Client.Admin;
+
+namespace Cairn.Api.Live;
+
+/// <summary>Generated serialization of the questions that nodes ask each other for an operator, and of their answers.</summary>
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(AuditQuestion))]
+[JsonSerializable(typeof(AuditAnswer))]
+[JsonSerializable(typeof(LogQuestion))]
+[JsonSerializable(typeof(LogAnswer))]
+[JsonSerializable(typeof(TraceQuestion))]
+[JsonSerializable(typeof(TraceAnswer))]
+[JsonSerializable(typeof(MachineReport))]
+[JsonSerializable(typeof(NodeSettings))]
+[JsonSerializable(typeof(NoFields))]
+[JsonSerializable(typeof(UptimeAnswer))]
+internal sealed partial class LiveJson : JsonSerializerContext;

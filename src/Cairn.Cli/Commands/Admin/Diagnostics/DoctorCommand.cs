@@ -1,0 +1,31 @@
+using System.CommandLine;
+using Cairn.Cli.Commands.Admin.Identities;
+using Cairn.Cli.Output;
+using Cairn.Client.Admin;
+
+namespace Cairn.Cli.Commands.Admin.Diagnostics;
+
+/// <summary><c>cairn admin doctor</c>: what is wrong with the way the nodes are set up.</summary>
+internal static class DoctorCommand
+{
+    public static Command Build()
+    {
+        var command = new CommandWithExamples(
+            "doctor",
+            "Examines clocks, network, mounts, file systems, certificates and settings of all nodes, and says what to do.",
+            [new("After installing, or when something is odd", "cairn admin doctor --endpoint http://node1:9000")])
+        {
+            Notes = "It changes nothing and puts no load on the store. The exit code is 4 if it finds something.",
+        };
+        Option<bool> json = NamedCommand.Json();
+        command.Add(json);
+        AdminAction.Set(command, "admin doctor", async (parsed, endpoint, cancellationToken) =>
+        {
+            using var client = new AdminClient(endpoint);
+            DoctorReport report = await client.GetDoctorAsync(cancellationToken);
+            IdentityOutput.Write(report, DiagnosticJson.Default.DoctorReport, parsed.GetValue(json), DoctorText.Write);
+            return report.Checks.All(check => check.Findings.Count == 0) ? ExitCodes.Success : ExitCodes.Findings;
+        });
+        return command;
+    }
+}

@@ -1,0 +1,55 @@
+using System.CommandLine;
+using Cairn.Client.Admin;
+
+namespace Cairn.Cli.Commands.Admin.Diagnostics;
+
+/// <summary><c>cairn admin logs</c>: the latest log entries of all nodes.</summary>
+internal static class LogsCommand
+{
+    public static Command Build()
+    {
+        var command = new CommandWithExamples(
+            "logs",
+            "Prints the latest log entries of all nodes, the oldest first.",
+            [
+                new("The last 100", "cairn admin logs --endpoint http://node1:9000"),
+                new("Warnings and errors, also those to come", "cairn admin logs --level warning --follow"),
+            ])
+        {
+            Notes = "A node keeps its last 2,000 entries in memory, until it stops. The exit code is 4 if a node did not answer.",
+        };
+        var follow = new Option<bool>("--follow") { Description = "Go on with new entries until the command is stopped." };
+        command.Add(follow);
+        QueryOptions query = new QueryOptions(command).Search().Period()
+            .Text("--level", "level", "The least severe entries to print: debug, information, warning or error.")
+            .Text("--limit", "count", "How many earlier entries to print (default: 100; up to 2000).");
+        EntryOutput.Set(command, async (parsed, client, output, cancellationToken) =>
+        {
+            if (!parsed.GetValue(follow))
+            {
+                LogReport latest = await client.GetLogAsync(query.Read(parsed), cancellationToken);
+                Write(latest, output);
+                return latest.Missing.Count == 0 ? ExitCodes.Success : ExitCodes.Findings;
+            }
+
+            await foreach (LogReport report in client.FollowLogAsync(query.Read(parsed), cancellationToken))
+            {
+                Write(report, output);
+            }
+
+            return ExitCodes.Success;
+        });
+        return command;
+    }
+
+    private static void Write(LogReport report, EntryOutput output)
+    {
+        if (report.Omitted > 0)
+        {
+            EntryOutput.Note($"Earlier entries that are left out: {report.Omitted}.");
+        }
+
+        output.Write(report.Lines);
+        output.NoteMissing(report.Missing);
+    }
+}

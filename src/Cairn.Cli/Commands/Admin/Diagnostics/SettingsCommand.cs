@@ -1,0 +1,66 @@
+using System.CommandLine;
+using Cairn.Cli.Commands.Admin.Identities;
+using Cairn.Cli.Output;
+using Cairn.Client.Admin;
+
+namespace Cairn.Cli.Commands.Admin.Diagnostics;
+
+/// <summary><c>cairn admin settings</c>: what the nodes were started with.</summary>
+internal static class SettingsCommand
+{
+    public static Command Build()
+    {
+        var command = new CommandWithExamples(
+            "settings",
+            "Shows the settings of all nodes and where each value comes from, without secrets.",
+            [
+                new("What was set", "cairn admin settings --endpoint http://node1:9000"),
+                new("With the defaults", "cairn admin settings --all"),
+            ]);
+        var all = new Option<bool>("--all") { Description = "Also show the settings that no node was given." };
+        Option<bool> json = NamedCommand.Json();
+        command.Add(all);
+        command.Add(json);
+        AdminAction.Set(command, "admin settings", async (parsed, endpoint, cancellationToken) =>
+        {
+            using var client = new AdminClient(endpoint);
+            IdentityOutput.Write(
+                await client.GetSettingsAsync(cancellationToken),
+                DiagnosticJson.Default.SettingsReport,
+                parsed.GetValue(json),
+                (report, output) => Write(report, parsed.GetValue(all), output));
+            return ExitCodes.Success;
+        });
+        return command;
+    }
+
+    private static void Write(SettingsReport report, bool withDefaults, TextWriter output)
+    {
+        TextTable table = new("SETTING", "FROM", "NODES", "VALUE");
+        IEnumerable<IGrouping<SettingReport, string>> rows = report.Nodes
+            .SelectMany(node => node.Settings, (node, setting) => (node.Node, Setting: setting))
+            .GroupBy(pair => pair.Setting.Name)
+            .Where(named => withDefaults || named.Any(pair => pair.Setting.Origin != "default"))
+            .SelectMany(named => named.GroupBy(pair => pair.Setting, pair => pair.Node));
+        foreach (IGrouping<SettingReport, string> nodes in rows)
+        {
+            SettingReport setting = nodes.Key;
+            table.Add(
+                SafeText.Of(setting.Name),
+                SafeText.Of(setting.Source == setting.Name ? setting.Origin : setting.Source ?? setting.Origin),
+                nodes.Count() == report.Nodes.Count ? "all" : SafeText.Of(string.Join(",", nodes)),
+                SafeText.Of(setting.Value ?? (setting.Origin == "default" ? "-" : "(secret)")));
+        }
+
+        table.Write(output);
+        foreach (string name in report.Conflicts)
+        {
+            output.WriteLine($"{SafeText.Of(name)} should be the same on all nodes.");
+        }
+
+        if (report.Missing.Count > 0)
+        {
+            output.WriteLine($"Without {SafeText.Of(string.Join(", ", report.Missing))}: no answer, or an older release.");
+        }
+    }
+}

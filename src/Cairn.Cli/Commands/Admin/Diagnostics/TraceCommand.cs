@@ -1,0 +1,48 @@
+using System.CommandLine;
+using Cairn.Client.Admin;
+
+namespace Cairn.Cli.Commands.Admin.Diagnostics;
+
+/// <summary><c>cairn admin trace</c>: the requests of all nodes as they end.</summary>
+internal static class TraceCommand
+{
+    public static Command Build()
+    {
+        var command = new CommandWithExamples(
+            "trace",
+            "Prints the requests of all nodes as they end, until it is stopped.",
+            [
+                new("Everything", "cairn admin trace --endpoint http://node1:9000"),
+                new("What fails in a bucket", "cairn admin trace --errors --bucket photos"),
+                new("Which drive holds up slow requests", "cairn admin trace --slower-than 200 --spans"),
+            ])
+        {
+            Notes = "If more requests match than --rate allows, a random sample is printed, and its share on standard error.",
+        };
+        QueryOptions query = new QueryOptions(command).Requests()
+            .Flag("--spans", "Show where the time went: authorisation, each drive, sending.")
+            .Text("--rate", "count", "The most requests a second to print (default: 50; up to 2000, with --spans 200).");
+        EntryOutput.Set(command, async (parsed, client, output, cancellationToken) =>
+        {
+            bool isFirst = true;
+            await foreach (TraceReport report in client.TraceAsync(query.Read(parsed), cancellationToken))
+            {
+                if (isFirst)
+                {
+                    EntryOutput.Note("Tracing. Ctrl+C ends it.");
+                    isFirst = false;
+                }
+
+                output.NoteMissing(report.Missing);
+                output.Write(report.Requests);
+                if (report.Matched > report.Requests.Count)
+                {
+                    EntryOutput.Note($"{report.Requests.Count} of {report.Matched} requests are shown. Filter, or raise --rate.");
+                }
+            }
+
+            return ExitCodes.Success;
+        });
+        return command;
+    }
+}

@@ -1,0 +1,31 @@
+using System.Globalization;
+using Cairn.Client.Admin;
+
+namespace Cairn.Cli.Output;
+
+/// <summary>The doctor's findings for people.</summary>
+internal static class DoctorText
+{
+    public static void Write(DoctorReport report, TextWriter output)
+    {
+        foreach (DoctorCheck check in report.Checks)
+        {
+            string state = check.Findings.Count == 0 ? "ok" : check.Findings.Any(found => found.Urgency == "bad") ? "bad" : "warn";
+            output.WriteLine($"{state,-5} {SafeText.Of(check.Name)}");
+            foreach (IGrouping<string, Advice> alike in check.Findings.GroupBy(found => found.Message))
+            {
+                foreach (Advice found in alike)
+                {
+                    string by = found.Deadline is { } end ? string.Create(CultureInfo.InvariantCulture, $" (by {end:yyyy-MM-dd})") : "";
+                    output.WriteLine($"        {SafeText.Of(found.Subject)}{by}");
+                }
+
+                output.WriteLine($"          {SafeText.Of(alike.Key)}");
+            }
+        }
+
+        int count = report.Checks.Sum(check => check.Findings.Count);
+        output.WriteLine();
+        output.WriteLine(count switch { 0 => "Nothing was found.", 1 => "1 finding.", _ => $"{count} findings." });
+    }
+}

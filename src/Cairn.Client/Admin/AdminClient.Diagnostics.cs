@@ -1,0 +1,73 @@
+using System.Net.ServerSentEvents;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Cairn.Client.S3;
+
+namespace Cairn.Client.Admin;
+
+// The parameters of a query are those of docs/reference/admin-api.md.
+public sealed partial class AdminClient
+{
+    /// <summary>A stream has an event every few seconds even while nodes are silent, so a longer pause is a dead connection.</summary>
+    private static readonly TimeSpan EventPatience = TimeSpan.FromSeconds(60);
+
+    /// <summary>The requests of all nodes as they end. The nodes trace once the first event has arrived.</summary>
+    /// <exception cref="AdminException">Also when the server ends the stream, with its reason.</exception>
+    public IAsyncEnumerable<TraceReport> TraceAsync(IEnumerable<(string Name, string Value)> query, CancellationToken cancellationToken) =>
+        ReadEventsAsync(Query(AdminPaths.Trace, query), DiagnosticJson.Default.TraceReport, cancellationToken);
+
+    /// <summary>The latest entries of the logs of all nodes.</summary>
+    public Task<LogReport> GetLogAsync(IEnumerable<(string Name, string Value)> query, CancellationToken cancellationToken) =>
+        SendAsync(Query(AdminPaths.Log, query), DiagnosticJson.Default.LogReport, cancellationToken);
+
+    /// <summary>The latest entries, and then the new ones.</summary>
+    /// <exception cref="AdminException">Also when the server ends the stream, with its reason.</exception>
+    public IAsyncEnumerable<LogReport> FollowLogAsync(
+        IEnumerable<(string Name, string Value)> query, CancellationToken cancellationToken) =>
+        ReadEventsAsync(Query(AdminPaths.Log, query).With("follow", "true"), DiagnosticJson.Default.LogReport, cancellationToken);
+
+    /// <summary>A page of the audit files of all nodes.</summary>
+    public Task<AuditReport> GetAuditAsync(IEnumerable<(string Name, string Value)> query, CancellationToken cancellationToken) =>
+        SendAsync(Query(AdminPaths.Audit, query), DiagnosticJson.Default.AuditReport, cancellationToken);
+
+    /// <summary>The settings of all nodes, without secrets.</summary>
+    public Task<SettingsReport> GetSettingsAsync(CancellationToken cancellationToken) =>
+        SendAsync(Request(HttpMethod.Get, AdminPaths.Settings), DiagnosticJson.Default.SettingsReport, cancellationToken);
+
+    /// <summary>Examines all nodes and their machines; changes nothing.</summary>
+    public Task<DoctorReport> GetDoctorAsync(CancellationToken cancellationToken) =>
+        SendAsync(Request(HttpMethod.Get, AdminPaths.Doctor), DiagnosticJson.Default.DoctorReport, cancellationToken);
+
+    private static S3Request Query(string path, IEnumerable<(string Name, string Value)> query) =>
+        query.Aggregate(Request(HttpMethod.Get, path), (request, parameter) => request.With(parameter.Name, parameter.Value));
+
+    private async IAsyncEnumerable<T> ReadEventsAsync<T>(
+        S3Request request, JsonTypeInfo<T> type, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using HttpResponseMessage response = await SendAsync(request, cancellationToken);
+        await using Stream body = await response.Content.ReadAsStreamAsync(cancellationToken);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await using IAsyncEnumerator<SseItem<string>> events =
+            SseParser.Create(body).EnumerateAsync(patience.Token).GetAsyncEnumerator(patience.Token);
+        while (true)
+        {
+            T? document;
+            try
+            {
+                patience.CancelAfter(EventPatience);
+                document = !await events.MoveNextAsync() ? default
+                    : events.Current.EventType == "end" ? throw AdminException.FromEvent(events.Current.Data)
+                    : JsonSerializer.Deserialize(events.Current.Data, type);
+                patience.CancelAfter(Timeout.InfiniteTimeSpan);
+            }
+            catch (Exception failure) when (failure is IOException or JsonException or OperationCanceledException)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                document = default;
+            }
+
+            yield return document ?? throw new HttpRequestException("The stream broke off: the node or the connection is gone.");
+        }
+    }
+}

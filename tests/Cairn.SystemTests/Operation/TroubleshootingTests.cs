@@ -1,0 +1,85 @@
+using System.IO.Compression;
+using Cairn.Client.Admin;
+using Cairn.Client.S3;
+using Cairn.SystemTests.Harness;
+
+namespace Cairn.SystemTests.Operation;
+
+/// <summary>Method: an operator asks one node what another one does, how it is set up, and why it is gone.</summary>
+public sealed class TroubleshootingTests
+{
+    /// <summary>A part of every secret that the test chooses.</summary>
+    private const string Hidden = "hidden";
+
+    [Fact]
+    public async Task One_node_shows_requests_records_settings_and_log_of_another_without_secrets()
+    {
+        using CancellationTokenSource limit = new(TimeSpan.FromMinutes(3));
+        await using ProcessCluster cluster = ProcessCluster.Prepare(nodes: 2, drivesPerNode: 2, SettingsOf);
+        await cluster.StartAsync();
+        (ProcessNode asked, ProcessNode other) = (cluster.Nodes[0], cluster.Nodes[1]);
+        string name = other.Endpoint.Authority;
+        using AdminClient client = ClientOf(asked), otherClient = ClientOf(other);
+
+        await using var trace = client.TraceAsync([("operation", "AddUser")], limit.Token).GetAsyncEnumerator(limit.Token);
+        await ReadUntilAsync(trace, report => report.Missing.Count == 0);
+        await otherClient.AddUserAsync(new UserRequest { Name = "alice", AccessKey = "alice", SecretKey = $"{Hidden}-key" }, limit.Token);
+        await ReadUntilAsync(trace, report => report.Requests.Any(request => request.Node == name));
+
+        // The webhook is away, which the log says with its address.
+        await client.FollowLogAsync([("node", name), ("text", "audit records wait")], limit.Token)
+            .FirstAsync(report => report.Lines.Count > 0, limit.Token);
+        while ((await client.GetAuditAsync([("text", "alice")], limit.Token)).Requests.Count == 0)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(100), limit.Token);
+        }
+
+        string audit = (await RunAsync(asked, "audit --changes --since 1h")).EnsureSuccess().Output;
+        Assert.Matches($"{name} 201 .* root .*AddUser .*alice", audit);
+        string settings = (await RunAsync(asked, "settings")).EnsureSuccess().Output;
+        Assert.Matches($"CAIRN_DOMAIN +MINIO_DOMAIN +{name} +s1.test", settings);
+        (await RunAsync(asked, "support-bundle bundle.zip")).EnsureSuccess();
+        string folder = asked.AsideFolder;
+        await ZipFile.ExtractToDirectoryAsync(Path.Combine(asked.HomeFolder, "bundle.zip"), folder, limit.Token);
+        string bundle = string.Concat(Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Select(File.ReadAllText));
+        Assert.All(
+            ["Audit records wait", "CAIRN_MASTER_KEY", "settingDiffers", "settingIgnored", "mountShared"],
+            (string part) => Assert.Contains(part, bundle, StringComparison.Ordinal));
+        Assert.All(
+            [Hidden, asked.SecretKey[..6], "a secret of system tests"],
+            (string secret) => Assert.DoesNotContain(secret, bundle + audit + settings, StringComparison.Ordinal));
+
+        await other.KillAsync();
+        await ReadUntilAsync(trace, report => report.Missing.Contains(name));
+        ProgramResult doctor = await RunAsync(asked, "doctor");
+        Assert.Equal(4, doctor.ExitCode);
+        Assert.Matches($@"bad +nodes\s+{name}\s+It does not answer", doctor.Output);
+    }
+
+    private static Dictionary<string, string> SettingsOf(int node) => new()
+    {
+        ["MINIO_DOMAIN"] = $"s{node}.test",
+        ["CAIRN_AUDIT_FILE"] = "audit.log",
+        ["CAIRN_AUDIT_QUEUE_DIR"] = "queue",
+        ["CAIRN_AUDIT_WEBHOOK"] = $"http://127.0.0.1:{FreePorts.Pick()}/{Hidden}?token={Hidden}",
+        ["CAIRN_AUDIT_WEBHOOK_TOKEN"] = Hidden,
+        ["CAIRN_MASTER_KEY"] = $"first:{Hidden}8dJ2kQm4Zr7Tn1Vx5Bc9Lp3Ws6Yh0Gf2Ue4RA=",
+        ["CAIRN_NO_SUCH_PASSWORD"] = Hidden,
+    };
+
+    private static AdminClient ClientOf(ProcessNode node) =>
+        new(new S3ClientOptions { Endpoint = node.Endpoint, AccessKey = node.AccessKey, SecretKey = node.SecretKey });
+
+    private static async Task ReadUntilAsync(IAsyncEnumerator<TraceReport> trace, Predicate<TraceReport> isWanted)
+    {
+        do
+        {
+            Assert.True(await trace.MoveNextAsync());
+        }
+        while (!isWanted(trace.Current));
+    }
+
+    private static Task<ProgramResult> RunAsync(ProcessNode node, string command) =>
+        new ForeignProgram(CairnExecutable.FilePath, node.HomeFolder, new Dictionary<string, string>()).RunAsync(
+            $"admin {command} --endpoint {node.Endpoint} --access-key {node.AccessKey} --secret-key {node.SecretKey}".Split(' '));
+}
