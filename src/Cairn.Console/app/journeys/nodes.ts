@@ -43,7 +43,7 @@ export class Node {
     return `http://127.0.0.1:${this.port + 1}`;
   }
 
-  start(home: string): void {
+  start(home: string, settings: Record<string, string> = {}): void {
     const child = spawn(
       program,
       [
@@ -65,6 +65,7 @@ export class Node {
           CAIRN_CLUSTER_SECRET: 'a secret of journeys',
           CAIRN_CREDENTIALS_FILE: join(home, '.cairn-credentials'),
           DOTNET_gcServer: '0',
+          ...settings,
         },
       },
     );
@@ -104,7 +105,7 @@ export class Store {
     readonly nodes: Node[],
   ) {}
 
-  static async start(count: number, drives: number): Promise<Store> {
+  static async start(count: number, drives: number, settings?: (node: number) => Record<string, string>): Promise<Store> {
     if (!existsSync(program)) throw new Error(`${program} is missing; build Cairn.Server, or name the program in CAIRN`);
     const folder = mkdtempSync(join(tmpdir(), 'cairn-journey-'));
     const ports: number[] = [];
@@ -125,7 +126,7 @@ export class Store {
       ports.map(port => new Node(port, places.flat())),
     );
     try {
-      store.nodes.forEach((node, i) => node.start(join(folder, `node${i + 1}`)));
+      store.nodes.forEach((node, i) => node.start(join(folder, `node${i + 1}`), settings?.(i)));
       await Promise.all(store.nodes.map(node => node.ready()));
     } catch (e) {
       await store.end();

@@ -1,5 +1,6 @@
 // The icons of the page, all of one line width. Only what stands here is shipped.
 export {
+  IconActivity,
   IconAlertTriangle,
   IconArrowRight,
   IconBucket,
@@ -12,6 +13,7 @@ export {
   IconEye,
   IconEyeOff,
   IconFile,
+  IconFilter,
   IconFolder,
   IconFolderPlus,
   IconHistory,
@@ -27,6 +29,7 @@ export {
   IconPlus,
   IconRefresh,
   IconSearch,
+  IconSettings,
   IconShare3,
   IconStack2,
   IconSun,

@@ -38,7 +38,9 @@ async function call<R>(method: string, path: string, body?: unknown, signal?: Ab
   return (text === '' ? undefined : JSON.parse(text)) as R;
 }
 
-const get = <R>(path: string, signal?: AbortSignal) => call<R>('GET', path, undefined, signal);
+/** An answer whose body the caller reads as it comes. */
+export const open = (path: string, signal: AbortSignal) => send('GET', Base + path, { signal }, readError);
+export const get = <R>(path: string, signal?: AbortSignal) => call<R>('GET', path, undefined, signal);
 const post = <R = void>(path: string, body?: unknown) => call<R>('POST', path, body);
 const remove = (path: string) => call<void>('DELETE', path);
 

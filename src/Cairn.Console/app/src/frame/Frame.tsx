@@ -21,7 +21,7 @@ export function Frame() {
   const open = (s: Screen) => s.needs.length === 0 || s.needs.some(may);
   const current = screenOf(path);
   const shown = screens.filter(open);
-  const groups = ['', 'Data', 'Machines', 'Watching']
+  const groups = ['', 'Data', 'Machines', 'Watching', 'foot']
     .map(name => ({ name, items: shown.filter(s => s.group === name) }))
     .filter(g => g.items.length > 0);
 
@@ -49,8 +49,8 @@ export function Frame() {
           Cairn
         </Link>
         {groups.map(g => (
-          <div key={g.name} className={css.group}>
-            {g.name && <h2>{g.name}</h2>}
+          <div key={g.name} className={`${css.group} ${g.name === 'foot' ? css.foot : ''}`}>
+            {g.name && g.name !== 'foot' && <h2>{g.name}</h2>}
             {g.items.map(s => (
               <Link key={s.path} to={`/${s.path}`} aria-current={s === current ? 'page' : undefined}>
                 {s.icon}

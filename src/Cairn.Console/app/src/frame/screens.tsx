@@ -1,11 +1,12 @@
 import { lazy, type ComponentType, type ReactNode } from 'react';
-import { IconBucket, IconHome, IconStack2, IconUsers } from '../icons';
+import { IconActivity, IconBucket, IconHome, IconSettings, IconStack2, IconUsers } from '../icons';
 
 export interface Screen {
   /** The first segment of its addresses; empty: the overview. */
   path: string;
   name: string;
-  group: '' | 'Data' | 'Machines' | 'Watching';
+  /** `foot` stands at the bottom of the menu, without a heading. */
+  group: '' | 'Data' | 'Machines' | 'Watching' | 'foot';
   icon: ReactNode;
   /** One of these admin actions opens it; none: everybody may. */
   needs: string[];
@@ -47,6 +48,22 @@ export const screens: Screen[] = [
     icon: <IconStack2 size={20} stroke={1.6} />,
     needs: ['admin:ServerInfo'],
     view: load(() => import('../screens/cluster')),
+  },
+  {
+    path: 'live',
+    name: 'Live',
+    group: 'Watching',
+    icon: <IconActivity size={20} stroke={1.6} />,
+    needs: ['admin:ServerTrace', 'admin:ConsoleLog'],
+    view: load(() => import('../screens/live')),
+  },
+  {
+    path: 'settings',
+    name: 'Settings',
+    group: 'foot',
+    icon: <IconSettings size={20} stroke={1.6} />,
+    needs: ['admin:OBDInfo'],
+    view: load(() => import('../screens/settings')),
   },
 ];
 

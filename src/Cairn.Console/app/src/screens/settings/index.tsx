@@ -1,0 +1,121 @@
+import { useQuery } from '@tanstack/react-query';
+import { useRef } from 'react';
+import { readSettings, type Settings as Report } from '../../api/diagnostics';
+import { counted, names } from '../../format';
+import { useKeys } from '../../frame/keys';
+import { Page } from '../../frame/Page';
+import { IconSearch } from '../../icons';
+import { Command, Empty, Loaded } from '../../parts/Answers';
+import { Segments, TextField } from '../../parts/Field';
+import { Missing } from '../../parts/Missing';
+import { Panel } from '../../parts/Panel';
+import { Note, StateWord, Tag } from '../../parts/State';
+import { useValues } from '../../routes';
+import { grouped, rowsOf, type Row } from './groups';
+import css from './Settings.module.css';
+
+/** What the nodes were started with, and where each value comes from. */
+export default function Settings() {
+  const query = useQuery({ queryKey: ['settings'], queryFn: ({ signal }) => readSettings(signal) });
+  return (
+    <Page crumbs={[{ text: 'Settings' }]}>
+      <div className={css.page}>
+        <Loaded query={query} rows={8}>
+          {report => <All report={report} />}
+        </Loaded>
+      </div>
+    </Page>
+  );
+}
+
+function All({ report }: { report: Report }) {
+  const [values, change] = useValues();
+  const field = useRef<HTMLInputElement>(null);
+  useKeys({ '/': () => field.current?.focus() });
+  const text = values.get('text') ?? '';
+  const isAll = values.has('all') || text !== '';
+  const rows = rowsOf(report.nodes);
+  const given = rows.filter(r => r.isSet);
+  const shown = (isAll ? rows : given).filter(r =>
+    [r.name, r.description, ...r.values.flatMap(v => [v.setting.value, v.setting.source])].join(' ').toLowerCase().includes(text.toLowerCase()),
+  );
+  return (
+    <>
+      <header>
+        <h1>{counted(given.length, 'setting is', 'settings are')} given, the rest are defaults</h1>
+        <p className="second">A node reads its settings when it starts. To change one, change its flag or variable and restart the node.</p>
+      </header>
+      <Missing nodes={report.missing} asOf={report.asOf} />
+      {report.conflicts.length > 0 && (
+        <Note state="warn">
+          <strong>The nodes differ in {names(report.conflicts)}.</strong> Give all of them the same value.
+        </Note>
+      )}
+      {[...new Set(report.nodes.flatMap(n => n.ignored))].map(sentence => (
+        <Note key={sentence} state="warn">
+          <strong>On {names(report.nodes.filter(n => n.ignored.includes(sentence)).map(n => n.node))}:</strong> {sentence}
+        </Note>
+      ))}
+      <div className={css.tools}>
+        <TextField
+          ref={field}
+          label="Find a setting"
+          placeholder="Find a setting"
+          isBare
+          icon={<IconSearch size={16} />}
+          value={text}
+          onChange={e => change({ text: e.target.value || null }, { replace: true })}
+        />
+        <Segments
+          label="Which settings"
+          value={isAll ? 'all' : 'given'}
+          options={[
+            { value: 'given', text: 'Given' },
+            { value: 'all', text: `All ${rows.length}` },
+          ]}
+          onChange={which => change({ all: which === 'all' ? '1' : null, text: null })}
+        />
+      </div>
+      {shown.length === 0 && <Empty title={`No setting has “${text}” in its name, value or description.`} />}
+      {grouped(shown).map(group => (
+        <Panel key={group.title} title={group.title} isFlush>
+          <dl>
+            {group.rows.map(row => (
+              <Line key={row.name} row={row} report={report} />
+            ))}
+          </dl>
+        </Panel>
+      ))}
+      <Command>cairn admin settings --all</Command>
+    </>
+  );
+}
+
+function Line({ row, report }: { row: Row; report: Report }) {
+  return (
+    <div className={css.row}>
+      <dt>
+        <b className="mono">{row.name}</b>
+        <p className="note">{row.description}</p>
+      </dt>
+      <dd>
+        {report.conflicts.includes(row.name) && <StateWord state="warn">Should be the same on all nodes</StateWord>}
+        {row.values.map(({ setting: s, nodes }) => (
+          <div key={nodes[0]} className={css.value}>
+            <div>
+              {s.value === undefined ? (
+                <span className="second">{s.origin === 'default' ? 'Not set' : 'Secret, not shown'}</span>
+              ) : (
+                <span className="mono name-long">{s.value}</span>
+              )}
+              <p className="note">
+                {s.source !== s.name && s.source !== s.origin && s.source} {nodes.length < report.nodes.length && `on ${names(nodes)}`}
+              </p>
+            </div>
+            <Tag state={s.origin === 'default' ? 'off' : 'accent'}>{s.origin}</Tag>
+          </div>
+        ))}
+      </dd>
+    </div>
+  );
+}
