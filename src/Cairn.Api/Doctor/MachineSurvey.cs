@@ -19,7 +19,7 @@ internal sealed class MachineSurvey(ApiParts parts, MetricSource metrics)
     public async ValueTask<MachineReport> ReadAsync(CancellationToken cancellationToken)
     {
         MetricReading reading = await metrics.ReadAsync(cancellationToken);
-        string[] paths = [.. reading.Own?.Drives.Select(drive => drive.Path).OfType<string>().Order(StringComparer.Ordinal) ?? []];
+        string[] paths = [.. (reading.Own?.Drives ?? []).Select(drive => drive.Path).OfType<string>().Order(StringComparer.Ordinal)];
         DriveMount?[] mounts = await Task.WhenAll(paths.Select(path => FindMountAsync(path, cancellationToken)));
         MetricReading own = reading with { Cluster = reading.Cluster with { Nodes = reading.Own is { } self ? [self] : [] } };
         return new MachineReport
