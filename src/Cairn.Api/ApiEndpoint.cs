@@ -80,6 +80,7 @@ public sealed class ApiEndpoint
         Topics.Answer(parts, administration, services.Tracer);
         _admin = new AdminEndpoint(services.Hosts, administration, AdminTable.Protocol);
         _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
+        Telemetry = new NodeTelemetry(parts, administration);
         _sts = new StsEndpoint(services.Hosts, parts.Credentials.Identities is { } identities
             ? new StsServices(
                 identities, new OpenIdProviders(parts.OpenId, parts.Time, parts.Logs.CreateLogger<OpenIdProviders>()), parts.Ldap)
@@ -91,6 +92,9 @@ public sealed class ApiEndpoint
         _console = new ConsoleEndpoint(
             new RequestPipeline(ofConsole, parts.Logs.CreateLogger<RequestPipeline>()), administration, parts.ConsolePage);
     }
+
+    /// <summary>The host starts and disposes it.</summary>
+    public NodeTelemetry Telemetry { get; }
 
     /// <summary>Answers one request.</summary>
     public Task HandleAsync(HttpContext context)

@@ -24,6 +24,9 @@ public static class AdminPaths
     /// <summary>GET: <see cref="CapacityReport"/>.</summary>
     public const string Capacity = "capacity";
 
+    /// <summary>GET: <see cref="MetricHistory"/>.</summary>
+    public const string Metrics = "metrics";
+
     /// <summary>
     /// POST of a <see cref="ShareRequest"/>: <see cref="ShareReceipt"/> with a link. GET with ?bucket= and ?key=: <see cref="ShareList"/>.
     /// DELETE with ?id= ends a link.
@@ -44,6 +47,15 @@ public static class AdminPaths
     /// DELETE with ?name= ends its following.
     /// </summary>
     public const string ChangesFollowers = "changes/followers";
+
+    /// <summary>GET, with ?prefix= and ?after= for names: <see cref="BucketsReport"/>.</summary>
+    public const string Buckets = "buckets";
+
+    /// <summary>GET with ?bucket= and ?prefix=: <see cref="PrefixReport"/>. POST: the store keeps all figures from now on.</summary>
+    public const string Usage = "usage";
+
+    /// <summary>GET and PUT with ?bucket=: <see cref="QuotaSetting"/>.</summary>
+    public const string Quota = "quota";
 
     /// <summary>GET: <see cref="EncryptionStatus"/>.</summary>
     public const string Encryption = "encryption";

@@ -13,11 +13,19 @@ public sealed partial class S3Client
 
     /// <summary>Puts an object from memory; its content is signed.</summary>
     /// <returns>The ETag, with quotes.</returns>
+    public Task<string> PutObjectAsync(string bucket, string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
+        PutObjectAsync(bucket, key, content, [], cancellationToken);
+
+    /// <summary>The same with headers, such as metadata. Their names are in lower case.</summary>
     public async Task<string> PutObjectAsync(
-        string bucket, string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+        string bucket,
+        string key,
+        ReadOnlyMemory<byte> content,
+        IEnumerable<KeyValuePair<string, string>> headers,
+        CancellationToken cancellationToken)
     {
         using HttpResponseMessage response = await SendAsync(
-            new S3Request(HttpMethod.Put, bucket, key) { Body = content }, cancellationToken);
+            WithMd5(new S3Request(HttpMethod.Put, bucket, key) { Body = content }).WithHeaders(headers), cancellationToken);
         return ETagOf(response);
     }
 
@@ -66,6 +74,15 @@ public sealed partial class S3Client
         }
     }
 
+    /// <summary>The tags of an object.</summary>
+    public async Task<Dictionary<string, string>> ReadTagsAsync(string bucket, string key, CancellationToken cancellationToken)
+    {
+        using HttpResponseMessage response = await SendAsync(
+            new S3Request(HttpMethod.Get, bucket, key).With("tagging", ""), cancellationToken);
+        XElement root = await S3Xml.ReadAsync(response, cancellationToken);
+        return root.Descendants(root.Name.Namespace + "Tag").ToDictionary(tag => S3Xml.Text(tag, "Key"), tag => S3Xml.Text(tag, "Value"));
+    }
+
     /// <summary>Deletes an object; one that is not there is deleted successfully.</summary>
     public async Task DeleteObjectAsync(string bucket, string key, CancellationToken cancellationToken)
     {
@@ -96,7 +113,7 @@ public sealed partial class S3Client
         ];
     }
 
-    // S3 demands an integrity header on this request; MD5 is the one every server has always understood.
+    // S3 demands an integrity header on DeleteObjects and on locked objects; MD5 is the one every server understands.
     private static S3Request WithMd5(S3Request request)
     {
 #pragma warning disable CA5351 // Not a defence against forgery: the signature covers the content.

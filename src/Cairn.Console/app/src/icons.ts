@@ -4,6 +4,7 @@ export {
   IconAlertTriangle,
   IconArrowRight,
   IconBucket,
+  IconChartLine,
   IconCheck,
   IconChevronDown,
   IconChevronRight,

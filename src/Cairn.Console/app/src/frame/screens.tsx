@@ -1,5 +1,5 @@
 import { lazy, type ComponentType, type ReactNode } from 'react';
-import { IconActivity, IconBucket, IconHome, IconSettings, IconStack2, IconUsers } from '../icons';
+import { IconActivity, IconBucket, IconChartLine, IconHome, IconSettings, IconStack2, IconUsers } from '../icons';
 
 export interface Screen {
   /** The first segment of its addresses; empty: the overview. */
@@ -56,6 +56,14 @@ export const screens: Screen[] = [
     icon: <IconActivity size={20} stroke={1.6} />,
     needs: ['admin:ServerTrace', 'admin:ConsoleLog'],
     view: load(() => import('../screens/live')),
+  },
+  {
+    path: 'metrics',
+    name: 'Metrics',
+    group: 'Watching',
+    icon: <IconChartLine size={20} stroke={1.6} />,
+    needs: ['admin:Prometheus'],
+    view: load(() => import('../screens/metrics')),
   },
   {
     path: 'settings',
