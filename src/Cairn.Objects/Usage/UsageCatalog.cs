@@ -58,6 +58,11 @@ public sealed class UsageCatalog
             ? (await ReadAsync(all.Value, budget: 0, cancellationToken)).Value
             : null;
 
+    /// <summary>The figures of all buckets of all accounts, kept or not: small buckets without figures are counted.</summary>
+    /// <returns>Null: too few drives answer.</returns>
+    public async ValueTask<IReadOnlyList<BucketUsage>?> ReadAllAsync(CancellationToken cancellationToken) =>
+        await _buckets.ListAllAsync(cancellationToken) is { IsOk: true } all ? (await ReadAsync(all.Value, cancellationToken)).Value : null;
+
     /// <summary>The figures of some buckets. Those that have none are counted, as far as they are small.</summary>
     public ValueTask<ObjectResult<BucketUsage[]>> ReadAsync(
         IReadOnlyList<BucketDescription> buckets, CancellationToken cancellationToken)

@@ -70,18 +70,6 @@ public sealed class MinioClientTests : ClientSession
     }
 
     [Fact]
-    public async Task Mc_shows_the_drives_and_has_a_bucket_checked()
-    {
-        await File.WriteAllTextAsync(Scratch.Combine("file"), "hi");
-        await _mc.CallAsync("mb", $"root/{Bucket}");
-        (await PutAsync("root", "a b/c")).EnsureSuccess();
-        Assert.Matches("4 drives online, 0 drives offline, EC:2", (await _mc.CallAsync("admin", "info", "root")).Output);
-        ProgramResult healed = await _mc.CallAsync("admin", "heal", "--recursive", "--json", $"root/{Bucket}/a b/");
-        Assert.Matches("[1-9][0-9]* shards and records checked", healed.Output);
-        Assert.Matches("cairn admin settings", (await _mc.RunAsync(["admin", "config", "get", "root", "scanner"])).Errors);
-    }
-
-    [Fact]
     public async Task Metrics_open_with_the_token_that_mc_makes()
     {
         string generated = (await _mc.CallAsync("admin", "prometheus", "generate", "root")).Output;

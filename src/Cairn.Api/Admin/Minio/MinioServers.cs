@@ -4,6 +4,7 @@ using Cairn.Api.S3.Errors;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Questions;
 using Cairn.Objects.Jobs;
+using Cairn.Objects.Usage;
 
 namespace Cairn.Api.Admin.Minio;
 
@@ -15,12 +16,18 @@ internal static class MinioServers
         Task<NodeAnswers<UptimeAnswer>> asked = Topics.Uptime.AskAsync(call);
         ClusterStatus cluster = await ReadClusterAsync(call);
         Dictionary<string, UptimeAnswer> uptimes = (await asked).Given.ToDictionary();
+        IReadOnlyList<BucketUsage>? buckets = await call.Services.Store.Usage.ReadAllAsync(call.Cancellation);
         int drives = cluster.Nodes.Sum(node => node.Drives.Count);
         int online = cluster.Nodes.Sum(node => node.Drives.Count(drive => StateOf(node, drive) == "ok"));
         return await call.AnswerClearAsync(new JsonObject
         {
             ["mode"] = "online",
             ["deploymentID"] = cluster.Deployment,
+            ["buckets"] = Sum("count", buckets, _ => 1),
+            ["objects"] = Sum("count", buckets, totals => totals.Objects),
+            ["versions"] = Sum("count", buckets, totals => totals.Versions),
+            ["deletemarkers"] = Sum("count", buckets, totals => totals.DeleteMarkers),
+            ["usage"] = Sum("size", buckets, totals => totals.Bytes),
             ["backend"] = new JsonObject
             {
                 ["backendType"] = "Erasure",
@@ -101,6 +108,12 @@ internal static class MinioServers
             ["disk_index"] = (first + index) % cluster.Layout.Width,
         });
     }
+
+    // All sums or none: with a count of buckets alone, mc would print the others as zero.
+    private static JsonObject Sum(string name, IReadOnlyList<BucketUsage>? buckets, Func<UsageTotals, long> figure) =>
+        buckets is null ? new JsonObject { ["error"] = "Too few drives answer." }
+        : buckets.Any(bucket => bucket.Totals is null) ? new JsonObject { ["error"] = "Not counted yet. See 'cairn admin usage'." }
+        : new JsonObject { [name] = buckets.Sum(bucket => figure(bucket.Totals!.Value)) };
 
     private static string StateOf(NodeStatus node) => ClusterAdvice.IsAway(node) ? "offline" : "online";
 
