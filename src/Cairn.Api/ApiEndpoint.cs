@@ -60,6 +60,7 @@ public sealed class ApiEndpoint
         ClusterJobs jobs = parts.Cluster.Jobs ?? new ClusterJobs(parts.Store, parts.Cluster.OwnNode, static () => [], parts.Time);
         ClusterQuestions questions = parts.Cluster.Questions ?? new ClusterQuestions(parts.Cluster.OwnNode, parts.Time);
         ClusterReport cluster = new(parts.Cluster, parts.Store, parts.Serving);
+        OpenIdProviders providers = new(parts.OpenId, parts.Time, parts.Logs.CreateLogger<OpenIdProviders>());
         SessionCookie cookie = new($"cairn-{parts.Cluster.Deployment}");
         AdminServices administration = new(
             parts.Store, jobs, cluster, readiness, parts.Serving, parts.Cluster.Administration)
@@ -67,7 +68,7 @@ public sealed class ApiEndpoint
             Questions = questions,
             Identities = parts.Credentials.Identities,
             PublicAddress = parts.PublicAddress,
-            SignIn = new ConsoleSignIn(parts.Credentials, parts.Ldap, cookie, parts.Time),
+            SignIn = new ConsoleSignIn(parts.Credentials, parts.Ldap, cookie, parts.Time) { Providers = providers.All },
             Rotation = new MasterKeyRotation(parts.Store, parts.Time),
             Metrics = new MetricSource(services.Meter, parts.Store, jobs, cluster, readiness, parts.Time)
             {
@@ -82,8 +83,7 @@ public sealed class ApiEndpoint
         _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
         Telemetry = new NodeTelemetry(parts, administration);
         _sts = new StsEndpoint(services.Hosts, parts.Credentials.Identities is { } identities
-            ? new StsServices(
-                identities, new OpenIdProviders(parts.OpenId, parts.Time, parts.Logs.CreateLogger<OpenIdProviders>()), parts.Ldap)
+            ? new StsServices(identities, providers, parts.Ldap)
             : null);
         S3Services ofConsole = services with
         {

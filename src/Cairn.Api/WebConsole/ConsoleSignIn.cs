@@ -6,6 +6,7 @@ using Cairn.Api.S3;
 using Cairn.Api.S3.Authentication;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.Sts;
+using Cairn.Api.Sts.OpenId;
 using Cairn.Client.Admin;
 using Cairn.Security.Identities;
 using Cairn.Security.Ldap;
@@ -26,6 +27,9 @@ namespace Cairn.Api.WebConsole;
 /// <param name="time">The clock.</param>
 internal sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? ldap, SessionCookie cookie, TimeProvider time)
 {
+    /// <summary>Browsers drop a cookie above 4,096 bytes without a word; its name and the access key take the rest.</summary>
+    private const int MaxToken = 4000;
+
     /// <summary>A day at work.</summary>
     private static readonly TimeSpan Duration = TimeSpan.FromHours(12);
 
@@ -36,7 +40,12 @@ internal sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? l
 
     private static readonly S3Error Refused = S3Error.AccessDenied.Because("The user name or the password is wrong.");
 
+    private static readonly S3Error NoUsers = S3Error.NotImplemented.Because("This server has no users but root.");
+
     private readonly FailedSignIns _failures = new(time);
+
+    /// <summary>The identity providers whose users may sign in.</summary>
+    public IReadOnlyList<OpenIdProvider> Providers { get; init; } = [];
 
     /// <summary>Signs somebody in: the answer will have the cookie, and the request the rights of the session.</summary>
     /// <returns>Why not.</returns>
@@ -44,7 +53,7 @@ internal sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? l
     {
         if (directory.Identities is not { } identities)
         {
-            return S3Error.NotImplemented.Because("This server has no users but root.");
+            return NoUsers;
         }
 
         long began = time.GetTimestamp();
@@ -55,9 +64,27 @@ internal sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? l
             await Task.Delay(RefusalStep - TimeSpan.FromTicks(elapsed.Ticks % RefusalStep.Ticks), time, call.Cancellation);
         }
 
-        if (keys is null)
+        return keys is null ? error : await AdmitAsync(call, keys, identities);
+    }
+
+    /// <summary>Signs in a user whose token an identity provider has signed.</summary>
+    /// <returns>Why not.</returns>
+    public async Task<S3Error?> SignInAsync(S3Call call, FederatedUser user)
+    {
+        if (directory.Identities is not { } identities)
         {
-            return error;
+            return NoUsers;
+        }
+
+        (S3Error? error, SessionKeys? keys) = Describe(await identities.Sessions.IssueAsync(user, Session, call.Cancellation));
+        return keys is null ? error : await AdmitAsync(call, keys, identities);
+    }
+
+    private async Task<S3Error?> AdmitAsync(S3Call call, SessionKeys keys, IdentityStore identities)
+    {
+        if (keys.Credential.SessionToken!.Length > MaxToken)
+        {
+            return S3Error.InvalidRequest.Because("Your groups and claims do not fit into a cookie. Have the provider send fewer.");
         }
 
         call.Audit?.IssuedKey = keys.Credential.AccessKey;

@@ -15,8 +15,9 @@ internal sealed class SessionEndpoint(AdminServices services, bool isSignIn) : I
 
     public S3Error? Route(S3Call call)
     {
-        call.AdminOperation = SessionTable.Rows.FirstOrDefault(row => row.Method == call.Request.Method);
-        return !call.Target.Path.SequenceEqual(AdminPaths.Root + AdminPaths.Session) ? AdminTable.Unknown
+        AdminOperation[] ofPath = Array.FindAll(SessionTable.Rows, row => call.Target.Path.SequenceEqual(AdminPaths.Root + row.Path));
+        call.AdminOperation = ofPath.FirstOrDefault(row => row.Method == call.Request.Method);
+        return ofPath.Length == 0 ? AdminTable.Unknown
             : call.AdminOperation is null ? S3Error.MethodNotAllowed
             : null;
     }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Cairn.Api.Admin;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Bodies;
@@ -24,25 +25,29 @@ internal static class SessionOperations
             return S3Error.NotImplemented.Because("This server has no web console.");
         }
 
-        ReadOnlyMemory<byte> body = await BufferedBody.ReadUncheckedAsync(call.Request, MaxBody);
-        SignInRequest? request;
-        try
-        {
-            request = JsonSerializer.Deserialize(body.Span, IdentityJson.Default.SignInRequest);
-        }
-        catch (JsonException)
-        {
-            // The message might quote the password.
-            request = null;
-        }
-
-        if (request is not { User.Length: > 0, Password.Length: > 0 })
+        if (await ReadAsync(call, IdentityJson.Default.SignInRequest) is not { User.Length: > 0, Password.Length: > 0 } request)
         {
             return S3Error.InvalidRequest.Because("The document must have a user and a password.");
         }
 
-        call.Record(body);
         return await signIn.SignInAsync(call.Request, request) ?? await AnswerAsync(call);
+    }
+
+    /// <summary>Reads the document of somebody who is not signed in yet; null if it is damaged.</summary>
+    public static async Task<T?> ReadAsync<T>(AdminCall call, JsonTypeInfo<T> type)
+        where T : class
+    {
+        ReadOnlyMemory<byte> body = await BufferedBody.ReadUncheckedAsync(call.Request, MaxBody);
+        call.Record(body);
+        try
+        {
+            return JsonSerializer.Deserialize(body.Span, type);
+        }
+        catch (JsonException)
+        {
+            // The message might quote a password.
+            return null;
+        }
     }
 
     public static Task<S3Error?> GetAsync(AdminCall call) => AnswerAsync(call);

@@ -11,5 +11,8 @@ internal static class SessionTable
         new("SignIn", "POST", AdminPaths.Session, AdminTable.NoAction, SessionOperations.SignInAsync),
         new("GetSession", "GET", AdminPaths.Session, AdminTable.NoAction, SessionOperations.GetAsync),
         new("SignOut", "DELETE", AdminPaths.Session, AdminTable.NoAction, SessionOperations.SignOutAsync),
+        new("ListProviders", "GET", AdminPaths.SessionOpenId, AdminTable.NoAction, OpenIdOperations.ListAsync),
+        new("BeginOpenIdSignIn", "POST", AdminPaths.SessionOpenId, AdminTable.NoAction, OpenIdOperations.BeginAsync),
+        new("SignInWithOpenId", "POST", AdminPaths.SessionOpenIdFinish, AdminTable.NoAction, OpenIdOperations.FinishAsync),
     ];
 }

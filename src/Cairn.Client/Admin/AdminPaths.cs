@@ -187,6 +187,12 @@ public static class AdminPaths
     /// </summary>
     public const string Session = "session";
 
+    /// <summary>On the console's port. GET: each <see cref="ProviderReport"/>. POST with ?name=: <see cref="ProviderVisit"/>.</summary>
+    public const string SessionOpenId = "session/openid";
+
+    /// <summary>On the console's port. POST of a <see cref="ProviderReturn"/> signs in, as one to <see cref="Session"/> does.</summary>
+    public const string SessionOpenIdFinish = "session/openid/finish";
+
     /// <summary>POST: the node that is asked leaves, for its supervisor to start it again; <see cref="RestartReceipt"/>.</summary>
     public const string Restart = "restart";
 }

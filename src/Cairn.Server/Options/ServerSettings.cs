@@ -406,6 +406,10 @@ internal static class ServerSettings
             "https://.../.well-known/openid-configuration"),
         OfProvider(
             OpenIdSettings.Clients, "names", "The clients of the provider for which its tokens must be.", "names separated by commas"),
+        OfProvider(OpenIdSettings.ClientSecret, "secret", "The secret of the first client, for signing in to the console.", "any text")
+            with { IsSecret = true },
+        OfProvider(OpenIdSettings.Scopes, "names", "The scopes that the console asks for beside openid.", "names separated by commas"),
+        OfProvider(OpenIdSettings.DisplayName, "text", "What the console's sign-in page calls the provider.", "any text"),
         OfProvider(OpenIdSettings.PolicyClaim, "claim", "The claim that names the policies of a user.", "a name", "policy"),
         OfProvider(
             OpenIdSettings.GroupsClaim, "claim",

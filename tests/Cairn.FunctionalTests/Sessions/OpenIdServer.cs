@@ -26,6 +26,9 @@ internal sealed class OpenIdServer : IAsyncDisposable
     /// <summary>Answers the discovery document in another way.</summary>
     public Func<HttpContext, Task>? Instead { get; set; }
 
+    /// <summary>Answers a request for a token, given its form and its Authorization header.</summary>
+    public Func<IFormCollection, string?, IResult>? Redeem { get; set; }
+
     public int Requests { get; private set; }
 
     public OpenIdOptions Options => new("idp", new Uri(Issuer + "/.well-known/openid-configuration"), [Client]) { GroupsClaim = "groups" };
@@ -41,6 +44,8 @@ internal sealed class OpenIdServer : IAsyncDisposable
         var server = new OpenIdServer(application);
         application.MapGet("/.well-known/openid-configuration", server.AnswerAsync);
         application.MapGet("/keys", server.GetKeys);
+        application.MapPost(
+            "/token", async (HttpRequest request) => server.Redeem!(await request.ReadFormAsync(), request.Headers.Authorization));
         await application.StartAsync();
         server.Issuer = application.Urls.First();
         return server;
@@ -68,6 +73,7 @@ internal sealed class OpenIdServer : IAsyncDisposable
         return Instead?.Invoke(http) ?? http.Response.WriteAsJsonAsync(new
         {
             issuer = Issuer, jwks_uri = Issuer + "/keys", id_token_signing_alg_values_supported = (string[])["RS256", "HS256", "none"],
+            authorization_endpoint = Issuer + "/auth", token_endpoint = Issuer + "/token",
         });
     }
 

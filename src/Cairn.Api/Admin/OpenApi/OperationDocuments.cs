@@ -83,6 +83,9 @@ internal static class OperationDocuments
             ["DisableKey"] = (null, null, ["name"]),
             ["RevokeSessions"] = (null, null, ["user", "all"]),
             ["GetSession"] = (null, People.SessionReport, []),
+            ["ListProviders"] = (null, People.ProviderReportArray, []),
+            ["BeginOpenIdSignIn"] = (null, People.ProviderVisit, ["name"]),
+            ["SignInWithOpenId"] = (People.ProviderReturn, People.SessionReport, []),
             ["SignIn"] = (People.SignInRequest, People.SessionReport, []),
         };
 }

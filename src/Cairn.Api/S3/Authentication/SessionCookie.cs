@@ -76,7 +76,7 @@ internal sealed class SessionCookie(string name)
     }
 
     // A proxy may have taken TLS off. Whoever lies about it harms only himself.
-    private static CookieOptions OptionsOf(HttpRequest request) => new()
+    public static CookieOptions OptionsOf(HttpRequest request) => new()
     {
         HttpOnly = true,
         SameSite = SameSiteMode.Strict,

@@ -16,7 +16,7 @@ internal sealed class BoundedDocuments(bool isSecure) : IDocumentRetriever
     /// <summary>Providers publish a handful of keys with their certificates: some ten kilobytes.</summary>
     private const int MostBytes = 1 << 20;
 
-    private static readonly HttpClient Http = new(new SocketsHttpHandler
+    public static readonly HttpClient Http = new(new SocketsHttpHandler
     {
         AllowAutoRedirect = false,
         UseProxy = false,

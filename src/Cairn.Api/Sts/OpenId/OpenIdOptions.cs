@@ -16,4 +16,16 @@ public sealed record OpenIdOptions(string Name, Uri Configuration, IReadOnlyList
 
     /// <summary>Policies that all its users have, whatever their tokens say; empty: the claims decide.</summary>
     public IReadOnlyList<string> RolePolicies { get; init; } = [];
+
+    /// <summary>The secret of the first client, with which the console signs people in; null for a public client.</summary>
+    public string? ClientSecret { get; init; }
+
+    /// <summary>What the console asks for beside "openid".</summary>
+    public IReadOnlyList<string> Scopes { get; init; } = [];
+
+    /// <summary>What the console's button calls the provider.</summary>
+    public string? DisplayName { get; init; }
+
+    /// <summary>Without the secret.</summary>
+    public override string ToString() => $"identity provider {Name}";
 }

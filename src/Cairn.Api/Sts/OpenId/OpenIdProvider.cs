@@ -32,6 +32,12 @@ internal sealed class OpenIdProvider(OpenIdOptions options, TimeProvider time, I
 
     public string Name => options.Name;
 
+    public OpenIdOptions Options => options;
+
+    /// <summary>What the provider publishes; null while it cannot be asked.</summary>
+    public ValueTask<OpenIdConnectConfiguration?> DiscoverAsync(CancellationToken cancellationToken) =>
+        _discovery.GetAsync(than: null, cancellationToken);
+
     /// <summary>Whether a token is for a client of this store. AWS, too, takes the party that it was issued to for one.</summary>
     public bool IsAudience(JsonWebToken token) =>
         token.Audiences.Any(options.Audiences.Contains) || (token.Azp is { } party && options.Audiences.Contains(party));

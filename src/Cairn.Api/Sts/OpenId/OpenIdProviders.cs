@@ -15,6 +15,8 @@ internal sealed class OpenIdProviders(IReadOnlyList<OpenIdOptions> options, Time
 
     private readonly OpenIdProvider[] _providers = [.. options.Select(provider => new OpenIdProvider(provider, time, logger))];
 
+    public IReadOnlyList<OpenIdProvider> All => _providers;
+
     /// <summary>Finds out whose a token is.</summary>
     /// <exception cref="S3Exception">It is not good, or its provider cannot be asked.</exception>
     public async Task<FederatedUser> VerifyAsync(string text, CancellationToken cancellationToken)
@@ -48,7 +50,7 @@ internal sealed class OpenIdProviders(IReadOnlyList<OpenIdOptions> options, Time
         throw new S3Exception(problem);
     }
 
-    private static JsonWebToken Read(string text)
+    public static JsonWebToken Read(string text)
     {
         try
         {

@@ -15,6 +15,9 @@ public sealed record OpenIdSettings(string Ending)
     public const string Configuration = "CONFIG_URL";
 
     public const string Clients = "CLIENT_ID";
+    public const string ClientSecret = "CLIENT_SECRET";
+    public const string Scopes = "SCOPES";
+    public const string DisplayName = "DISPLAY_NAME";
     public const string PolicyClaim = "CLAIM_NAME";
     public const string GroupsClaim = "GROUPS_CLAIM";
     public const string RolePolicy = "ROLE_POLICY";
@@ -30,7 +33,8 @@ public sealed record OpenIdSettings(string Ending)
     {
         ArgumentNullException.ThrowIfNull(refuse);
         string wish = Values.GetValueOrDefault(Enable, "on").ToLowerInvariant();
-        if (wish is "off" or "false")
+        // Settings for the sign-in page alone ask for no provider.
+        if (wish is "off" or "false" || Values.Keys.All(name => name is ClientSecret or Scopes or DisplayName))
         {
             return null;
         }
@@ -71,6 +75,9 @@ public sealed record OpenIdSettings(string Ending)
             PolicyClaim = Values.GetValueOrDefault(PolicyClaim, OpenIdOptions.DefaultPolicyClaim),
             GroupsClaim = Values.GetValueOrDefault(GroupsClaim),
             RolePolicies = Split(RolePolicy),
+            ClientSecret = Values.GetValueOrDefault(ClientSecret),
+            Scopes = Split(Scopes),
+            DisplayName = Values.GetValueOrDefault(DisplayName),
         };
     }
 

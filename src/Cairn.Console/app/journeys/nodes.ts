@@ -10,7 +10,7 @@ export const user = 'cairn-journeys';
 export const password = 'a secret of journeys';
 
 /** A port that is free, and whose second next, where nodes listen for each other, is free too. */
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const isFree = (port: number) =>
     new Promise<boolean>(done => {
       const probe = createServer()

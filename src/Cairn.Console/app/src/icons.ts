@@ -21,6 +21,7 @@ export {
   IconHome,
   IconKey,
   IconKeyboard,
+  IconLogin2,
   IconLogout,
   IconMoon,
   IconPhoto,

@@ -7,6 +7,7 @@ import { ApiError, whenSessionEnds } from './api/request';
 import { App } from './App';
 import { beginScheme } from './frame/scheme';
 import { forgetSession } from './frame/session';
+import { comeBack } from './screens/sign-in/openid';
 
 beginScheme();
 const client = new QueryClient({
@@ -22,10 +23,12 @@ const client = new QueryClient({
 });
 whenSessionEnds(() => forgetSession(client));
 
-createRoot(document.getElementById('root')!).render(
-  <StrictMode>
-    <QueryClientProvider client={client}>
-      <App />
-    </QueryClientProvider>
-  </StrictMode>,
+void comeBack().then(() =>
+  createRoot(document.getElementById('root')!).render(
+    <StrictMode>
+      <QueryClientProvider client={client}>
+        <App />
+      </QueryClientProvider>
+    </StrictMode>,
+  ),
 );

@@ -1,4 +1,4 @@
-// An identity provider for one test: node oidc-provider.mjs PORT
+// An identity provider for one test: node oidc-provider.mjs PORT [REDIRECT_ADDRESS]
 // Anybody may sign in with any password. Who is called carol is in the group writers.
 import Provider from "oidc-provider";
 
@@ -7,7 +7,7 @@ const issuer = `http://127.0.0.1:${port}`;
 const client = (name, algorithm) => ({
   client_id: name,
   client_secret: `secret of ${name} that is long enough for a signature`,
-  redirect_uris: [`${issuer}/done`],
+  redirect_uris: [process.argv[3] ?? `${issuer}/done`],
   token_endpoint_auth_method: "client_secret_post",
   id_token_signed_response_alg: algorithm,
 });

@@ -54,6 +54,9 @@ function sortDrives(cluster: T.Cluster): T.Cluster {
 export const admin = {
   session: () => get<T.Session>('session'),
   signIn: (user: string, password: string) => post<T.Session>('session', { user, password }),
+  providers: () => get<{ name: string; displayName?: string }[]>('session/openid'),
+  beginOpenId: (name: string) => post<{ address: string; state: string }>(`session/openid${query({ name })}`),
+  finishOpenId: (returned: { code: string; state: string; issuer: string | null }) => post<T.Session>('session/openid/finish', returned),
   signOut: () => remove('session'),
 
   verdict: (signal?: AbortSignal) => get<T.Verdict>('verdict', signal),

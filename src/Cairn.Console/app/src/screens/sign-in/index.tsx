@@ -1,13 +1,15 @@
-import { useQueryClient } from '@tanstack/react-query';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useEffect, useState, type FormEvent } from 'react';
 import { admin } from '../../api/admin';
 import { ApiError } from '../../api/request';
 import { Logo } from '../../frame/Logo';
 import { sessionKey } from '../../frame/session';
+import { IconLogin2 } from '../../icons';
 import { Failure } from '../../parts/Answers';
 import { Button } from '../../parts/Button';
 import { PasswordField, TextField } from '../../parts/Field';
 import { Landscape } from './Landscape';
+import { refusal, visit } from './openid';
 import css from './SignIn.module.css';
 
 /** Tells nothing about the store. The address stays, so that one arrives where one wanted to go. */
@@ -15,9 +17,10 @@ export function SignIn() {
   const client = useQueryClient();
   const [user, setUser] = useState('');
   const [password, setPassword] = useState('');
-  const [error, setError] = useState<unknown>(null);
+  const [error, setError] = useState(refusal);
   const [isBusy, setBusy] = useState(false);
   const [wait, setWait] = useState(0);
+  const providers = useQuery({ queryKey: ['providers'], queryFn: admin.providers }).data ?? [];
 
   useEffect(() => {
     if (wait <= 0) return;
@@ -46,6 +49,20 @@ export function SignIn() {
           Cairn
         </p>
         <h1>Sign in</h1>
+        {providers.length > 0 && (
+          <div className={css.providers}>
+            {providers.map(({ name, displayName }, i) => (
+              <Button
+                key={name}
+                kind={i === 0 ? 'main' : 'plain'}
+                icon={<IconLogin2 size={20} stroke={1.6} />}
+                onClick={() => void visit(name).catch(setError)}>
+                Go on with {displayName ?? (name === 'openid' ? 'your company account' : name)}
+              </Button>
+            ))}
+            <p className="note">or with an access key</p>
+          </div>
+        )}
         <form onSubmit={e => void signIn(e)}>
           <TextField
             label="User or access key"
@@ -71,7 +88,7 @@ export function SignIn() {
             ) : (
               !(error instanceof ApiError && error.status === 429) && <Failure error={error} />
             ))}
-          <Button kind="main" type="submit" isBusy={isBusy} disabled={wait > 0}>
+          <Button kind={providers.length > 0 ? 'plain' : 'main'} type="submit" isBusy={isBusy} disabled={wait > 0}>
             Sign in
           </Button>
         </form>
