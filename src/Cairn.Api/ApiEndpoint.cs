@@ -3,6 +3,7 @@ using Cairn.Api.Admin.Minio;
 using Cairn.Api.Audit;
 using Cairn.Api.Events;
 using Cairn.Api.Health;
+using Cairn.Api.Live;
 using Cairn.Api.Metrics;
 using Cairn.Api.Requests;
 using Cairn.Api.S3;
@@ -49,6 +50,7 @@ public sealed class ApiEndpoint
             new HostStyle(parts.Options.Domains))
         {
             Listeners = new BucketListeners(parts.Serving, parts.Credentials.Identities),
+            Tracer = new RequestTracer(parts.Cluster, parts.Time),
             Audit = parts.Audit is null
                 ? null
                 : new AuditTrail(parts.Audit, parts.Cluster.Deployment, parts.Cluster.OwnNode, parts.Time),
@@ -60,6 +62,7 @@ public sealed class ApiEndpoint
         ClusterJobs jobs = parts.Cluster.Jobs ?? new ClusterJobs(parts.Store, parts.Cluster.OwnNode, static () => [], parts.Time);
         ClusterQuestions questions = parts.Cluster.Questions ?? new ClusterQuestions(parts.Cluster.OwnNode, parts.Time);
         ClusterReport cluster = new(parts.Cluster, parts.Store, parts.Serving);
+        OpenIdProviders providers = new(parts.OpenId, parts.Time, parts.Logs.CreateLogger<OpenIdProviders>());
         SessionCookie cookie = new($"cairn-{parts.Cluster.Deployment}");
         AdminServices administration = new(
             parts.Store, jobs, cluster, readiness, parts.Serving, parts.Cluster.Administration)
@@ -67,7 +70,7 @@ public sealed class ApiEndpoint
             Questions = questions,
             Identities = parts.Credentials.Identities,
             PublicAddress = parts.PublicAddress,
-            SignIn = new ConsoleSignIn(parts.Credentials, parts.Ldap, cookie, parts.Time),
+            SignIn = new ConsoleSignIn(parts.Credentials, parts.Ldap, cookie, parts.Time) { Providers = providers.All },
             Rotation = new MasterKeyRotation(parts.Store, parts.Time),
             Metrics = new MetricSource(services.Meter, parts.Store, jobs, cluster, readiness, parts.Time)
             {
@@ -77,12 +80,12 @@ public sealed class ApiEndpoint
             },
         };
         _metrics = new MetricsEndpoint(services.Hosts, administration, parts.Credentials, parts.AreMetricsOpen);
+        Topics.Answer(parts, administration, services.Tracer);
         _admin = new AdminEndpoint(services.Hosts, administration, AdminTable.Protocol);
         _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
         Telemetry = new NodeTelemetry(parts, administration);
         _sts = new StsEndpoint(services.Hosts, parts.Credentials.Identities is { } identities
-            ? new StsServices(
-                identities, new OpenIdProviders(parts.OpenId, parts.Time, parts.Logs.CreateLogger<OpenIdProviders>()), parts.Ldap)
+            ? new StsServices(identities, providers, parts.Ldap)
             : null);
         S3Services ofConsole = services with
         {

@@ -11,8 +11,8 @@ public sealed record AuditWebhookOptions(Uri Address, string? Token, int BatchSi
 {
     public const int MaxBatchSize = 10_000;
 
-    /// <summary>The address without what may be secret in it.</summary>
-    internal string Name => Address.GetLeftPart(UriPartial.Path);
+    /// <summary>For the log, and thus for support bundles: without path and query, which may hold a token.</summary>
+    internal string Name => Address.GetLeftPart(UriPartial.Authority);
 
     internal string? Authorization => WebhookClient.AuthorizationOf(Token);
 

@@ -1,3 +1,4 @@
+using Cairn.Api.Live;
 using Cairn.Api.Metrics;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Authentication;
@@ -35,6 +36,7 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
         using var call = new S3Call(services, context, _ids.Next());
         call.UseOfDrives = endpoint.UsesDrives ? services.Store.Clients.Enter() : default;
         using RequestMeter.Use metered = services.Meter.Begin(call);
+        using TracedCall? traced = services.Tracer?.Begin(call);
         call.ResetResponse();
         S3Error? error;
         try
@@ -50,6 +52,7 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
                     error = await AccessInputs.CompleteAsync(call, services.Authenticator, error, endpoint, Prepare);
                 }
 
+                traced?.NoteAuthorized();
                 error ??= await endpoint.RunAsync(call); // (5)
             }
         }

@@ -166,6 +166,21 @@ public static class AdminPaths
     /// </summary>
     public const string LifecycleTry = "lifecycle/try";
 
+    /// <summary>GET: server-sent events with a <see cref="TraceReport"/> each.</summary>
+    public const string Trace = "trace";
+
+    /// <summary>GET: <see cref="LogReport"/>; with ?follow=true, server-sent events with one each.</summary>
+    public const string Log = "log";
+
+    /// <summary>GET: <see cref="AuditReport"/>.</summary>
+    public const string Audit = "audit";
+
+    /// <summary>GET: <see cref="SettingsReport"/>.</summary>
+    public const string Settings = "settings";
+
+    /// <summary>GET: <see cref="DoctorReport"/>.</summary>
+    public const string Doctor = "doctor";
+
     /// <summary>POST with ?user= or ?all=true: temporary keys that were issued until now do not count any more.</summary>
     public const string KeysRevokeSessions = "keys/revoke-sessions";
 
@@ -174,6 +189,12 @@ public static class AdminPaths
     /// for a signature from then on. GET: the same report. DELETE: the browser forgets the cookie.
     /// </summary>
     public const string Session = "session";
+
+    /// <summary>On the console's port. GET: each <see cref="ProviderReport"/>. POST with ?name=: <see cref="ProviderVisit"/>.</summary>
+    public const string SessionOpenId = "session/openid";
+
+    /// <summary>On the console's port. POST of a <see cref="ProviderReturn"/> signs in, as one to <see cref="Session"/> does.</summary>
+    public const string SessionOpenIdFinish = "session/openid/finish";
 
     /// <summary>POST: the node that is asked leaves, for its supervisor to start it again; <see cref="RestartReceipt"/>.</summary>
     public const string Restart = "restart";

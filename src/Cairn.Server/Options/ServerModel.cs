@@ -3,6 +3,7 @@ using Cairn.Api.Events;
 using Cairn.Api.Http;
 using Cairn.Api.Metrics.Otlp;
 using Cairn.Api.Sts.OpenId;
+using Cairn.Client.Admin;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
 using Cairn.Objects.Lifecycle;
@@ -132,4 +133,7 @@ internal sealed record ServerModel
 
     /// <summary>What was set and has no effect, as sentences for the log.</summary>
     public IReadOnlyList<string> Ignored { get; init; } = [];
+
+    /// <summary>Each setting with its origin, for the admin API.</summary>
+    public IReadOnlyList<SettingReport> Settings { get; init; } = [];
 }

@@ -38,7 +38,9 @@ async function call<R>(method: string, path: string, body?: unknown, signal?: Ab
   return (text === '' ? undefined : JSON.parse(text)) as R;
 }
 
-const get = <R>(path: string, signal?: AbortSignal) => call<R>('GET', path, undefined, signal);
+/** An answer whose body the caller reads as it comes. */
+export const open = (path: string, signal: AbortSignal) => send('GET', Base + path, { signal }, readError);
+export const get = <R>(path: string, signal?: AbortSignal) => call<R>('GET', path, undefined, signal);
 const post = <R = void>(path: string, body?: unknown) => call<R>('POST', path, body);
 const remove = (path: string) => call<void>('DELETE', path);
 
@@ -52,6 +54,9 @@ function sortDrives(cluster: T.Cluster): T.Cluster {
 export const admin = {
   session: () => get<T.Session>('session'),
   signIn: (user: string, password: string) => post<T.Session>('session', { user, password }),
+  providers: () => get<{ name: string; displayName?: string }[]>('session/openid'),
+  beginOpenId: (name: string) => post<{ address: string; state: string }>(`session/openid${query({ name })}`),
+  finishOpenId: (returned: { code: string; state: string; issuer: string | null }) => post<T.Session>('session/openid/finish', returned),
   signOut: () => remove('session'),
 
   verdict: (signal?: AbortSignal) => get<T.Verdict>('verdict', signal),
