@@ -33,7 +33,7 @@ internal static class AdminTable
         new("ListFollowers", "GET", AdminPaths.ChangesFollowers, "admin:GetBucketTarget", ChangeOperations.ListFollowersAsync),
         new("AddFollower", "POST", AdminPaths.ChangesFollowers, "admin:SetBucketTarget", ChangeOperations.FollowAsync),
         new("RemoveFollower", "DELETE", AdminPaths.ChangesFollowers, "admin:SetBucketTarget", ChangeOperations.EndAsync),
-        new("KeepUsage", "POST", AdminPaths.Usage, UsageOperations.Action, UsageOperations.KeepAsync),
+        new("KeepUsage", "POST", AdminPaths.Usage, "admin:SetBucketTarget", UsageOperations.KeepAsync),
         new("GetQuota", "GET", AdminPaths.Quota, "admin:GetBucketQuota", QuotaOperations.GetAsync),
         new("SetQuota", "PUT", AdminPaths.Quota, "admin:SetBucketQuota", QuotaOperations.PutAsync),
         new("ListEventTargets", "GET", AdminPaths.EventTargets, "admin:ServerInfo", ListEventTargets.HandleAsync),

@@ -24,7 +24,8 @@ internal static class SettingRules
     public static SettingReport Mask(SettingReport setting) => setting switch
     {
         { IsSecret: true } => setting with { Value = null },
-        { Name: not "CAIRN_VOLUMES", Value: { } value } when value.Contains("://", StringComparison.Ordinal) => setting with
+        { Name: not "CAIRN_VOLUMES", Value: { } value } when value.Contains("://", StringComparison.Ordinal)
+            || setting.Name == "CAIRN_AUDIT_WEBHOOK" || setting.Name.Contains("_ENDPOINT", StringComparison.Ordinal) => setting with
         {
             Value = Uri.TryCreate(value, UriKind.Absolute, out Uri? url)
                 ? $"{url.Scheme}://{url.Authority}{(url.PathAndQuery == "/" ? "" : "/...")}"

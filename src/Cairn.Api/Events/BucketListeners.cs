@@ -25,8 +25,11 @@ internal sealed class BucketListeners(ServingState serving, IdentityStore? ident
 
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>A client that stops reading must not hold up a node that stops.</summary>
+    private static readonly TimeSpan WritePatience = TimeSpan.FromSeconds(10);
+
     private readonly Lock _gate = new();
-    private readonly List<Account> _listening = [];
+    private readonly List<Account?> _listening = [];
 
     public async Task<S3Error?> HandleAsync(S3Call call)
     {
@@ -41,15 +44,17 @@ internal sealed class BucketListeners(ServingState serving, IdentityStore? ident
         BucketDescription bucket = (await call.Store.GetBucketAsync(call.Bucket, call.Cancellation)).OrThrow();
         EventListener listener = call.Store.Events.CreateListener(
             bucket, new EventRule("Config", "", kinds, call.Query.Find("prefix") ?? "", call.Query.Find("suffix") ?? ""));
-        Account owner = call.BucketOwner;
+
+        // Anonymous callers share places of their own, so that they cannot take those of the owner.
+        Account? caller = call.Signature.Signer?.Identity.Account;
         lock (_gate)
         {
-            if (serving.IsLeaving || _listening.Count(other => other == owner) >= MostListeners)
+            if (serving.IsLeaving || _listening.Count(other => other == caller) >= MostListeners)
             {
                 return S3Error.ServiceUnavailable.Because($"This node is stopping, or has its {MostListeners} listeners. Ask another.");
             }
 
-            _listening.Add(owner);
+            _listening.Add(caller);
         }
 
         try
@@ -76,7 +81,7 @@ internal sealed class BucketListeners(ServingState serving, IdentityStore? ident
         {
             lock (_gate)
             {
-                _listening.Remove(owner);
+                _listening.Remove(caller);
             }
         }
     }
@@ -104,6 +109,8 @@ internal sealed class BucketListeners(ServingState serving, IdentityStore? ident
                     body.Write("\n"u8);
                 }
 
+                using CancellationTokenSource limit = new(WritePatience, call.Time);
+                using CancellationTokenRegistration hangUp = limit.Token.Register(call.Http.Abort);
                 await body.FlushAsync(call.Cancellation);
                 sent = call.Time.GetTimestamp();
             }

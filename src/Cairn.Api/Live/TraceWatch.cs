@@ -70,7 +70,11 @@ internal sealed class TraceWatch(TraceQuestion question, long now)
     {
         lock (_gate)
         {
-            TraceAnswer answer = new(_sample, _matched);
+            // Clients choose the length of these texts, and the answer shares its link with calls of drives.
+            int text = 0;
+            IEnumerable<RequestReport> fitting = _sample.Shuffle()
+                .TakeWhile(request => (text += (request.Key?.Length ?? 0) + (request.UserAgent?.Length ?? 0)) < LiveLimits.MaxAnswerText);
+            TraceAnswer answer = new([.. fitting.OrderBy(request => request.Time)], _matched);
             (_sample, _matched, CollectedAt) = ([], 0, timestamp);
             return answer;
         }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Quorum;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
@@ -23,9 +24,9 @@ internal sealed class QuotaGuard(StoreEngine engine, UsageCatalog usage)
 
     /// <summary>Makes a write if its bytes fit, and holds their room meanwhile.</summary>
     public async ValueTask<ObjectResult<PutReceipt>> WriteAsync(
-        BucketId bucket, string key, long bytes, long quota, Func<ValueTask<ObjectResult<PutReceipt>>> write)
+        BucketDescription bucket, string key, long bytes, long quota, Func<ValueTask<ObjectResult<PutReceipt>>> write)
     {
-        ObjectResult<QuotaLedger> ledger = await AdmitAsync(bucket, bytes, quota, reserves: true);
+        ObjectResult<QuotaLedger> ledger = await AdmitAsync(bucket.Id, bytes, quota, reserves: true);
         if (!ledger.IsOk)
         {
             return ledger.Error;
@@ -40,7 +41,8 @@ internal sealed class QuotaGuard(StoreEngine engine, UsageCatalog usage)
         }
         finally
         {
-            ledger.Value.Release(Encoding.UTF8.GetBytes(key), bytes, written.IsOk ? stamp : null);
+            ledger.Value.Release(
+                Encoding.UTF8.GetBytes(key), bytes, written.IsOk ? stamp : null, replaces: bucket.Versioning != BucketVersioning.Enabled);
         }
     }
 

@@ -15,11 +15,12 @@ internal sealed class QuotaLedger
     private static readonly TimeSpan SettlePeriod = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
-    private List<(byte[] Key, long Bytes, Ballot Stamp)> _written = [];
+    private List<(byte[] Key, long Bytes, Ballot Stamp, bool Replaces)> _written = [];
     private RangeTable _table = RangeTable.Uncounted;
     private DateTimeOffset _settled;
     private long _writtenBytes;
     private long _reservedBytes;
+    private bool _mayHaveReplaced;
 
     /// <summary>Whether nothing was asked for so long that the ledger can be dropped.</summary>
     public bool IsIdle(DateTimeOffset now)
@@ -42,7 +43,13 @@ internal sealed class QuotaLedger
                 _writtenBytes = _written.Sum(write => write.Bytes);
             }
 
-            bool fits = bytes <= quota - _table.Totals.Bytes - _writtenBytes - _reservedBytes;
+            long room = quota - _table.Totals.Bytes - _reservedBytes;
+            if (bytes > room - _writtenBytes && _mayHaveReplaced)
+            {
+                DropReplaced();
+            }
+
+            bool fits = bytes <= room - _writtenBytes;
             _reservedBytes += fits && reserves ? bytes : 0;
             return fits;
         }
@@ -52,26 +59,41 @@ internal sealed class QuotaLedger
     /// <param name="key">Of the object.</param>
     /// <param name="bytes">As reserved.</param>
     /// <param name="stamp">Drawn before the write began; null: the write failed.</param>
-    public void Release(byte[] key, long bytes, Ballot? stamp)
+    /// <param name="replaces">The bucket keeps no versions, so the write takes the place of earlier ones of its key.</param>
+    public void Release(byte[] key, long bytes, Ballot? stamp, bool replaces)
     {
         lock (_gate)
         {
             _reservedBytes -= bytes;
             if (stamp is { } written && !IsCounted(key, written))
             {
-                _written.Add((key, bytes, written));
+                _written.Add((key, bytes, written, replaces));
+                _mayHaveReplaced |= replaces;
                 _writtenBytes += bytes;
             }
 
             if (_written.Count > MostClaims)
             {
+                DropReplaced();
                 _written =
                 [
                     .. _written.GroupBy(write => RangeTable.IndexOf(_table.Ranges, write.Key))
-                        .Select(same => same.MaxBy(write => write.Stamp) with { Bytes = same.Sum(write => write.Bytes) }),
+                        .Select(same => same.MaxBy(write => write.Stamp) with { Bytes = same.Sum(write => write.Bytes), Replaces = false }),
                 ];
             }
         }
+    }
+
+    private void DropReplaced()
+    {
+        // Writes of one key may overlap, so the largest of them may be the one that stays.
+        _written =
+        [
+            .. _written.Where(write => !write.Replaces),
+            .. _written.Where(write => write.Replaces).GroupBy(write => Convert.ToHexString(write.Key))
+                .Select(same => same.MaxBy(write => write.Stamp) with { Bytes = same.Max(write => write.Bytes) }),
+        ];
+        (_writtenBytes, _mayHaveReplaced) = (_written.Sum(write => write.Bytes), false);
     }
 
     private bool IsCounted(byte[] key, Ballot stamp)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using Cairn.Objects.Buckets;
@@ -32,6 +33,7 @@ public sealed class UsageCatalog
     private readonly DocumentCatalog _documents;
     private readonly ChangeLog _log;
     private readonly BucketCatalog _buckets;
+    private readonly ConcurrentDictionary<BucketId, Lazy<Task>> _firstCounts = new();
 
     internal UsageCatalog(StoreEngine engine, DocumentCatalog documents, ChangeLog log, BucketCatalog buckets)
     {
@@ -134,13 +136,20 @@ public sealed class UsageCatalog
 
         try
         {
-            await new BucketRecount(_engine, _documents, SmallestRange).RunAsync(bucket, follower.Since.UtcTicks, [], cancellationToken);
+            // Writers that come together share one count.
+            BucketRecount recount = new(_engine, _documents, SmallestRange);
+            Lazy<Task> own = new(async () => await recount.RunAsync(bucket, follower.Since.UtcTicks, [], cancellationToken));
+            await _firstCounts.GetOrAdd(bucket, own).Value;
         }
         catch (IOException)
         {
             // Mostly another writer was in the way, whose table serves as well.
             table = await FindTableAsync(bucket, cancellationToken);
             return table.Value?.Generation == 0 ? ObjectError.WriteQuorumLost : table;
+        }
+        finally
+        {
+            _firstCounts.TryRemove(bucket, out _);
         }
 
         return await FindTableAsync(bucket, cancellationToken);

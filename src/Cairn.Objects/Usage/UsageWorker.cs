@@ -83,7 +83,7 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
         do
         {
             page = (await log.ReadAsync(follower.Name, page.Position, stopping)).Demand();
-            foreach (ObjectChange change in page.Changes.Where(change => !change.IsAmendment))
+            foreach (ObjectChange change in page.Changes)
             {
                 // A count is stamped later than the writes that caused it, whatever the clocks say: quotas rely on it.
                 engine.Clock.Observe(change.Ballot);

@@ -114,7 +114,7 @@ internal sealed class VersionWriter(
     private ValueTask<ObjectResult<PutReceipt>> PutWithinQuotaAsync(
         BucketDescription bucket, RegisterKey register, PutRequest request, ObjectEncryption? encryption, StagedData bytes) =>
         quotas.WriteAsync(
-            bucket.Id,
+            bucket,
             request.Key,
             SizeOf(bytes, encryption),
             request.Quota,

@@ -203,7 +203,8 @@ public sealed class IdentityStore(
         (IdentityDirectory? directory, IdentityProblem? problem) = await LoadAsync(cancellationToken);
         return directory is null
                 // A session of root that was begun while nobody could read the users counts on.
-                ? Account.IsStore && signer is { IsUnlimited: true, Identity.Session.IsOfConsole: true } ? (signer, null) : (null, problem)
+                ? Account.IsStore && signer is { IsUnlimited: true, Identity.Session.IsOfConsole: true }
+                    && Now < signer.Identity.Session.Expires ? (signer, null) : (null, problem)
             : FindPresent(signer, directory) is { } present ? (present, null)
             : (null, SignerGone);
     }

@@ -72,10 +72,15 @@ internal sealed class ServerOptions
 
         foreach ((string name, Setting setting, string ending) in ServerSettings.FindFurther(variables))
         {
+            bool isFile = setting.IsSecret && ending.EndsWith("_FILE", StringComparison.Ordinal);
+            Range kept = isFile ? ..^"_FILE".Length : ..;
+            Setting further = setting with { Name = setting.Name + ending[kept], Aliases = [name[kept]] };
+            string? value = isFile ? options.ReadSecretFile(further, environment, unreadable) : environment(name);
+
             // In the order of the names: our own counts before those of others.
-            if (environment(name) is { Length: > 0 } value && options._further.TryAdd((setting, ending), value))
+            if (value is { Length: > 0 } && options._further.TryAdd((setting, ending[kept]), value))
             {
-                options.Report(setting with { Name = setting.Name + ending, Aliases = [name] }, value, flag: null, environment);
+                options.Report(further, value, flag: null, environment);
             }
         }
 

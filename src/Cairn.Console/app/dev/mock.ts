@@ -38,6 +38,7 @@ export function mockServer(): Plugin {
           'DELETE session': null,
           'GET verdict': isTrouble ? trouble.verdict : verdict,
           'GET cluster': isTrouble ? trouble.cluster : cluster,
+          'GET metrics': { asOf: verdict.asOf, missing: [], stepSeconds: 10, times: [], series: { usedBytes: [] }, marks: [] },
           'GET capacity': capacity,
           'GET layout': layout,
           'POST layout/plan': plan,

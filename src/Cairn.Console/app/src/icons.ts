@@ -17,6 +17,7 @@ export {
   IconFilter,
   IconFolder,
   IconFolderPlus,
+  IconFolderSearch,
   IconHistory,
   IconHome,
   IconKey,

@@ -100,7 +100,7 @@ export function BucketList() {
           <Failure title="The sizes could not be read." error={figures.error} retry={() => void figures.refetch()} />
         </div>
       )}
-      {reports?.isKept === false && shown.length > 0 && may('admin:DataUsageInfo') && may('admin:ServerInfo') && <KeepFigures />}
+      {reports?.isKept === false && shown.length > 0 && may('admin:SetBucketTarget') && <KeepFigures />}
       {buckets.isPending && (
         <div className={css.answer}>
           <Loading rows={6} />

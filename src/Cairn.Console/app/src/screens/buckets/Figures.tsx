@@ -31,24 +31,22 @@ export function Figures({ report, total }: { report: BucketReport | undefined; t
         {usage && count(usage.objects)}
       </div>
       <div role="gridcell" className={css.growth}>
-        {growth !== undefined && (
-          <>
-            <Trend sizes={report!.sizes} />
-            {growth === 0 ? 'the same' : `${growth > 0 ? '+' : '−'}${bytes(Math.abs(growth))}`}
-          </>
-        )}
+        {growth !== undefined && <Growth sizes={report!.sizes} growth={growth} />}
       </div>
     </>
   );
 }
 
-function Trend({ sizes }: { sizes: number[] }) {
+export function Growth({ sizes, growth }: { sizes: number[]; growth: number }) {
   const [low, high] = [Math.min(...sizes), Math.max(...sizes)];
   const y = (size: number) => (high === low ? 9 : 17 - (16 * (size - low)) / (high - low));
   return (
-    <svg width={56} height={18} aria-hidden>
-      <polyline points={sizes.map((size, i) => `${1 + (54 * i) / (sizes.length - 1)},${y(size)}`).join(' ')} />
-    </svg>
+    <span className={css.trend}>
+      <svg width={56} height={18} aria-hidden>
+        <polyline points={sizes.map((size, i) => `${1 + (54 * i) / (sizes.length - 1)},${y(size)}`).join(' ')} />
+      </svg>
+      {growth === 0 ? 'the same' : `${growth > 0 ? '+' : '−'}${bytes(Math.abs(growth))}`}
+    </span>
   );
 }
 

@@ -2,7 +2,7 @@ import { useRef, useState } from 'react';
 import { s3 } from '../../api/s3';
 import { bytes, count, counted } from '../../format';
 import { useKeys } from '../../frame/keys';
-import { IconChevronRight, IconFile, IconFolder, IconFolderPlus, IconSearch, IconUpload } from '../../icons';
+import { IconChevronRight, IconFile, IconFolder, IconFolderPlus, IconFolderSearch, IconSearch, IconUpload } from '../../icons';
 import { Copy, Failure } from '../../parts/Answers';
 import { Button, IconButton, Link } from '../../parts/Button';
 import { Buttons, Dialog } from '../../parts/Dialog';
@@ -73,6 +73,9 @@ export function Tools({
           onChange={e => change({ begins: e.target.value || null, after: null }, { replace: true })}
         />
       </div>
+      <IconButton label="Search all folders below" kind="plain" onClick={() => change({ find: '', key: null, version: null })}>
+        <IconFolderSearch size={20} stroke={1.6} />
+      </IconButton>
       <IconButton label="New folder" kind="plain" onClick={() => name(true)}>
         <IconFolderPlus size={20} stroke={1.6} />
       </IconButton>

@@ -9,6 +9,8 @@ import { VirtualGrid } from '../../parts/VirtualGrid';
 import { navigate, Phone, useMedia, usePath, useValues } from '../../routes';
 import { bucketTabs, isDenied, useVersioning } from '../buckets/bucket';
 import { OpenByName } from '../buckets/OpenByName';
+import { Connect } from './Connect';
+import { DeepSearch } from './DeepSearch';
 import { Details } from './Details';
 import { droppedOf } from './files';
 import { addressOf, useListing, type Question } from './listing';
@@ -134,7 +136,11 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
   const hasRail = !isPhone && begins === '' && (after !== '' || !isWhole || rows.length > Ahead);
   const isAnySelected = selection.isAll || selection.keys.size > 0;
   return (
-    <Page crumbs={[{ text: 'Buckets', to: '/buckets' }, { text: bucket }]} tabs={bucketTabs(bucket, path)} isFull>
+    <Page
+      crumbs={[{ text: 'Buckets', to: '/buckets' }, { text: bucket }]}
+      tabs={bucketTabs(bucket, path)}
+      tabsEnd={<Connect bucket={bucket} />}
+      isFull>
       <div className={css.screen} {...drop.handlers}>
         <Tools question={question} rows={rows} isWhole={isWhole} canHaveDeleted={(versioning.data ?? 'Off') !== 'Off'} />
         <div className={css.below}>
@@ -186,14 +192,14 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
             )}
             {isAnySelected && (
               <SelectionBar
-                bucket={bucket}
-                rows={rows}
-                selection={selection}
+                chosen={{ question, selection, rows }}
+                onChanged={changed}
                 onClear={() => setSelection(nothing)}
                 onDelete={() => void remove(question, selection, rows)}
               />
             )}
           </div>
+          {values.has('find') && <DeepSearch bucket={bucket} prefix={prefix} />}
           {selected !== null && (
             <Details
               key={selected}

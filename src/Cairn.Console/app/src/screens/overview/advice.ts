@@ -1,5 +1,8 @@
-import type { Advice, Cluster } from '../../api/types';
+import type { Advice, BucketReport, Cluster } from '../../api/types';
+import { bytesOf } from '../../format';
+import { bucketSettingsPath } from '../../routes';
 import { driveName } from '../../store/health';
+import { fullness } from '../../store/usage';
 
 /** What a piece of advice says first, and where its button leads. */
 export interface Deed {
@@ -32,6 +35,8 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
       return show(`${name} does not work`);
     case 'driveFull':
       return show(`${name} is ${advice.urgency === 'bad' ? 'full' : 'nearly full'}`);
+    case 'quota':
+      return { title: `${subject} reaches its quota`, button: 'Raise or clean', to: bucketSettingsPath(subject) };
     case 'clock':
       return show('The clocks of the nodes differ');
     case 'jobFailing':
@@ -45,4 +50,10 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
     default:
       return show(subject);
   }
+}
+
+export function quotaAdvice(bucket: BucketReport): Advice[] {
+  if (fullness(bucket) === null) return [];
+  const message = `It holds ${bytesOf(bucket.usage!.size, bucket.quota!)}. Writes beyond that are refused.`;
+  return [{ code: 'quota', subject: bucket.name, message, urgency: 'warn' }];
 }

@@ -11,9 +11,11 @@ import { Mark, Progress } from '../../parts/State';
 import { navigate } from '../../routes';
 import { verdictSentence } from '../../store/health';
 import { useBuckets, useCapacity, useCluster, useLayout, useVerdict } from '../../store/queries';
+import { useBucketReports } from '../../store/usage';
 import { goingOn } from '../../store/work';
 import { Cairns } from '../cluster/Cairns';
-import { deedOf } from './advice';
+import { deedOf, quotaAdvice } from './advice';
+import { Changed } from './Changed';
 import { Forecast } from './Forecast';
 import { Spares } from './Spares';
 import { Traffic } from './Traffic';
@@ -55,6 +57,7 @@ export default function Overview() {
           </Panel>
           <Room />
         </div>
+        <Changed />
       </div>
     </Page>
   );
@@ -67,7 +70,9 @@ function Answer({ verdict, cluster }: { verdict: Verdict; cluster: Cluster | und
   const busy = goingOn(cluster, layout.data)
     .filter(g => g.state === 'work' && g.progress !== null)
     .slice(0, 2);
-  const advice = verdict.advice.slice(0, MostAdvice);
+  const buckets = useBucketReports().data?.byName.values() ?? [];
+  const all = [...verdict.advice, ...[...buckets].flatMap(quotaAdvice)];
+  const advice = all.slice(0, MostAdvice);
   return (
     <div className={css.answer}>
       <div className={css.verdict}>
@@ -113,8 +118,8 @@ function Answer({ verdict, cluster }: { verdict: Verdict; cluster: Cluster | und
             );
           })}
         </ul>
-        {verdict.advice.length > MostAdvice && (
-          <p className="note">and {count(verdict.advice.length - MostAdvice)} more, less urgent</p>
+        {all.length > MostAdvice && (
+          <p className="note">and {count(all.length - MostAdvice)} more, less urgent</p>
         )}
       </section>
     </div>
