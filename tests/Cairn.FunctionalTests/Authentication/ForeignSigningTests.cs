@@ -53,7 +53,7 @@ public sealed class ForeignSigningTests(S3Server server)
 
     // mc admin signs for no region. minio is a bucket name like any other, for whoever names one.
     [Theory]
-    [InlineData("/minio/admin/v3/info")]
+    [InlineData("/minio/admin/v3/tier")]
     [InlineData("/minio/kms/v1/metrics")]
     public async Task Administration_of_MinIO_is_refused_with_the_command_to_use(string path)
     {

@@ -70,11 +70,11 @@ public sealed class TroubleshootingTests
             "$0" admin info a
             "$0" admin heal --recursive --json "a/media/a b/"
             ! "$0" admin config get a scanner
-            read -r line < <(exec "$0" admin logs a); echo "$line"; kill $! || true
+            read -r line < <(exec "$0" admin logs --json a); echo "$line"; kill $! || true
             """,
             program);
         Assert.Matches("(?s)2 B Used, 1 Bucket, 1 Object.*4 drives online, 0 drives offline, EC:2", said.Output);
-        Assert.Matches("(?s)[1-9][0-9]* shards and records checked.*information: Kernels checked", said.Output);
+        Assert.Matches("(?s)[1-9][0-9]* shards and records checked.*Kernels checked", said.Output);
         Assert.Matches("'get-config-kv'.*cairn admin settings", said.Errors);
     }
 

@@ -116,7 +116,6 @@ internal static partial class MinioStreams
         ["level"] = line.Level switch { "critical" => "FATAL", "error" => "ERROR", "warning" => "WARNING", _ => "INFO" },
         ["time"] = line.Time.UtcDateTime,
         ["message"] = Escape(line.Message),
-        ["ConsoleMsg"] = string.Create(CultureInfo.InvariantCulture, $"{line.Time:u} {line.Level}: {Escape(line.Message)}"),
         ["node"] = line.Node,
     };
 

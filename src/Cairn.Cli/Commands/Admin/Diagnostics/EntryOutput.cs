@@ -12,7 +12,7 @@ internal sealed class EntryOutput(Stream output, bool isJson)
 {
     private string _missing = "";
 
-    /// <summary>Gives a command its --json and its action. Ctrl+C is how a stream ends, and no failure.</summary>
+    /// <summary>Gives a command its --json and its action.</summary>
     public static void Set(Command command, Func<ParseResult, AdminClient, EntryOutput, CancellationToken, Task<int>> action)
     {
         var json = new Option<bool>("--json") { Description = "Write a JSON object for each entry, one a line." };
@@ -21,14 +21,7 @@ internal sealed class EntryOutput(Stream output, bool isJson)
         {
             using var client = new AdminClient(target);
             await using Stream stream = DataOutput.Open();
-            try
-            {
-                return await action(parsed, client, new EntryOutput(stream, parsed.GetValue(json)), cancellationToken);
-            }
-            catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-            {
-                return ExitCodes.Success;
-            }
+            return await action(parsed, client, new EntryOutput(stream, parsed.GetValue(json)), cancellationToken);
         });
     }
 

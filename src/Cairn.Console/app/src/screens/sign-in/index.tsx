@@ -9,7 +9,7 @@ import { Failure } from '../../parts/Answers';
 import { Button } from '../../parts/Button';
 import { PasswordField, TextField } from '../../parts/Field';
 import { Landscape } from './Landscape';
-import { refusal, visit } from './openid';
+import { forgetRefusal, refusal, visit } from './openid';
 import css from './SignIn.module.css';
 
 /** Tells nothing about the store. The address stays, so that one arrives where one wanted to go. */
@@ -22,6 +22,7 @@ export function SignIn() {
   const [wait, setWait] = useState(0);
   const providers = useQuery({ queryKey: ['providers'], queryFn: admin.providers }).data ?? [];
 
+  useEffect(forgetRefusal, []);
   useEffect(() => {
     if (wait <= 0) return;
     const timer = setTimeout(() => setWait(wait - 1), 1000);

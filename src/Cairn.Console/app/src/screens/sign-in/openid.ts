@@ -24,6 +24,10 @@ async function finish(): Promise<Session> {
 /** Why the provider's answer signed nobody in; null if it did, or if the page was not opened by one. */
 export let refusal: unknown = null;
 
+export function forgetRefusal(): void {
+  refusal = null;
+}
+
 /** Finishes a sign-in if a provider has sent the browser here. Call it once, before the page is drawn. */
 export async function comeBack(): Promise<void> {
   if (location.pathname === '/oauth_callback') await finish().catch((e: unknown) => (refusal = e));
