@@ -19,17 +19,17 @@ internal static class MinioHeal
     {
         ClusterStatus cluster = await MinioServers.ReadClusterAsync(call);
         JsonObject[] drives = [.. cluster.Nodes.SelectMany(node => MinioServers.DescribeDrives(cluster, node))];
-        JsonObject[] healing = Array.FindAll(drives, drive => (bool)drive["healing"]!);
-        foreach (JsonObject drive in healing)
+        string?[] healing = [.. drives.Where(drive => (bool)drive["healing"]!).Select(drive => (string?)drive["endpoint"])];
+        if (healing.Length > 0)
         {
-            // Without this, mc says that no drive is being healed.
-            drive["heal_info"] = new JsonObject { ["id"] = (string?)drive["uuid"], ["endpoint"] = (string?)drive["endpoint"] };
+            // mc computes progress from counts of objects, which a rebuild does not have. It would say that nothing is being healed.
+            return S3Error.NotImplemented.Because(
+                $"Being rebuilt: {string.Join(", ", healing)}. mc cannot show the progress; 'cairn admin status' does.");
         }
 
         return await call.AnswerClearAsync(new JsonObject
         {
             ["offline_nodes"] = cluster.Nodes.Where(ClusterAdvice.IsAway).Select(node => node.Name).ToJson(),
-            ["HealDisks"] = healing.Select(drive => (string)drive["endpoint"]!).ToJson(),
             ["sets"] = new JsonArray(new JsonObject
             {
                 ["id"] = "0-0", ["pool_index"] = 0, ["set_index"] = 0, ["disks"] = new JsonArray([.. drives]),
