@@ -4,6 +4,7 @@ using Cairn.Api.Admin;
 using Cairn.Api.Audit;
 using Cairn.Api.Events;
 using Cairn.Api.Health;
+using Cairn.Api.Metrics;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Lifecycle;
 using Cairn.Cluster.Topology;
@@ -63,7 +64,7 @@ internal sealed class Node : IAsyncDisposable
 
     private AuditLog? Audit { get; init; }
 
-    public required IAsyncDisposable Telemetry { private get; init; }
+    public required NodeTelemetry Telemetry { private get; init; }
 
     public StoreLayout Layout => _formation.Layout;
 

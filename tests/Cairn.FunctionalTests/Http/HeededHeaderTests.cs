@@ -94,6 +94,8 @@ public sealed class HeededHeaderTests(S3Server server)
         await TryAsync("PutBucketPolicy", new RawRequest("PUT", $"/{bucket}") { Query = "policy" }.WithText(
             $$"""{"Statement":{"Effect":"Deny","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::{{bucket}}/none"} }"""));
         await TryAsync("PutBucketCors", new RawRequest("PUT", $"/{bucket}") { Query = "cors" }.WithText(Cors));
+        await TryAsync("PutBucketNotificationConfiguration", new RawRequest("PUT", $"/{bucket}") { Query = "notification" }.WithText(
+            "<NotificationConfiguration/>"));
         await TryAsync("PutBucketOwnershipControls", new RawRequest("PUT", $"/{bucket}") { Query = "ownershipControls" }.WithText(
             "<OwnershipControls><Rule><ObjectOwnership>BucketOwnerEnforced</ObjectOwnership></Rule></OwnershipControls>"));
         await TryAsync("PutBucketEncryption", new RawRequest("PUT", $"/{bucket}") { Query = "encryption" }.WithText(
