@@ -66,7 +66,7 @@ public static class DriveProber
     private static string DescribeFiles(string[] names) =>
         OtherStores.FirstOrDefault(store => names.Contains(store.Folder)).Product is { } product
             ? $"it is a drive of {product}, which Cairn neither reads nor changes; name an empty folder, and copy the objects "
-                + "over S3 (docs/operating/coming-from-minio.md)"
+                + "over S3 (docs/operating/migrate.md)"
             : "it is neither empty nor a drive of Cairn, and the files in it may be somebody's; "
                 + "name an empty folder, or move the files away";
 

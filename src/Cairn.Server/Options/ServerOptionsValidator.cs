@@ -46,16 +46,7 @@ internal sealed class ServerOptionsValidator
         ClusterTopology? topology = ReadTopology(address.Port, cluster?.Port);
         string[] drives = [.. topology?.AsGiven.Select(endpoint => endpoint.Path) ?? []];
         RefuseUnprotected(topology);
-        int? standard = ReadParity(ServerSettings.StandardClass, drives.Length);
-        int? reduced = ReadParity(ServerSettings.ReducedClass, drives.Length);
-        if (reduced > standard)
-        {
-            Refuse(
-                ServerSettings.ReducedClass,
-                $"EC:{reduced} protects more than STANDARD's EC:{standard}",
-                "a parity not above that of STANDARD");
-        }
-
+        (int? standard, int? reduced) = ReadParities(drives.Length);
         string credentials = ReadCredentialsFile(drives);
         return new ServerModel
         {
@@ -448,6 +439,21 @@ internal sealed class ServerOptionsValidator
         string key = provider.Key.Length == 0 ? setting.Key : setting.EnvironmentName + provider.Key;
         _problems.Add($"{key}: {found}; accepted: {setting.Accepted}");
     });
+
+    private (int? Standard, int? Reduced) ReadParities(int driveCount)
+    {
+        int? standard = ReadParity(ServerSettings.StandardClass, driveCount);
+        int? reduced = ReadParity(ServerSettings.ReducedClass, driveCount);
+        if (reduced > standard)
+        {
+            Refuse(
+                ServerSettings.ReducedClass,
+                $"EC:{reduced} protects more than STANDARD's EC:{standard}",
+                "a parity not above that of STANDARD");
+        }
+
+        return (standard, reduced);
+    }
 
     private OtlpOptions? ReadOtlp() => _options[ServerSettings.OtlpEndpoint] is null
         ? null

@@ -45,7 +45,7 @@ public sealed class PathStatusTests : IDisposable
         DriveProbe probe = DriveProber.Probe(_root);
         Assert.Equal(DriveFinding.Unusable, probe.Finding);
         Assert.Contains($"a drive of {product}", probe.Problem, StringComparison.Ordinal);
-        Assert.Contains("coming-from-minio.md", probe.Problem, StringComparison.Ordinal);
+        Assert.Contains("migrate.md", probe.Problem, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -11,7 +11,7 @@ namespace Cairn.Api.S3.Replication;
 /// <summary>The headers by which MinIO and RustFS hand over versions of a bucket that they replicate.</summary>
 /// <remarks>
 /// They count only in a request that names a version and says that it replicates; that takes rights of its own (OperationRow).
-/// See: docs/operating/coming-from-minio.md.
+/// See: docs/operating/migrate.md.
 /// </remarks>
 internal static class ReplicationHeaders
 {
