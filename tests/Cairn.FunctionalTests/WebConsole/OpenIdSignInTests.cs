@@ -36,8 +36,7 @@ public sealed class OpenIdSignInTests(S3Server server)
         Uri console = await server.StartConsoleAsync(
             change: parts => parts with { OpenId = [provider.Options with { ClientSecret = "s" }] });
         using Browser first = new(console), second = new(console);
-        using HttpResponseMessage begun = await first.SendAsync(HttpMethod.Post, Path + "?name=idp");
-        ProviderVisit visit = (await begun.Content.ReadFromJsonAsync(IdentityJson.Default.ProviderVisit, Token))!;
+        ProviderVisit visit = await BeginAsync(first);
         var asked = QueryHelpers.ParseQuery(new Uri(visit.Address).Query);
         Assert.Equal($"{console}oauth_callback", asked["redirect_uri"]);
 
@@ -63,5 +62,22 @@ public sealed class OpenIdSignInTests(S3Server server)
         Assert.NotEqual(HttpStatusCode.OK, await browser.StatusOfAsync(HttpMethod.Get, AdminPaths.Root + AdminPaths.Settings));
 
         string Choose(string part, string right) => wrong == part ? "other" : right;
+    }
+
+    // On a busy machine the provider's first answer can miss the node's five seconds. The node then says to try again.
+    private static async Task<ProviderVisit> BeginAsync(Browser browser)
+    {
+        for (int tries = 1; ; tries++)
+        {
+            using HttpResponseMessage begun = await browser.SendAsync(HttpMethod.Post, Path + "?name=idp");
+            if (begun.IsSuccessStatusCode)
+            {
+                return (await begun.Content.ReadFromJsonAsync(IdentityJson.Default.ProviderVisit, Token))!;
+            }
+
+            string told = await begun.Content.ReadAsStringAsync(Token);
+            Assert.True(tries < 30 && told.Contains("cannot be reached", StringComparison.Ordinal), told);
+            await Task.Delay(TimeSpan.FromSeconds(1), Token);
+        }
     }
 }

@@ -27,6 +27,10 @@ public sealed class AuditSearchTests : IDisposable
             bool isWanted = random.Next(3) == 0;
             Append(Nodes[random.Next(4) % 3], Record(second, isWanted ? "wanted" : "other", padding: second % 97 == 0 ? 600_000 : 0));
             expected.InsertRange(0, isWanted ? [$"{second}"] : []);
+            if (second is 100 or 200)
+            {
+                Array.ForEach(Nodes, node => File.Move(PathOf(node), $"{PathOf(node)}.20250101T000000.{second}Z"));
+            }
         }
 
         List<string> found = [];
