@@ -65,7 +65,8 @@ internal sealed class BucketImport(S3Client client, AdminClient admin, ImportRep
             if (documents.Remove(Lifecycle))
             {
                 report.Refuse(
-                    $"lifecycle of bucket {bucket}", "Set it when all versions have come: rules judge a key by the versions that are there.");
+                    $"lifecycle of bucket {bucket}",
+                    "Set it when all versions have come: rules judge a key by the versions that are there.");
             }
 
             foreach (string file in documents.Keys.Order(StringComparer.Ordinal))
