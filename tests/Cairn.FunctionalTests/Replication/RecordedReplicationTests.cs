@@ -50,10 +50,7 @@ public sealed class RecordedReplicationTests : IAsyncLifetime
     [Fact]
     public async Task Versions_that_come_in_any_order_stand_in_the_order_in_which_they_were_made()
     {
-        ReplicatedRequest[] uploads = [.. _requests.Where(request => request.Target.StartsWith("/dst/big?", StringComparison.Ordinal))];
-        ReplicatedRequest[] creating = [.. _requests.Where(request => request.Changes && request.Creates).Except(uploads)];
-        ReplicatedRequest[] others = [.. _requests.Where(request => request.Changes && !request.Creates)];
-        await SendAgainAsync([.. creating.Reverse(), .. uploads, .. others]);
+        await SendAgainAsync(RecordedReplication.Reverse(_requests));
         Assert.Equal(ReplicatedBuckets.Expect(_requests), await ReplicatedBuckets.ReadAsync(_source, Buckets));
     }
 

@@ -12,7 +12,7 @@ public sealed class ReplicationTests
     private static readonly string[] Buckets = ["dst", "lockdst", "plaindst"];
 
     [Fact]
-    public async Task Four_nodes_have_what_the_source_has_however_often_it_sends_it()
+    public async Task Four_nodes_have_what_the_source_has_however_often_and_in_whatever_order_it_sends_it()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(nodes: 4, drivesPerNode: 1);
         await CreateBucketsAsync(cluster.Nodes[0]);
@@ -22,14 +22,15 @@ public sealed class ReplicationTests
         for (int round = 0; round < 2; round++)
         {
             int next = round;
-            foreach (ReplicatedRequest request in requests.Where(request => request.Changes))
+            IReadOnlyList<ReplicatedRequest> ordered = round == 0 ? RecordedReplication.Reverse(requests) : requests;
+            foreach (ReplicatedRequest request in ordered.Where(request => request.Changes))
             {
                 // An upload's parts are counted by the source that began it.
                 bool isOfUpload = request.Target.StartsWith("/dst/big?", StringComparison.Ordinal);
                 using HttpResponseMessage? answer = await sources[isOfUpload ? 0 : next++ % sources.Length].SendAsync(request);
                 int status = (int?)answer?.StatusCode ?? request.Status;
                 Assert.True(
-                    status == request.Status || (round > 0 && status == 412),
+                    status == request.Status || status == 412,
                     $"{request.Method} {request.Target}: {status}, not {request.Status}");
             }
 

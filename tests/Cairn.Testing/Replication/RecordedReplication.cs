@@ -21,6 +21,15 @@ public static partial class RecordedReplication
         return [.. text.Split("\n\n", StringSplitOptions.RemoveEmptyEntries).Where(part => !part.StartsWith('#')).Select(Parse)];
     }
 
+    /// <summary>The newest versions first. Parts of an upload, and changes of versions that exist, keep their order.</summary>
+    public static IReadOnlyList<ReplicatedRequest> Reverse(IReadOnlyList<ReplicatedRequest> requests)
+    {
+        ReplicatedRequest[] uploads = [.. requests.Where(request => request.Target.StartsWith("/dst/big?", StringComparison.Ordinal))];
+        ReplicatedRequest[] creating = [.. requests.Where(request => request.Changes && request.Creates).Except(uploads)];
+        ReplicatedRequest[] others = [.. requests.Where(request => request.Changes && !request.Creates)];
+        return [.. creating.Reverse(), .. uploads, .. others];
+    }
+
     private static ReplicatedRequest Parse(string part)
     {
         string[] lines = part.Split('\n', StringSplitOptions.RemoveEmptyEntries);
