@@ -89,8 +89,7 @@ internal sealed class ServerOptionsValidator
             StandardParity = standard,
             ReducedParity = reduced,
             Certificate = ReadCertificate(),
-            ObjectOwnership = ReadChoice(
-                ServerSettings.ObjectOwnership, "BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter"),
+            ObjectOwnership = ReadChoice(ServerSettings.ObjectOwnership, "BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter"),
             IsSignatureV2Allowed = ReadChoice(ServerSettings.SignatureV2, "on", "off") == "on",
             ArePlainCustomerKeysAllowed = ReadChoice(ServerSettings.PlainCustomerKeys, "on", "off") == "on",
             LeaveTime = ReadLeaveTime(topology),
@@ -105,8 +104,7 @@ internal sealed class ServerOptionsValidator
             Ldap = LdapSettings.Read(_options, Refuse),
             IsJsonLog = ReadChoice(ServerSettings.LogFormat, "plain", "json") == "json",
             LogLevel = Enum.Parse<LogLevel>(
-                ReadChoice(ServerSettings.LogLevel, "information", "trace", "debug", "warning", "error"),
-                ignoreCase: true),
+                ReadChoice(ServerSettings.LogLevel, "information", "trace", "debug", "warning", "error"), ignoreCase: true),
         };
     }
 

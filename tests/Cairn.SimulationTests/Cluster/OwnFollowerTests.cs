@@ -60,6 +60,8 @@ public sealed class OwnFollowerTests
         Assert.Null(await client.CallAsync(store => store.Events.EnsureQueueAsync(target.Name, default).AsTask()));
         await WriteAsync(cluster, "calm", 10);
         await AwaitKeysAsync(10);
+        Assert.True((await client.CallAsync(store => store.SetTagsAsync(Bucket, "calm/0", null, [new("a", "b")], default).AsTask())).IsOk);
+        await cluster.World.DelayAsync(TimeSpan.FromSeconds(10));
         Assert.Equal(10, target.Received.Count);
 
         target.IsAway = true;

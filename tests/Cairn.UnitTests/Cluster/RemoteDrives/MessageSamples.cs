@@ -213,7 +213,8 @@ internal static class MessageSamples
     private static CommitRequest Commit(SimRandom random) =>
         new(Key(random), Slot(random), Ballot(random), Some(random, 3, Drive));
 
-    private static ChangeKind Kind(SimRandom random) => random.Pick(Enum.GetValues<ChangeKind>());
+    // The kinds of version 9, from which the golden messages were drawn.
+    private static ChangeKind Kind(SimRandom random) => random.Pick(Enum.GetValues<ChangeKind>()[..(int)ChangeKind.Amendment]);
 
     private static ChangeNote Note(SimRandom random) =>
         new(Key(random), new VersionId(Ballot(random)), Ballot(random), Kind(random));
