@@ -129,6 +129,8 @@ internal sealed class ClusterReport(ClusterSources sources, ObjectStore store, S
             UsedBytes = drive.TotalBytes - drive.FreeBytes,
             FreeBytes = drive.FreeBytes,
             IsFull = drive.IsFull,
+            Errors = drive.Calls.Errors,
+            MeanCallMs = drive.Calls.Reads + drive.Calls.Writes is > 0 and var calls ? drive.Calls.Waited.TotalMilliseconds / calls : null,
         };
     }
 

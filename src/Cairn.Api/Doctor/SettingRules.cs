@@ -10,6 +10,7 @@ internal static class SettingRules
     [
         "CAIRN_REGION", "CAIRN_DOMAIN", "CAIRN_SIGNATURE_V2", "CAIRN_PLAIN_CUSTOMER_KEYS", "CAIRN_OBJECT_OWNERSHIP", "CAIRN_METRICS_ACCESS",
         "CAIRN_GOSSIP_SECONDS", "CAIRN_HEARTBEAT_SECONDS", "CAIRN_FAILED_AFTER_SECONDS", "CAIRN_LIFECYCLE_DAY_SECONDS", "CAIRN_IDENTITY_",
+        "CAIRN_NOTIFY_",
     ];
 
     public static readonly (string Name, Predicate<string> IsRisky, string Message)[] Risks =

@@ -47,4 +47,10 @@ public sealed record DriveStatus
 
     /// <summary>It has too little room left to take data. Deletes work.</summary>
     public bool IsFull { get; init; }
+
+    /// <summary>Calls of the answering node, since it started, that timed out or met a failing device or damaged data.</summary>
+    public long Errors { get; init; }
+
+    /// <summary>The mean time of that node's calls to the drive; null before the first.</summary>
+    public double? MeanCallMs { get; init; }
 }

@@ -48,6 +48,14 @@ it('moves a folder with its encryption, and replaces nothing', async () => {
   expect(faults).toEqual([]);
 });
 
+it('stores no header of the browser with an upload', async () => {
+  const { page } = await open('plain');
+  await page.locator('[data-upload=files]').setInputFiles({ name: 'note.txt', mimeType: 'text/plain', buffer: Buffer.from('x') });
+  await page.getByRole('link', { name: 'note.txt' }).waitFor();
+  const stored = (await page.request.head(`${store.nodes[0]!.console}/s3/plain/note.txt`)).headers();
+  expect([stored['content-type'], stored['cache-control']]).toEqual(['text/plain', undefined]);
+});
+
 it('packs and tags a folder, and finds its objects by tag and by name', async () => {
   const { page, faults, click, select } = await open('finds', 'trip/Beach.jpg', 'trip/day/hill.jpg', 'other');
   await select('trip');

@@ -2,6 +2,15 @@
 
 const Units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB', 'EB'];
 
+/** Making a formatter costs far more than using it, and a list that scrolls formats hundreds of values a second. */
+function cached<O, F>(make: (options: O) => F): (options: O) => F {
+  const made: Record<string, F> = {};
+  return options => (made[JSON.stringify(options)] ??= make(options));
+}
+
+const numbers = cached((options: Intl.NumberFormatOptions) => new Intl.NumberFormat('en-US', options));
+const dates = cached((options: Intl.DateTimeFormatOptions) => new Intl.DateTimeFormat('en-GB', options));
+
 /** 1,204,318 */
 export function count(n: number): string {
   return Math.round(n).toLocaleString('en-US');
@@ -27,10 +36,10 @@ function unitOf(n: number): number {
 function inUnit(n: number, unit: number): string {
   const value = n / 1000 ** unit;
   const isSmall = unit > 0 && n !== 0 && Math.abs(value) < 9.95;
-  return value.toLocaleString('en-US', {
+  return numbers({
     minimumFractionDigits: isSmall ? 1 : 0,
     maximumFractionDigits: unit === 0 || Math.abs(value) >= 99.95 ? 0 : 1,
-  });
+  }).format(value);
 }
 
 /** 4.8 MB: powers of ten, a space before the unit. */
@@ -69,9 +78,9 @@ export function duration(seconds: number): string {
 }
 
 const sameDay = (a: Date, b: Date) => a.toDateString() === b.toDateString();
-const clock = (d: Date) => d.toLocaleTimeString('en-GB', { hour: '2-digit', minute: '2-digit' });
+const clock = (d: Date) => dates({ hour: '2-digit', minute: '2-digit' }).format(d);
 const dayAndMonth = (d: Date, now: Date, month: 'short' | 'long') =>
-  d.toLocaleDateString('en-GB', { day: 'numeric', month, ...(d.getFullYear() === now.getFullYear() ? {} : { year: 'numeric' }) });
+  dates({ day: 'numeric', month, ...(d.getFullYear() === now.getFullYear() ? {} : { year: 'numeric' }) }).format(d);
 
 /** "16:40" today, else "22 Dec, 09:41", with the year where it is another one. */
 export function time(when: string | Date, now = new Date()): string {

@@ -37,10 +37,12 @@ export function whenSessionEnds(then: () => void): void {
  */
 export async function send(method: string, url: string, init: RequestInit, readError: ReadError): Promise<Response> {
   const headers = new Headers(init.headers);
-  if (method !== 'GET' && method !== 'HEAD') headers.set('X-Cairn-Console', '1');
+  const isReading = method === 'GET' || method === 'HEAD';
+  if (!isReading) headers.set('X-Cairn-Console', '1');
   let response: Response;
   try {
-    response = await fetch(url, { ...init, method, headers, credentials: 'same-origin', cache: 'no-store' });
+    // With no-store the browser adds a Cache-Control header, which a PUT would store with the object.
+    response = await fetch(url, { ...init, method, headers, credentials: 'same-origin', cache: isReading ? 'no-store' : 'default' });
   } catch (e) {
     if (e instanceof DOMException && e.name === 'AbortError') throw e;
     answered(false);

@@ -87,6 +87,9 @@ export interface Drive {
   healing: 'idle' | 'catching' | 'rebuilding' | 'waiting';
   healProgress: number;
   healFailures: number;
+  /** Of the answering node's calls to it since that node started. */
+  errors?: number;
+  meanCallMs?: number;
   unhealed?: string;
   healWaitsFor?: string;
   healRemainingSeconds?: number;

@@ -124,7 +124,7 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
         rest: 'All data is safe.',
         detail:
           `${count(verdict.partitionsAtRisk)} of ${counted(verdict.partitions, 'partition')} ` +
-          `${verdict.partitionsAtRisk === 1 ? 'has' : 'have'} no drive to spare${since}. ${away.length === 0 ? '' : back}`.trimEnd(),
+          `${verdict.partitionsAtRisk === 1 ? 'has' : 'have'} no drive to spare for writes${since}. ${away.length === 0 ? '' : back}`.trimEnd(),
       };
     case 'well':
       return {

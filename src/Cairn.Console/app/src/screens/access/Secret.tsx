@@ -19,7 +19,7 @@ export function Secret({ receipt, onClose, children }: { receipt: KeyReceipt; on
   };
 
   return (
-    <Dialog title={`The access key of ${receipt.user || 'root'}`} onClose={onClose}>
+    <Dialog title={`A new access key of ${receipt.user || 'root'}`} onClose={onClose}>
       <Note state="warn">
         <strong>The secret is shown once.</strong> If it is lost, make another key.
       </Note>

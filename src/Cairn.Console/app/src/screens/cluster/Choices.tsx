@@ -62,9 +62,10 @@ export function TakeIn({ layout, change, set }: Choice) {
 export function Drain({ layout, cluster, change, set }: Choice & { cluster: Cluster | undefined }) {
   const isChosen = (id: string) => change.drain?.includes(id) ?? false;
   const [isSingle, setSingle] = useState(layout.drives.some(d => isChosen(d.id)));
+  const order = cluster?.nodes.flatMap(n => n.drives.map(d => d.id)) ?? [];
   const nodes = [
     ...groupBy(
-      layout.drives.filter(d => d.duty !== 'left'),
+      layout.drives.filter(d => d.duty !== 'left').sort((a, b) => order.indexOf(a.id) - order.indexOf(b.id)),
       d => d.node,
     ),
   ];

@@ -74,6 +74,8 @@ export function DrivePanel({
           ['Path', drive.path && <span className="mono">{drive.path}</span>],
           ['Used', size > 0 && `${bytesOf(drive.usedBytes!, size)}, ${percent(drive.usedBytes! / size)}`],
           ['Holds', place && `${count(place.holds)} shards of partitions`],
+          ['Answers in', drive.meanCallMs !== undefined && `${drive.meanCallMs.toFixed(1)} ms on average`],
+          ['Errors', drive.errors !== undefined && `${count(drive.errors)} seen by the node that serves this page`],
           ['Leaves', isLeaving && `It is being drained: ${count(place.holds)} to go`],
           ['Node', <Link to={`/cluster?node=${encodeURIComponent(node.name)}`}>{node.name}</Link>],
           ['Id', <span className="mono">{drive.id}</span>],

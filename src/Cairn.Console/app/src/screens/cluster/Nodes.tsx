@@ -97,7 +97,7 @@ function Machines({ cluster: c, layout, open }: { cluster: Cluster; layout: Layo
               ))}
           </ul>
           <span>
-            Objects are spread {width - parity} + {parity} over {width === 1 ? 'one drive' : `${width} drives`}
+            Each object is spread {width - parity} + {parity} over {width === 1 ? 'one drive' : `${width} drives`}
           </span>
         </footer>
       </Panel>

@@ -48,7 +48,7 @@ export function Chart({ kind, history, isInner }: { kind: ChartKind; history: Me
       <p className={css.legend}>
         {kind.lines.map((line, i) => (
           <span key={line.series} style={{ borderColor: `var(--${line.colour})` }}>
-            {line.name} {columns.length > 1 && text(columns[i]![at])}
+            {columns.length > 1 ? `${line.name}: ${text(columns[i]![at])}` : line.name}
           </span>
         ))}
         {cursor !== null && timeAt(cursor)}

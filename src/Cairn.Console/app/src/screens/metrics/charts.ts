@@ -41,7 +41,7 @@ export const traffic: ChartKind[] = [
     least: 1,
   },
   {
-    title: 'Errors',
+    title: 'Errors of the store',
     lines: [
       { series: 'serverErrorShare', name: 'store', colour: 'bad' },
       { series: 'clientErrorShare', name: 'clients', colour: 'c6' },

@@ -51,8 +51,15 @@ export function Metadata({
   const storageClass = headers.get('x-amz-storage-class');
   const entries = readMetadata(headers);
   const save = async (next: [string, string][]) => {
+    const isRetained = until !== null && Date.parse(until) > Date.now();
+    const locks = [...headers].filter(([name]) => name.startsWith(isRetained ? 'x-amz-object-lock-' : 'x-amz-object-lock-legal-hold'));
     // S3 changes metadata by copying an object onto itself.
-    await copyObject(bucket, { key: objectKey }, objectKey, { ...metadataHeaders(next), 'x-amz-metadata-directive': 'REPLACE' });
+    await copyObject(bucket, { key: objectKey }, objectKey, {
+      ...Object.fromEntries(locks),
+      ...metadataHeaders(next),
+      'x-amz-metadata-directive': 'REPLACE',
+      'x-amz-copy-source-if-match': headers.get('etag')!,
+    });
     onChanged();
   };
 

@@ -6,7 +6,7 @@ import { tagging } from '../buckets/bucket';
 import { copyObject } from './copy';
 import { nameOf, saveBlob } from './download';
 import type { Question, Row } from './listing';
-import { objectsOf, selectedRows, type Selection, type Target } from './selection';
+import { objectsOf, type Selection, type Target } from './selection';
 import { readTags } from './Tags';
 
 /** The browser holds an archive until it is complete. */
@@ -21,7 +21,12 @@ export interface Chosen {
 }
 
 async function* each({ question, selection, rows }: Chosen, signal: AbortSignal): AsyncGenerator<Target> {
-  yield* selectedRows(rows.filter(r => !r.isDeleted), selection);
+  // The list may have been read anew, and be shorter than it was when the keys were selected.
+  const shown = new Map(rows.map(r => [r.key, r]));
+  for (const key of selection.isAll ? [] : selection.keys) {
+    if (!key.endsWith('/') && !shown.get(key)?.isDeleted) yield { key, size: shown.get(key)?.size ?? 0 };
+  }
+
   for await (const part of objectsOf(question, selection, signal)) yield* part;
 }
 
@@ -101,7 +106,7 @@ export function zip(chosen: Chosen): Promise<void> {
         begin(key);
         // An entry must not lead out of the folder that it is unpacked in. s3() refuses keys with "..".
         const name = key.slice(prefix.length).replace(/^\/|\\|(?<=^[a-z]):/gi, '_');
-        yield { name, input: await s3('GET', bucket, key, {}, { signal, cache: 'no-store' }) };
+        yield { name, input: await s3('GET', bucket, key, {}, { signal }) };
       }
     }
 

@@ -1,8 +1,13 @@
 import { s3, s3Xml } from '../../api/s3';
 import { checked, copySource } from './parts';
 
-/** S3 gives a copy neither the encryption nor the storage class of its source, unless the request repeats them. */
-const Repeated = ['x-amz-server-side-encryption', 'x-amz-server-side-encryption-aws-kms-key-id', 'x-amz-storage-class'];
+/** S3 gives a copy none of these from its source, unless the request repeats them. */
+const Repeated = [
+  'x-amz-server-side-encryption',
+  'x-amz-server-side-encryption-aws-kms-key-id',
+  'x-amz-storage-class',
+  'x-amz-website-redirect-location',
+];
 
 /** Copies an object inside its bucket, and answers the ETag that the source had. */
 export async function copyObject(
@@ -11,7 +16,7 @@ export async function copyObject(
   to: string,
   more: Record<string, string> = {},
 ): Promise<string> {
-  const source = (await s3('HEAD', bucket, from.key, { versionId: from.version }, { cache: 'no-store' })).headers;
+  const source = (await s3('HEAD', bucket, from.key, { versionId: from.version })).headers;
   const etag = source.get('etag')!;
   const headers = {
     ...Object.fromEntries(Repeated.filter(name => source.has(name)).map(name => [name, source.get(name)!])),

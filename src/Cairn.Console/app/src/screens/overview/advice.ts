@@ -36,7 +36,7 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
     case 'driveFull':
       return show(`${name} is ${advice.urgency === 'bad' ? 'full' : 'nearly full'}`);
     case 'quota':
-      return { title: `${subject} reaches its quota`, button: 'Raise or clean', to: bucketSettingsPath(subject) };
+      return { title: `${subject} ${advice.urgency === 'bad' ? 'has reached' : 'is near'} its quota`, button: 'Raise or clean', to: bucketSettingsPath(subject) };
     case 'clock':
       return show('The clocks of the nodes differ');
     case 'jobFailing':
@@ -53,7 +53,8 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
 }
 
 export function quotaAdvice(bucket: BucketReport): Advice[] {
-  if (fullness(bucket) === null) return [];
+  const share = fullness(bucket);
+  if (share === null) return [];
   const message = `It holds ${bytesOf(bucket.usage!.size, bucket.quota!)}. Writes beyond that are refused.`;
-  return [{ code: 'quota', subject: bucket.name, message, urgency: 'warn' }];
+  return [{ code: 'quota', subject: bucket.name, message, urgency: share >= 1 ? 'bad' : 'warn' }];
 }
