@@ -97,7 +97,7 @@ public sealed class ClockSkewTests
             foreach (S3Client writer in (S3Client[])[skewed, right])
             {
                 byte[] body = Payload.Create(turn * 2 + (writer == right ? 1 : 0), 100);
-                await writer.PutObjectAsync(Bucket, "k", body, CancellationToken.None);
+                await PutAsync(writer, body);
                 foreach (S3Client reader in (S3Client[])[other, skewed])
                 {
                     using S3Object got = await reader.GetObjectAsync(Bucket, "k", range: null, CancellationToken.None);
@@ -106,6 +106,20 @@ public sealed class ClockSkewTests
                     Assert.Equal(body, buffer.ToArray());
                 }
             }
+        }
+    }
+
+    // A drive that lags may accept the low ballot of the slower clock while the others refuse it. The outcome can then be unknown
+    // (docs/consistency.md). The node has learnt the higher ballot by that, so one repetition must do.
+    private static async Task PutAsync(S3Client writer, byte[] body)
+    {
+        try
+        {
+            await writer.PutObjectAsync(Bucket, "k", body, CancellationToken.None);
+        }
+        catch (S3Exception unknown) when (unknown.Message.Contains("may or may not have taken effect", StringComparison.Ordinal))
+        {
+            await writer.PutObjectAsync(Bucket, "k", body, CancellationToken.None);
         }
     }
 
