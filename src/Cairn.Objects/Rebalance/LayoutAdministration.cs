@@ -62,10 +62,15 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
     public async ValueTask<LayoutAnswer> ApplyAsync(LayoutWish wish, long? seen, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(wish);
-        LayoutAnswer answer = await TryApplyAsync(wish, seen, cancellationToken);
-        for (int again = 0; again < MostAttempts && seen is null && answer.Outcome == LayoutOutcome.Outdated; again++)
+        return await RepeatAsync(() => TryApplyAsync(wish, seen, cancellationToken), seen is null ? MostAttempts : 0);
+    }
+
+    private static async ValueTask<LayoutAnswer> RepeatAsync(Func<ValueTask<LayoutAnswer>> attempt, int mostRepetitions)
+    {
+        LayoutAnswer answer = await attempt();
+        for (int again = 0; again < mostRepetitions && answer.Outcome == LayoutOutcome.Outdated; again++)
         {
-            answer = await TryApplyAsync(wish, seen, cancellationToken);
+            answer = await attempt();
         }
 
         return answer;
@@ -90,7 +95,10 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
     }
 
     /// <summary>Begins no more moves, or goes on with them. What is under way is ended in any case.</summary>
-    public async ValueTask<LayoutAnswer> StopAsync(bool isStopped, CancellationToken cancellationToken)
+    public ValueTask<LayoutAnswer> StopAsync(bool isStopped, CancellationToken cancellationToken) =>
+        RepeatAsync(() => TryStopAsync(isStopped, cancellationToken), MostAttempts);
+
+    private async ValueTask<LayoutAnswer> TryStopAsync(bool isStopped, CancellationToken cancellationToken)
     {
         if (await register.ReadAsync(cancellationToken) is not { } layout)
         {
