@@ -40,6 +40,17 @@ if ! CI=true dotnet build Cairn.slnx -c Release --nologo -v quiet; then
   finish
 fi
 
+# Hundreds of nodes are started, and live for seconds. So they run the program as it is installed, compiled ahead of time, and do
+# not profile themselves, which pays only after minutes.
+use_installed_program() {
+  if [ -z "${CAIRN_EXECUTABLE:-}" ] && ! ./build.sh folder </dev/null; then
+    table+=$'./build.sh failed\n'
+    failed=$((failed + 1))
+    finish
+  fi
+  export CAIRN_EXECUTABLE=${CAIRN_EXECUTABLE:-$PWD/artifacts/cairn/cairn} DOTNET_TieredPGO=0
+}
+
 while read -r project minimum; do
   if [ -z "$project" ] || { [ $# -gt 0 ] && [[ " $* " != *" $project "* ]]; }; then
     continue
@@ -49,6 +60,9 @@ while read -r project minimum; do
   fi
   if [ "$project" = Cairn.SystemTests ] && ! { eng/release.sh acf2481 && eng/release.sh 48af523; }; then
     echo "The released build could not be made" >&2
+  fi
+  if [ "$project" = Cairn.SystemTests ]; then
+    use_installed_program
   fi
   echo "== $project"
   started=$SECONDS
@@ -79,6 +93,7 @@ done <<<"$kinds"
 
 if [ $# -eq 0 ] || [[ " $* " == *" console "* ]]; then
   if command -v npm >/dev/null; then
+    use_installed_program
     echo "== console"
     started=$SECONDS
     log=$results/console.log

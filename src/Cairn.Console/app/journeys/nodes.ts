@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
-const program = process.env['CAIRN'] ?? resolve(import.meta.dirname, '../../../../artifacts/bin/Cairn.Server/release/cairn');
+const program = process.env['CAIRN_EXECUTABLE'] ?? resolve(import.meta.dirname, '../../../../artifacts/bin/Cairn.Server/release/cairn');
 
 export const user = 'cairn-journeys';
 export const password = 'a secret of journeys';
@@ -106,7 +106,7 @@ export class Store {
   ) {}
 
   static async start(count: number, drives: number, settings?: (node: number) => Record<string, string>): Promise<Store> {
-    if (!existsSync(program)) throw new Error(`${program} is missing; build Cairn.Server, or name the program in CAIRN`);
+    if (!existsSync(program)) throw new Error(`${program} is missing; build Cairn.Server, or name the program in CAIRN_EXECUTABLE`);
     const folder = mkdtempSync(join(tmpdir(), 'cairn-journey-'));
     const ports: number[] = [];
     while (ports.length < count) {
