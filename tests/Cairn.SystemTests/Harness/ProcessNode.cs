@@ -198,6 +198,9 @@ internal sealed class ProcessNode : IAsyncDisposable
             RedirectStandardError = true,
             WorkingDirectory = _scratch.Location,
         };
+
+        // The node would warn of a variable that it does not know.
+        start.Environment.Remove("CAIRN_EXECUTABLE");
         start.Environment["CAIRN_ROOT_USER"] = AccessKey;
         start.Environment["CAIRN_ROOT_PASSWORD"] = SecretKey;
         if (_options.Command is not null)

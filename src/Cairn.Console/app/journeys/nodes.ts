@@ -60,6 +60,7 @@ export class Node {
         cwd: home,
         env: {
           ...process.env,
+          CAIRN_EXECUTABLE: undefined,
           CAIRN_ROOT_USER: user,
           CAIRN_ROOT_PASSWORD: password,
           CAIRN_CLUSTER_SECRET: 'a secret of journeys',
