@@ -1,5 +1,6 @@
 #!/bin/bash
 # Runs everything CI runs, and ends with "N passed, N failed". Kinds can be named: ./test.sh Cairn.UnitTests, ./test.sh console
+# With --long as the first argument it also runs the tests that keep a cluster under load for minutes.
 # Needs the .NET SDK. Tests that need root, or clients that only root can install, are skipped for anybody else, and counted.
 set -uo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
@@ -13,6 +14,16 @@ Cairn.SimulationTests   4
 Cairn.FunctionalTests 100
 Cairn.SystemTests      20
 '
+
+# Each of these needs the machine for itself. With them, a run on two slow cores takes more than an hour.
+left_out=()
+if [ "${1:-}" = --long ]; then
+  shift
+else
+  for class in Chaos.ChaosTests Clusters.SilenceTests Balancers.BalancerTests Operation.RollingRestartTests; do
+    left_out+=(-class- "Cairn.SystemTests.$class")
+  done
+fi
 
 results=artifacts/test-results
 rm -rf "$results"
@@ -67,7 +78,7 @@ while read -r project minimum; do
   echo "== $project"
   started=$SECONDS
   log=$results/$project.log
-  "artifacts/bin/$project/release/$project" -noLogo -noColor -junit "$results/$project.xml" 2>&1 | tee "$log"
+  "artifacts/bin/$project/release/$project" -noLogo -noColor "${left_out[@]}" -junit "$results/$project.xml" 2>&1 | tee "$log"
   code=${PIPESTATUS[0]}
   summary=$(grep -E '^ +Cairn\.[A-Za-z]+Tests +Total: ' "$log" | tail -1)
   number() { sed -n "s/.*\b$1: *\([0-9]*\).*/\1/p" <<<"$summary"; }
