@@ -23,6 +23,7 @@ else
   for class in Chaos.ChaosTests Clusters.SilenceTests Balancers.BalancerTests Operation.RollingRestartTests; do
     left_out+=(-class- "Cairn.SystemTests.$class")
   done
+  left_out+=(-method- '*RollingUpdateTests.Users_of_a_release*')
 fi
 
 results=artifacts/test-results
