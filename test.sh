@@ -15,12 +15,12 @@ Cairn.FunctionalTests 100
 Cairn.SystemTests      20
 '
 
-# Each of these needs the machine for itself. With them, a run on two slow cores takes more than an hour.
+# Each of these loads the whole machine. With them, a run on two slow cores takes more than an hour.
 left_out=()
 if [ "${1:-}" = --long ]; then
   shift
 else
-  for class in Chaos.ChaosTests Clusters.SilenceTests Balancers.BalancerTests Operation.RollingRestartTests; do
+  for class in Chaos.ChaosTests Clusters.SilenceTests Clusters.WideClusterTests Balancers.BalancerTests Operation.RollingRestartTests; do
     left_out+=(-class- "Cairn.SystemTests.$class")
   done
   left_out+=(-method- '*RollingUpdateTests.Users_of_a_release*')
