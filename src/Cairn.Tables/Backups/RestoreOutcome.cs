@@ -1,0 +1,8 @@
+namespace Cairn.Tables.Backups;
+
+public enum RestoreOutcome
+{
+    Restored,
+    Skipped,
+    Failed,
+}

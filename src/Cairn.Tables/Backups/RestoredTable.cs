@@ -1,0 +1,3 @@
+namespace Cairn.Tables.Backups;
+
+public sealed record RestoredTable(string Name, RestoreOutcome Outcome, string Message);

@@ -1,0 +1,26 @@
+using Cairn.Tables.Iceberg;
+
+namespace Cairn.Tables.Engine;
+
+/// <summary>Runs SQL and writes Parquet: worker processes in production, a model in the simulator.</summary>
+/// <remarks>
+/// Failure: a TableException says why a statement was refused or stopped. A FileGoneException says that a file of the job is no
+/// longer in the store, so that the job has to be planned again.
+/// Cancellation: the work is stopped. Files that it has uploaded are orphans.
+/// </remarks>
+public interface ISqlEngine
+{
+    /// <summary>Parses one SELECT, refuses what is not safe, and says what it reads.</summary>
+    Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken);
+
+    Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken);
+
+    /// <summary>Writes rows as Parquet files, one for each day, and uploads them.</summary>
+    Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, CancellationToken cancellationToken);
+
+    /// <summary>Writes and uploads the delete files, and for an update the data files, that make a change.</summary>
+    Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, CancellationToken cancellationToken);
+
+    /// <summary>Turns a user's Parquet file into JSON lines.</summary>
+    Task<QueryOutput> ReadParquetAsync(Stream file, CancellationToken cancellationToken);
+}

@@ -1,0 +1,17 @@
+using System.Text.Json;
+
+namespace Cairn.Tables.Engine;
+
+/// <param name="Statement">What to run.</param>
+/// <param name="Scans">One for each table of the statement, in the same order.</param>
+/// <param name="Parameters">Values for $1, $2 and so on.</param>
+public sealed record QueryJob(Statement Statement, IReadOnlyList<TableScan> Scans, IReadOnlyList<JsonElement> Parameters)
+{
+    public ResultFormat Format { get; init; }
+
+    /// <summary>For JSON lines: the result is cut here.</summary>
+    public long MaxRows { get; init; } = long.MaxValue;
+
+    /// <summary>For JSON lines: the result is cut behind the row that passes this size.</summary>
+    public long MaxBytes { get; init; } = long.MaxValue;
+}

@@ -1,0 +1,10 @@
+namespace Cairn.Tables.Engine;
+
+/// <summary>A complete result. The caller disposes of it, which frees its temporary file.</summary>
+/// <param name="Columns">Names and SQL types.</param>
+/// <param name="Content">In the format that was asked for; it knows its length.</param>
+/// <param name="IsCut">The result had more rows or bytes than the job allowed.</param>
+public sealed record QueryOutput(IReadOnlyList<ResultColumn> Columns, Stream Content, bool IsCut) : IDisposable
+{
+    public void Dispose() => Content.Dispose();
+}

@@ -1,0 +1,3 @@
+namespace Cairn.Tables.Engine;
+
+public sealed record ResultColumn(string Name, string Type);

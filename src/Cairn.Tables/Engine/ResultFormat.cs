@@ -1,0 +1,9 @@
+namespace Cairn.Tables.Engine;
+
+public enum ResultFormat
+{
+    /// <summary>One JSON object a line.</summary>
+    JsonLines,
+    Csv,
+    Parquet,
+}

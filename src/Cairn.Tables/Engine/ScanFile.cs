@@ -1,0 +1,6 @@
+using Cairn.Tables.Iceberg;
+
+namespace Cairn.Tables.Engine;
+
+/// <summary>A data file, with the files that may delete rows of it.</summary>
+public sealed record ScanFile(DataFile File, IReadOnlyList<DataFile> Deletes);

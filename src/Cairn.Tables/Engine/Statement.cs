@@ -1,0 +1,8 @@
+namespace Cairn.Tables.Engine;
+
+/// <summary>A SELECT that is safe to run.</summary>
+/// <param name="Sql">The text to run.</param>
+/// <param name="Tables">Each table once for each moment at which it is read.</param>
+/// <param name="Columns">Every name that could mean a column, in lower case. Null: any column may be read.</param>
+/// <param name="IsRepeatable">The same rows give the same answer: it asks for neither the time nor chance.</param>
+public sealed record Statement(string Sql, IReadOnlyList<TableReference> Tables, IReadOnlyList<string>? Columns, bool IsRepeatable);

@@ -1,0 +1,13 @@
+using Cairn.Tables.Log;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Engine;
+
+/// <summary>The rows of a table at one moment: files without their deleted rows, and the log.</summary>
+/// <param name="TableId">The table.</param>
+/// <param name="Columns">In the order in which they are shown.</param>
+/// <param name="Files">Data files.</param>
+/// <param name="Log">Rows that are in no file yet.</param>
+/// <param name="HasUniqueIds">The last row of an id in the log hides all other rows of that id.</param>
+public sealed record TableScan(
+    string TableId, IReadOnlyList<Column> Columns, IReadOnlyList<ScanFile> Files, IReadOnlyList<LogObject> Log, bool HasUniqueIds);

@@ -1,0 +1,6 @@
+namespace Cairn.Tables.Engine;
+
+/// <param name="Rows">What to write.</param>
+/// <param name="Target">Where to.</param>
+/// <param name="Replaced">Files in which rows with the same ids are to be deleted.</param>
+public sealed record WriteJob(TableScan Rows, FileTarget Target, IReadOnlyList<ScanFile> Replaced);

@@ -1,0 +1,26 @@
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Iceberg;
+
+/// <summary>A Parquet file as a manifest describes it: rows, or positions of deleted rows.</summary>
+/// <param name="Path">An s3 address.</param>
+/// <param name="Rows">Rows in the file.</param>
+/// <param name="SizeBytes">The size of the file.</param>
+public sealed record DataFile(string Path, long Rows, long SizeBytes)
+{
+    public bool IsDeletes { get; init; }
+
+    /// <summary>The partition, in days since 1970; null in tables that are not partitioned by day.</summary>
+    public int? Day { get; init; }
+
+    /// <summary>For deletes: the one data file whose rows they are; null if they may be of several.</summary>
+    public string? ReferencedPath { get; init; }
+
+    /// <summary>By field id, in Iceberg's binary form of single values.</summary>
+    public IReadOnlyDictionary<int, byte[]> LowerBounds { get; init; } = new Dictionary<int, byte[]>();
+
+    public IReadOnlyDictionary<int, byte[]> UpperBounds { get; init; } = new Dictionary<int, byte[]>();
+
+    /// <summary>The key in the bucket.</summary>
+    public string Key => StoreKeys.KeyOf(Path);
+}

@@ -1,0 +1,3 @@
+namespace Cairn.Tables.Log;
+
+public sealed class LogObject;

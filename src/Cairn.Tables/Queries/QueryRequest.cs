@@ -1,0 +1,21 @@
+using System.Text.Json;
+
+namespace Cairn.Tables.Queries;
+
+public sealed record QueryRequest(string Sql)
+{
+    /// <summary>Rows in a page, 1 to 10,000.</summary>
+    public int Limit { get; init; } = 100;
+
+    /// <summary>From the page before. With a cursor the statement is not looked at.</summary>
+    public string? Cursor { get; init; }
+
+    /// <summary>Values for $1, $2 and so on: text, numbers, booleans or null.</summary>
+    public IReadOnlyList<JsonElement> Parameters { get; init; } = [];
+
+    /// <summary>Allows a cached answer of this age, even if rows were written since.</summary>
+    public TimeSpan MaxAge { get; init; }
+
+    /// <summary>Whether the caller may run UPDATE and DELETE.</summary>
+    public bool MayChange { get; init; }
+}

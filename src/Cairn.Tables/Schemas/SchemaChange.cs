@@ -1,0 +1,8 @@
+namespace Cairn.Tables.Schemas;
+
+/// <param name="Action">add (with Type), drop, rename (with NewName), widen (with Type) or move (behind After; null: to the front).</param>
+/// <param name="Column">The column's name.</param>
+/// <param name="Type">As in a declaration.</param>
+/// <param name="NewName">For rename.</param>
+/// <param name="After">For move.</param>
+public sealed record SchemaChange(string Action, string Column, string? Type = null, string? NewName = null, string? After = null);

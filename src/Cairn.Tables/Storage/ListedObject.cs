@@ -1,0 +1,3 @@
+namespace Cairn.Tables.Storage;
+
+public sealed record ListedObject(string Key, long SizeBytes, DateTimeOffset Modified);

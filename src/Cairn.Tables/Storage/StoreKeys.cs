@@ -1,0 +1,27 @@
+namespace Cairn.Tables.Storage;
+
+/// <summary>Where things lie in the bucket. See docs/formats/tables.md.</summary>
+/// <remarks>The log lies outside a table's location, because other engines delete all there that the metadata does not name.</remarks>
+public static class StoreKeys
+{
+    public const string Names = "_cairn/names/";
+    public const string Namespaces = "_cairn/namespaces/";
+    public const string Roots = "_cairn/roots/";
+    public const string Log = "_cairn/log/";
+    public const string Backups = "_cairn/backups/";
+    public const string Results = "_cairn/results/";
+    public const string Nodes = "_cairn/nodes/";
+    public const string Tables = "tables/";
+
+    public static string FolderOf(string tableId) => $"{Tables}{tableId}/";
+
+    public static string LogOf(string tableId) => $"{Log}{tableId}/";
+
+    /// <summary>The key of an address such as s3://bucket/key.</summary>
+    public static string KeyOf(string path)
+    {
+        int scheme = path.IndexOf("://", StringComparison.Ordinal);
+        int slash = scheme < 0 ? -1 : path.IndexOf('/', scheme + 3);
+        return path[(slash + 1)..];
+    }
+}

@@ -1,0 +1,3 @@
+namespace Cairn.Tables.Storage;
+
+public sealed record StorePage(IReadOnlyList<ListedObject> Objects, bool HasMore);

@@ -1,0 +1,3 @@
+namespace Cairn.Tables.Storage;
+
+public sealed record StoredObject(byte[] Content, string ETag);

@@ -1,0 +1,21 @@
+using Cairn.Tables.Folding;
+
+namespace Cairn.Tables;
+
+/// <summary>What background work tells the log and the metrics. Handlers must be quick and must not throw.</summary>
+public sealed class TableEvents
+{
+    public event Action<FoldReport>? Folded;
+
+    /// <summary>A step failed and will be tried again. The text names the step.</summary>
+    public event Action<string, Exception>? Failed;
+
+    /// <summary>Compaction, retention, expiry or a backup did something. The text is a sentence.</summary>
+    public event Action<string>? Noted;
+
+    internal void OnFolded(FoldReport report) => Folded?.Invoke(report);
+
+    internal void OnFailed(string step, Exception failure) => Failed?.Invoke(step, failure);
+
+    internal void OnNoted(string sentence) => Noted?.Invoke(sentence);
+}

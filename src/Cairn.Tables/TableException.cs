@@ -1,0 +1,12 @@
+namespace Cairn.Tables;
+
+/// <summary>Ends a request about tables. The message is for the caller: it names the cause and the way out.</summary>
+public sealed class TableException(TableError error, string message, Exception? cause = null) : Exception(message, cause)
+{
+    public TableError Error { get; } = error;
+
+    /// <summary>The offset of the mistake in the text of a statement, where it is known.</summary>
+    public int? Position { get; init; }
+
+    public static TableException Invalid(string message) => new(TableError.Invalid, message);
+}

@@ -1,0 +1,6 @@
+namespace Cairn.Tables.Writing;
+
+/// <param name="Rows">Rows that were loaded.</param>
+/// <param name="MisfitRows">Those of them that have a value in the column _rest.</param>
+/// <param name="Misfits">The first few of these.</param>
+public sealed record LoadReceipt(long Rows, long MisfitRows, IReadOnlyList<RowProblem> Misfits);

@@ -1,0 +1,6 @@
+namespace Cairn.Tables.Writing;
+
+/// <param name="Id">Null or empty: the table makes one.</param>
+/// <param name="Timestamp">Null: now.</param>
+/// <param name="Payload">A JSON object in UTF-8, each key a column. It is checked, and not used after the call that took it.</param>
+public readonly record struct RowInput(string? Id, DateTimeOffset? Timestamp, ReadOnlyMemory<byte> Payload);
