@@ -11,6 +11,7 @@ using Cairn.Api.S3.Authentication;
 using Cairn.Api.S3.Routing;
 using Cairn.Api.Sts;
 using Cairn.Api.Sts.OpenId;
+using Cairn.Api.TableAccess;
 using Cairn.Api.WebConsole;
 using Cairn.Cluster.Questions;
 using Cairn.Objects.Jobs;
@@ -36,6 +37,7 @@ public sealed class ApiEndpoint
     private readonly AdminEndpoint _minio;
     private readonly StsEndpoint _sts;
     private readonly MetricsEndpoint _metrics;
+    private readonly CatalogEndpoint _catalog;
     private readonly ConsoleEndpoint _console;
 
     public ApiEndpoint(ApiParts parts)
@@ -68,6 +70,7 @@ public sealed class ApiEndpoint
             parts.Store, jobs, cluster, readiness, parts.Serving, parts.Cluster.Administration)
         {
             Questions = questions,
+            Tables = parts.Tables,
             Identities = parts.Credentials.Identities,
             PublicAddress = parts.PublicAddress,
             SignIn = new ConsoleSignIn(parts.Credentials, parts.Ldap, cookie, parts.Time) { Providers = providers.All },
@@ -83,6 +86,7 @@ public sealed class ApiEndpoint
         Topics.Answer(parts, administration, services.Tracer);
         _admin = new AdminEndpoint(services.Hosts, administration, AdminTable.Protocol);
         _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
+        _catalog = new CatalogEndpoint(services.Hosts, administration);
         Telemetry = new NodeTelemetry(parts, administration);
         _sts = new StsEndpoint(services.Hosts, parts.Credentials.Identities is { } identities
             ? new StsServices(identities, providers, parts.Ldap)
@@ -120,6 +124,7 @@ public sealed class ApiEndpoint
             : _minio.Matches(context) ? _minio
             : _metrics.Matches(context) ? _metrics
             : _sts.Matches(context) ? _sts
+            : _catalog.Matches(context) ? _catalog
             : _s3);
     }
 

@@ -4,6 +4,7 @@ using Cairn.Api.Audit;
 using Cairn.Api.Health;
 using Cairn.Api.S3;
 using Cairn.Api.Sts.OpenId;
+using Cairn.Api.TableAccess;
 using Cairn.Objects;
 using Cairn.Security.Identities;
 using Cairn.Security.Ldap;
@@ -48,6 +49,9 @@ public sealed record ApiParts
 
     /// <summary>Holds the files of the web console's page; null: there are none.</summary>
     public Assembly? ConsolePage { get; init; }
+
+    /// <summary>Null: this node serves no tables.</summary>
+    public TableRoutes? Tables { get; init; }
 
     public required TimeProvider Time { get; init; }
 

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Cairn.Cli;
 using Cairn.Server.Commands;
 using Cairn.Server.Lifecycle;
+using Cairn.TablesApi.Hosting;
 
 if (Platform.FindProblem(OperatingSystem.IsLinux(), RuntimeInformation.ProcessArchitecture) is { } problem)
 {
@@ -10,4 +11,6 @@ if (Platform.FindProblem(OperatingSystem.IsLinux(), RuntimeInformation.ProcessAr
 }
 
 NativeLibraries.Load();
-return await CairnCommandLine.RunAsync(args, [ServerCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build()]);
+return await CairnCommandLine.RunAsync(
+    ImageCommand.Translate(args, ServerCommand.Variables),
+    [ServerCommand.Build(), TablesCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build()]);

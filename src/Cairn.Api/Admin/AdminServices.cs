@@ -1,6 +1,7 @@
 using Cairn.Api.Health;
 using Cairn.Api.Live;
 using Cairn.Api.Metrics;
+using Cairn.Api.TableAccess;
 using Cairn.Api.WebConsole;
 using Cairn.Cluster.Questions;
 using Cairn.Objects;
@@ -43,6 +44,9 @@ internal sealed record AdminServices(
 
     /// <summary>Where people reach the S3 API; null: nobody knows.</summary>
     public Uri? PublicAddress { get; init; }
+
+    /// <summary>Null: this node serves no tables.</summary>
+    public TableRoutes? Tables { get; init; }
 
     /// <summary>Of the store's own account; null where there is only root.</summary>
     public IdentityStore? Identities { private get; init; }

@@ -24,6 +24,9 @@ internal static class AuditedParameters
 
         // What MinIO's clients ask of the nodes.
         "action", "dry-run",
+
+        // Tables; never their rows.
+        "sql", "table", "table_name", "cascade", "backup_file", "overwrite", "dry_run",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     public static void Write(Utf8JsonWriter json, S3Call call, ReadOnlyMemory<byte> document)

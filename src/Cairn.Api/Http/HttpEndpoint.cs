@@ -17,7 +17,7 @@ namespace Cairn.Api.Http;
 
 /// <summary>Kestrel on an address for clients: that of the S3 API, that of the console, or that for metrics.</summary>
 /// <remarks>
-/// Invariants: HTTP/1.1 only, because with HTTP/2 all uploads of a client share the window of one connection. The limits on
+/// Invariants: HTTP/1.1 by default, because with HTTP/2 all uploads of a client share the window of one connection. The limits on
 /// what one connection may hold bound memory, since any number of clients may be slow at once.
 /// </remarks>
 public sealed class HttpEndpoint : IAsyncDisposable
@@ -43,8 +43,9 @@ public sealed class HttpEndpoint : IAsyncDisposable
     public IReadOnlyCollection<string> Addresses =>
         [.. _server.Features.Get<IServerAddressesFeature>()?.Addresses ?? []];
 
-    /// <summary>Begins to accept connections.</summary>
-    public static async Task<HttpEndpoint> StartAsync(ReservedAddress reserved, RequestDelegate handler, ILoggerFactory logs)
+    /// <summary>Begins to accept connections. Through prepare, gRPC chooses its protocol and sees connections before TLS does.</summary>
+    public static async Task<HttpEndpoint> StartAsync(
+        ReservedAddress reserved, RequestDelegate handler, ILoggerFactory logs, Action<ListenOptions>? prepare = null)
     {
         ArgumentNullException.ThrowIfNull(reserved);
         // The host is built for its container alone, and never started: Kestrel finds its buffers, its TLS services and
@@ -55,7 +56,7 @@ public sealed class HttpEndpoint : IAsyncDisposable
                 web => web.UseKestrelCore()
                     .UseKestrelHttpsConfiguration()
                     .UseSockets(options => options.CreateBoundListenSocket = address => Bind(listening, reserved, address))
-                    .ConfigureKestrel(options => Listen(options.ConfigureForS3(), reserved.Address, reserved.Https)),
+                    .ConfigureKestrel(options => Listen(options.ConfigureForS3(), reserved.Address, reserved.Https, prepare)),
                 options => options.SuppressEnvironmentConfiguration = true)
             .ConfigureServices(services => services
                 .AddSingleton(logs)
@@ -93,11 +94,12 @@ public sealed class HttpEndpoint : IAsyncDisposable
     }
 
     private static void Listen(
-        KestrelServerOptions options, ListenAddress address, HttpsConnectionAdapterOptions? https)
+        KestrelServerOptions options, ListenAddress address, HttpsConnectionAdapterOptions? https, Action<ListenOptions>? prepare)
     {
         void Configure(ListenOptions listen)
         {
             listen.Protocols = HttpProtocols.Http1;
+            prepare?.Invoke(listen);
             if (https is not null)
             {
                 listen.UseHttps(https);

@@ -5,7 +5,7 @@ namespace Cairn.Api.Metrics;
 /// A small request takes about a millisecond, one that waits for a disk ten, and clients give up after a minute. All bounds that
 /// MinIO uses are among them, so that its names can be served from the same counts.
 /// </remarks>
-internal static class DurationBounds
+public static class DurationBounds
 {
     private static readonly double[] InSeconds = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 60];
 

@@ -3,4 +3,4 @@ namespace Cairn.Api.Metrics;
 /// <summary>What a histogram of durations has counted.</summary>
 /// <param name="Counts">One for each class of <see cref="DurationBounds"/>.</param>
 /// <param name="SumSeconds">Of all durations.</param>
-internal readonly record struct HistogramReading(long[] Counts, double SumSeconds);
+public readonly record struct HistogramReading(long[] Counts, double SumSeconds);

@@ -4,4 +4,4 @@ namespace Cairn.Api.Metrics;
 /// <param name="Name">As monitoring systems know it; ends in its unit, and in _total if it is a counter.</param>
 /// <param name="Kind">How its values are to be read.</param>
 /// <param name="Help">What it says, as a sentence.</param>
-internal sealed record MetricFamily(string Name, MetricKind Kind, string Help);
+public sealed record MetricFamily(string Name, MetricKind Kind, string Help);

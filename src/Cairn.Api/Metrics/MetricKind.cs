@@ -1,7 +1,7 @@
 namespace Cairn.Api.Metrics;
 
 /// <summary>How the values of a metric are to be read.</summary>
-internal enum MetricKind
+public enum MetricKind
 {
     /// <summary>Goes up and down.</summary>
     Gauge = 0,

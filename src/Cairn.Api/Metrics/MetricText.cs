@@ -9,7 +9,7 @@ namespace Cairn.Api.Metrics;
 /// end a label or a line is escaped.
 /// See: https://prometheus.io/docs/instrumenting/exposition_formats/
 /// </remarks>
-internal sealed class MetricText : MetricWriter
+public sealed class MetricText : MetricWriter
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 

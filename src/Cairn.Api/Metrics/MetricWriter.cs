@@ -1,7 +1,7 @@
 namespace Cairn.Api.Metrics;
 
 /// <summary>Takes the values of metrics, one metric after the other, for one kind of monitoring system.</summary>
-internal abstract class MetricWriter
+public abstract class MetricWriter
 {
     /// <summary>Begins a metric; the values follow.</summary>
     public abstract void Begin(MetricFamily family);

@@ -6,6 +6,7 @@ using Cairn.Api.S3;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Routing;
 using Cairn.Api.Sts;
+using Cairn.Api.TableAccess;
 using Cairn.Api.WebConsole;
 using Microsoft.AspNetCore.Http;
 
@@ -34,7 +35,7 @@ internal sealed class RequestMeter
         [
             .. OperationTable.Rows.Select(row => ("s3", row.Name, (object)row)),
             .. StsTable.Rows.Select(row => ("sts", row.Name, (object)row)),
-            .. AdminTable.Rows.Concat(SessionTable.Rows).Select(row => ("admin", row.Name, (object)row)),
+            .. AdminTable.Rows.Concat(SessionTable.Rows).Concat(TableOperations.Rows).Select(row => ("admin", row.Name, (object)row)),
             .. MinioTable.Rows.Select(row => ("minio", row.Name, (object)row)),
             .. MetricsTable.Rows.Select(row => ("metrics", row.Name, (object)row)),
         ];

@@ -5,7 +5,7 @@ namespace Cairn.Api.S3;
 
 /// <summary>The rules for bucket names.</summary>
 /// <remarks>See: AWS, "General purpose bucket naming rules".</remarks>
-internal static class BucketName
+public static class BucketName
 {
     private const int MinLength = 3;
     private const int MaxLength = 63;

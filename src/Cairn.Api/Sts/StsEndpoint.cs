@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using Cairn.Api.Requests;
 using Cairn.Api.S3;
@@ -104,14 +103,7 @@ internal sealed class StsEndpoint(HostStyle hosts, StsServices? services) : IReq
 
     private static async Task<S3Error?> AuthenticateAsync(S3Call call, StsOperation operation, ReadOnlyMemory<byte> body)
     {
-        byte[] hash = SHA256.HashData(body.Span);
-        call.BodyHash = Convert.ToHexStringLower(hash);
-        S3Error? error = call.Authenticator.Authenticate(call, out RequestSignature signature);
-        if (ReferenceEquals(error, Authenticator.IdentitiesNotLoaded))
-        {
-            error = await call.Authenticator.LoadIdentitiesAsync(call) ?? call.Authenticator.Authenticate(call, out signature);
-        }
-
+        (RequestSignature signature, byte[] hash, S3Error? error) = await call.Authenticator.AuthenticateAsync(call, body);
         error ??= Check(signature, operation, hash);
         call.Signature = error is null ? signature : RequestSignature.Anonymous;
         return error;

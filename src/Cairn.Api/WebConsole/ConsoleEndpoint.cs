@@ -3,6 +3,7 @@ using Cairn.Api.Admin;
 using Cairn.Api.Requests;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Routing;
+using Cairn.Api.TableAccess;
 using Cairn.Client.Admin;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -25,6 +26,7 @@ internal sealed class ConsoleEndpoint
     private readonly SessionEndpoint _signIn;
     private readonly SessionEndpoint _session;
     private readonly ConsoleS3Endpoint _s3;
+    private readonly ConsoleTablesEndpoint _tables;
     private readonly Lazy<PageFiles> _page;
 
     /// <param name="requests">Lets in who is signed in.</param>
@@ -39,6 +41,7 @@ internal sealed class ConsoleEndpoint
         _signIn = new SessionEndpoint(services, isSignIn: true);
         _session = new SessionEndpoint(services, isSignIn: false);
         _s3 = new ConsoleS3Endpoint(new S3Endpoint(hosts));
+        _tables = new ConsoleTablesEndpoint(services);
         _page = new Lazy<PageFiles>(() => new PageFiles(page));
     }
 
@@ -54,6 +57,7 @@ internal sealed class ConsoleEndpoint
         }
 
         IRequestEndpoint endpoint = isS3 ? _s3
+            : target.StartsWith(TableOperations.ConsoleRoot, StringComparison.Ordinal) ? _tables
             : !IsAt(target, SessionPath) ? _admin
             : HttpMethods.IsPost(request.Method) || IsAt(target, AdminPaths.Root + AdminPaths.SessionOpenId) ? _signIn
             : _session;

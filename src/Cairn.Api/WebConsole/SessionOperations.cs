@@ -4,6 +4,7 @@ using Cairn.Api.Admin;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Bodies;
 using Cairn.Api.S3.Errors;
+using Cairn.Api.TableAccess;
 using Cairn.Client.Admin;
 using Cairn.Security.Identities;
 
@@ -70,14 +71,15 @@ internal static class SessionOperations
                 IsRoot = identity.Kind == IdentityKind.Root,
                 Endpoint = call.Services.PublicAddress?.GetLeftPart(UriPartial.Authority),
                 End = identity.Session!.Expires,
-                Actions = FindActions(call.Request, identity.Account),
+                Actions = FindActions(call.Request, identity.Account, call.Services.Tables is not null),
             },
             IdentityJson.Default.SessionReport);
     }
 
-    private static string[] FindActions(S3Call request, Account account) =>
+    private static string[] FindActions(S3Call request, Account account, bool hasTables) =>
     [
         .. AdminTable.Rows
+            .Concat(hasTables ? TableOperations.Rows : [])
             .Where(row => (account.IsStore || row.IsOfAccount) && !row.IsAuthorizedByObject)
             .Select(row => row.Action)
             .Concat(ServiceActions)

@@ -83,6 +83,9 @@ internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, Text
             start.Environment[name] = value;
         }
 
+        // Its nodes would fight over the ports of tables, and so would two of these commands.
+        start.Environment.TryAdd("CAIRN_TABLES", "off");
+
         // Several nodes share one machine's memory; a heap for each core of each is too much of it.
         start.Environment["DOTNET_gcServer"] = "0";
         try

@@ -62,8 +62,8 @@ public sealed partial record UnknownVariables(IReadOnlyList<string> Refused, IRe
         return new UnknownVariables(refused, ignored);
     }
 
-    // Kubernetes describes every service of a namespace in each container: one named "minio" gives MINIO_PORT and others.
-    private static bool IsOfKubernetes(string name, string value) =>
+    /// <summary>Kubernetes describes every service of a namespace in each container: one named "minio" gives MINIO_PORT.</summary>
+    public static bool IsOfKubernetes(string name, string value) =>
         ServiceLink().IsMatch(name)
         || (name.EndsWith("_PORT", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal));
 

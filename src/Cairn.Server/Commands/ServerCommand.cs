@@ -3,13 +3,14 @@ using Cairn.Cli;
 using Cairn.Cli.Input;
 using Cairn.Server.Lifecycle;
 using Cairn.Server.Options;
+using Cairn.TablesApi.Configuration;
 
 namespace Cairn.Server.Commands;
 
 /// <summary><c>cairn server</c>: reads and checks the options, then runs a node until it is told to stop.</summary>
 internal static class ServerCommand
 {
-    private static readonly Dictionary<string, string> Variables = NamedTargets.Unname(Environment.GetEnvironmentVariables());
+    public static readonly Dictionary<string, string> Variables = NamedTargets.Unname(Environment.GetEnvironmentVariables());
 
     public static Command Build()
     {
@@ -51,24 +52,25 @@ internal static class ServerCommand
             command.Add(option);
         }
 
-        command.SetAction((parsed, _) => RunAsync(ServerOptions.Read(
-            parsed.GetValue(drives) ?? [],
-            setting => parsed.GetValue(flags[setting]),
-            Variables.GetValueOrDefault,
-            Variables.Keys)));
+        ServiceFlags tables = new(command, isOwnProcess: false);
+        command.SetAction((parsed, _) => RunAsync(
+            ServerOptions.Read(
+                parsed.GetValue(drives) ?? [], setting => parsed.GetValue(flags[setting]), Variables.GetValueOrDefault, Variables.Keys),
+            tables.Read(parsed, Variables, out IReadOnlyList<string> problems),
+            problems));
         return command;
     }
 
-    private static Option<string?> BuildOption(Setting setting) => new(setting.Flag)
+    public static Option<string?> BuildOption(Setting setting) => new(setting.Flag)
     {
         HelpName = setting.ValueName,
         Description = setting.Default is null ? setting.Description : $"{setting.Description} Default: {setting.Default}.",
     };
 
-    private static async Task<int> RunAsync(ServerOptions options)
+    private static async Task<int> RunAsync(ServerOptions options, ServiceModel tables, IReadOnlyList<string> ofTables)
     {
         UnknownVariables unknown = UnknownVariables.Find(Variables, ServerSettings.FindKnown(Variables.Keys));
-        string[] problems = [.. ServerOptionsValidator.Validate(options, out ServerModel? model), .. unknown.Refused];
+        string[] problems = [.. ServerOptionsValidator.Validate(options, out ServerModel? model), .. ofTables, .. unknown.Refused];
         if (model is null || problems.Length > 0)
         {
             foreach (string problem in problems)
@@ -79,6 +81,7 @@ internal static class ServerCommand
             return ExitCodes.Usage;
         }
 
+        model = model with { Tables = tables.IsEnabled ?? !model.Topology.IsDistributed ? tables : null };
         return await NodeProcess.RunAsync(model with { Ignored = unknown.Ignored, Settings = options.Reports });
     }
 }

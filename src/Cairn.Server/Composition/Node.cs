@@ -22,6 +22,7 @@ using Cairn.Security.Ldap;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Http;
 using Cairn.Server.Options;
+using Cairn.TablesApi.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Composition;
@@ -30,8 +31,8 @@ namespace Cairn.Server.Composition;
 /// <remarks>
 /// Steps of the start: (1) which node this is, and its address, so that a port in use changes nothing; (2) its drives, which
 /// it waits for when it had some; (3) the store, together with the other nodes; (4) what it remembers of its drives, before
-/// anything is stored; (5) S3 on its address, which does not listen before the store can serve. The end goes the other way
-/// round, after the requests in flight.
+/// anything is stored; (5) S3 on its address, which does not listen before the store can serve; (6) tables, which must not take
+/// a port from the store. The end goes the other way round, after the requests in flight.
 /// </remarks>
 internal sealed class Node : IAsyncDisposable
 {
@@ -61,6 +62,9 @@ internal sealed class Node : IAsyncDisposable
     }
 
     public LocalDriveSet Drives { get; }
+
+    /// <summary>Null: this node serves none.</summary>
+    public TableHost? Tables { get; private init; }
 
     private AuditLog? Audit { get; init; }
 
@@ -119,6 +123,7 @@ internal sealed class Node : IAsyncDisposable
             CredentialDirectory credentials = new(new Credential(root.User, root.Password), identities);
             RootPasswordRenewal.Start(model, root, credentials, logger, stop);
             ServingState serving = new();
+            TableHost? tables = TablesOf(model, root, addresses, own, (store, environment), logs);
             ApiEndpoint api = new(new ApiParts
             {
                 Serving = serving,
@@ -131,6 +136,7 @@ internal sealed class Node : IAsyncDisposable
                     environment.Time,
                     (text, isProblem) => Log.Identities(logger, isProblem ? LogLevel.Error : LogLevel.Information, text)),
                 Audit = audit,
+                Tables = tables?.Routes,
                 OpenId = model.OpenId,
                 Setup = new NodeSetup(NodeLog.Recent, model.Settings, model.Ignored, FindMount),
                 PublicAddress = addresses.FindPublicAddress(model, own),
@@ -145,7 +151,8 @@ internal sealed class Node : IAsyncDisposable
             formation.Connections?.Membership.Agent.Activate();
             store.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
             store.StartLifecycle(LifecycleOf(model, own, formation));
-            return new Node(drives, formation, endpoints, serving, driveLog, logger) { Audit = audit, Telemetry = api.Telemetry };
+            await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
+            return new(drives, formation, endpoints, serving, driveLog, logger) { Audit = audit, Telemetry = api.Telemetry, Tables = tables };
         }
         catch
         {
@@ -164,6 +171,7 @@ internal sealed class Node : IAsyncDisposable
     public async Task LeaveAsync(ServerModel model)
     {
         _serving.Leave();
+        Tables?.Leave();
         Log.Leaving(_logger, model.LeaveTime.TotalSeconds);
         Task delay = Task.Delay(model.LeaveTime);
         if (_formation.Connections is { } connections)
@@ -173,7 +181,7 @@ internal sealed class Node : IAsyncDisposable
 
         await delay;
         Log.Draining(_logger, model.DrainTimeout.TotalSeconds);
-        await _endpoints.DrainAsync(model.DrainTimeout);
+        await Task.WhenAll(_endpoints.DrainAsync(model.DrainTimeout), Tables?.DrainAsync(model.DrainTimeout) ?? Task.CompletedTask);
     }
 
     /// <summary>Closes everything; what was acknowledged is durable in any case.</summary>
@@ -181,6 +189,7 @@ internal sealed class Node : IAsyncDisposable
     {
         _driveLog.Unfollow();
         await _endpoints.DisposeAsync();
+        await (Tables?.DisposeAsync() ?? ValueTask.CompletedTask);
         await Telemetry.DisposeAsync();
         await (Audit?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _formation.DisposeAsync();
@@ -213,6 +222,20 @@ internal sealed class Node : IAsyncDisposable
             return MasterKeyWatch.Period;
         });
     }
+
+    private static TableHost? TablesOf(
+        ServerModel model, RootCredential root, ClientAddresses addresses, TopologyNode own,
+        (ObjectStore Store, StoreEnvironment Environment) node, ILoggerFactory logs) => model.Tables is null
+        ? null
+        : new TableHost(new TableHostParts(model.Tables, node.Environment.Entropy, node.Environment.Work, logs)
+        {
+            Store = node.Store,
+            RootPassword = () => root.Password,
+            StoreAddress = addresses.FindPublicAddress(model, own),
+            NodeName = model.Topology.IsDistributed ? own.Name : null,
+            Host = model.Address.Host,
+            Https = addresses.Api.Https,
+        });
 
     private static OsDriveOptions OptionsOf(ServerModel model, StoreEnvironment environment, RememberedDriveFile memory) => new()
     {

@@ -72,12 +72,6 @@ internal static partial class Log
     [LoggerMessage(EventId = 9030, Message = "{Sentence}")]
     public static partial void Identities(ILogger logger, LogLevel level, string sentence);
 
-    [LoggerMessage(9031, LogLevel.Information, "Read the certificate {File}; valid until {NotAfter}")]
-    public static partial void CertificateRead(ILogger logger, string file, DateTimeOffset notAfter);
-
-    [LoggerMessage(9032, LogLevel.Error, "The former certificate stays in use: {Reason}")]
-    public static partial void CertificateUnreadable(ILogger logger, string reason);
-
     [LoggerMessage(9033, LogLevel.Information, "Root has the new password that is in {File}")]
     public static partial void RootPasswordRead(ILogger logger, string file);
 

@@ -1,5 +1,4 @@
 using Cairn.Api.Live;
-using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 
@@ -11,14 +10,14 @@ internal static class NodeLog
     /// <summary>The latest entries of this process, for the admin API.</summary>
     public static RecentLog Recent { get; } = new(TimeProvider.System);
 
-    public static ILoggerFactory Open(ServerModel model) => LoggerFactory.Create(builder =>
+    public static ILoggerFactory Open(LogLevel least, bool isJson) => LoggerFactory.Create(builder =>
     {
-        builder.SetMinimumLevel(model.LogLevel).AddProvider(Recent);
+        builder.SetMinimumLevel(least).AddProvider(Recent);
 
         // Kestrel tells every connection that a client dropped; that is the client's business.
-        builder.AddFilter("Microsoft", level => level >= LogLevel.Warning && level >= model.LogLevel);
+        builder.AddFilter("Microsoft", level => level >= LogLevel.Warning && level >= least);
         builder.AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
-        if (model.IsJsonLog)
+        if (isJson)
         {
             builder.AddJsonConsole(json =>
             {

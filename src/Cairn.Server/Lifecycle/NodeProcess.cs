@@ -24,7 +24,7 @@ internal static class NodeProcess
         // Not the start of the process, which may have been a shell before.
         long began = Stopwatch.GetTimestamp();
         using var signals = new StopSignals();
-        using ILoggerFactory logs = NodeLog.Open(model);
+        using ILoggerFactory logs = NodeLog.Open(model.LogLevel, model.IsJsonLog);
         model.Ignored.ToList().ForEach(sentence => Log.Ignored(logs.CreateLogger("Cairn.Server"), sentence));
         try
         {

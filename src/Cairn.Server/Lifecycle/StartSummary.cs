@@ -25,6 +25,7 @@ internal static class StartSummary
         output.WriteLine($"Cairn {ProgramVersion.Text}");
         output.WriteLine($"  S3 API        {Join(node.Addresses)}");
         output.WriteLine($"  Console       {(node.ConsoleAddresses.Count == 0 ? "none" : Join(node.ConsoleAddresses))}");
+        node.Tables?.WriteSummary(output, root.IsNew, model.RootCredential is null ? model.CredentialsFile : null);
         WriteDrives(node, output);
         string? shared = SharedDevices.Describe([.. node.Drives.Bays.Where(bay => bay.Drive is not null).Select(bay => bay.Name)]);
         output.WriteLine($"  Erasure code  {Describe(node.Layout, shared)}");

@@ -10,6 +10,7 @@ using Cairn.Objects.Lifecycle;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Keys;
 using Cairn.Security.Ldap;
+using Cairn.TablesApi.Configuration;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Options;
@@ -126,6 +127,9 @@ internal sealed record ServerModel
 
     /// <summary>Null: no directory vouches for users.</summary>
     public LdapOptions? Ldap { get; init; }
+
+    /// <summary>Null: this node serves no tables.</summary>
+    public ServiceModel? Tables { get; init; }
 
     public required bool IsJsonLog { get; init; }
 

@@ -3,6 +3,7 @@ using Cairn.Api.Http;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Security.Keys;
 using Cairn.Server.Lifecycle;
+using Cairn.TablesApi.Configuration;
 
 namespace Cairn.Server.Options;
 
@@ -437,6 +438,7 @@ internal static class ServerSettings
     public static IReadOnlyDictionary<string, bool> Variables { get; } = All
         .SelectMany(setting => setting.EnvironmentNames.Concat(setting.FileNames), (setting, name) => (name, setting.IsProtection))
         .Append((NativeLibraries.RocksDbVariable, false))
+        .Concat(ServiceFlags.Variables)
         .ToDictionary();
 
     /// <summary>Finds, among the names of all variables, those that are about a further one of what there can be several of.</summary>

@@ -164,6 +164,7 @@ internal sealed class ServerProcess : IAsyncDisposable
         }
 
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+        start.Environment["CAIRN_TABLES"] = "off";
         start.Environment["CAIRN_ROOT_USER"] = AccessKey;
         start.Environment["CAIRN_ROOT_PASSWORD"] = SecretKey;
         start.Environment["CAIRN_CLUSTER_SECRET"] = "a secret of benchmarks";

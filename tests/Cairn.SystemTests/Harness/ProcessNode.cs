@@ -203,6 +203,9 @@ internal sealed class ProcessNode : IAsyncDisposable
         start.Environment.Remove("CAIRN_EXECUTABLE");
         start.Environment["CAIRN_ROOT_USER"] = AccessKey;
         start.Environment["CAIRN_ROOT_PASSWORD"] = SecretKey;
+
+        // Nodes of tests would fight over the ports of tables. Older builds ignore the variable, and would refuse a flag.
+        start.Environment["CAIRN_TABLES"] = "off";
         if (_options.Command is not null)
         {
             start.Environment["CAIRN_ADDRESS"] = $"{_options.Host}:{Port}";

@@ -5,7 +5,7 @@ node=127.0.0.1:23410
 export AWS_ACCESS_KEY_ID=sampleadmin AWS_SECRET_ACCESS_KEY=sample-secret-0123456789
 export CAIRN_ROOT_USER=$AWS_ACCESS_KEY_ID CAIRN_ROOT_PASSWORD=$AWS_SECRET_ACCESS_KEY
 export CAIRN_CLUSTER_SECRET=sample-cluster-secret-0123456789abcdef
-export CAIRN_CREDENTIALS_FILE=$work/credentials
+export CAIRN_CREDENTIALS_FILE=$work/credentials CAIRN_TABLES=off
 pids=()
 
 # Starts `cairn server` in the background: launch LOG-NAME ARGUMENT...

@@ -5,6 +5,9 @@ using Cairn.Api.S3.Routing;
 using Cairn.Cli;
 using Cairn.Server.Commands;
 using Cairn.Server.Options;
+using Cairn.Tables.Log;
+using Cairn.TablesApi.Configuration;
+using Cairn.TablesApi.Metrics;
 using Cairn.UnitTests.Tidy;
 using Xunit;
 
@@ -29,7 +32,7 @@ public sealed class ReferencePageTests
         page.Append("that ask for keys of a service, encryption or a lock in all buckets (`MINIO_KMS_AUTO_ENCRYPTION`, `MINIO_WORM`),\n");
         page.Append("sign-in by other means than OpenID Connect and LDAP, or further places for the audit log stop the start: this\n");
         page.Append("version has none of it, and data would be less safe than was asked. So do names that are almost those of a\n");
-        page.Append("storage class or of certificates.\n");
+        page.Append("storage class or of certificates.\n\nThe settings of tables have [a page of their own](tables.md).\n");
         foreach (Setting setting in ServerSettings.All)
         {
             string title = setting.IsPositional || setting.IsSecret ? setting.EnvironmentName : setting.Flag;
@@ -58,10 +61,37 @@ public sealed class ReferencePageTests
     }
 
     [Fact]
+    public void The_page_of_tables_shows_every_setting_and_metric()
+    {
+        static string Code(IEnumerable<string?> names) => string.Join(", ", names.OfType<string>().Select(name => $"`{name}`"));
+        var page = new StringBuilder("# Settings and metrics of tables\n\nMade from `src/Cairn.TablesApi`; do not edit. ");
+        page.Append("How to use them: [operation](../tables/operation.md).\n\n## Settings\n\n");
+        page.Append("Of the names of a setting, the first one that is set counts. Only `cairn tables` reads variables without a prefix.\n");
+        page.Append("A secret has no flag; its prefixed variables with `_FILE` behind them name a file that holds it.\n\n");
+        page.Append("| flag and variables | YAML | meaning | accepted | default |\n|---|---|---|---|---|\n");
+        foreach (ServiceSetting setting in ServiceSettings.All)
+        {
+            page.Append(null, $"| {Code([setting.Flag, .. setting.Variables(isOwnProcess: true)])} | {Code(setting.YamlKeys)} | ");
+            page.Append(null, $"{setting.Description}{(setting.IsOfProcess ? " Only for `cairn tables`." : "")} | {setting.Accepted} | ");
+            page.Append(null, $"{Code([setting.Default])} |\n");
+        }
+
+        page.Append("\n## Metrics\n\n| name | kind | labels | what it says |\n|---|---|---|---|\n");
+        TableMetrics metrics = new();
+        foreach ((MetricFamily family, IReadOnlyList<string> labels) in metrics.All.Select(series => (series.Family, series.Labels))
+            .Concat(metrics.ReadGauges(new LogBacklog(0, 0, 0, 0), true, null).Select(gauge => (gauge.Family, (IReadOnlyList<string>)[]))))
+        {
+            page.Append(null, $"| `{family.Name}` | {family.Kind} | {Code(labels)} | {family.Help} |\n");
+        }
+
+        Compare("docs/reference/tables.md", page.ToString());
+    }
+
+    [Fact]
     public void The_command_line_page_shows_every_command()
     {
         RootCommand root = CairnCommandLine.BuildRoot(
-            [ServerCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build()]);
+            [ServerCommand.Build(), TablesCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build()]);
         var page = new StringBuilder("# Command line\n\nMade from the commands' own help; do not edit.\n");
         AppendHelp(page, root, root, []);
 

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Forms;
 using Cairn.Primitives.SigV4;
@@ -83,6 +84,20 @@ internal sealed class Authenticator(S3Options options, CredentialDirectory direc
         }
 
         return null;
+    }
+
+    /// <summary>The same for a client that signs the body without saying its hash. The caller checks that the hash was signed.</summary>
+    public async Task<(RequestSignature Signature, byte[] Hash, S3Error? Error)> AuthenticateAsync(S3Call call, ReadOnlyMemory<byte> body)
+    {
+        byte[] hash = SHA256.HashData(body.Span);
+        call.BodyHash = Convert.ToHexStringLower(hash);
+        S3Error? error = Authenticate(call, out RequestSignature signature);
+        if (ReferenceEquals(error, IdentitiesNotLoaded))
+        {
+            error = await LoadIdentitiesAsync(call) ?? Authenticate(call, out signature);
+        }
+
+        return (signature, hash, error);
     }
 
     /// <summary>Finds out who signed an upload form.</summary>

@@ -61,6 +61,7 @@ export class Node {
         env: {
           ...process.env,
           CAIRN_EXECUTABLE: undefined,
+          CAIRN_TABLES: 'off',
           CAIRN_ROOT_USER: user,
           CAIRN_ROOT_PASSWORD: password,
           CAIRN_CLUSTER_SECRET: 'a secret of journeys',

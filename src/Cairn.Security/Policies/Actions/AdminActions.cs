@@ -18,5 +18,8 @@ internal static class AdminActions
         "SetBucketTarget", "SetInfo", "SetRootAccess", "SetTier", "SiteReplicationAdd", "SiteReplicationDisable",
         "SiteReplicationInfo", "SiteReplicationOperation", "SiteReplicationRemove", "SiteReplicationResync",
         "StartBatchJob", "StorageInfo", "TopLocksInfo", "UpdatePolicyAssociation", "UpdateServiceAccount",
+
+        // Cairn's own.
+        "ReadTables", "WriteTables", "ManageTables",
     ];
 }

@@ -3,15 +3,13 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Cairn.Cluster.Security;
-using Cairn.Server.Diagnostics;
-using Cairn.Server.Options;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
 
-namespace Cairn.Server.Http;
+namespace Cairn.Api.Http;
 
 /// <summary>The certificate that clients see. A renewed one counts for new connections.</summary>
-internal static class HttpsCertificate
+public static class HttpsCertificate
 {
     /// <summary>Reads it. From then on, <c>end</c> tells when the present one ends.</summary>
     /// <exception cref="CertificateException">The certificate cannot be used.</exception>

@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using Cairn.Cli;
 
-namespace Cairn.Server.Lifecycle;
+namespace Cairn.Cli;
 
 /// <summary>Turns SIGTERM and SIGINT into an orderly stop, and a second one into an immediate end.</summary>
 /// <remarks>
@@ -10,7 +9,7 @@ namespace Cairn.Server.Lifecycle;
 /// acknowledged is durable either way.
 /// Concurrency: signals arrive on threads of the runtime.
 /// </remarks>
-internal sealed class StopSignals : IDisposable
+public sealed class StopSignals : IDisposable
 {
     // A terminal sends Ctrl+C to a supervisor and its nodes at once, and the supervisor passes it on.
     private static readonly TimeSpan SameRequest = TimeSpan.FromMilliseconds(500);

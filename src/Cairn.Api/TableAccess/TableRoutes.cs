@@ -1,0 +1,8 @@
+using Microsoft.AspNetCore.Http;
+
+namespace Cairn.Api.TableAccess;
+
+/// <summary>The routes of a node's tables, as far as the store's own ports need to know them.</summary>
+/// <param name="FindRight">Takes method, path and whether it is for the catalog. Null: there is no such route.</param>
+/// <param name="HandleAsync">Answers a request, its errors too.</param>
+public sealed record TableRoutes(Func<string, string, bool, TableRight?> FindRight, Func<HttpContext, TableRequest, Task> HandleAsync);

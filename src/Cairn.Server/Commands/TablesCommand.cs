@@ -1,0 +1,68 @@
+using System.CommandLine;
+using Cairn.Cli;
+using Cairn.Cluster.Security;
+using Cairn.Server.Composition;
+using Cairn.Server.Diagnostics;
+using Cairn.Server.Options;
+using Cairn.TablesApi.Configuration;
+using Cairn.TablesApi.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.Server.Commands;
+
+/// <summary><c>cairn tables</c>: serves tables that lie in another store. <c>cairn tables key</c> prints the derived API key.</summary>
+internal static class TablesCommand
+{
+    public static Command Build()
+    {
+        CommandWithExamples command = new(
+            "tables",
+            "Serves SQL tables that lie in an S3 store; any number of these nodes give the same answers.",
+            [new("With the credential in CAIRN_TABLES_STORE_ACCESS_KEY and _SECRET_KEY", "cairn tables --tables-store s3.example.com:9000")])
+        {
+            Notes = "It also reads the variables and the YAML file of MinIODB. cairn server serves tables by itself.",
+        };
+        ServiceFlags flags = new(command, isOwnProcess: true);
+        command.SetAction((parsed, _) => RunAsync(flags.Read(parsed, ServerCommand.Variables, out var problems), problems));
+        command.Add(BuildKey());
+        return command;
+    }
+
+    private static Command BuildKey()
+    {
+        Command command = new("key", "Prints the API key of a node that names none. Run it in the environment of that node.");
+        Option<string?> file = ServerCommand.BuildOption(ServerSettings.CredentialsFile);
+        command.Add(file);
+        ServiceFlags flags = new(command, isOwnProcess: false, onlyForKey: true);
+        command.SetAction(parsed =>
+        {
+            var variables = ServerCommand.Variables;
+            ServiceModel model = flags.Read(parsed, variables, out IReadOnlyList<string> problems);
+            ServerOptions server = ServerOptions.Read([], _ => null, variables.GetValueOrDefault, variables.Keys);
+            string path = parsed.GetValue(file) ?? server[ServerSettings.CredentialsFile]
+                ?? Path.Combine(server.ServiceFolder ?? ".", ".cairn-credentials");
+            string? key = problems.Count > 0 ? throw new InvalidOperationException(problems[0]) : model.FindDerivedKey(() =>
+                server[ServerSettings.RootPassword] ?? (File.Exists(path) ? CredentialsFile.Read(path).Password : null)
+                ?? throw new InvalidOperationException("Set CAIRN_ROOT_PASSWORD as the node has it, or name its --credentials-file."));
+            Console.WriteLine(key ?? throw new InvalidOperationException("This configuration names its own keys, or asks for none."));
+        });
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ServiceModel model, IReadOnlyList<string> problems)
+    {
+        problems.ToList().ForEach(problem => Console.Error.WriteLine($"cairn tables: {problem}"));
+        using ILoggerFactory logs = NodeLog.Open(model.LogLevel, model.IsJsonLog);
+        try
+        {
+            return problems.Count > 0
+                ? ExitCodes.Usage
+                : await TableProcess.RunAsync(new TableHostParts(model, new SystemEntropy(), new ThreadPoolScheduler(), logs));
+        }
+        catch (Exception failure) when (failure is IOException or CertificateException)
+        {
+            await Console.Error.WriteLineAsync($"cairn tables: {failure.Message}");
+            return ExitCodes.Unavailable;
+        }
+    }
+}

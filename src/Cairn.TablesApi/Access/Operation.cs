@@ -1,0 +1,35 @@
+namespace Cairn.TablesApi.Access;
+
+/// <summary>What a caller can ask for, by REST or gRPC. The names are those of the gRPC methods.</summary>
+internal enum Operation
+{
+    HealthCheck,
+    GetOpenApi,
+    GetToken,
+    RefreshToken,
+    RevokeToken,
+    QueryData,
+    StreamQuery,
+    CancelQuery,
+    GetData,
+    ListTables,
+    GetTable,
+    ListBackups,
+    GetMetadataStatus,
+    GetStatus,
+    GetMetrics,
+    ReadCatalog,
+    WriteData,
+    StreamWrite,
+    UpdateData,
+    DeleteData,
+    CreateTable,
+    FoldTable,
+    CommitToCatalog,
+    AlterTable,
+    ConfigureTable,
+    DeleteTable,
+    BackupMetadata,
+    RestoreMetadata,
+    ChangeCatalog,
+}

@@ -1,0 +1,85 @@
+using Cairn.Tables;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.TablesApi.Calls;
+
+/// <summary>Makes, describes, changes and drops tables.</summary>
+internal sealed class DefinitionCalls(TableService service)
+{
+    public async Task<Answers.Done> CreateAsync(Requests.CreateTable request, CancellationToken cancellationToken)
+    {
+        string name = Given.Text(request.TableName, "table_name");
+        TableSettings settings = request.Config?.ApplyTo(new TableSettings()) ?? new TableSettings();
+        IReadOnlyList<ColumnDeclaration> columns = Given.List(request.Columns, "columns");
+        if (columns.Any(column => column.Name is null || column.Type is null))
+        {
+            throw TableException.Invalid("Each column has a name and a type.");
+        }
+
+        bool isMade = await service.Definitions.CreateAsync(name, settings, columns, request.IfNotExists, cancellationToken);
+        return new(isMade ? $"The table {name} is made." : $"The table {name} exists already and stays as it is.");
+    }
+
+    public async Task<Answers.TableList> ListAsync(string? pattern, CancellationToken cancellationToken)
+    {
+        var tables = await service.Definitions.ListAsync(string.IsNullOrEmpty(pattern) ? null : pattern, cancellationToken);
+        return new([.. tables.Select(table => Render(table) with { Snapshots = null })], tables.Count);
+    }
+
+    public async Task<Answers.OneTable> DescribeAsync(string name, CancellationToken cancellationToken)
+    {
+        Answers.Table table = Render(await service.Definitions.DescribeAsync(Given.Text(name, "table_name"), cancellationToken));
+        return new(table, table.Stats);
+    }
+
+    public async Task<Answers.Dropped> DropAsync(string name, bool ifExists, bool cascade, CancellationToken cancellationToken)
+    {
+        try
+        {
+            int files = await service.Definitions.DropAsync(Given.Text(name, "table_name"), cascade, cancellationToken);
+            return new(true, $"The table {name} is dropped.", files);
+        }
+        catch (TableException failure) when (ifExists && failure.Error == TableError.NotFound)
+        {
+            return new(true, $"There is no table {name}.", 0);
+        }
+    }
+
+    public async Task<Answers.Done> AlterAsync(string name, Requests.AlterTable request, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<SchemaChange> changes = Given.List(request.Changes, "changes");
+        if (changes.Count == 0 || changes.Any(change => change.Action is null || change.Column is null))
+        {
+            throw TableException.Invalid("Send changes: a list in which each item has an action and a column.");
+        }
+
+        await service.Definitions.AlterAsync(name, changes, cancellationToken);
+        return new($"The columns of {name} are changed.");
+    }
+
+    public async Task<Answers.Done> ConfigureAsync(string name, TableConfig config, CancellationToken cancellationToken)
+    {
+        await service.Definitions.ConfigureAsync(name, config.ApplyTo, cancellationToken);
+        return new($"The settings of {name} are changed.");
+    }
+
+    public async Task<Answers.Done> FoldAsync(string name, CancellationToken cancellationToken)
+    {
+        await service.FoldAsync(name, cancellationToken);
+        return new($"The log of {name} is folded.");
+    }
+
+    private static Answers.Table Render(TableDescription table)
+    {
+        TableStatistics figures = table.Statistics;
+        Answers.Stats stats = new(figures.Rows, figures.LogRows, figures.Files, figures.SizeBytes, figures.OldestRow, figures.NewestRow);
+        return new(table.Name, TableConfig.Of(table.Settings), table.Created, "active", stats)
+        {
+            LastWrite = figures.LastWrite,
+            Columns = table.Columns,
+            Snapshots = [.. table.Snapshots.Select(each => new Answers.Snapshot($"{each.Id}", each.Time, each.Operation, each.Rows))],
+            MetadataLocation = table.MetadataLocation,
+        };
+    }
+}

@@ -1,0 +1,59 @@
+using System.Runtime.InteropServices;
+using Cairn.Tables;
+using Cairn.Tables.Log;
+using Cairn.TablesApi.Configuration;
+using Cairn.TablesApi.Metrics;
+
+namespace Cairn.TablesApi.Calls;
+
+/// <summary>What a node says of itself.</summary>
+internal sealed class NodeCalls(TableService service, ServiceModel model, NodeHealth health, TableMetrics metrics)
+{
+    public const string Healthy = "healthy";
+
+    public const string OpenWarning = "No API key is asked for: whoever reaches this node can read, change and drop all tables. "
+        + "To close it, add MINIODB_SERVER_API_KEYS=<a long random key> to the environment, or server.api_keys to the YAML file.";
+
+    public static string Version { get; } = typeof(NodeCalls).Assembly.GetName().Version!.ToString(3);
+
+    public async Task<Answers.Health> CheckAsync()
+    {
+        string? problem = await health.FindProblemAsync();
+        return new(problem is null ? Healthy : "unhealthy", DateTimeOffset.UtcNow, Version, new()
+        {
+            ["node"] = problem is "starting" or "leaving" ? problem : "serving",
+            ["minio"] = problem is null ? Healthy : problem == "unreachable" ? problem : "unknown",
+        });
+    }
+
+    public async Task<Answers.Status> ReadStatusAsync(CancellationToken cancellationToken)
+    {
+        Answers.Node[] nodes =
+        [
+            .. (await service.ListNodesAsync(cancellationToken)).Select(node => new Answers.Node(
+                node.Id, node.IsRunning ? "running" : "stopped", "primary", node.Address, node.LastSeen.ToUnixTimeSeconds())),
+        ];
+        LogBacklog log = service.Backlog;
+        return new(DateTimeOffset.UtcNow, nodes, nodes.Length, model.IsOpen ? [OpenWarning] : [])
+        {
+            BufferStats = new()
+            {
+                ["tables"] = log.Tables, ["objects"] = log.Objects, ["size_bytes"] = log.SizeBytes, ["rows"] = log.Rows,
+                ["pending_writes"] = metrics.PendingRows,
+            },
+            RedisStats = [],
+            MinioStats = metrics.SummarizeStore(),
+        };
+    }
+
+    public Answers.Figures GetFigures() => new(
+        DateTimeOffset.UtcNow,
+        metrics.Summarize(),
+        new()
+        {
+            ["memory_bytes"] = Environment.WorkingSet,
+            ["cpu_milliseconds"] = (long)Environment.CpuUsage.TotalTime.TotalMilliseconds,
+            ["uptime_seconds"] = (long)metrics.Uptime.TotalSeconds,
+        },
+        new() { ["node_id"] = model.Tables.NodeId, ["version"] = Version, ["platform"] = RuntimeInformation.RuntimeIdentifier });
+}

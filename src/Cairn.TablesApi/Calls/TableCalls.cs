@@ -1,0 +1,50 @@
+using Cairn.Tables;
+using Cairn.Tables.Storage;
+using Cairn.TablesApi.Access;
+using Cairn.TablesApi.Configuration;
+using Cairn.TablesApi.Metrics;
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.TablesApi.Calls;
+
+/// <summary>The operations as REST and gRPC share them: each protocol only parses, calls here, and renders.</summary>
+internal sealed class TableCalls
+{
+    /// <param name="service">The tables.</param>
+    /// <param name="store">Their bucket.</param>
+    /// <param name="model">With the node's id.</param>
+    /// <param name="health">Whether the node wants requests.</param>
+    /// <param name="metrics">Counts the calls.</param>
+    public TableCalls(TableService service, ITableStore store, ServiceModel model, NodeHealth health, TableMetrics metrics)
+    {
+        (Service, Health, Metrics) = (service, health, metrics);
+        Rows = new RowCalls(service, metrics, model.Tables.NodeId);
+        Queries = new QueryCalls(service, metrics, new QueryCancellation(store));
+        Definitions = new DefinitionCalls(service);
+        Backups = new BackupCalls(service, model.Tables);
+        Node = new NodeCalls(service, model, health, metrics);
+    }
+
+    public TableService Service { get; }
+
+    public NodeHealth Health { get; }
+
+    public TableMetrics Metrics { get; }
+
+    public RowCalls Rows { get; }
+
+    public QueryCalls Queries { get; }
+
+    public DefinitionCalls Definitions { get; }
+
+    public BackupCalls Backups { get; }
+
+    public NodeCalls Node { get; }
+
+    public required Gate Gate { get; init; }
+
+    public required ILogger Logger { get; init; }
+
+    /// <summary>Where other engines reach the store by S3.</summary>
+    public required Uri? StoreAddress { get; init; }
+}

@@ -1,0 +1,60 @@
+using YamlDotNet.Core;
+using YamlDotNet.RepresentationModel;
+
+namespace Cairn.TablesApi.Configuration;
+
+/// <summary>Reads a YAML file as paths with values. The items of a list have their index as the last step: server.api_keys.0.</summary>
+internal static class YamlFile
+{
+    /// <summary>Deeper than any setting. It ends an alias that contains itself.</summary>
+    private const int MaxDepth = 8;
+
+    /// <exception cref="InvalidDataException">It is no YAML. The message has none of its text, which may be secret.</exception>
+    public static Dictionary<string, string> Read(string path)
+    {
+        Dictionary<string, string> values = new(StringComparer.Ordinal);
+        YamlStream stream = [];
+        try
+        {
+            using StreamReader text = new(path);
+            stream.Load(new MergingParser(new Parser(text)));
+        }
+        catch (YamlException failure)
+        {
+            throw new InvalidDataException(
+                $"line {failure.Start.Line} is not valid YAML (look for a tab, a key that stands twice, or an open quote)");
+        }
+        catch (Exception failure) when (failure is InvalidOperationException or ArgumentException)
+        {
+            throw new InvalidDataException("it is not valid YAML (look for an open bracket, or a key that stands twice)");
+        }
+
+        foreach (YamlDocument document in stream.Documents.Where(document => document.RootNode is not YamlScalarNode { Value: "" }))
+        {
+            Add(values, "", document.RootNode as YamlMappingNode ?? throw new InvalidDataException("it has no sections"), 0);
+        }
+
+        return values;
+    }
+
+    private static void Add(Dictionary<string, string> values, string path, YamlNode node, int depth)
+    {
+        (string Name, YamlNode Node)[] children = node switch
+        {
+            YamlMappingNode mapping => [.. mapping.Children.Select(child => (child.Key.ToString(), child.Value))],
+            YamlSequenceNode list => [.. list.Children.Select((child, index) => ($"{index}", child))],
+            _ => [],
+        };
+        if (children.Length == 0 || depth == MaxDepth)
+        {
+            bool isNull = node is YamlScalarNode { Style: ScalarStyle.Plain, Value: "~" or "null" };
+            values[path] = isNull ? "" : (node as YamlScalarNode)?.Value ?? "";
+            return;
+        }
+
+        foreach ((string name, YamlNode child) in children)
+        {
+            Add(values, path.Length == 0 ? name : $"{path}.{name}", child, depth + 1);
+        }
+    }
+}

@@ -1,0 +1,187 @@
+using Cairn.Api.Http;
+using Cairn.Api.TableAccess;
+using Cairn.Client.S3;
+using Cairn.Sql;
+using Cairn.Tables;
+using Cairn.Tables.Storage;
+using Cairn.TablesApi.Access;
+using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Configuration;
+using Cairn.TablesApi.Metrics;
+using Cairn.TablesApi.Rest;
+using Cairn.TablesApi.Stores;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.TablesApi.Hosting;
+
+/// <summary>The tables of one process: store, engine, service and ports, put together and taken apart in order.</summary>
+/// <remarks>
+/// Steps of the start: (1) the ports, which answer 503 for now; (2) the test of a store over S3, repeated while it is away;
+/// (3) background work, and requests. The end: Leave, then DrainAsync, then DisposeAsync.
+/// </remarks>
+public sealed class TableHost : IAsyncDisposable
+{
+    private const string FirstRow = """{"table": "first", "payload": {"hello": "world"}}""";
+
+    private static readonly TimeSpan StorePause = TimeSpan.FromSeconds(1);
+
+    private readonly ServiceModel _model;
+    private readonly S3Client? _client;
+    private readonly SqlEngine _engine;
+    private readonly TableCalls _calls;
+    private readonly RestEndpoint _rest;
+    private readonly NodeSecret _secret;
+    private readonly CancellationTokenSource _stop = new();
+
+    /// <summary>Composes; nothing listens or works before StartAsync.</summary>
+    /// <exception cref="InvalidDataException">TLS is asked for, and there is no certificate.</exception>
+    public TableHost(TableHostParts parts)
+    {
+        ILogger logger = parts.Logs.CreateLogger("Cairn.Tables");
+        HttpsConnectionAdapterOptions? https =
+            parts.Model.Certificate is { } files ? HttpsCertificate.Open(files, TimeProvider.System, logger, out _)
+            : parts.Https is null && parts.Model.NeedsTls
+                ? throw new InvalidDataException("server.tls_enabled needs server.tls_cert_file and server.tls_key_file, or --certs-dir.")
+            : parts.Https;
+        _model = parts.Model with { Tables = Name(parts) };
+        _secret = _model.SecretOf(parts.RootPassword!);
+        _client = _model.Store is null ? null : new S3Client(_model.Store);
+        TableMetrics metrics = new();
+        Store = new WatchedStore(
+            _client is null ? new NodeTableStore(parts.Store!, _model.Bucket) : new S3TableStore(_client, _model.Bucket), metrics);
+        _engine = new SqlEngine(_model.Engine, Store);
+        TableService service = new(new TableServiceParts(Store, _engine, _model.Tables, TimeProvider.System, parts.Entropy, parts.Work));
+        service.Events.Folded += metrics.CountFold;
+        service.Events.Noted += sentence => Log.Noted(logger, sentence);
+        service.Events.Failed += (step, failure) =>
+        {
+            metrics.CountFailure();
+            Log.StepFailed(logger, failure is TableException ? null : failure, step, failure.Message);
+        };
+        _calls = new TableCalls(service, Store, _model, new NodeHealth(service), metrics)
+        {
+            Gate = new Gate(_model, _secret, Store, TimeProvider.System),
+            Logger = logger,
+            StoreAddress = _model.Store?.Endpoint ?? parts.StoreAddress,
+        };
+        _rest = new RestEndpoint(_calls);
+        Ports = new TablePorts(parts, _calls, https);
+    }
+
+    /// <summary>The routes for the store's own ports, where its users sign.</summary>
+    public TableRoutes Routes => new(
+        RestEndpoint.FindRight,
+        (context, request) => _rest.HandleAsync(context, _client is null ? request : request with { StoreAddress = null }));
+
+    /// <summary>Ends with true when requests are served, and with false when the store is not fit for tables or the host has left.</summary>
+    public Task<bool> Started { get; private set; } = Task.FromResult(false);
+
+    internal TablePorts Ports { get; }
+
+    internal ITableStore Store { get; }
+
+    /// <summary>Opens the ports, and does not wait for a store over S3.</summary>
+    /// <exception cref="IOException">A port is taken, and the process serves nothing but tables.</exception>
+    public async Task StartAsync()
+    {
+        _model.Notes.ToList().ForEach(sentence => Log.Noted(_calls.Logger, sentence));
+        _model.Ignored.Concat(_model.IsOpen ? [NodeCalls.OpenWarning] : []).ToList().ForEach(each => Log.Warned(_calls.Logger, each));
+        await Ports.OpenAsync(_rest); // (1)
+        Started = ServeAsync();
+    }
+
+    /// <summary>Writes the lines of the start summary.</summary>
+    /// <param name="output">Standard output.</param>
+    /// <param name="isSecretShown">A secret is shown at this start anyhow. Otherwise only a terminal gets the key, and no log does.</param>
+    /// <param name="credentialsFile">Where the root password is; null if it is not in that file.</param>
+    public void WriteSummary(TextWriter output, bool isSecretShown, string? credentialsFile)
+    {
+        string? rest = TablePorts.AddressOf(Ports.Rest);
+        output.WriteLine($"  Tables        {rest ?? "no REST port"}  (gRPC {TablePorts.AddressOf(Ports.Grpc) ?? "none"}, "
+            + $"metrics {TablePorts.AddressOf(Ports.Metrics) ?? "none"})");
+        string keyArguments = _model.Store is { } store ? $" --tables-store {store.Endpoint}"
+            : credentialsFile is null ? ""
+            : $" --credentials-file '{credentialsFile}'";
+        string key = _model.IsOpen ? ""
+            : _model.Keys.Count > 0 ? " -H \"X-API-Key: $API_KEY\""
+            : isSecretShown || !Console.IsOutputRedirected ? $" -H 'X-API-Key: {_secret.ApiKey}'"
+            : $" -H \"X-API-Key: $(cairn tables key{keyArguments})\"";
+        if (rest is not null)
+        {
+            output.WriteLine($"    curl{key} {rest}/v1/data -d '{FirstRow}'");
+        }
+    }
+
+    /// <summary>Reports the node as unhealthy from now on. It still serves.</summary>
+    public void Leave() => _calls.Health.Leave();
+
+    /// <summary>Stops accepting, and lets requests in flight finish; those that take longer are cut off.</summary>
+    public Task DrainAsync(TimeSpan limit) => Ports.DrainAsync(limit);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        await Started;
+        await Ports.DisposeAsync();
+        await _calls.Service.DisposeAsync();
+        await _engine.DisposeAsync();
+        _client?.Dispose();
+        _stop.Dispose();
+    }
+
+    private static TableOptions Name(TableHostParts parts)
+    {
+        ListenAddress? rest = parts.Model.Rest;
+        string address = $"{parts.StoreAddress?.Host ?? Environment.MachineName}:{rest?.Port}";
+        string id = parts.Model.Tables.NodeId;
+        return parts.Model.Tables with
+        {
+            NodeId = id.Length > 0 ? id : string.Concat((parts.NodeName ?? address).Select(c => char.IsAsciiLetterOrDigit(c) ? c : '-')),
+            Address = rest is null ? "" : address,
+        };
+    }
+
+    private async Task<bool> ServeAsync()
+    {
+        try
+        {
+            await (_client is null ? Task.CompletedTask : CheckStoreAsync()); // (2)
+        }
+        catch (TableException failure)
+        {
+            Log.StoreRefused(_calls.Logger, failure.Message);
+            return false;
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+
+        _calls.Service.Start(); // (3)
+        _calls.Health.NoteStarted();
+        return true;
+    }
+
+    private async Task CheckStoreAsync()
+    {
+        string? told = null;
+        while (true)
+        {
+            try
+            {
+                await _calls.Service.CheckStoreAsync(_stop.Token);
+                return;
+            }
+            catch (TableException failure) when (failure.Error == TableError.Unavailable)
+            {
+                if (told != failure.Message)
+                {
+                    Log.Waiting(_calls.Logger, told = failure.Message);
+                }
+            }
+
+            await Task.Delay(StorePause, _stop.Token);
+        }
+    }
+}

@@ -1,0 +1,29 @@
+using System.Net;
+using Cairn.Objects;
+using Cairn.Primitives;
+using Cairn.Primitives.Scheduling;
+using Cairn.TablesApi.Configuration;
+using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.TablesApi.Hosting;
+
+/// <summary>What the tables of a process are made of. The properties are for a process that is also a node of a store.</summary>
+public sealed record TableHostParts(ServiceModel Model, IEntropy Entropy, IWorkScheduler Work, ILoggerFactory Logs)
+{
+    public ObjectStore? Store { get; init; }
+
+    public Func<string>? RootPassword { get; init; }
+
+    /// <summary>Where people reach the S3 API of this node.</summary>
+    public Uri? StoreAddress { get; init; }
+
+    /// <summary>Tells this node from the others of its cluster.</summary>
+    public string? NodeName { get; init; }
+
+    /// <summary>The host of the S3 API, which ports without a host of their own take; null: all interfaces.</summary>
+    public IPAddress? Host { get; init; }
+
+    /// <summary>The certificate of the S3 API; null: it has none.</summary>
+    public HttpsConnectionAdapterOptions? Https { get; init; }
+}

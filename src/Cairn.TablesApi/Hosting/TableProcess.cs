@@ -1,0 +1,37 @@
+using Cairn.Cli;
+using Cairn.TablesApi.Calls;
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.TablesApi.Hosting;
+
+/// <summary>The life of a process that serves nothing but tables, from checked options to an exit code.</summary>
+public static class TableProcess
+{
+    /// <summary>The time that a statement has by default.</summary>
+    private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(30);
+
+    /// <returns>Success after an orderly stop; Unavailable when the store is not fit for tables.</returns>
+    /// <exception cref="IOException">A port is taken.</exception>
+    public static async Task<int> RunAsync(TableHostParts parts)
+    {
+        using StopSignals signals = new();
+        await using TableHost host = new(parts);
+        await host.StartAsync();
+        if (await Task.WhenAny(host.Started, signals.First) == signals.First || !await host.Started)
+        {
+            return signals.First.IsCompleted ? ExitCodes.Success : ExitCodes.Unavailable;
+        }
+
+        Console.WriteLine($"Cairn {NodeCalls.Version}");
+        Console.WriteLine($"  Store         {parts.Model.Store!.Endpoint}{parts.Model.Bucket}");
+        host.WriteSummary(Console.Out, isSecretShown: false, credentialsFile: null);
+        Console.WriteLine("Ready");
+        await signals.First;
+        host.Leave();
+        ILogger logger = parts.Logs.CreateLogger("Cairn.Tables");
+        Log.Leaving(logger, parts.Model.LeaveTime.TotalSeconds);
+        await Task.Delay(parts.Model.LeaveTime);
+        await host.DrainAsync(DrainLimit);
+        return ExitCodes.Success;
+    }
+}

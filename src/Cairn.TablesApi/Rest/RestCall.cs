@@ -1,0 +1,110 @@
+using System.Text.Json;
+using System.Text.Unicode;
+using Cairn.Tables;
+using Cairn.TablesApi.Access;
+using Cairn.TablesApi.Calls;
+using Microsoft.AspNetCore.Http;
+
+namespace Cairn.TablesApi.Rest;
+
+/// <summary>An authorised request to the REST API.</summary>
+/// <param name="Http">Request and response.</param>
+/// <param name="Tables">The operations.</param>
+/// <param name="Caller">Who asks.</param>
+/// <param name="Values">The decoded segments that stand for the placeholders of the route.</param>
+internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Caller, string[] Values)
+{
+    /// <summary>A document is held in memory. Larger loads come in several batches.</summary>
+    private const int MaxBodyBytes = 16 << 20;
+
+    /// <summary>For requests that need no key.</summary>
+    private const int MaxOpenBodyBytes = 16 << 10;
+
+    /// <summary>Memory beyond this is taken only for bytes that have come.</summary>
+    private const int FirstBufferBytes = 256 << 10;
+
+    /// <summary>Gets the request's document for the audit log; null where there is none.</summary>
+    public Action<ReadOnlyMemory<byte>>? Record { get; init; }
+
+    /// <summary>Where this caller's engine reaches the store by S3.</summary>
+    public Uri? StoreAddress { get; init; }
+
+    public CancellationToken Cancellation => Http.RequestAborted;
+
+    public string? Query(string name) => Http.Request.Query[name];
+
+    public bool Flag(string name) => Query(name)?.ToUpperInvariant() switch
+    {
+        null or "FALSE" or "0" => false,
+        "" or "TRUE" or "1" => true,
+        _ => throw TableException.Invalid($"The parameter {name} is true or false."),
+    };
+
+    public async ValueTask<ReadOnlyMemory<byte>> ReadBodyAsync()
+    {
+        int limit = ReferenceEquals(Caller, Caller.Nobody) ? MaxOpenBodyBytes : MaxBodyBytes;
+        long announced = Http.Request.ContentLength ?? 4096;
+        byte[] bytes = new byte[Math.Min(announced + 1, FirstBufferBytes)];
+        int filled = 0;
+        while (Math.Max(announced, filled) <= limit)
+        {
+            int count = await Http.Request.Body.ReadAsync(bytes.AsMemory(filled), Cancellation);
+            if (count == 0)
+            {
+                return bytes.AsMemory(0, filled);
+            }
+
+            filled += count;
+            if (filled == bytes.Length)
+            {
+                Array.Resize(ref bytes, (int)Math.Min(4L * filled, (filled <= announced ? announced : limit) + 1));
+            }
+        }
+
+        throw new BadHttpRequestException(
+            $"The body is larger than {limit >> 10} KiB. Send smaller batches.", StatusCodes.Status413PayloadTooLarge);
+    }
+
+    /// <summary>Reads the body as JSON, whatever its content type says. An empty body is an empty object.</summary>
+    public async ValueTask<T> ReadAsync<T>()
+        where T : new()
+    {
+        ReadOnlyMemory<byte> body = await ReadBodyAsync();
+        body = body.Span.StartsWith("\uFEFF"u8) ? body[3..] : body;
+        Record?.Invoke(body);
+        try
+        {
+            return body.IsEmpty ? new T()
+                : !Utf8.IsValid(body.Span) ? throw TableException.Invalid("The body is not UTF-8. Save or send it in that encoding.")
+                : JsonSerializer.Deserialize<T>(body.Span, RestJson.Options) ?? throw TableException.Invalid("The body is null.");
+        }
+        catch (JsonException failure)
+        {
+            throw TableException.Invalid(RestJson.Explain<T>(failure));
+        }
+    }
+
+    public Task AnswerAsync<T>(T document, int status = StatusCodes.Status200OK) =>
+        AnswerAsync(JsonSerializer.SerializeToUtf8Bytes(document, RestJson.Options), RestJson.ContentType, status);
+
+    public async Task AnswerAsync(ReadOnlyMemory<byte> body, string contentType, int status)
+    {
+        HttpResponse response = Http.Response;
+        response.StatusCode = status;
+        if (status is not (StatusCodes.Status204NoContent or StatusCodes.Status304NotModified))
+        {
+            Begin(contentType, body.Length);
+            await response.BodyWriter.WriteAsync(body, Cancellation);
+        }
+    }
+
+    /// <summary>Sets the headers of an answer. No browser or proxy may keep it or take it for a page.</summary>
+    public void Begin(string contentType, long length)
+    {
+        HttpResponse response = Http.Response;
+        response.ContentType = contentType;
+        response.ContentLength = length;
+        response.Headers.CacheControl = "no-store";
+        response.Headers.XContentTypeOptions = "nosniff";
+    }
+}

@@ -1,0 +1,105 @@
+using Cairn.Tables;
+using Cairn.TablesApi.Access;
+using Cairn.TablesApi.Calls;
+using Microsoft.AspNetCore.Http;
+
+namespace Cairn.TablesApi.Rest;
+
+/// <summary>All routes. To add one: a member of Operation, its right in Rights, and a row here. See docs/tables/api.md.</summary>
+internal static class RouteTable
+{
+    /// <summary>Behind /api/v1/, /v1/ and the console's prefix. The most frequent come first.</summary>
+    public static readonly Route[] Rows =
+    [
+        .. new[] { "data/write", "data" }.Select(path => Json<Requests.Write, Answers.Written>(
+            "POST", path, Operation.WriteData, "Writes one row.", RowRoutes.WriteAsync)),
+        .. new[] { "data/write/batch", "data/batch" }.Select(path => new Route(
+            "POST", path, Operation.WriteData, "Writes up to 10,000 rows.", RowRoutes.WriteBatchAsync)
+        {
+            Takes = typeof(Requests.WriteBatch), Gives = typeof(Answers.BatchWritten),
+        }),
+        .. new[] { "data/query", "query" }.Select(path => new Route(
+            "POST", path, Operation.QueryData, "Runs one SQL statement.", QueryRoutes.QueryAsync)
+        {
+            Takes = typeof(Requests.Query), Gives = typeof(Answers.Page), Parameters = ["format"],
+        }),
+        new("GET", "health", Operation.HealthCheck, "Tells whether the node wants requests; 503 if not.", CheckHealthAsync)
+        {
+            Gives = typeof(Answers.Health),
+        },
+        new("HEAD", "health", Operation.HealthCheck, "The same without a body.", CheckHealthAsync),
+        Plain("DELETE", "queries/{id}", Operation.CancelQuery, "Stops the statement with this query_id.", QueryRoutes.CancelAsync),
+        new("GET", "data/{table}/{id}", Operation.GetData, "Reads the row with this id.", RowRoutes.GetAsync),
+        Json<Requests.Update, Answers.Done>("PUT", "data/{table}/{id}", Operation.UpdateData, "Changes a row.", RowRoutes.UpdateAsync),
+        Json<Requests.Update, Answers.Done>("PUT", "data", Operation.UpdateData, "Changes a row.", RowRoutes.UpdateAsync),
+        Plain("DELETE", "data/{table}/{id}", Operation.DeleteData, "Deletes the rows with this id.",
+            call => call.Tables.Rows.DeleteAsync(call.Values[0], [call.Values[1]], call.Cancellation)),
+        Json<Requests.Delete, Answers.Deleted>("DELETE", "data", Operation.DeleteData, "Deletes the rows with these ids.",
+            (call, request) => call.Tables.Rows.DeleteAsync(request.Table, request.Ids, call.Cancellation)),
+        Plain("GET", "tables", Operation.ListTables, "Lists tables.",
+            call => call.Tables.Definitions.ListAsync(call.Query("pattern"), call.Cancellation)) with { Parameters = ["pattern"] },
+        Json<Requests.CreateTable, Answers.Done>("POST", "tables", Operation.CreateTable, "Makes a table.",
+            (call, request) => call.Tables.Definitions.CreateAsync(request, call.Cancellation)),
+        Plain("GET", "tables/{table}", Operation.GetTable, "Describes a table.",
+            call => call.Tables.Definitions.DescribeAsync(call.Values[0], call.Cancellation)),
+        Plain("DELETE", "tables/{table}", Operation.DeleteTable, "Drops a table.",
+            call => call.Tables.Definitions.DropAsync(call.Values[0], call.Flag("if_exists"), call.Flag("cascade"), call.Cancellation))
+            with { Parameters = ["if_exists", "cascade"] },
+        Json<Requests.AlterTable, Answers.Done>("POST", "tables/{table}/schema", Operation.AlterTable, "Changes columns.",
+            (call, request) => call.Tables.Definitions.AlterAsync(call.Values[0], request, call.Cancellation)),
+        Json<TableConfig, Answers.Done>("PUT", "tables/{table}/config", Operation.ConfigureTable, "Changes the settings that it names.",
+            (call, request) => call.Tables.Definitions.ConfigureAsync(call.Values[0], request, call.Cancellation)),
+        Plain("POST", "tables/{table}/fold", Operation.FoldTable, "Folds the log into Parquet now.",
+            call => call.Tables.Definitions.FoldAsync(call.Values[0], call.Cancellation)),
+        Json<Requests.BackUp, Answers.BackedUp>("POST", "metadata/backup", Operation.BackupMetadata, "Backs the catalog up.",
+            (call, _) => call.Tables.Backups.BackUpAsync(call.Cancellation)),
+        Json<Requests.Restore, Answers.Restored>("POST", "metadata/restore", Operation.RestoreMetadata, "Restores the catalog.",
+            (call, request) => call.Tables.Backups.RestoreAsync(request, call.Cancellation)),
+        Plain("GET", "metadata/backups", Operation.ListBackups, "Lists backups, the newest first.", call => call.Tables.Backups.ListAsync(
+            int.TryParse(call.Query("days") ?? "0", out int days) ? days : throw TableException.Invalid("days is a whole number."),
+            call.Cancellation)) with { Parameters = ["days"] },
+        Plain("GET", "metadata/status", Operation.GetMetadataStatus, "Tells the times of backups.",
+            call => call.Tables.Backups.ReadStateAsync(call.Cancellation)),
+        Plain("GET", "status", Operation.GetStatus, "Tells of logs and nodes.", call => call.Tables.Node.ReadStatusAsync(call.Cancellation)),
+        Plain("GET", "metrics", Operation.GetMetrics, "Figures of this node.", call => Task.FromResult(call.Tables.Node.GetFigures())),
+        Json<Requests.SignIn, Answers.Token>("POST", "auth/token", Operation.GetToken, "Gives tokens for an API key.",
+            (call, request) => Task.FromResult(call.Tables.Gate.Tokens.Issue(call.Tables.Gate.SignIn(request.ApiKey, request.ApiSecret)))),
+        Json<Requests.Refresh, Answers.Token>("POST", "auth/refresh", Operation.RefreshToken, "Exchanges a refresh token, once.",
+            (call, request) => call.Tables.Gate.Tokens.RefreshAsync(request.RefreshToken, call.Cancellation)),
+        Json<Requests.Revoke, Answers.Done>("DELETE", "auth/token", Operation.RevokeToken, "Revokes a token on all nodes.",
+            (call, request) => call.Tables.Gate.Tokens.RevokeAsync(request.Token, call.Cancellation)),
+    ];
+
+    /// <summary>Behind /iceberg/v1/ and /_iceberg/v1/.</summary>
+    public static readonly Route[] Catalog =
+    [
+        new("POST", "oauth/tokens", Operation.GetToken, "", CatalogRoutes.IssueTokenAsync),
+        CatalogRoutes.Forward("GET", "{path}", Operation.ReadCatalog),
+        CatalogRoutes.Forward("HEAD", "{path}", Operation.ReadCatalog),
+        CatalogRoutes.Forward("POST", "namespaces/{namespace}/tables/{table}/metrics", Operation.ReadCatalog),
+        CatalogRoutes.Forward("POST", "namespaces/{namespace}/tables/{table}", Operation.CommitToCatalog),
+        CatalogRoutes.Forward("POST", "namespaces/{namespace}/tables", Operation.CreateTable),
+        CatalogRoutes.Forward("POST", "{path}", Operation.ChangeCatalog),
+        CatalogRoutes.Forward("DELETE", "{path}", Operation.ChangeCatalog),
+    ];
+
+    /// <summary>Behind /openapi/.</summary>
+    public static readonly Route[] Description = [new("GET", "v1.json", Operation.GetOpenApi, "", OpenApiDocument.AnswerAsync)];
+
+    private static Route Json<TRequest, TAnswer>(
+        string method, string path, Operation operation, string summary, Func<RestCall, TRequest, Task<TAnswer>> handle)
+        where TRequest : new() =>
+        new(method, path, operation, summary, async call => await call.AnswerAsync(await handle(call, await call.ReadAsync<TRequest>())))
+        {
+            Takes = typeof(TRequest), Gives = typeof(TAnswer),
+        };
+
+    private static Route Plain<T>(string method, string path, Operation operation, string summary, Func<RestCall, Task<T>> handle) =>
+        new(method, path, operation, summary, async call => await call.AnswerAsync(await handle(call))) { Gives = typeof(T) };
+
+    private static async Task CheckHealthAsync(RestCall call)
+    {
+        Answers.Health health = await call.Tables.Node.CheckAsync();
+        await call.AnswerAsync(health, health.Status == NodeCalls.Healthy ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
+    }
+}

@@ -1,0 +1,105 @@
+using Cairn.Tables;
+using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Rpc.Contract;
+using Grpc.Core;
+
+namespace Cairn.TablesApi.Rpc;
+
+/// <summary>One call of StreamWrite.</summary>
+/// <remarks>
+/// Messages that arrive while a batch is written make the next batch, so a client may send single records. Reading pauses when that
+/// batch is full, and while the table's log is: HTTP/2 then slows the client down.
+/// Invariant: records are written in the order of the stream, so after a failure the client knows where to go on.
+/// </remarks>
+internal sealed class IncomingStream(RowCalls rows, CancellationToken cancellation)
+{
+    /// <summary>The answer names this many refused records and counts the rest.</summary>
+    private const int MaxErrors = 100;
+
+    /// <summary>A full log is waited for this often, which is the time of one fold by default.</summary>
+    private const int MaxWaits = 60;
+
+    private static readonly TimeSpan BusyPause = TimeSpan.FromSeconds(1);
+
+    private readonly StreamWriteResponse _answer = new();
+    private long _handled;
+
+    public async Task<StreamWriteResponse> WriteAsync(IAsyncStreamReader<StreamWriteRequest> messages)
+    {
+        Task writing = Task.CompletedTask;
+        (List<DataRecord> waiting, string table, long sizeBytes) = ([], "", 0);
+        try
+        {
+            for (Task<bool> next = messages.MoveNext(cancellation); ;)
+            {
+                if (waiting.Count > 0 && (writing.IsCompleted || await Task.WhenAny(next, writing) == writing))
+                {
+                    await FlushAsync();
+                }
+
+                // A failed write ends the call at once, even if the client is silent.
+                await await Task.WhenAny(writing, next);
+                if (!await next)
+                {
+                    break;
+                }
+
+                StreamWriteRequest message = messages.Current;
+                bool isOtherTable = message.Table.Length > 0 && message.Table != table;
+                if (isOtherTable || waiting.Count >= RowCalls.MaxRows || sizeBytes >= GrpcEndpoint.MaxMessageBytes)
+                {
+                    await FlushAsync();
+                    table = isOtherTable ? message.Table : table;
+                }
+
+                waiting.AddRange(message.Records);
+                sizeBytes += message.CalculateSize();
+                next = messages.MoveNext(cancellation);
+            }
+
+            await FlushAsync();
+            await writing;
+        }
+        catch (TableException failure)
+        {
+            throw new TableException(failure.Error, $"The first {_handled} records of the stream were handled. Then: {failure.Message}", failure);
+        }
+
+        long untold = _handled - _answer.RecordsCount - _answer.Errors.Count;
+        _answer.Errors.AddRange(untold > 0 ? [$"{untold} more records were refused."] : []);
+        _answer.Success = _answer.Errors.Count == 0;
+        return _answer;
+
+        async Task FlushAsync()
+        {
+            await writing;
+            (writing, waiting, sizeBytes) = (WriteAsync(table, waiting), [], 0);
+        }
+    }
+
+    private async Task WriteAsync(string table, List<DataRecord> records)
+    {
+        foreach (DataRecord[] batch in records.Chunk(RowCalls.MaxRows))
+        {
+            Answers.BatchWritten written = await WritePatientlyAsync(table, batch);
+            _handled += batch.Length;
+            _answer.RecordsCount += written.RecordsCount;
+            _answer.Errors.AddRange(written.Errors.Take(MaxErrors - _answer.Errors.Count));
+        }
+    }
+
+    private async Task<Answers.BatchWritten> WritePatientlyAsync(string table, DataRecord[] batch)
+    {
+        for (int waits = 0; ; waits++)
+        {
+            try
+            {
+                return await rows.WriteAsync(table, batch, RecordCodec.Read, producer: null, _handled, cancellation);
+            }
+            catch (TableException failure) when (failure.Error == TableError.Busy && waits < MaxWaits)
+            {
+                await Task.Delay(BusyPause, cancellation);
+            }
+        }
+    }
+}

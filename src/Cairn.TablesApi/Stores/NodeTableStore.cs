@@ -1,0 +1,161 @@
+using System.IO.Pipelines;
+using System.Runtime.InteropServices;
+using Cairn.Api.S3.Buckets;
+using Cairn.Objects;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Encryption;
+using Cairn.Objects.Listing;
+using Cairn.Objects.Versions;
+using Cairn.Tables;
+using Cairn.Tables.Storage;
+
+namespace Cairn.TablesApi.Stores;
+
+/// <summary>The bucket of tables in the node's own store.</summary>
+/// <remarks>
+/// Invariants: only a put makes the bucket, so a store without tables has none. A bucket of another account is neither read nor
+/// written. The bucket's default encryption and quota hold as they do for S3 clients.
+/// </remarks>
+internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableStore
+{
+    /// <summary>A write that met another one on its key changed nothing and is tried this often.</summary>
+    private const int MaxTries = 8;
+
+    public string Bucket => bucket;
+
+    public async Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken)
+    {
+        await using ObjectReader? reader = await OpenAsync(key, cancellationToken);
+        if (reader is null)
+        {
+            return null;
+        }
+
+        byte[] content = new byte[reader.Description.Size];
+        await CopyAsync(reader, 0, content.Length, new MemoryStream(content), cancellationToken);
+        return new StoredObject(content, reader.Description.ETag);
+    }
+
+    public async Task<bool> CopyToAsync(string key, long offset, long length, Stream destination, CancellationToken cancellationToken)
+    {
+        await using ObjectReader? reader = await OpenAsync(key, cancellationToken);
+        if (reader is not null && offset + length > reader.Description.Size)
+        {
+            throw new TableException(TableError.Damaged, $"The object {key} is shorter than its table says.");
+        }
+
+        await (reader is null ? Task.CompletedTask : CopyAsync(reader, offset, length, destination, cancellationToken));
+        return reader is not null;
+    }
+
+    public Task<string?> PutAsync(string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken)
+    {
+        ArraySegment<byte> bytes = MemoryMarshal.TryGetArray(content, out ArraySegment<byte> same) ? same : content.ToArray();
+        return PutAsync(key, new MemoryStream(bytes.Array!, bytes.Offset, bytes.Count), condition, cancellationToken);
+    }
+
+    public Task UploadAsync(string key, Stream content, CancellationToken cancellationToken) =>
+        PutAsync(key, content, PutCondition.None, cancellationToken);
+
+    public async Task<StorePage> ListAsync(string prefix, string after, CancellationToken cancellationToken)
+    {
+        ObjectResult<ObjectPage> page = await FindBucketAsync(cancellationToken) is null
+            ? ObjectError.NoSuchBucket
+            : await store.ListAsync(new ObjectQuery { Bucket = bucket, Prefix = prefix, After = after }, cancellationToken);
+        return page.IsOk
+            ? new StorePage([.. page.Value.Objects.Select(o => new ListedObject(o.Key, o.Size, o.LastModified))], page.Value.Next is not null)
+            : page.Error == ObjectError.NoSuchBucket ? new StorePage([], false) : throw Failed(page.Error);
+    }
+
+    public async Task DeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        ObjectError error = await FindBucketAsync(cancellationToken) is null ? ObjectError.None : ObjectError.Conflict;
+        for (int tries = 0; tries < MaxTries && error == ObjectError.Conflict; tries++)
+        {
+            error = (await store.DeleteAsync(bucket, key, version: null, condition: null, cancellationToken)).Error;
+        }
+
+        if (error is not (ObjectError.None or ObjectError.NoSuchBucket))
+        {
+            throw Failed(error);
+        }
+    }
+
+    private static async Task CopyAsync(ObjectReader reader, long offset, long length, Stream to, CancellationToken cancellationToken)
+    {
+        PipeWriter pipe = PipeWriter.Create(to, new StreamPipeWriterOptions(leaveOpen: true));
+        try
+        {
+            await reader.CopyToAsync(pipe, offset, length, cancellationToken);
+        }
+        finally
+        {
+            await pipe.CompleteAsync();
+        }
+    }
+
+    private static TableException Failed(ObjectError error) => new(TableError.Unavailable, error switch
+    {
+        ObjectError.QuotaExceeded => "The bucket of the tables has reached its quota. Raise the quota, or drop rows.",
+        ObjectError.StorageFull => "The drives of the store are full. Free some space, or add drives.",
+        _ => $"The store answered {error}. Try again; cairn admin status tells what is wrong.",
+    });
+
+    private async Task<string?> PutAsync(string key, Stream content, PutCondition condition, CancellationToken cancellationToken)
+    {
+        BucketDescription found = await FindBucketAsync(cancellationToken) ?? await MakeBucketAsync(cancellationToken);
+        var settings = await store.GetBucketSettingsAsync(found, cancellationToken);
+        PutRequest request = BucketDefaults.Apply(settings.IsOk ? settings.Value : throw Failed(settings.Error), new PutRequest
+        {
+            Bucket = bucket,
+            Key = key,
+            Condition = condition == PutCondition.None
+                ? null
+                : new WriteCondition(condition.MustBeAbsent, condition.ETag is null ? null : [condition.ETag]),
+        });
+        ObjectResult<PutReceipt> result = ObjectError.Conflict;
+        for (int tries = 0; tries < MaxTries && result.Error == ObjectError.Conflict; tries++)
+        {
+            content.Position = 0;
+            result = await store.PutAsync(request, new StreamBody(content), cancellationToken);
+        }
+
+        return result.IsOk ? result.Value.ETag
+            : result.Error is ObjectError.PreconditionFailed or ObjectError.NoSuchKey ? null
+            : throw Failed(result.Error);
+    }
+
+    private async Task<ObjectReader?> OpenAsync(string key, CancellationToken cancellationToken)
+    {
+        if (await FindBucketAsync(cancellationToken) is null)
+        {
+            return null;
+        }
+
+        ObjectResult<ObjectReader> opened = await store.OpenAsync(bucket, key, version: null, cancellationToken);
+        ObjectError error = opened.IsOk ? ObjectEncryption.Open(opened.Value.Description.Encryption, customerKey: null) : opened.Error;
+        if (error == ObjectError.None)
+        {
+            return opened.Value;
+        }
+
+        await (opened.Value?.DisposeAsync() ?? ValueTask.CompletedTask);
+        return error is ObjectError.NoSuchKey or ObjectError.NoSuchBucket ? null : throw Failed(error);
+    }
+
+    private async ValueTask<BucketDescription> MakeBucketAsync(CancellationToken cancellationToken)
+    {
+        // Another writer may make it at the same moment, so the look afterwards decides.
+        ObjectError error = (await store.CreateBucketAsync(bucket, cancellationToken)).Error;
+        return await FindBucketAsync(cancellationToken) ?? throw Failed(error);
+    }
+
+    private async ValueTask<BucketDescription?> FindBucketAsync(CancellationToken cancellationToken)
+    {
+        ObjectResult<BucketDescription> found = await store.GetBucketAsync(bucket, cancellationToken);
+        return !found.IsOk ? (found.Error == ObjectError.NoSuchBucket ? null : throw Failed(found.Error))
+            : found.Value.Owner.Length == 0 ? found.Value
+            : throw new TableException(
+                TableError.Unavailable, $"The bucket {bucket} belongs to another account. Name another one with --tables-bucket.");
+    }
+}
