@@ -1,5 +1,3 @@
-using Cairn.Tables.Schemas;
-
 namespace Cairn.Tables.Engine;
 
 /// <summary>A comparison of a column with a constant.</summary>

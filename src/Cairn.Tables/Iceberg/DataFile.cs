@@ -8,6 +8,9 @@ namespace Cairn.Tables.Iceberg;
 /// <param name="SizeBytes">The size of the file.</param>
 public sealed record DataFile(string Path, long Rows, long SizeBytes)
 {
+    /// <summary>The field id of the column file_path in a delete file. That of the column pos is one less.</summary>
+    public const int PathFieldId = 2147483546;
+
     public bool IsDeletes { get; init; }
 
     /// <summary>The partition, in days since 1970; null in tables that are not partitioned by day.</summary>

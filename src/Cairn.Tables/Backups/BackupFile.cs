@@ -1,0 +1,23 @@
+using System.Security.Cryptography;
+
+namespace Cairn.Tables.Backups;
+
+/// <summary>A backup: where each table stood. It holds no rows, since files never change and a tag keeps them.</summary>
+/// <param name="Format">1.</param>
+/// <param name="NodeId">The node that made it.</param>
+/// <param name="Tables">The tables.</param>
+/// <param name="Checksum">SHA-256 of the list of tables as JSON.</param>
+internal sealed record BackupFile(int Format, string NodeId, IReadOnlyList<BackupEntry> Tables, string Checksum)
+{
+    private const int CurrentFormat = 1;
+
+    public static byte[] Encode(string nodeId, IReadOnlyList<BackupEntry> tables) =>
+        JsonText.Encode(new BackupFile(CurrentFormat, nodeId, tables, ChecksumOf(tables)));
+
+    public static BackupFile Decode(byte[] content, string name) =>
+        JsonText.Decode<BackupFile>(content, $"The backup {name}") is { Format: CurrentFormat } file && file.Checksum == ChecksumOf(file.Tables)
+            ? file
+            : throw new TableException(TableError.Damaged, $"The backup {name} is damaged or of a newer format. Use another, or from_latest.");
+
+    private static string ChecksumOf(IReadOnlyList<BackupEntry> tables) => Convert.ToHexStringLower(SHA256.HashData(JsonText.Encode(tables)));
+}

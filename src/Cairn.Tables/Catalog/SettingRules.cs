@@ -1,0 +1,33 @@
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Writing;
+
+namespace Cairn.Tables.Catalog;
+
+/// <summary>Checks what a user sets for a table.</summary>
+internal static class SettingRules
+{
+    private const int MaxBufferRows = 1_000_000;
+    private const int MaxFlushSeconds = 3_600;
+    private const int MaxRetentionDays = 36_500;
+    private const int MaxPrefixLength = 64;
+    private const int MaxBytes = 32 << 10;
+
+    /// <returns>The settings as they are stored.</returns>
+    public static string Encode(TableSettings settings)
+    {
+        string json = JsonText.EncodeText(settings with { SortBy = [.. settings.SortBy.Select(ColumnName.Clean).Distinct()] });
+        string? problem = settings switch
+        {
+            { BufferSize: < 0 or > MaxBufferRows } => $"buffer_size must be between 0 and {MaxBufferRows}.",
+            { FlushIntervalSeconds: < 0 or > MaxFlushSeconds } => $"flush_interval_seconds must be between 0 and {MaxFlushSeconds}.",
+            { RetentionDays: < 0 or > MaxRetentionDays } => $"retention_days must be between 0 (keep all rows) and {MaxRetentionDays}.",
+            { IdStrategy: not ("uuid" or "snowflake" or "custom" or "user_provided") } =>
+                "id_strategy must be uuid, snowflake, custom or user_provided.",
+            { IdMaxLength: < 0 or > TableLimits.IdLength } => $"The longest id must be between 1 and {TableLimits.IdLength}.",
+            { IdPrefix.Length: > MaxPrefixLength } => $"id_prefix has at most {MaxPrefixLength} characters.",
+            _ when json.Length > MaxBytes => $"The settings of a table take at most {MaxBytes >> 10} KiB.",
+            _ => RowIds.FindProblem(settings),
+        };
+        return problem is null ? json : throw TableException.Invalid(problem);
+    }
+}

@@ -1,0 +1,45 @@
+using System.Text.RegularExpressions;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Catalog;
+
+/// <summary>A table's name within its namespace. Both are kept in lower case, since SQL does not tell the cases apart.</summary>
+public sealed partial record TableName
+{
+    public const string DefaultNamespace = "default";
+
+    private TableName(string space, string table) => (Namespace, Table) = (space, table);
+
+    public string Namespace { get; }
+
+    public string Table { get; }
+
+    internal string Key => $"{StoreKeys.Names}{Namespace}/{Table}";
+
+    /// <summary>Reads "table" or "namespace.table".</summary>
+    public static TableName Parse(string text) =>
+        text.Split('.') is [var space, var table] ? Of(space, table) : Of(DefaultNamespace, text);
+
+    public static TableName Of(string space, string table) => new(CheckNamespace(space), CheckName(table, "table"));
+
+    /// <summary>Whether SQL uses the name for something of its own.</summary>
+    public static bool IsSystemName(string name) => SystemName().IsMatch(name);
+
+    public override string ToString() => Namespace == DefaultNamespace ? Table : $"{Namespace}.{Table}";
+
+    internal static string CheckNamespace(string space) =>
+        CheckName(space, "namespace") is not ("main" or "temp" or "system" or "memory" or "information_schema") and var name
+            ? name
+            : throw TableException.Invalid($"SQL uses the name '{space}' itself. Choose another namespace.");
+
+    private static string CheckName(string name, string kind) => ValidName().IsMatch(name) && !IsSystemName(name)
+        ? name.ToLowerInvariant()
+        : throw TableException.Invalid($"'{(name.Length > 80 ? name[..80] : name)}' cannot be the name of a {kind}. Use a letter and up "
+            + "to 63 more letters, digits or underscores, and do not begin with duckdb_, sqlite_, pragma_ or pg_.");
+
+    [GeneratedRegex(@"^[a-zA-Z][a-zA-Z0-9_]{0,63}\z")]
+    private static partial Regex ValidName();
+
+    [GeneratedRegex("^(duckdb|sqlite|pragma|pg)_", RegexOptions.IgnoreCase)]
+    private static partial Regex SystemName();
+}

@@ -1,0 +1,166 @@
+using System.Text;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Catalog;
+
+/// <summary>Finds, makes, renames and drops tables by name.</summary>
+/// <remarks>
+/// Invariant: a name counts only while its object points to a table whose metadata has that name. So a drop or a rename takes effect
+/// with one commit, and at most one table has a name.
+/// Concurrency: whoever gives a table a name reads the table, writes the name's object, and then commits on what it has read.
+/// Whoever takes over an object that points to a table of another name first commits to that table, which defeats such a commit.
+/// </remarks>
+internal sealed class TableNames(TableServiceParts parts, TableRoots roots)
+{
+    private const long CacheBytes = 4 << 20;
+    private const int Tries = 20;
+
+    private readonly LruCache<string> _ids = new(CacheBytes);
+
+    public static TableException NotFound(TableName name) =>
+        new(TableError.NotFound, $"There is no table {name}. The first row that is written to it makes it.");
+
+    /// <summary>The id that the name had when this node last looked.</summary>
+    public string? FindCachedId(TableName name) => _ids.Find(name.Key);
+
+    public async Task<TableState> ReadAsync(TableName name, CancellationToken cancellationToken) =>
+        await FindAsync(name, cancellationToken) ?? throw NotFound(name);
+
+    public async Task<TableState?> FindAsync(TableName name, CancellationToken cancellationToken)
+    {
+        TableState? state = FindCachedId(name) is { } id ? await roots.ReadAsync(id, cancellationToken) : null;
+        if (state?.IsCalled(name) != true)
+        {
+            _ids.Remove(name.Key);
+            state = await FollowAsync(name, await parts.Store.ReadAsync(name.Key, cancellationToken), cancellationToken);
+        }
+
+        return state?.IsCalled(name) == true ? Remember(state) : null;
+    }
+
+    /// <summary>The id that the object of a name points to, whether or not the name counts.</summary>
+    public async Task<string?> FindHolderAsync(TableName name, CancellationToken cancellationToken) =>
+        IdIn(await parts.Store.ReadAsync(name.Key, cancellationToken));
+
+    /// <summary>All tables of a namespace, or of all, whose names pass the filter.</summary>
+    public async Task<List<TableState>> ListAsync(string? space, Func<TableName, bool> filter, CancellationToken cancellationToken)
+    {
+        List<ListedObject> listed = await parts.Store.ListAllAsync(StoreKeys.Names + (space is null ? "" : space + "/"), cancellationToken);
+        IEnumerable<TableName> names = listed.Where(item => item.SizeBytes > 0)
+            .Select(item => TableName.Parse(item.Key[StoreKeys.Names.Length..].Replace('/', '.')))
+            .Where(filter);
+        return [.. (await StoreCalls.MapAsync(names, name => FindAsync(name, cancellationToken))).OfType<TableState>()];
+    }
+
+    /// <summary>Makes a table from an edit that has its schema, unless the name is taken.</summary>
+    /// <returns>The table that has the name now.</returns>
+    public async Task<TableState> CreateAsync(TableName name, string id, MetadataEdit edit, CancellationToken cancellationToken)
+    {
+        edit.SetProperty(TableProperties.Name, name.ToString()).SetProperty(TableProperties.Created, $"{edit.NowMs}");
+        TableState made = await roots.CreateAsync(id, edit, cancellationToken);
+        TableState holder = await ClaimAsync(name, made, cancellationToken);
+        if (holder.Id != id)
+        {
+            await roots.EditAsync(id, state => Dropping(state).SetProperty(TableProperties.Purged, "true"), cancellationToken);
+        }
+
+        return Remember(holder);
+    }
+
+    /// <summary>Gives a table a name: a new one, or its own again after a drop or the loss of the catalog.</summary>
+    /// <returns>False: another table has that name.</returns>
+    public async Task<bool> NameAsync(string id, TableName name, bool undoesDrop, CancellationToken cancellationToken)
+    {
+        TableName? former = null;
+        bool isFree = true;
+        await roots.CommitAsync(id, ChangeAsync, cancellationToken);
+        if (isFree && former is not null && former != name)
+        {
+            await ReleaseAsync(former, cancellationToken);
+        }
+
+        return isFree;
+
+        async Task<MetadataEdit?> ChangeAsync(TableState state)
+        {
+            former = state.IsPurged || (state.Dropped is not null && !undoesDrop) ? throw NotFound(state.Name) : state.Name;
+            isFree = (await ClaimAsync(name, state, cancellationToken)).Id == id;
+            return !isFree || state.IsCalled(name)
+                ? null
+                : roots.Edit(state).SetProperty(TableProperties.Name, name.ToString()).SetProperty(TableProperties.Dropped, null);
+        }
+    }
+
+    /// <summary>Drops a table. Its files stay until they are purged.</summary>
+    public async Task<TableState> DropAsync(TableName name, bool purges, CancellationToken cancellationToken)
+    {
+        TableState? dropped = await roots.EditAsync(
+            (await ReadAsync(name, cancellationToken)).Id,
+            state => state.IsCalled(name) ? Dropping(state).SetProperty(TableProperties.Purged, purges ? "true" : null) : null,
+            cancellationToken);
+        await ReleaseAsync(name, cancellationToken);
+        return dropped ?? throw NotFound(name);
+    }
+
+    private static string? IdIn(StoredObject? name) =>
+        name is { Content.Length: > 0 } ? Encoding.UTF8.GetString(name.Content).Split(' ')[0] : null;
+
+    private MetadataEdit Dropping(TableState state) =>
+        roots.Edit(state).SetProperty(TableProperties.Dropped, $"{parts.Time.GetUtcNow().ToUnixTimeMilliseconds()}");
+
+    /// <summary>Empties the object of a name that no table has, so that listings can skip it. A delete could not be conditional.</summary>
+    private Task<TableState?> ReleaseAsync(TableName name, CancellationToken cancellationToken) => ReplaceAsync(name, null, cancellationToken);
+
+    /// <returns>The claimant, or the other table that has the name.</returns>
+    private async Task<TableState> ClaimAsync(TableName name, TableState claimant, CancellationToken cancellationToken) =>
+        await ReplaceAsync(name, claimant.Id, cancellationToken) ?? claimant;
+
+    /// <returns>Null, or the table that has the name.</returns>
+    private async Task<TableState?> ReplaceAsync(TableName name, string? id, CancellationToken cancellationToken)
+    {
+        for (int attempt = 0; attempt < Tries; attempt++)
+        {
+            StoredObject? stored = await parts.Store.ReadAsync(name.Key, cancellationToken);
+            TableState? holder = await FollowAsync(name, stored, cancellationToken);
+            if (holder?.IsCalled(name) == true)
+            {
+                return holder;
+            }
+
+            // The second id gives each claim an ETag of its own.
+            byte[] content = id is null ? [] : Encoding.UTF8.GetBytes($"{id} {parts.NewId()}");
+            bool isDefeated = holder is null || holder.Id == id || holder.IsPurged
+                || await roots.TryCommitAsync(holder.Id, holder, roots.Edit(holder), cancellationToken) is not null;
+            if (isDefeated
+                && await parts.PutPatientlyAsync(name.Key, content, PutCondition.Unchanged(stored?.ETag), cancellationToken) is not null)
+            {
+                return null;
+            }
+
+            await parts.BackOffAsync(attempt, cancellationToken);
+        }
+
+        throw new TableException(TableError.Busy, $"Too many others are changing the name {name}. Try again.");
+    }
+
+    private async Task<TableState?> FollowAsync(TableName name, StoredObject? stored, CancellationToken cancellationToken)
+    {
+        if (IdIn(stored) is not { } id)
+        {
+            return null;
+        }
+
+        return await roots.ReadAsync(id, cancellationToken)
+            ?? ((await parts.Store.ListAsync(StoreKeys.FolderOf(id), "", cancellationToken)).Objects.Count == 0
+                ? null
+                : throw new TableException(
+                    TableError.Damaged, $"The root of the table {name} is missing. POST /api/v1/metadata/restore brings it back."));
+    }
+
+    private TableState Remember(TableState state)
+    {
+        _ids.Put(state.Name.Key, state.Id, 0);
+        return state;
+    }
+}

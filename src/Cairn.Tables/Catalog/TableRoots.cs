@@ -1,0 +1,162 @@
+using Cairn.Primitives.Scheduling;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Catalog;
+
+/// <summary>Reads tables by their ids, and commits changes to them.</summary>
+/// <remarks>
+/// A commit: (1) read the root and its metadata; (2) let the caller check that state and write its files; (3) write the new
+/// metadata under a new name; (4) replace the root if it is unchanged; (5) otherwise read it, since an earlier try of the same put
+/// may have won, and begin again if not.
+/// Concurrency: commits of one node take turns; those of different nodes race.
+/// Failure: nothing is deleted while the outcome of a commit is unknown.
+/// </remarks>
+internal sealed class TableRoots(TableServiceParts parts)
+{
+    private const long CacheBytes = 96 << 20;
+    private const int ParsedBytesPerByte = 5;
+    private const int CommitTries = 20;
+    private const int Turns = 64;
+
+    private readonly LruCache<TableState> _states = new(CacheBytes);
+    private readonly AsyncLock[] _turns = [.. Enumerable.Range(0, Turns).Select(_ => new AsyncLock())];
+
+    /// <summary>The state that this node saw last, however old it is.</summary>
+    public TableState? FindCached(string id) => _states.Find(id);
+
+    /// <summary>Null: there is no such root.</summary>
+    public async Task<TableState?> ReadAsync(string id, CancellationToken cancellationToken)
+    {
+        for (string? missing = null; ;)
+        {
+            if (await parts.Store.ReadAsync(StoreKeys.Roots + id, cancellationToken) is not { } stored)
+            {
+                _states.Remove(id);
+                return null;
+            }
+
+            if (_states.Find(id) is { } known && known.ETag == stored.ETag)
+            {
+                return known;
+            }
+
+            TableRoot root = TableRoot.Decode(stored.Content, StoreKeys.Roots + id);
+            if (await ReadStateAsync(id, root, stored.ETag, cancellationToken) is { } state)
+            {
+                return Remember(state);
+            }
+
+            // Later commits may have removed the file; then the root names another one by now.
+            missing = missing != root.Metadata
+                ? root.Metadata
+                : throw new TableException(TableError.Damaged, $"The metadata file {missing} is missing. Put it back from a copy.");
+        }
+    }
+
+    /// <summary>Reads the metadata that a root names; null if the file is missing.</summary>
+    public async Task<TableState?> ReadStateAsync(string id, TableRoot root, string etag, CancellationToken cancellationToken)
+    {
+        StoredObject? stored = await parts.Store.ReadAsync(root.Metadata, cancellationToken);
+        try
+        {
+            return stored is null ? null : new TableState(id, root, etag, new TableMetadata(stored.Content));
+        }
+        catch (Exception failure) when (JsonText.IsMalformed(failure))
+        {
+            throw new TableException(TableError.Damaged, $"The metadata file {root.Metadata} cannot be read: {failure.Message}", failure);
+        }
+    }
+
+    public MetadataEdit Begin(string id) =>
+        new(id, AddressOf(StoreKeys.FolderOf(id).TrimEnd('/')), parts.Time.GetUtcNow());
+
+    public MetadataEdit Edit(TableState state) => new(state.Metadata, parts.Time.GetUtcNow());
+
+    public string AddressOf(string key) => $"s3://{parts.Store.Bucket}/{key}";
+
+    /// <summary>Commits the first version of a table.</summary>
+    public async Task<TableState> CreateAsync(string id, MetadataEdit edit, CancellationToken cancellationToken) =>
+        await TryCommitAsync(id, null, edit, cancellationToken)
+        ?? throw new TableException(TableError.Conflict, "A table with this id exists already.");
+
+    /// <summary>Commits what the change makes of the newest state. It is called again after each lost race.</summary>
+    /// <returns>The new state; null if the change returned null.</returns>
+    public async Task<TableState?> CommitAsync(string id, Func<TableState, Task<MetadataEdit?>> change, CancellationToken cancellationToken)
+    {
+        using AsyncLock.Holder turn = await _turns[id.Sum(letter => letter) % Turns].AcquireAsync(cancellationToken);
+        for (int attempt = 0; attempt < CommitTries; attempt++)
+        {
+            TableState state = await ReadAsync(id, cancellationToken) // (1)
+                ?? throw new TableException(TableError.NotFound, "The table was removed in the meantime.");
+            if (await change(state) is not { } edit) // (2)
+            {
+                return null;
+            }
+
+            if (await TryCommitAsync(id, state, edit, cancellationToken) is { } next)
+            {
+                return next;
+            }
+
+            await parts.BackOffAsync(attempt, cancellationToken);
+        }
+
+        throw new TableException(TableError.Busy, "Too many others are changing the table. Nothing was changed; try again.");
+    }
+
+    /// <summary>The same, for a change that needs no files.</summary>
+    public Task<TableState?> EditAsync(string id, Func<TableState, MetadataEdit?> change, CancellationToken cancellationToken) =>
+        CommitAsync(id, state => Task.FromResult(change(state)), cancellationToken);
+
+    /// <summary>One try on top of a given state; null if another commit came first.</summary>
+    public async Task<TableState?> TryCommitAsync(string id, TableState? state, MetadataEdit edit, CancellationToken cancellationToken)
+    {
+        long version = (state?.Root.Version ?? 0) + 1;
+        string key = $"{StoreKeys.FolderOf(id)}metadata/{version:D8}-{parts.NewId()}{TableRoot.MetadataEnding}";
+        TableMetadata metadata = edit.Finish(state is null ? null : AddressOf(state.Root.Metadata));
+        TableRoot root = TableRoot.After(state?.Root, version, key);
+        await parts.PutPatientlyAsync(key, metadata.Json, PutCondition.None, cancellationToken); // (3)
+        string? etag = await parts.PutPatientlyAsync( // (4)
+            StoreKeys.Roots + id, JsonText.Encode(root), PutCondition.Unchanged(state?.ETag), cancellationToken);
+        if (etag is null)
+        {
+            return await SettleAsync(id, root, cancellationToken); // (5)
+        }
+
+        await TidyAsync(state?.Metadata.EarlierFiles.Except(metadata.EarlierFiles).Select(StoreKeys.KeyOf) ?? [], cancellationToken);
+        return Remember(new TableState(id, root, etag, metadata));
+    }
+
+    /// <summary>Deletes files that no commit names or will name.</summary>
+    public async Task TidyAsync(IEnumerable<string> keys, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await parts.Store.DeleteAllAsync(keys, cancellationToken);
+        }
+        catch (TableException failure) when (failure.Error == TableError.Unavailable)
+        {
+            // They are orphans, which maintenance finds.
+        }
+    }
+
+    private async Task<TableState?> SettleAsync(string id, TableRoot ours, CancellationToken cancellationToken)
+    {
+        TableState? now = await ReadAsync(id, cancellationToken);
+        if (now?.Root.Includes(ours) is not { } hasWon)
+        {
+            throw new TableException(TableError.Unavailable, "It is unknown whether the change took effect. Look at the table.");
+        }
+
+        if (!hasWon)
+        {
+            // A restore without roots could not tell this file from the one that won.
+            await TidyAsync([ours.Metadata], cancellationToken);
+        }
+
+        return hasWon ? now : null;
+    }
+
+    private TableState Remember(TableState state) => _states.Put(state.Id, state, (long)state.Metadata.Json.Length * ParsedBytesPerByte);
+}

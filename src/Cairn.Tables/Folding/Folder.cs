@@ -1,0 +1,147 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
+
+namespace Cairn.Tables.Folding;
+
+/// <summary>Turns log objects into Parquet files.</summary>
+/// <remarks>
+/// Steps: (1) read the table with its log; (2) commit new columns; (3) write the files; (4) commit them together with the number that
+/// each lane has reached, unless another fold has moved one of these lanes; (5) remove the objects.
+/// Failure: before (4) nothing has happened. After it, readers skip the objects, and the next fold removes them.
+/// </remarks>
+internal sealed class Folder(TableCore core)
+{
+    private const long FoldBytes = 128 << 20;
+    private const int Rounds = 100;
+
+    // A lane is forgotten when it has had no object for this long. A put that was delayed even longer would double its rows.
+    private static readonly TimeSpan NodeLaneLife = TimeSpan.FromHours(1);
+    private static readonly TimeSpan ProducerLaneLife = TimeSpan.FromDays(1);
+
+    // Since when this node has seen each lane at its number, by its own steady clock, since wall clocks can jump.
+    private readonly LruCache<Dictionary<(string Lane, long Number), long>> _idle = new(16 << 20);
+
+    /// <summary>With unique ids, files that were added since a plan may have the ids that it writes.</summary>
+    public static bool KeepsIdsUnique(TableState planned, TableState newest) =>
+        !planned.Settings.HasUniqueIds || planned.Metadata.Current?.Id == newest.Metadata.Current?.Id;
+
+    /// <summary>Returns once every row that was acknowledged before the call is in a file.</summary>
+    public async Task<TableState> FoldAllAsync(TableName name, CancellationToken cancellationToken)
+    {
+        TableView view = await core.Log.ReadAsync(name, cancellationToken);
+        TableState state = view.State;
+        for (int round = 0; view.Unfolded.Any(entry => entry.Number > state.Folded.GetValueOrDefault(entry.Lane)); round++)
+        {
+            state = round == Rounds
+                ? throw new TableException(TableError.Busy, $"Too many others are changing the table {name}. Try again.")
+                : await FoldAsync(state.Id, "request", cancellationToken) ?? throw TableNames.NotFound(name);
+        }
+
+        return state;
+    }
+
+    /// <summary>Folds once, which may leave rows in the log.</summary>
+    /// <returns>A recent state of the table; null if it is dropped or has no root.</returns>
+    public Task<TableState?> FoldAsync(string id, string trigger, CancellationToken cancellationToken) => TableCore.PlanAsync(async () =>
+    {
+        long began = core.Time.GetTimestamp();
+        if (await ChooseAsync(id, cancellationToken) is not var (view, chosen)) // (1)
+        {
+            return null;
+        }
+
+        if (chosen.Count == 0)
+        {
+            await core.Log.RemoveAsync(view.Folded, cancellationToken);
+            return view.State;
+        }
+
+        LogObject[] rows = [.. chosen.Select(item => item.Rows)];
+        FoldReport report = new($"{view.State.Name}", trigger, rows.Sum(item => (long)item.Header.Rows), 0, TimeSpan.Zero, false);
+        try
+        {
+            TableState state = await core.EnsureColumnsAsync(view.State, rows, cancellationToken); // (2)
+            IReadOnlyList<DataFile> files = await WriteAsync( // (3)
+                state, rows, state.Settings.HasUniqueIds ? (await core.ReadFilesAsync(state, cancellationToken)).Scans : [], cancellationToken);
+            LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
+            if (await core.CommitFilesAsync(state, FileChange.Of(files), Begin, cancellationToken) is not { } folded) // (4)
+            {
+                return view.State;
+            }
+
+            core.Events.OnFolded(report with
+            {
+                SizeBytes = files.Sum(file => file.SizeBytes),
+                Duration = core.Time.GetElapsedTime(began),
+                IsSuccess = true,
+            });
+            await core.Log.RemoveAsync(view.Folded.Concat(entries), cancellationToken); // (5)
+            return folded;
+
+            MetadataEdit? Begin(TableState newest) => KeepsIdsUnique(state, newest) ? Advance(view, newest, entries) : null;
+        }
+        catch (TableException)
+        {
+            core.Events.OnFolded(report with { Duration = core.Time.GetElapsedTime(began) });
+            throw;
+        }
+    });
+
+    /// <summary>Writes rows as files of a table that has their columns, and deletes for the rows with their ids in other files.</summary>
+    public Task<IReadOnlyList<DataFile>> WriteAsync(
+        TableState state, IReadOnlyList<LogObject> rows, IReadOnlyList<ScanFile> replaced, CancellationToken cancellationToken) =>
+        core.Parts.Engine.WriteAsync(
+            new WriteJob(new TableScan(state.Id, state.Metadata.Columns, [], rows, state.Settings.HasUniqueIds), state.Target, replaced),
+            cancellationToken);
+
+    /// <summary>The oldest objects of the log, up to the size of one fold, and of each lane an unbroken run.</summary>
+    private async Task<(TableView View, List<(LogEntry Entry, LogObject Rows)> Chosen)?> ChooseAsync(
+        string id, CancellationToken cancellationToken)
+    {
+        TableView? view = await core.Log.FindAsync(id, cancellationToken);
+        long cut = long.MaxValue;
+        if (view is { State.Settings.HasUniqueIds: true, Unfolded.Count: > 0 })
+        {
+            // A listing can miss a row and meet a later one with its id. Folded second, the older row would win. A second listing
+            // has all rows that were acknowledged before any row of the first was written.
+            cut = (await core.Log.LoadAsync(view.Unfolded, cancellationToken)).Max(item => item.Written);
+            view = await core.Log.FindAsync(id, cancellationToken);
+        }
+
+        if (view is not { State.Dropped: null })
+        {
+            return null;
+        }
+
+        Dictionary<string, long> reached = [];
+        var ordered = view.Unfolded.Zip(await core.Log.LoadAsync(view.Unfolded, cancellationToken))
+            .Select(pair => (pair, Time: reached[pair.First.Lane] = Math.Max(pair.Second.Written, reached.GetValueOrDefault(pair.First.Lane))))
+            .OrderBy(item => item.Time);
+        long size = 0;
+        return (view, [.. ordered
+            .TakeWhile(item => item.Time <= cut && (size += item.pair.Second.Header.SizeBytes) - item.pair.Second.Header.SizeBytes < FoldBytes)
+            .Select(item => item.pair)]);
+    }
+
+    /// <returns>Null: another fold has taken some of these objects.</returns>
+    private MetadataEdit? Advance(TableView view, TableState newest, LogEntry[] entries)
+    {
+        if (entries.Any(entry => newest.Folded.GetValueOrDefault(entry.Lane) != view.State.Folded.GetValueOrDefault(entry.Lane)))
+        {
+            return null;
+        }
+
+        HashSet<string> listed = [.. view.Listed.Select(entry => entry.Lane)];
+        Dictionary<(string Lane, long Number), long> known = _idle.Find(newest.Id) ?? [], idle = newest.Folded
+            .Where(lane => !listed.Contains(lane.Key))
+            .Select(lane => (lane.Key, lane.Value))
+            .ToDictionary(lane => lane, lane => known.GetValueOrDefault(lane, core.Time.GetTimestamp()));
+        _idle.Put(newest.Id, idle, idle.Count * 128L);
+        Dictionary<string, long> folded = new(newest.Folded.Where(lane => !idle.TryGetValue((lane.Key, lane.Value), out long since)
+            || core.Time.GetElapsedTime(since) < (lane.Key.StartsWith(LogEntry.NodePrefix, StringComparison.Ordinal) ? NodeLaneLife : ProducerLaneLife)));
+        Array.ForEach(entries, entry => folded[entry.Lane] = entry.Number);
+        return core.Roots.Edit(newest).SetProperty(TableProperties.Folded, JsonText.EncodeText(folded));
+    }
+}

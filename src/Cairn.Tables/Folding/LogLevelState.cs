@@ -1,0 +1,25 @@
+using Cairn.Tables.Log;
+
+namespace Cairn.Tables.Folding;
+
+/// <summary>What a node knows of one table's log. Times are timestamps of the node's steady clock.</summary>
+internal sealed class LogLevelState
+{
+    /// <summary>Since when the log has not been folded.</summary>
+    public required long Since { get; set; }
+
+    /// <summary>An object of that time. When it is gone, somebody has folded the log.</summary>
+    public LogEntry? Oldest { get; set; }
+
+    /// <summary>A log whose fold has failed is left alone until then.</summary>
+    public long RestsUntil { get; set; } = long.MinValue;
+
+    public int Objects { get; set; }
+
+    public long SizeBytes { get; set; }
+
+    public long Rows { get; set; }
+
+    /// <summary>Rows that this node has taken since the last listing.</summary>
+    public long NewRows { get; set; }
+}

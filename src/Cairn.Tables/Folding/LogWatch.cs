@@ -1,0 +1,153 @@
+using Cairn.Primitives.Scheduling;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Log;
+using Cairn.Tables.Nodes;
+using Cairn.Tables.Storage;
+using Cairn.Tables.Writing;
+
+namespace Cairn.Tables.Folding;
+
+/// <summary>Lists the logs of all tables again and again, and folds those that are due.</summary>
+/// <remarks>
+/// Each table has an owner among the live nodes, which only saves work: any other node folds a log that is long overdue, and two
+/// folds may race.
+/// </remarks>
+internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes)
+{
+    private const long FoldBytes = 64 << 20;
+    private const int FoldObjects = 2_000;
+    private const int PausePerListing = 10;
+
+    private static readonly TimeSpan BusyPause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdlePause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan TakeOver = TimeSpan.FromSeconds(20);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, LogLevelState> _logs = [];
+    private TaskCompletionSource _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public LogBacklog Backlog
+    {
+        get
+        {
+            lock (_gate)
+            {
+                var logs = _logs.Values;
+                return new(logs.Count, logs.Sum(log => (long)log.Objects), logs.Sum(log => log.SizeBytes), logs.Sum(log => log.Rows));
+            }
+        }
+    }
+
+    /// <summary>Notes rows that this node is about to write.</summary>
+    /// <exception cref="TableException">Busy: the table's log is full.</exception>
+    public void Admit(TableState table, RowBatch batch)
+    {
+        lock (_gate)
+        {
+            bool wasIdle = _logs.Count == 0;
+            LogLevelState log = LevelOf(table.Id);
+            if (log.SizeBytes >= TableLimits.LogBytes || log.Objects >= TableLimits.LogObjects)
+            {
+                throw new TableException(TableError.Busy, $"The log of {table.Name} is full, because rows arrive faster than they are "
+                    + "folded. Try again in a moment; send larger batches, or load files.");
+            }
+
+            log.NewRows += batch.Rows;
+            if (wasIdle || (log.NewRows > batch.Rows && log.NewRows >= RowsOf(table)))
+            {
+                _wake.TrySetResult();
+            }
+        }
+    }
+
+    /// <summary>One round, and the pause after it.</summary>
+    public async Task StepAsync(CancellationToken cancellationToken)
+    {
+        long began = core.Time.GetTimestamp();
+        ILookup<string, LogEntry> listed =
+            LogEntry.Parse(await core.Store.ListAllAsync(StoreKeys.Log, cancellationToken)).ToLookup(entry => entry.TableId);
+        TimeSpan listing = core.Time.GetElapsedTime(began);
+        (List<(string Id, LogLevelState Log)> logs, Task woken) = Note(listed);
+        foreach ((string id, LogLevelState log) in logs.Where(pair => pair.Log.RestsUntil <= began))
+        {
+            try
+            {
+                await LookAtAsync(id, log, [.. listed[id]], cancellationToken);
+            }
+            catch (FileGoneException)
+            {
+                // Another node has just folded this log.
+            }
+            catch (Exception failure) when (failure is not OperationCanceledException)
+            {
+                log.RestsUntil = core.Time.GetTimestamp() + (long)(FailurePause.TotalSeconds * core.Time.TimestampFrequency);
+                core.Events.OnFailed($"Folding the log of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
+            }
+        }
+
+        TimeSpan pause = Backlog.Tables == 0 ? IdlePause : BusyPause;
+        await woken.WaitAsync(cancellationToken).EndsWithinAsync(pause + (listing * PausePerListing), core.Time);
+    }
+
+    private (List<(string Id, LogLevelState Log)> Logs, Task Woken) Note(ILookup<string, LogEntry> listed)
+    {
+        lock (_gate)
+        {
+            foreach (string id in _logs.Keys.Union(listed.Select(table => table.Key)).ToArray())
+            {
+                LogLevelState log = LevelOf(id);
+                if (log.NewRows == 0 && !listed.Contains(id))
+                {
+                    _logs.Remove(id);
+                }
+
+                (log.Objects, log.SizeBytes, log.Rows, log.NewRows) = (listed[id].Count(), listed[id].Sum(entry => entry.SizeBytes), 0, 0);
+            }
+
+            _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            return ([.. listed.Select(table => (table.Key, _logs[table.Key])).OrderBy(pair => pair.Item2.Since)], _wake.Task);
+        }
+    }
+
+    private async Task LookAtAsync(string id, LogLevelState log, LogEntry[] listed, CancellationToken cancellationToken)
+    {
+        // An old state at worst makes a fold look due that then finds little to do.
+        if ((core.Roots.FindCached(id) ?? await core.Roots.ReadAsync(id, cancellationToken)) is not { } state)
+        {
+            return;
+        }
+
+        if (log.Oldest is null || !listed.Contains(log.Oldest))
+        {
+            (log.Oldest, log.Since) = (listed[0], log.Oldest is null ? log.Since : core.Time.GetTimestamp());
+        }
+
+        bool isOwner = nodes.Owns(id);
+        TimeSpan age = core.Time.GetElapsedTime(log.Since), interval = state.Settings.FlushIntervalSeconds > 0
+            ? TimeSpan.FromSeconds(state.Settings.FlushIntervalSeconds)
+            : core.Parts.Options.FoldInterval;
+        if (isOwner && state.Dropped is null)
+        {
+            log.Rows = (await core.Log.LoadAsync(new TableView(state, listed).Unfolded, cancellationToken)).Sum(item => (long)item.Header.Rows);
+        }
+
+        // The pause between two rounds counts towards the interval.
+        string? trigger = age >= (isOwner ? interval - (2 * BusyPause) : interval + TakeOver) ? "time"
+            : log.Rows >= RowsOf(state) ? "rows"
+            : log.SizeBytes >= FoldBytes * (isOwner ? 1 : 2) || log.Objects >= FoldObjects * (isOwner ? 1 : 4) ? "size"
+            : null;
+        if (trigger is not null)
+        {
+            log.Since = core.Time.GetTimestamp();
+            await folder.FoldAsync(id, trigger, cancellationToken);
+            (log.Oldest, log.Objects, log.SizeBytes, log.Rows) = (null, 0, 0, 0);
+        }
+    }
+
+    private int RowsOf(TableState table) => table.Settings.BufferSize > 0 ? table.Settings.BufferSize : core.Parts.Options.FoldRows;
+
+    private LogLevelState LevelOf(string id) =>
+        _logs.TryGetValue(id, out LogLevelState? log) ? log : _logs[id] = new LogLevelState { Since = core.Time.GetTimestamp() };
+}

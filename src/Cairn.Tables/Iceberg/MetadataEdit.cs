@@ -1,0 +1,206 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Iceberg;
+
+/// <summary>Makes the next metadata file. Fields that it does not know stay as they are.</summary>
+/// <remarks>The methods are the updates of Iceberg's REST catalog, so our commits and those of other engines take the same way.</remarks>
+internal sealed class MetadataEdit
+{
+    public const int FirstPartitionFieldId = 1000;
+
+    // Readers that have just read the root still find the file that it named.
+    private const int EarlierFilesKept = 20;
+
+    private readonly JsonObject _root;
+    private readonly long _nowMs;
+
+    public MetadataEdit(TableMetadata from, DateTimeOffset now)
+    {
+        _root = JsonNode.Parse(from.Json)!.AsObject();
+        // Readers refuse a history that goes back in time, and clocks of nodes differ.
+        _nowMs = Math.Max(now.ToUnixTimeMilliseconds(), (long)_root["last-updated-ms"]! + 1);
+    }
+
+    /// <summary>Begins a table that has neither a schema nor a partitioning yet.</summary>
+    public MetadataEdit(string tableId, string location, DateTimeOffset now)
+    {
+        _nowMs = now.ToUnixTimeMilliseconds();
+        _root = JsonNode.Parse("""
+            {"format-version":2,"last-sequence-number":0,"last-column-id":0,"current-schema-id":-1,"schemas":[],
+             "default-spec-id":0,"partition-specs":[],"last-partition-id":999,"default-sort-order-id":0,
+             "sort-orders":[{"order-id":0,"fields":[]}],"properties":{},"current-snapshot-id":-1,"refs":{},
+             "snapshots":[],"snapshot-log":[],"metadata-log":[]}
+            """)!.AsObject();
+        _root["table-uuid"] = tableId;
+        _root["location"] = location;
+        _root["last-updated-ms"] = _nowMs;
+    }
+
+    public long NowMs => _nowMs;
+
+    /// <summary>A top-level field, for updates that only set a number or add to a list.</summary>
+    public JsonNode? this[string name]
+    {
+        get => _root[name];
+        set => _root[name] = value;
+    }
+
+    public JsonArray GetList(string name) => (_root[name] ??= new JsonArray()).AsArray();
+
+    /// <summary>Null removes the property.</summary>
+    public MetadataEdit SetProperty(string name, string? value)
+    {
+        JsonObject properties = _root["properties"]!.AsObject();
+        if (value is null)
+        {
+            properties.Remove(name);
+        }
+        else
+        {
+            properties[name] = value;
+        }
+
+        return this;
+    }
+
+    /// <summary>Makes these the current columns. Those that stay keep what other engines have added to them, such as comments.</summary>
+    public MetadataEdit SetColumns(IReadOnlyList<Column> columns)
+    {
+        JsonNode? current = GetList("schemas").FirstOrDefault(schema => (int)schema!["schema-id"]! == (int)_root["current-schema-id"]!);
+        Dictionary<int, JsonNode?> known = current?["fields"]!.AsArray().ToDictionary(field => (int)field!["id"]!) ?? [];
+        JsonArray fields = [];
+        foreach (Column column in columns)
+        {
+            JsonNode field = known.GetValueOrDefault(column.Id)?.DeepClone() ?? new JsonObject { ["id"] = column.Id };
+            field["name"] = column.Name;
+            field["required"] = column.IsRequired;
+            field["type"] = column.Type.StartsWith('{') ? JsonNode.Parse(column.Type) : column.Type;
+            fields.Add(field);
+        }
+
+        _root["current-schema-id"] = AddSchema(new JsonObject { ["type"] = "struct", ["fields"] = fields });
+        return this;
+    }
+
+    public int AddSchema(JsonObject schema)
+    {
+        _root["last-column-id"] = Math.Max((int)_root["last-column-id"]!, HighestId(schema["fields"]));
+        return AddNumbered("schemas", "schema-id", schema);
+    }
+
+    public int AddPartitionSpec(JsonObject spec)
+    {
+        int last = (int)_root["last-partition-id"]!;
+        foreach (JsonNode? field in spec["fields"]?.AsArray() ?? [])
+        {
+            JsonObject described = field?.AsObject() ?? throw new JsonException("A partition field is null.");
+            last = Math.Max(last, (int)(described["field-id"] ??= last + 1));
+        }
+
+        _root["last-partition-id"] = last;
+        return AddNumbered("partition-specs", "spec-id", spec);
+    }
+
+    public int AddSortOrder(JsonObject order) => AddNumbered("sort-orders", "order-id", order);
+
+    public void AddSnapshot(JsonObject snapshot)
+    {
+        long number = (long?)snapshot["sequence-number"] ?? 0;
+        if (number <= (long)_root["last-sequence-number"]!)
+        {
+            throw new TableException(TableError.Conflict, "The snapshot's sequence number is taken. Load the table again and repeat.");
+        }
+
+        GetList("snapshots").Add(snapshot);
+        _root["last-sequence-number"] = number;
+    }
+
+    /// <summary>Points a branch or tag at a snapshot; null removes it.</summary>
+    public MetadataEdit SetRef(string name, JsonObject? target)
+    {
+        JsonObject refs = _root["refs"]!.AsObject();
+        long id = target is null ? -1 : (long?)target["snapshot-id"] ?? -1;
+        refs.Remove(name);
+        if (target is not null)
+        {
+            refs[name] = GetList("snapshots").Any(snapshot => (long?)snapshot!["snapshot-id"] == id)
+                ? target
+                : throw TableException.Invalid($"The table has no snapshot {id}.");
+        }
+
+        if (name == TableMetadata.MainBranch && id != (long)_root["current-snapshot-id"]!)
+        {
+            _root["current-snapshot-id"] = id;
+            if (target is not null)
+            {
+                GetList("snapshot-log").Add(new JsonObject { ["timestamp-ms"] = _nowMs, ["snapshot-id"] = id });
+            }
+        }
+
+        return this;
+    }
+
+    public MetadataEdit SetRef(string name, long snapshotId) =>
+        SetRef(name, new JsonObject { ["snapshot-id"] = snapshotId, ["type"] = name == TableMetadata.MainBranch ? "branch" : "tag" });
+
+    public void RemoveSnapshots(IReadOnlySet<long> ids)
+    {
+        bool IsRemoved(JsonNode? entry) => (long?)entry?["snapshot-id"] is { } id && ids.Contains(id);
+        foreach (string name in _root["refs"]!.AsObject().Where(named => IsRemoved(named.Value)).Select(named => named.Key).ToArray())
+        {
+            SetRef(name, null);
+        }
+
+        GetList("snapshots").RemoveAll(IsRemoved);
+        _root["statistics"]?.AsArray().RemoveAll(IsRemoved);
+        _root["partition-statistics"]?.AsArray().RemoveAll(IsRemoved);
+        // A history with a gap would name the wrong snapshot for the times in it.
+        JsonArray history = GetList("snapshot-log");
+        history.RemoveRange(0, history.ToList().FindLastIndex(IsRemoved) + 1);
+    }
+
+    /// <param name="previous">The address of the file that this one follows, if any.</param>
+    public TableMetadata Finish(string? previous)
+    {
+        if (previous is not null)
+        {
+            JsonArray earlier = GetList("metadata-log");
+            earlier.Add(new JsonObject { ["timestamp-ms"] = (long)_root["last-updated-ms"]!, ["metadata-file"] = previous });
+            earlier.RemoveRange(0, Math.Max(0, earlier.Count - EarlierFilesKept));
+        }
+
+        _root["last-updated-ms"] = _nowMs;
+        return Preview();
+    }
+
+    /// <summary>The table as it is with the changes so far.</summary>
+    public TableMetadata Preview() => new(Encoding.UTF8.GetBytes(_root.ToJsonString()));
+
+    private static int HighestId(JsonNode? node) => node switch
+    {
+        JsonArray list => list.Select(HighestId).DefaultIfEmpty().Max(),
+        JsonObject type => type
+            .Select(pair => pair.Key is "id" or "element-id" or "key-id" or "value-id" ? (int?)pair.Value ?? 0 : HighestId(pair.Value))
+            .DefaultIfEmpty().Max(),
+        _ => 0,
+    };
+
+    /// <returns>The id of the new entry, or of an equal one that is there.</returns>
+    private int AddNumbered(string listName, string idName, JsonObject entry)
+    {
+        JsonArray list = GetList(listName);
+        entry["fields"] ??= new JsonArray();
+        JsonNode? equal = list.FirstOrDefault(known => JsonNode.DeepEquals(known!["fields"], entry["fields"])
+            && JsonNode.DeepEquals(known["identifier-field-ids"] ?? new JsonArray(), entry["identifier-field-ids"] ?? new JsonArray()));
+        if (equal is null)
+        {
+            entry[idName] = list.Select(known => (int)known![idName]! + 1).DefaultIfEmpty().Max();
+            list.Add(entry);
+        }
+
+        return (int)(equal ?? entry)[idName]!;
+    }
+}

@@ -1,0 +1,77 @@
+using Cairn.Tables.Engine;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Iceberg;
+
+/// <summary>Reads manifest lists and manifests. They never change, so it keeps them in memory.</summary>
+/// <remarks>Other engines write these files too. A path outside the table's location is refused, never followed.</remarks>
+internal sealed class SnapshotReader(ITableStore store)
+{
+    private const long CacheBytes = 64 << 20;
+    private const int BoundBytes = 160;
+
+    private readonly LruCache<IReadOnlyList<ManifestEntry>> _manifests = new(CacheBytes);
+    private readonly LruCache<SnapshotFiles> _snapshots = new(CacheBytes);
+
+    /// <exception cref="FileGoneException">The snapshot has expired in the meantime.</exception>
+    public async Task<SnapshotFiles> ReadAsync(TableMetadata table, Snapshot? snapshot, CancellationToken cancellationToken)
+    {
+        if (snapshot is null)
+        {
+            return SnapshotFiles.None;
+        }
+
+        string key = KeyOf(table, snapshot.ManifestList);
+        if (_snapshots.Find(key) is { } known)
+        {
+            return known;
+        }
+
+        SnapshotFiles files = new(await StoreCalls.MapAsync(
+            await ReadListAsync(table, snapshot, cancellationToken),
+            async manifest => (manifest, await ReadEntriesAsync(table, manifest, cancellationToken))));
+        return _snapshots.Put(key, files, SizeOf(files.Live));
+    }
+
+    public Task<List<Manifest>> ReadListAsync(TableMetadata table, Snapshot snapshot, CancellationToken cancellationToken) =>
+        DecodeAsync(KeyOf(table, snapshot.ManifestList), ManifestListCodec.Decode, cancellationToken);
+
+    public async Task<IReadOnlyList<ManifestEntry>> ReadEntriesAsync(
+        TableMetadata table, Manifest manifest, CancellationToken cancellationToken)
+    {
+        string key = KeyOf(table, manifest.Path);
+        if (_manifests.Find(key) is { } known)
+        {
+            return known;
+        }
+
+        List<ManifestEntry> entries = await DecodeAsync(
+            key, content => ManifestCodec.Decode(content, manifest, table.IsPartitionedByDay), cancellationToken);
+        entries.ForEach(entry => KeyOf(table, entry.File.Path));
+        return _manifests.Put(key, entries, SizeOf(entries));
+    }
+
+    private static long SizeOf(IReadOnlyList<ManifestEntry> entries) =>
+        entries.Sum(entry => (entry.File.LowerBounds.Count + 4L) * BoundBytes);
+
+    private static string KeyOf(TableMetadata table, string path)
+    {
+        string key = StoreKeys.KeyOf(path);
+        return key.StartsWith(StoreKeys.KeyOf(table.Location) + "/", StringComparison.Ordinal) && !key.Split('/').Contains("..")
+            ? key
+            : throw new TableException(TableError.Damaged, $"The file {path} is not below the table's location {table.Location}.");
+    }
+
+    private async Task<T> DecodeAsync<T>(string key, Func<byte[], T> decode, CancellationToken cancellationToken)
+    {
+        StoredObject stored = await store.ReadAsync(key, cancellationToken) ?? throw new FileGoneException(key);
+        try
+        {
+            return decode(stored.Content);
+        }
+        catch (InvalidDataException failure)
+        {
+            throw new TableException(TableError.Damaged, $"The file {key} cannot be read. {failure.Message}", failure);
+        }
+    }
+}

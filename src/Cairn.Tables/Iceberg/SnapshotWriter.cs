@@ -1,0 +1,109 @@
+using System.Text.Json.Nodes;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Iceberg;
+
+/// <summary>Writes the manifests and the manifest list of a new snapshot, all under new names.</summary>
+internal sealed class SnapshotWriter(TableServiceParts parts)
+{
+    // A reader opens every manifest, and a commit should rewrite little: small manifests are merged once there are this many.
+    private const int SmallManifestsKept = 16;
+    private const int SmallManifestFiles = 1_000;
+
+    // JSON readers in JavaScript and elsewhere hold whole numbers only up to 2^53.
+    private const ulong SnapshotIds = (1UL << 53) - 1;
+
+    /// <summary>Adds a snapshot to the edit, and makes it the current one.</summary>
+    public async Task AddAsync(
+        MetadataEdit edit, TableMetadata table, SnapshotFiles before, FileChange change, CancellationToken cancellationToken)
+    {
+        long id = (long)(parts.Entropy.NextUInt64() % SnapshotIds) + 1, number = table.LastSequenceNumber + 1;
+        HashSet<string> removed = FindRemoved(before, change);
+        bool merges = before.Manifests.Count(old => old.Entries.Count < SmallManifestFiles) >= SmallManifestsKept;
+        List<ManifestEntry> entries = [.. change.Added.Select(file => new ManifestEntry(EntryStatus.Added, id, number, number, file))];
+        List<Manifest> kept = [];
+        foreach ((Manifest manifest, IReadOnlyList<ManifestEntry> all) in before.Manifests)
+        {
+            ManifestEntry[] live = [.. all.Where(entry => entry.Status != EntryStatus.Deleted)];
+            if ((merges && all.Count < SmallManifestFiles) || live.Any(entry => removed.Contains(entry.File.Path)))
+            {
+                entries.AddRange(live.Select(entry => removed.Contains(entry.File.Path)
+                    ? entry with { Status = EntryStatus.Deleted, SnapshotId = id }
+                    : entry with { Status = EntryStatus.Existing }));
+            }
+            else if (live.Length > 0)
+            {
+                kept.Add(manifest);
+            }
+        }
+
+        List<Manifest> written = await StoreCalls.MapAsync(
+            entries.GroupBy(entry => entry.File.IsDeletes), kind => WriteManifestAsync(table, [.. kind], id, cancellationToken));
+        string list = $"{table.Location}/metadata/snap-{id}-{parts.NewId()}.avro";
+        byte[] content = ManifestListCodec.Encode([.. written, .. kept], id, number);
+        await parts.PutPatientlyAsync(StoreKeys.KeyOf(list), content, PutCondition.None, cancellationToken);
+        JsonObject snapshot = new()
+        {
+            ["snapshot-id"] = id,
+            ["sequence-number"] = number,
+            ["timestamp-ms"] = edit.NowMs,
+            ["schema-id"] = table.SchemaId,
+            ["manifest-list"] = list,
+            ["summary"] = Summarize(change, before.Live.Select(entry => entry.File).ToLookup(file => removed.Contains(file.Path))),
+        };
+        if (table.Current is { } parent)
+        {
+            snapshot["parent-snapshot-id"] = parent.Id;
+        }
+
+        edit.AddSnapshot(snapshot);
+        edit.SetRef(TableMetadata.MainBranch, id);
+    }
+
+    /// <summary>The data files that go, and the delete files that apply to no other.</summary>
+    private static HashSet<string> FindRemoved(SnapshotFiles before, FileChange change)
+    {
+        HashSet<string> rows = [.. change.Removed.Select(scan => scan.File.Path)];
+        IEnumerable<DataFile> needed = before.Scans.Where(scan => !rows.Contains(scan.File.Path)).SelectMany(scan => scan.Deletes);
+        return [.. rows, .. change.Removed.SelectMany(scan => scan.Deletes).Select(file => file.Path).Except(needed.Select(f => f.Path))];
+    }
+
+    /// <summary>Some engines refuse to append to a snapshot without the totals.</summary>
+    private static JsonObject Summarize(FileChange change, ILookup<bool, DataFile> byRemoval)
+    {
+        DataFile[] all = [.. byRemoval[false], .. change.Added];
+        JsonObject summary = new() { ["operation"] = change.Operation, ["total-equality-deletes"] = "0" };
+        void Count(string prefix, string otherPrefix, IEnumerable<DataFile> files)
+        {
+            summary[$"{prefix}-data-files"] = $"{files.Count(file => !file.IsDeletes)}";
+            summary[$"{prefix}-records"] = $"{files.Where(file => !file.IsDeletes).Sum(file => file.Rows)}";
+            summary[$"{otherPrefix}-delete-files"] = $"{files.Count(file => file.IsDeletes)}";
+            summary[$"{otherPrefix}-position-deletes"] = $"{files.Where(file => file.IsDeletes).Sum(file => file.Rows)}";
+            summary[$"{otherPrefix}-files-size"] = $"{files.Sum(file => file.SizeBytes)}";
+        }
+
+        Count("total", "total", all);
+        Count("added", "added", change.Added);
+        Count("deleted", "removed", byRemoval[true]);
+        return summary;
+    }
+
+    private async Task<Manifest> WriteManifestAsync(
+        TableMetadata table, ManifestEntry[] entries, long snapshotId, CancellationToken cancellationToken)
+    {
+        string path = $"{table.Location}/metadata/{parts.NewId()}-m.avro";
+        byte[] content = ManifestCodec.Encode(table, entries);
+        await parts.PutPatientlyAsync(StoreKeys.KeyOf(path), content, PutCondition.None, cancellationToken);
+        long number = table.LastSequenceNumber + 1;
+        EntryStatus[] statuses = Enum.GetValues<EntryStatus>();
+        return new Manifest(path, content.Length, 0, entries[0].File.IsDeletes, number, snapshotId)
+        {
+            LeastSequenceNumber = entries.Min(entry => entry.Status == EntryStatus.Deleted ? number : entry.SequenceNumber),
+            Files = [.. statuses.Select(status => entries.LongCount(entry => entry.Status == status))],
+            Rows = [.. statuses.Select(status => entries.Where(entry => entry.Status == status).Sum(entry => entry.File.Rows))],
+            Days = entries.All(entry => entry.File.Day is not null)
+                ? (entries.Min(entry => entry.File.Day!.Value), entries.Max(entry => entry.File.Day!.Value))
+                : null,
+        };
+    }
+}

@@ -1,0 +1,102 @@
+using System.Text.Json;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Iceberg;
+
+/// <summary>An Iceberg metadata file of format version 2. It never changes; MetadataEdit makes the next one.</summary>
+internal sealed class TableMetadata
+{
+    /// <summary>Throws what JsonText.IsMalformed knows if the file has another shape.</summary>
+    public TableMetadata(byte[] json)
+    {
+        using JsonDocument document = JsonDocument.Parse(json);
+        JsonElement root = document.RootElement;
+        Json = json;
+        Location = Text(root, "location");
+        LastSequenceNumber = root.GetProperty("last-sequence-number").GetInt64();
+        LastColumnId = root.GetProperty("last-column-id").GetInt32();
+        SchemaId = root.GetProperty("current-schema-id").GetInt32();
+        Schemas = Items(root, "schemas").ToDictionary(schema => schema.GetProperty("schema-id").GetInt32(), ReadColumns);
+        Columns = Schemas[SchemaId];
+        SchemaJson = Items(root, "schemas").First(schema => schema.GetProperty("schema-id").GetInt32() == SchemaId).GetRawText();
+        Properties = Texts(root, "properties");
+        Snapshots = [.. Items(root, "snapshots").Select(snapshot => new Snapshot(
+            snapshot.GetProperty("snapshot-id").GetInt64(),
+            snapshot.GetProperty("timestamp-ms").GetInt64(),
+            snapshot.TryGetProperty("schema-id", out JsonElement id) && id.ValueKind == JsonValueKind.Number ? id.GetInt32() : null,
+            Text(snapshot, "manifest-list"),
+            Texts(snapshot, "summary")))];
+        Refs = root.GetProperty("refs").EnumerateObject()
+            .ToDictionary(named => named.Name, named => named.Value.GetProperty("snapshot-id").GetInt64());
+        Dictionary<long, Snapshot> byId = Snapshots.ToDictionary(snapshot => snapshot.Id);
+        Current = Refs.TryGetValue(MainBranch, out long current) ? byId[current] : null;
+        History = [.. Items(root, "snapshot-log")
+            .Select(entry => (entry.GetProperty("timestamp-ms").GetInt64(), entry.GetProperty("snapshot-id").GetInt64()))];
+        EarlierFiles = [.. Items(root, "metadata-log").Select(entry => Text(entry, "metadata-file"))];
+        JsonElement[] specs = [.. Items(root, "partition-specs")];
+        IsPartitionedByDay = specs is [var only] && only.GetProperty("spec-id").GetInt32() == 0
+            && Items(only, "fields").ToArray() is [var field] && Text(field, "transform") == "day"
+            && field.GetProperty("source-id").GetInt32() == FixedColumns.Timestamp.Id;
+    }
+
+    public static string MainBranch => "main";
+
+    public byte[] Json { get; }
+
+    public string Location { get; }
+
+    public long LastSequenceNumber { get; }
+
+    public int LastColumnId { get; }
+
+    public int SchemaId { get; }
+
+    public string SchemaJson { get; }
+
+    public IReadOnlyDictionary<int, IReadOnlyList<Column>> Schemas { get; }
+
+    public IReadOnlyList<Column> Columns { get; }
+
+    public IReadOnlyDictionary<string, string> Properties { get; }
+
+    /// <summary>In the order of their commits.</summary>
+    public IReadOnlyList<Snapshot> Snapshots { get; }
+
+    public Snapshot? Current { get; }
+
+    /// <summary>Branches and tags.</summary>
+    public IReadOnlyDictionary<string, long> Refs { get; }
+
+    /// <summary>When each snapshot became the current one.</summary>
+    public IReadOnlyList<(long TimeMs, long SnapshotId)> History { get; }
+
+    public IReadOnlyList<string> EarlierFiles { get; }
+
+    /// <summary>The day of the timestamp is the only partitioning that the table ever had.</summary>
+    public bool IsPartitionedByDay { get; }
+
+    public Snapshot? FindSnapshot(long id) => Snapshots.FirstOrDefault(snapshot => snapshot.Id == id);
+
+    /// <summary>The snapshot that was current at a time; before the history begins, the newest kept one that is not younger.</summary>
+    public Snapshot? FindSnapshot(DateTimeOffset time)
+    {
+        long timeMs = time.ToUnixTimeMilliseconds();
+        return History.Any(entry => entry.TimeMs <= timeMs)
+            ? FindSnapshot(History.Last(entry => entry.TimeMs <= timeMs).SnapshotId)
+            : Snapshots.LastOrDefault(snapshot => snapshot.TimeMs <= timeMs);
+    }
+
+    private static IReadOnlyList<Column> ReadColumns(JsonElement schema) => [.. Items(schema, "fields").Select(field => new Column(
+        field.GetProperty("id").GetInt32(),
+        Text(field, "name"),
+        field.GetProperty("type").ToString(),
+        field.GetProperty("required").GetBoolean()))];
+
+    private static string Text(JsonElement parent, string name) =>
+        parent.GetProperty(name).GetString() ?? throw new JsonException($"{name} is null.");
+
+    private static JsonElement.ArrayEnumerator Items(JsonElement parent, string name) => parent.GetProperty(name).EnumerateArray();
+
+    private static Dictionary<string, string> Texts(JsonElement parent, string name) =>
+        parent.GetProperty(name).EnumerateObject().ToDictionary(pair => pair.Name, pair => pair.Value.ToString());
+}

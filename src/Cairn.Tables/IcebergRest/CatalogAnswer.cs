@@ -1,0 +1,15 @@
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Cairn.Tables.IcebergRest;
+
+/// <summary>A complete answer of Iceberg's REST catalog: the HTTP status, and JSON or nothing.</summary>
+public sealed record CatalogAnswer(int Status, byte[] Body)
+{
+    internal static CatalogAnswer Empty { get; } = new(204, []);
+
+    public static CatalogAnswer Error(int status, string type, string message) => Of(
+        new JsonObject { ["error"] = new JsonObject { ["message"] = message, ["type"] = type, ["code"] = status } }) with { Status = status };
+
+    internal static CatalogAnswer Of(JsonNode body) => new(200, Encoding.UTF8.GetBytes(body.ToJsonString()));
+}

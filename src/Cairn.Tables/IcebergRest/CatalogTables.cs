@@ -1,0 +1,134 @@
+using System.Text.Json.Nodes;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.IcebergRest;
+
+/// <summary>The catalog's operations on tables. A commit is refused unless Cairn can read its result.</summary>
+internal sealed class CatalogTables(TableCore core, CatalogNamespaces namespaces)
+{
+    public async Task<CatalogAnswer> ListAsync(string space, CancellationToken cancellationToken)
+    {
+        await namespaces.ReadAsync(space, cancellationToken);
+        List<TableState> tables = await core.Names.ListAsync(TableName.CheckNamespace(space), _ => true, cancellationToken);
+        return new CatalogAnswer(200, JsonText.Encode(
+            new { Identifiers = tables.Select(table => new { Namespace = new[] { table.Name.Namespace }, Name = table.Name.Table }) }));
+    }
+
+    public async Task<CatalogAnswer> LoadAsync(TableName name, CatalogRequest request, CancellationToken cancellationToken) =>
+        Describe(await core.Names.ReadAsync(name, cancellationToken), request);
+
+    /// <summary>The catalog chooses the location, whatever the request asks for.</summary>
+    public async Task<CatalogAnswer> CreateAsync(string space, JsonObject body, CatalogRequest request, CancellationToken cancellationToken)
+    {
+        TableName name = TableName.Of(space, body.Text("name"));
+        await namespaces.ReadAsync(space, cancellationToken);
+        string id = core.Parts.NewId();
+        MetadataEdit edit = core.Roots.Begin(id);
+        edit["current-schema-id"] = edit.AddSchema(body.Copy("schema"));
+        edit.AddPartitionSpec(body["partition-spec"] is null ? [] : body.Copy("partition-spec"));
+        edit["default-sort-order-id"] = edit.AddSortOrder(body["write-order"] is null ? [] : body.Copy("write-order"));
+        CatalogUpdates.SetProperties(edit, body.Pairs("properties")!);
+        if ((bool?)body["stage-create"] != true)
+        {
+            return Describe(await CreateAsync(name, id, edit, cancellationToken), request);
+        }
+
+        return await core.Names.FindAsync(name, cancellationToken) is null ? Describe(null, edit.Finish(null), request) : throw Exists(name);
+    }
+
+    public async Task<CatalogAnswer> CommitAsync(TableName name, JsonObject body, CatalogRequest request, CancellationToken cancellationToken)
+    {
+        if (body.Items("requirements").Any(requirement => requirement.Text("type") == "assert-create"))
+        {
+            // The second half of a staged creation. The engine has written its files to the location that the first half gave it.
+            string location = body.Items("updates").FirstOrDefault(update => update.Text("action") == "set-location").Text("location");
+            string id = Guid.ParseExact(location.TrimEnd('/').Split('/')[^1], "D").ToString();
+            MetadataEdit edit = core.Roots.Begin(id);
+            CatalogUpdates.Apply(edit, body, isNew: true);
+            return Describe(await CreateAsync(name, id, edit, cancellationToken), request);
+        }
+
+        TableState table = await core.Names.ReadAsync(name, cancellationToken);
+        return Describe(await core.Roots.CommitAsync(table.Id, ChangeAsync, cancellationToken) ?? table, request);
+
+        async Task<MetadataEdit?> ChangeAsync(TableState state)
+        {
+            MetadataEdit edit = state.IsCalled(name) ? core.Roots.Edit(state) : throw TableNames.NotFound(name);
+            CatalogUpdates.Require(edit, body);
+            CatalogUpdates.Apply(edit, body, isNew: false);
+            await ValidateAsync(state, edit.Preview(), cancellationToken);
+            return edit;
+        }
+    }
+
+    public async Task<CatalogAnswer> DropAsync(TableName name, CatalogRequest request, CancellationToken cancellationToken)
+    {
+        bool purges = "true".Equals(request.Query.GetValueOrDefault("purgeRequested"), StringComparison.OrdinalIgnoreCase);
+        // Maintenance deletes the files of a table that is marked so.
+        await core.Names.DropAsync(name, purges, cancellationToken);
+        return CatalogAnswer.Empty;
+    }
+
+    public async Task<CatalogAnswer> RenameAsync(JsonObject body, CancellationToken cancellationToken)
+    {
+        static TableName NameOf(JsonNode identifier) => TableName.Of(identifier.Namespace(), identifier.Text("name"));
+        (TableName from, TableName to) = (NameOf(body.Field("source")), NameOf(body.Field("destination")));
+        TableState table = await core.Names.ReadAsync(from, cancellationToken);
+        await namespaces.ReadAsync(to.Namespace, cancellationToken);
+        return await core.Names.NameAsync(table.Id, to, undoesDrop: false, cancellationToken) ? CatalogAnswer.Empty : throw Exists(to);
+    }
+
+    private static TableException Exists(TableName name) => new(TableError.Exists, $"The table {name} exists.");
+
+    private static CatalogAnswer Describe(string? location, TableMetadata metadata, CatalogRequest request) => CatalogAnswer.Of(new JsonObject
+    {
+        ["metadata-location"] = location,
+        ["metadata"] = JsonNode.Parse(metadata.Json),
+        ["config"] = IcebergCatalog.StoreSettings(request),
+    });
+
+    private CatalogAnswer Describe(TableState state, CatalogRequest request) =>
+        Describe(core.Roots.AddressOf(state.Root.Metadata), state.Metadata, request);
+
+    private async Task<TableState> CreateAsync(TableName name, string id, MetadataEdit edit, CancellationToken cancellationToken)
+    {
+        await ValidateAsync(null, edit.Preview(), cancellationToken);
+        return await core.Names.FindAsync(name, cancellationToken) is null
+            && await core.Names.CreateAsync(name, id, edit, cancellationToken) is var holder && holder.Id == id
+                ? holder
+                : throw Exists(name);
+    }
+
+    private async Task ValidateAsync(TableState? before, TableMetadata after, CancellationToken cancellationToken)
+    {
+        if (after.Columns.Count is 0 or > TableLimits.Columns + 1
+            || after.Columns.DistinctBy(column => column.Name, StringComparer.OrdinalIgnoreCase).Count() < after.Columns.Count)
+        {
+            throw TableException.Invalid($"A table has 1 to {TableLimits.Columns} columns, whose names differ in more than their case.");
+        }
+
+        if (before is { IsManaged: true } && !(after.IsPartitionedByDay
+            && after.Columns.Where(column => column.IsRequired).ToHashSet().SetEquals([FixedColumns.Id, FixedColumns.Timestamp])
+            && after.Columns.Except(before.Metadata.Columns).All(SchemaPlan.CanBeWritten)))
+        {
+            throw TableException.Invalid("Cairn writes to this table. It keeps id, timestamp and its partitioning by day, and its other "
+                + "columns are optional, named in lower case, and of a type that Cairn writes.");
+        }
+
+        try
+        {
+            foreach (Snapshot snapshot in after.Snapshots.Where(snapshot => before?.Metadata.FindSnapshot(snapshot.Id) is null))
+            {
+                await core.Snapshots.ReadAsync(after, snapshot, cancellationToken);
+            }
+        }
+        catch (Exception failure) when (failure is FileGoneException or TableException { Error: TableError.Damaged })
+        {
+            throw TableException.Invalid(failure.Message);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Cairn.Tables.Catalog;
+
+namespace Cairn.Tables.IcebergRest;
+
+/// <summary>Iceberg's REST catalog, through which other engines find, make and change tables. The caller has checked the rights.</summary>
+public sealed class IcebergCatalog
+{
+    private const string Namespace = "/v1/{prefix}/namespaces/{namespace}";
+
+    private static readonly string[] Endpoints =
+    [
+        "GET /v1/{prefix}/namespaces", "POST /v1/{prefix}/namespaces", $"GET {Namespace}", $"HEAD {Namespace}", $"DELETE {Namespace}",
+        $"POST {Namespace}/properties", $"GET {Namespace}/tables", $"POST {Namespace}/tables", $"GET {Namespace}/tables/{{table}}",
+        $"HEAD {Namespace}/tables/{{table}}", $"POST {Namespace}/tables/{{table}}", $"DELETE {Namespace}/tables/{{table}}",
+        $"POST {Namespace}/tables/{{table}}/metrics", "POST /v1/{prefix}/tables/rename",
+    ];
+
+    private readonly CatalogNamespaces _namespaces;
+    private readonly CatalogTables _tables;
+
+    internal IcebergCatalog(TableCore core)
+    {
+        _namespaces = new CatalogNamespaces(core);
+        _tables = new CatalogTables(core, _namespaces);
+    }
+
+    public async Task<CatalogAnswer> AnswerAsync(CatalogRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            CatalogAnswer answer = await RouteAsync(request, cancellationToken);
+            return request.Method == "HEAD" ? CatalogAnswer.Empty : answer;
+        }
+        catch (TableException failure)
+        {
+            // Engines repeat a commit after 409, and delete its files after any answer that is not about an unknown state.
+            (int status, string type) = failure.Error switch
+            {
+                TableError.Invalid => (400, "BadRequestException"),
+                TableError.NotFound when request.Path is [_, _, "tables", _, ..] or ["tables", ..] => (404, "NoSuchTableException"),
+                TableError.NotFound => (404, "NoSuchNamespaceException"),
+                TableError.Exists => (409, "AlreadyExistsException"),
+                TableError.Conflict when request.Path is ["namespaces", _] => (409, "NamespaceNotEmptyException"),
+                TableError.Conflict or TableError.Busy => (409, "CommitFailedException"),
+                _ => (500, request.Method == "POST" ? "CommitStateUnknownException" : "InternalServerError"),
+            };
+            return CatalogAnswer.Error(status, type, failure.Message);
+        }
+        catch (Exception failure) when (JsonText.IsMalformed(failure))
+        {
+            return CatalogAnswer.Error(400, "BadRequestException", $"The request does not have the form of the specification: {failure.Message}");
+        }
+    }
+
+    /// <summary>The slash at the end keeps ClickHouse from doubling the path.</summary>
+    internal static JsonObject StoreSettings(CatalogRequest request) => request.StoreEndpoint is { } endpoint
+        ? new() { ["s3.endpoint"] = endpoint.TrimEnd('/') + "/", ["s3.path-style-access"] = "true" }
+        : [];
+
+    private Task<CatalogAnswer> RouteAsync(CatalogRequest request, CancellationToken cancellationToken)
+    {
+        JsonObject Body() => JsonNode.Parse(request.Body.Span)?.AsObject() ?? throw new JsonException("The body is null.");
+        return (request.Method == "HEAD" ? "GET" : request.Method, request.Path) switch
+        {
+            ("GET", ["config"]) => Task.FromResult(CatalogAnswer.Of(new JsonObject
+            {
+                ["defaults"] = StoreSettings(request),
+                ["overrides"] = new JsonObject(),
+                ["endpoints"] = new JsonArray([.. Endpoints.Select(endpoint => (JsonNode)endpoint)]),
+            })),
+            ("GET", ["namespaces"]) => _namespaces.ListAsync(request.Query.GetValueOrDefault("parent"), cancellationToken),
+            ("POST", ["namespaces"]) => _namespaces.CreateAsync(Body(), cancellationToken),
+            ("GET", ["namespaces", var space]) => _namespaces.LoadAsync(space, cancellationToken),
+            ("DELETE", ["namespaces", var space]) => _namespaces.DropAsync(space, cancellationToken),
+            ("POST", ["namespaces", var space, "properties"]) => _namespaces.ChangeAsync(space, Body(), cancellationToken),
+            ("GET", ["namespaces", var space, "tables"]) => _tables.ListAsync(space, cancellationToken),
+            ("POST", ["namespaces", var space, "tables"]) => _tables.CreateAsync(space, Body(), request, cancellationToken),
+            ("GET", ["namespaces", var space, "tables", var table]) => _tables.LoadAsync(TableName.Of(space, table), request, cancellationToken),
+            ("POST", ["namespaces", var space, "tables", var table]) =>
+                _tables.CommitAsync(TableName.Of(space, table), Body(), request, cancellationToken),
+            ("DELETE", ["namespaces", var space, "tables", var table]) => _tables.DropAsync(TableName.Of(space, table), request, cancellationToken),
+            ("POST", ["namespaces", _, "tables", _, "metrics"]) => Task.FromResult(CatalogAnswer.Empty),
+            ("POST", ["tables", "rename"]) => _tables.RenameAsync(Body(), cancellationToken),
+            _ => Task.FromResult(CatalogAnswer.Error(
+                501, "UnsupportedOperationException", "NotImplemented: this catalog has only the endpoints that GET v1/config lists.")),
+        };
+    }
+}

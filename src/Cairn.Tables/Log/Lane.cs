@@ -1,0 +1,98 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+using Cairn.Tables.Writing;
+
+namespace Cairn.Tables.Log;
+
+/// <summary>Writes one node's rows for one table as numbered log objects. Rows that arrive during a put share the next one.</summary>
+/// <remarks>
+/// Invariants: one number is under way at a time, and the next is used only after it is durable, so a lane has no gaps. If the
+/// outcome of a put stays unknown, the lane goes on under a new name.
+/// </remarks>
+internal sealed class Lane(TableCore core, string tableId)
+{
+    private const int ObjectBytes = 8 << 20;
+
+    // Every object costs a put, a delete, and a read on each node that answers queries. This bounds their number under load.
+    private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(3);
+
+    private readonly Lock _gate = new();
+    private readonly Queue<(RowBatch Batch, TaskCompletionSource<TableState?> Done)> _waiting = new();
+    private LogEntry? _last;
+    private long _written;
+    private bool _isWriting;
+
+    /// <summary>Completes when the rows are durable.</summary>
+    /// <returns>The table as it was at some moment during the call; null if it has no root.</returns>
+    public Task<TableState?> AppendAsync(RowBatch batch)
+    {
+        TaskCompletionSource<TableState?> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        bool starts;
+        lock (_gate)
+        {
+            _waiting.Enqueue((batch, done));
+            (starts, _isWriting) = (!_isWriting, true);
+        }
+
+        if (starts)
+        {
+            core.Parts.Work.Start(WriteAllAsync);
+        }
+
+        return done.Task;
+    }
+
+    private async Task WriteAllAsync()
+    {
+        while (TakeGroup() is { Count: > 0 } group)
+        {
+            long began = core.Time.GetTimestamp();
+            try
+            {
+                // The root is read beside the put, to notice that another node has dropped the table.
+                Task<TableState?> state = core.Roots.ReadAsync(tableId, CancellationToken.None);
+                await Task.WhenAll(PutAsync([.. group.Select(waiter => waiter.Batch)]), state);
+                TableState? seen = await state;
+                group.ForEach(waiter => waiter.Done.SetResult(seen));
+            }
+            catch (Exception failure)
+            {
+                group.ForEach(waiter => waiter.Done.SetException(failure));
+            }
+
+            if (Spacing - core.Time.GetElapsedTime(began) is { TotalMilliseconds: >= 1 } rest)
+            {
+                await Task.Delay(rest, core.Time);
+            }
+        }
+    }
+
+    private List<(RowBatch Batch, TaskCompletionSource<TableState?> Done)> TakeGroup()
+    {
+        List<(RowBatch, TaskCompletionSource<TableState?>)> group = [];
+        lock (_gate)
+        {
+            for (int size = 0; size < ObjectBytes && _waiting.TryDequeue(out var waiter); size += waiter.Batch.Lines.Length)
+            {
+                group.Add(waiter);
+            }
+
+            _isWriting = group.Count > 0;
+        }
+
+        return group;
+    }
+
+    private async Task PutAsync(RowBatch[] batches)
+    {
+        LogEntry entry = _last is { } last ? last with { Number = last.Number + 1 } : new(tableId, LogEntry.NodePrefix + core.Parts.NewId(), 1);
+        _last = null;
+        _written = Math.Max(_written + 1, TimeText.ToMicroseconds(core.Time.GetUtcNow()));
+        LogObject item = LogObject.Encode(entry.Key, batches, _written);
+        // Nobody else writes to this lane, so an object that exists is from an earlier try.
+        await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, CancellationToken.None);
+        core.Log.Remember(item);
+        _last = entry;
+    }
+}

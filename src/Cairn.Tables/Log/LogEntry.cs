@@ -1,0 +1,22 @@
+using System.Globalization;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Log;
+
+/// <summary>A log object as a listing names it.</summary>
+internal sealed record LogEntry(string TableId, string Lane, long Number, long SizeBytes = 0)
+{
+    public const string ProducerPrefix = "p-";
+    public const string NodePrefix = "n-";
+
+    public string Key => string.Create(CultureInfo.InvariantCulture, $"{StoreKeys.LogOf(TableId)}{Lane}/{Number:D12}");
+
+    /// <summary>Leaves out objects that are no log objects by their names.</summary>
+    public static List<LogEntry> Parse(IEnumerable<ListedObject> listed) =>
+    [
+        .. listed.Select(item => item.Key[StoreKeys.Log.Length..].Split('/') is [var table, var lane, { Length: 12 } number]
+            && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long parsed)
+                ? new LogEntry(table, lane, parsed, item.SizeBytes)
+                : null).OfType<LogEntry>(),
+    ];
+}

@@ -1,0 +1,17 @@
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Log;
+
+/// <summary>The first line of a log object. Times are microseconds since 1970.</summary>
+/// <param name="Format">1.</param>
+/// <param name="Rows">The number of lines that follow.</param>
+/// <param name="SizeBytes">Their size.</param>
+/// <param name="Written">When the node wrote the object. It orders the rows of different lanes.</param>
+/// <param name="Oldest">The least timestamp of a row.</param>
+/// <param name="Newest">The greatest.</param>
+/// <param name="Kinds">The columns that the rows have, beside id and timestamp, in the order of their first appearance.</param>
+internal sealed record LogHeader(
+    int Format, int Rows, int SizeBytes, long Written, long Oldest, long Newest, IReadOnlyDictionary<string, ValueKinds> Kinds)
+{
+    public const int CurrentFormat = 1;
+}

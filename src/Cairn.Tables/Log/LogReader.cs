@@ -1,0 +1,68 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Log;
+
+/// <summary>Reads a table together with its log, so that each acknowledged row is in exactly one of them.</summary>
+/// <remarks>
+/// Invariant: the log is listed first and the root is read after. A row that was acknowledged before the listing is in it, or was
+/// folded and removed before it; then the later root has it. The root also says which listed objects are in the files already.
+/// In the other order a fold between the two reads would hide its rows.
+/// </remarks>
+internal sealed class LogReader(ITableStore store, TableNames names, TableRoots roots)
+{
+    private const long CacheBytes = 128 << 20;
+    private const int ColumnBytes = 80;
+
+    private readonly LruCache<LogObject> _objects = new(CacheBytes);
+
+    public async Task<TableView> ReadAsync(TableName name, CancellationToken cancellationToken)
+    {
+        for (string? id = names.FindCachedId(name); ; id = null)
+        {
+            id ??= (await names.ReadAsync(name, cancellationToken)).Id;
+            if (await FindAsync(id, cancellationToken) is { } view && view.State.IsCalled(name))
+            {
+                return view;
+            }
+        }
+    }
+
+    /// <summary>Null: the table has no root.</summary>
+    public async Task<TableView?> FindAsync(string id, CancellationToken cancellationToken)
+    {
+        for (IEnumerable<LogEntry> confirmed = []; ;)
+        {
+            List<LogEntry> listed = LogEntry.Parse(await store.ListAllAsync(StoreKeys.LogOf(id), cancellationToken));
+            if (await roots.ReadAsync(id, cancellationToken) is not { } state)
+            {
+                return null;
+            }
+
+            // What precedes an object of one listing was put before it, so the next listing has it unless it is folded.
+            TableView view = new(state, listed);
+            if (!view.LateStarts.Except(confirmed).Any())
+            {
+                return view;
+            }
+
+            confirmed = view.LateStarts;
+        }
+    }
+
+    /// <exception cref="FileGoneException">An object was folded in the meantime.</exception>
+    public Task<List<LogObject>> LoadAsync(IEnumerable<LogEntry> entries, CancellationToken cancellationToken) =>
+        StoreCalls.MapAsync(entries.Select(entry => entry.Key), async key => _objects.Find(key)
+            ?? Remember(LogObject.Decode(key, (await store.ReadAsync(key, cancellationToken) ?? throw new FileGoneException(key)).Content)));
+
+    public LogObject Remember(LogObject item) => _objects.Put(item.Key, item, item.Content.Length + (item.Header.Kinds.Count * ColumnBytes));
+
+    /// <summary>Removes objects whose rows are in the files.</summary>
+    public Task RemoveAsync(IEnumerable<LogEntry> folded, CancellationToken cancellationToken)
+    {
+        string[] keys = [.. folded.Select(entry => entry.Key)];
+        Array.ForEach(keys, _objects.Remove);
+        return roots.TidyAsync(keys, cancellationToken);
+    }
+}

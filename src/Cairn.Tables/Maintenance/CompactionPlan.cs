@@ -1,0 +1,40 @@
+using Cairn.Tables.Engine;
+
+namespace Cairn.Tables.Maintenance;
+
+/// <summary>Chooses files to rewrite as one: many small files of a day, or a file of which many rows are deleted.</summary>
+internal static class CompactionPlan
+{
+    private const long SmallBytes = 64 << 20;
+    private const long TargetBytes = 256 << 20;
+    private const int LeastFiles = 8;
+    private const int MostFiles = 500;
+
+    // Deleting one row in a hundred doubles the processor time of a scan.
+    private const int RowsPerDelete = 100;
+
+    public static IEnumerable<IReadOnlyList<ScanFile>> Choose(IReadOnlyList<ScanFile> files, int today)
+    {
+        HashSet<ScanFile> merged = [];
+        // While a day is open, only files of about the same size are merged, so that no row is rewritten more than a few times.
+        foreach (IEnumerable<ScanFile> similar in files.Where(scan => scan.File.SizeBytes < SmallBytes).GroupBy(scan =>
+            (scan.File.Day, scan.File.Day < today ? 0 : (int)Math.Log(Math.Max(1, scan.File.SizeBytes >> 17), LeastFiles))))
+        {
+            long size = 0;
+            ScanFile[] group = [.. similar.Take(MostFiles).TakeWhile(scan => (size += scan.File.SizeBytes) <= TargetBytes)];
+            if (similar.Count() >= LeastFiles)
+            {
+                merged.UnionWith(group);
+                yield return group;
+            }
+        }
+
+        foreach (ScanFile scan in files.Where(scan => !merged.Contains(scan) && scan.Deletes.Count > 0))
+        {
+            if (scan.Deletes.Count >= LeastFiles || scan.Deletes.Sum(file => file.Rows) * RowsPerDelete >= scan.File.Rows)
+            {
+                yield return [scan];
+            }
+        }
+    }
+}

@@ -1,0 +1,133 @@
+using Cairn.Tables.Backups;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Nodes;
+using Cairn.Tables.Queries;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Maintenance;
+
+/// <summary>Looks after the tables that this node owns: retention, compaction, expiry, orphans, and tables that were dropped.</summary>
+internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, TableBackups backups)
+{
+    // One table must not keep the others waiting.
+    private const long BytesPerRound = 2L << 30;
+
+    private readonly OrphanSweep _orphans = new(core);
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlySet<string> backupTags = await backups.ListTagsAsync(cancellationToken);
+        foreach (ListedObject root in await core.Store.ListAllAsync(StoreKeys.Roots, cancellationToken))
+        {
+            string id = root.Key[StoreKeys.Roots.Length..];
+            try
+            {
+                if (nodes.Owns(id) && await core.Roots.ReadAsync(id, cancellationToken) is { } state)
+                {
+                    await (state.Dropped is null ? KeepAsync(state, backupTags, cancellationToken) : PurgeIfDueAsync(state, cancellationToken));
+                }
+            }
+            catch (Exception failure) when (failure is not OperationCanceledException)
+            {
+                core.Events.OnFailed($"Maintenance of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
+            }
+        }
+
+        if (nodes.Owns(StoreKeys.Results))
+        {
+            List<ListedObject> results = await core.Store.ListAllAsync(StoreKeys.Results, cancellationToken);
+            await core.Store.DeleteAllAsync(
+                results.Where(item => core.Time.GetUtcNow() - item.Modified > ResultPages.Life).Select(item => item.Key), cancellationToken);
+        }
+    }
+
+    /// <returns>The number of files that were replaced.</returns>
+    public async Task<int> CompactAsync(TableState state, CancellationToken cancellationToken)
+    {
+        (long room, int replaced) = (BytesPerRound, 0);
+        SnapshotFiles files = await core.ReadFilesAsync(state, cancellationToken);
+        foreach (IReadOnlyList<ScanFile> group in CompactionPlan.Choose(files.Scans, TimeText.ToDay(core.Time.GetUtcNow()))
+            .TakeWhile(_ => room > 0))
+        {
+            room -= group.Sum(scan => scan.File.SizeBytes);
+            IReadOnlyList<DataFile> written = await core.Parts.Engine.WriteAsync(
+                new WriteJob(new TableScan(state.Id, state.Metadata.Columns, group, [], false), state.Target, []), cancellationToken);
+            if (await core.CommitFilesAsync(state, new FileChange("replace", written, group), core.Roots.Edit, cancellationToken) is not null)
+            {
+                replaced += group.Count;
+                core.Events.OnNoted($"Compacted {group.Count} files of the table {state.Name} into {written.Count}.");
+            }
+        }
+
+        return replaced;
+    }
+
+    private async Task KeepAsync(TableState state, IReadOnlySet<string> backupTags, CancellationToken cancellationToken)
+    {
+        await core.Roots.EditAsync(state.Id, newest => Expire(newest, backupTags), cancellationToken);
+        if (!state.IsManaged)
+        {
+            return;
+        }
+
+        state = await RetainAsync(state, cancellationToken) ?? state;
+        if (await _orphans.RunIfDueAsync(state.Id, cancellationToken) is > 0 and var deleted)
+        {
+            core.Events.OnNoted($"Deleted {deleted} files that the table {state.Name} no longer needs.");
+        }
+
+        await CompactAsync(state, cancellationToken);
+    }
+
+    /// <summary>Drops the days that lie wholly before the time of retention.</summary>
+    private async Task<TableState?> RetainAsync(TableState state, CancellationToken cancellationToken)
+    {
+        int days = state.Settings.RetentionDays, firstDay = TimeText.ToDay(core.Time.GetUtcNow()) - days;
+        ScanFile[] old = days == 0 ? [] : [.. (await core.ReadFilesAsync(state, cancellationToken)).Scans.Where(scan => scan.File.Day < firstDay)];
+        TableState? retained = old.Length == 0 ? null : await core.CommitFilesAsync(
+            state,
+            new FileChange("delete", [], old),
+            newest => newest.Settings.RetentionDays == days ? core.Roots.Edit(newest) : null,
+            cancellationToken);
+        if (retained is not null)
+        {
+            core.Events.OnNoted($"Dropped {old.Length} files of the table {state.Name} that are older than {days} days.");
+        }
+
+        return retained;
+    }
+
+    /// <summary>Removes the tags of backups that are gone. Snapshots of other engines' tables are theirs to expire.</summary>
+    private MetadataEdit? Expire(TableState state, IReadOnlySet<string> backupTags)
+    {
+        DateTimeOffset now = core.Time.GetUtcNow();
+        string[] stale = [.. state.Metadata.Refs.Keys.Where(tag => BackupName.IsSettledTag(tag, now) && !backupTags.Contains(tag))];
+        HashSet<long> expired = !state.IsManaged ? []
+            : ExpiryPlan.Choose(state.Metadata.Snapshots, state.Metadata.Refs.ExceptBy(stale, tag => tag.Key).Select(tag => tag.Value), now);
+        if (stale.Length + expired.Count == 0)
+        {
+            return null;
+        }
+
+        MetadataEdit edit = core.Roots.Edit(state);
+        Array.ForEach(stale, tag => edit.SetRef(tag, null));
+        edit.RemoveSnapshots(expired);
+        return edit;
+    }
+
+    private async Task PurgeIfDueAsync(TableState state, CancellationToken cancellationToken)
+    {
+        DateTimeOffset limit = core.Time.GetUtcNow().AddDays(-core.Parts.Options.BackupRetentionDays);
+        TableState? purged = state.IsPurged ? state : await core.Roots.EditAsync(
+            state.Id,
+            newest => newest.Dropped < limit ? core.Roots.Edit(newest).SetProperty(TableProperties.Purged, "true") : null,
+            cancellationToken);
+        if (purged is { IsPurged: true } && await Purge.RunAsync(core.Store, purged, cancellationToken) is > 0 and var deleted)
+        {
+            core.Events.OnNoted($"Deleted {deleted} files of the dropped table {state.Name}.");
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Queries;
+
+/// <summary>Leaves out files whose bounds show that no row meets a condition. In any doubt a file stays.</summary>
+/// <remarks>Floating-point columns are not looked at: SQL puts NaN above all numbers, and bounds leave it out.</remarks>
+internal static class FileFilter
+{
+    public static IReadOnlyList<ScanFile> Apply(
+        IReadOnlyList<ScanFile> files, IReadOnlyList<Column> columns, IEnumerable<ColumnCondition> conditions)
+    {
+        foreach (ColumnCondition condition in conditions)
+        {
+            if (columns.FirstOrDefault(column => column.Name.Equals(condition.Column, StringComparison.OrdinalIgnoreCase)) is { } column
+                && FindComparison(column.Type, condition) is { } compare)
+            {
+                // Bounds that equal the constant always keep their file.
+                files = [.. files.Where(scan =>
+                    !(condition.Operator is "=" or "<" or "<=" && compare(scan.File.LowerBounds.GetValueOrDefault(column.Id)) > 0)
+                    && !(condition.Operator is "=" or ">" or ">=" && compare(scan.File.UpperBounds.GetValueOrDefault(column.Id)) < 0))];
+            }
+        }
+
+        return files;
+    }
+
+    /// <summary>Puts the values of parameters into the conditions that name them.</summary>
+    public static IEnumerable<ColumnCondition> Bind(IEnumerable<ColumnCondition> conditions, IReadOnlyList<JsonElement> parameters) =>
+        conditions.Select(condition => condition.Kind == "parameter"
+            && int.TryParse(condition.Value, CultureInfo.InvariantCulture, out int number)
+            && parameters.ElementAtOrDefault(number - 1) is { ValueKind: JsonValueKind.String or JsonValueKind.Number } value
+                ? condition with { Kind = value.ValueKind == JsonValueKind.String ? "text" : "number", Value = value.ToString() }
+                : condition);
+
+    /// <summary>A bound of a whole number or a time. A column that was widened has bounds of both sizes.</summary>
+    public static long? ReadWhole(byte[]? bound) => bound?.Length switch
+    {
+        sizeof(int) => BinaryPrimitives.ReadInt32LittleEndian(bound),
+        sizeof(long) => BinaryPrimitives.ReadInt64LittleEndian(bound),
+        _ => null,
+    };
+
+    /// <summary>Compares a bound with the constant; null where there is no bound.</summary>
+    private static Func<byte[]?, int?>? FindComparison(string type, ColumnCondition condition)
+    {
+        if ((type, condition.Kind) is ("string", "text"))
+        {
+            byte[] text = Encoding.UTF8.GetBytes(condition.Value);
+            return bound => bound?.AsSpan().SequenceCompareTo(text);
+        }
+
+        // SQL treats a zone in the text differently for each type, and may round what is finer than a microsecond.
+        (long Value, long Margin)? constant = (type, condition.Kind) switch
+        {
+            ("int" or "long", "number") when long.TryParse(condition.Value, CultureInfo.InvariantCulture, out long whole) => (whole, 0),
+            ("timestamp" or "timestamptz", "text" or "time") when TimeText.TryParse(condition.Value, out DateTimeOffset time)
+                && time.Offset == TimeSpan.Zero => (TimeText.ToMicroseconds(time), condition.Value.Contains('.') ? 1 : 0),
+            _ => null,
+        };
+        return constant is var (value, margin)
+            ? bound => ReadWhole(bound) is { } known ? (known > value + margin ? 1 : known < value - margin ? -1 : 0) : null
+            : null;
+    }
+}

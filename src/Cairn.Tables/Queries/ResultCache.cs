@@ -1,0 +1,54 @@
+using System.Security.Cryptography;
+using Cairn.Tables.Log;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Queries;
+
+/// <summary>Keeps first pages. A key holds the state of every table that was read, so an answer is never stale unless it may be.</summary>
+internal sealed class ResultCache(TableServiceParts parts)
+{
+    private const long CapacityBytes = 64 << 20;
+    private const int RowBytes = 48;
+
+    // A quicker query is not worth a put.
+    private static readonly TimeSpan SharedFrom = TimeSpan.FromMilliseconds(100);
+
+    private readonly LruCache<ResultPiece> _pages = new(CapacityBytes);
+
+    /// <summary>Without views it is the key for callers that allow an old answer.</summary>
+    public static string KeyOf(QueryRequest request, IEnumerable<TableView> views) => Convert.ToHexStringLower(SHA256.HashData(
+        JsonText.Encode<object[]>([request.Sql, request.Limit, request.Parameters, views.Select(view => view.Fingerprint)])));
+
+    public ResultPiece? Find(string key, TimeSpan maxAge) => IsFresh(_pages.Find(key), maxAge);
+
+    public async Task<ResultPiece?> FindAsync(string key, CancellationToken cancellationToken) => Find(key, TimeSpan.MaxValue)
+        ?? (parts.Options is { IsResultCacheEnabled: true, IsResultCacheShared: true }
+            && await parts.Store.ReadAsync(StoreKeys.Results + key, cancellationToken) is { } stored
+                ? IsFresh(Put(key, ResultPiece.Decode(stored.Content)), TimeSpan.MaxValue)
+                : null);
+
+    public ResultPiece Put(string key, ResultPiece page) =>
+        parts.Options.IsResultCacheEnabled ? _pages.Put(key, page, page.Rows.Sum(row => (long)row.Length + RowBytes)) : page;
+
+    public async Task PutAsync(string key, ResultPiece page, TimeSpan cost, CancellationToken cancellationToken)
+    {
+        Put(key, page);
+        try
+        {
+            if (parts.Options is { IsResultCacheEnabled: true, IsResultCacheShared: true } && cost >= SharedFrom)
+            {
+                await parts.Store.PutAsync(StoreKeys.Results + key, page.Encode(), PutCondition.None, cancellationToken);
+            }
+        }
+        catch (TableException failure) when (failure.Error == TableError.Unavailable)
+        {
+            // A store that takes no writes still answers queries; other nodes compute the result themselves.
+        }
+    }
+
+    /// <summary>A page with a cursor has to leave its reader time for the rest.</summary>
+    private ResultPiece? IsFresh(ResultPiece? page, TimeSpan maxAge) => page is not null && parts.Time.GetUtcNow() - page.Made is var age
+        && age < maxAge && age < parts.Options.ResultCacheLife && (page.Next is null || age < ResultPages.Life / 4)
+            ? page
+            : null;
+}

@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace Cairn.Tables.Schemas;
+
+/// <summary>The Iceberg types that rows can be written to, and how one is chosen for a new column.</summary>
+public static partial class ColumnTypes
+{
+    private const int MaxPrecision = 38;
+    private const long LargestExactDouble = 1L << 53;
+
+    /// <summary>Checks a declared type, and returns Iceberg's spelling of it.</summary>
+    public static string Normalize(string type) => Find(type) ?? throw TableException.Invalid(
+        $"The type '{type}' is unknown. Use boolean, int, long, float, double, decimal(P,S) with P up to 38, string, date, timestamp, "
+        + "timestamptz, uuid or binary. Objects and lists are kept as JSON in a string.");
+
+    public static string? Find(string type) => type.Trim().ToLowerInvariant() switch
+    {
+        "bool" or "boolean" => "boolean",
+        "int" or "integer" => "int",
+        "long" or "bigint" => "long",
+        "string" or "text" or "varchar" or "json" => "string",
+        ("float" or "double" or "date" or "timestamp" or "timestamptz" or "uuid" or "binary") and var same => same,
+        var other when FindDecimal(other) is var (precision, scale) => $"decimal({precision}, {scale})",
+        _ => null,
+    };
+
+    public static (int Precision, int Scale)? FindDecimal(string type) =>
+        DecimalType().Match(type) is { Success: true } match
+        && int.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture) is > 0 and <= MaxPrecision and var precision
+        && int.Parse(match.Groups[2].ValueSpan, CultureInfo.InvariantCulture) is var scale && scale <= precision
+            ? (precision, scale)
+            : null;
+
+    /// <summary>Whether files of the one type can be read as the other.</summary>
+    internal static bool CanWiden(string from, string to) => (from, to) is ("int", "long") or ("float", "double")
+        || (FindDecimal(from) is { } narrow && FindDecimal(to) is { } wide && wide.Scale == narrow.Scale && wide.Precision >= narrow.Precision);
+
+    /// <summary>The type that holds all of these values without loss.</summary>
+    internal static string Infer(ValueKinds kinds) =>
+        FitsAsItIs("boolean", kinds) ? "boolean" : FitsAsItIs("double", kinds) ? "double" : FitsAsItIs("long", kinds) ? "long" : "string";
+
+    /// <summary>Whether the worker can read such values into the type straight from the log.</summary>
+    internal static bool FitsAsItIs(string type, ValueKinds kinds) => (kinds & ~(type switch
+    {
+        "boolean" => ValueKinds.Boolean,
+        "double" => ValueKinds.Whole | ValueKinds.Fraction,
+        "long" => ValueKinds.Whole | ValueKinds.Long,
+        "string" => ValueKinds.Text | ValueKinds.Nested,
+        _ => ValueKinds.None,
+    })) == 0;
+
+    /// <summary>The kind of the value that begins at the reader's token.</summary>
+    internal static ValueKinds KindOf(ref Utf8JsonReader value) => value.TokenType switch
+    {
+        JsonTokenType.Null => ValueKinds.None,
+        JsonTokenType.True or JsonTokenType.False => ValueKinds.Boolean,
+        JsonTokenType.String => ValueKinds.Text,
+        JsonTokenType.Number when value.ValueSpan.IndexOfAny(".eE"u8) >= 0 =>
+            value.TryGetDouble(out double number) && double.IsFinite(number) ? ValueKinds.Fraction : ValueKinds.Huge,
+        JsonTokenType.Number => !value.TryGetInt64(out long whole) ? ValueKinds.Huge
+            : whole is >= -LargestExactDouble and <= LargestExactDouble ? ValueKinds.Whole
+            : ValueKinds.Long,
+        _ => ValueKinds.Nested,
+    };
+
+    [GeneratedRegex(@"^decimal\( *([0-9]{1,2}) *, *([0-9]{1,2}) *\)\z")]
+    private static partial Regex DecimalType();
+}

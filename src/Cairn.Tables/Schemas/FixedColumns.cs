@@ -1,0 +1,15 @@
+namespace Cairn.Tables.Schemas;
+
+/// <summary>The columns that Cairn itself gives a table.</summary>
+public static class FixedColumns
+{
+    /// <summary>The name of the column for values that do not fit their own: a JSON object. It is added with the first of them.</summary>
+    public const string Rest = "_rest";
+
+    public static Column Id { get; } = new(1, "id", "string", IsRequired: true);
+
+    public static Column Timestamp { get; } = new(2, "timestamp", "timestamptz", IsRequired: true);
+
+    /// <summary>Whether a payload cannot have a column of this name. DuckDB uses the last two to say where a row lies.</summary>
+    public static bool IsReserved(string name) => name is "id" or "timestamp" or Rest or "file_index" or "file_row_number";
+}

@@ -1,0 +1,23 @@
+namespace Cairn.Tables.Schemas;
+
+/// <summary>The kinds of JSON values that a column has been given. The numbers are stored in log objects.</summary>
+[Flags]
+internal enum ValueKinds
+{
+    None = 0,
+    Boolean = 1,
+
+    /// <summary>A whole number that a double holds exactly.</summary>
+    Whole = 2,
+
+    /// <summary>A whole number that only a long holds exactly.</summary>
+    Long = 4,
+    Fraction = 8,
+
+    /// <summary>A number that neither holds.</summary>
+    Huge = 16,
+    Text = 32,
+
+    /// <summary>An object or a list.</summary>
+    Nested = 64,
+}

@@ -1,0 +1,74 @@
+using System.Buffers.Binary;
+
+namespace Cairn.Tables.Storage;
+
+/// <summary>What is built from several calls of the store.</summary>
+internal static class StoreCalls
+{
+    private const int CallsAtOnce = 16;
+    private const int PutTries = 4;
+
+    public static async Task<List<ListedObject>> ListAllAsync(this ITableStore store, string prefix, CancellationToken cancellationToken)
+    {
+        List<ListedObject> all = [];
+        for (bool hasMore = true; hasMore;)
+        {
+            StorePage page = await store.ListAsync(prefix, all.Count == 0 ? "" : all[^1].Key, cancellationToken);
+            all.AddRange(page.Objects);
+            hasMore = page.HasMore && page.Objects.Count > 0;
+        }
+
+        return all;
+    }
+
+    public static Task DeleteAllAsync(this ITableStore store, IEnumerable<string> keys, CancellationToken cancellationToken) =>
+        MapAsync(keys, async key =>
+        {
+            await store.DeleteAsync(key, cancellationToken);
+            return key;
+        });
+
+    /// <summary>Makes a call for each item, a bounded number at once, and keeps their order.</summary>
+    public static async Task<List<TResult>> MapAsync<TItem, TResult>(IEnumerable<TItem> items, Func<TItem, Task<TResult>> call)
+    {
+        List<TResult> results = [];
+        foreach (TItem[] chunk in items.Chunk(CallsAtOnce))
+        {
+            results.AddRange(await Task.WhenAll(chunk.Select(call)));
+        }
+
+        return results;
+    }
+
+    /// <summary>Repeats a put whose outcome is unknown. Null can therefore also mean that an earlier try has succeeded.</summary>
+    public static async Task<string?> PutPatientlyAsync(
+        this TableServiceParts parts, string key, byte[] content, PutCondition condition, CancellationToken cancellationToken)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await parts.Store.PutAsync(key, content, condition, cancellationToken);
+            }
+            catch (TableException failure) when (failure.Error == TableError.Unavailable && attempt < PutTries)
+            {
+                await parts.BackOffAsync(attempt + 3, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Waits for a random time that doubles with each attempt, up to a second, so that rivals fall out of step.</summary>
+    public static Task BackOffAsync(this TableServiceParts parts, int attempt, CancellationToken cancellationToken) => Task.Delay(
+        TimeSpan.FromMilliseconds(1 + (long)(parts.Entropy.NextUInt64() % (8UL << Math.Min(attempt, 7)))), parts.Time, cancellationToken);
+
+    /// <summary>A UUID of version 7, which sorts by time.</summary>
+    public static string NewId(this TableServiceParts parts)
+    {
+        Span<byte> bytes = stackalloc byte[16];
+        BinaryPrimitives.WriteInt64BigEndian(bytes, parts.Time.GetUtcNow().ToUnixTimeMilliseconds() << 16);
+        parts.Entropy.Fill(bytes[6..]);
+        bytes[6] = (byte)(0x70 | (bytes[6] & 0x0F));
+        bytes[8] = (byte)(0x80 | (bytes[8] & 0x3F));
+        return new Guid(bytes, bigEndian: true).ToString();
+    }
+}

@@ -1,0 +1,31 @@
+namespace Cairn.Tables;
+
+/// <summary>The limits that users can meet. docs/tables/promise.md lists them.</summary>
+public static class TableLimits
+{
+    public const int BatchRows = 10_000;
+    public const int PageRows = 10_000;
+    public const int Columns = 1_000;
+    public const int IdLength = 255;
+
+    /// <summary>Escaping can make a row six times as long, and the worker reads lines of up to 16 MiB.</summary>
+    public const int RowBytes = 2 << 20;
+
+    public const int StatementLength = 100_000;
+
+    /// <summary>Every query reads the whole log, so writers are refused when folding cannot keep up.</summary>
+    public const long LogBytes = 256L << 20;
+
+    public const int LogObjects = 50_000;
+
+    /// <summary>Each lane is an entry in the table's metadata.</summary>
+    public const int Lanes = 10_000;
+
+    /// <summary>A paged result is computed once and kept in the store.</summary>
+    public const int PagedRows = 100_000;
+
+    public const int PagedBytes = 64 << 20;
+
+    /// <summary>Leaves room for escaping within the 4 MiB of a gRPC message.</summary>
+    public const int PageBytes = 2 << 20;
+}

@@ -1,0 +1,94 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Folding;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Writing;
+
+/// <summary>Loads any number of rows straight into Parquet files, past the log. One commit makes all of them visible.</summary>
+public sealed class TableLoads
+{
+    // The types of new columns are chosen over the first piece, and a piece is held in memory.
+    private const int PieceBytes = 48 << 20;
+    private const int MisfitsNamed = 20;
+
+    private readonly TableCore _core;
+    private readonly Folder _folder;
+    private readonly RowIds _ids;
+
+    internal TableLoads(TableCore core, Folder folder, RowIds ids) => (_core, _folder, _ids) = (core, folder, ids);
+
+    /// <summary>Loads all rows or none. The table and its new columns are made first, and stay if the load fails later.</summary>
+    /// <param name="table">The table.</param>
+    /// <param name="columns">Types for columns that the table does not have yet. The others are chosen by their values.</param>
+    /// <param name="rows">If a row is refused, the exception is thrown before the next one is asked for.</param>
+    /// <param name="cancellationToken">The rows may or may not be loaded.</param>
+    public async Task<LoadReceipt> LoadAsync(
+        string table, IReadOnlyList<ColumnDeclaration> columns, IAsyncEnumerable<RowInput> rows, CancellationToken cancellationToken)
+    {
+        TableState planned = await PrepareAsync(TableName.Parse(table), columns, cancellationToken), state = planned;
+        List<DataFile> files = [];
+        List<RowProblem> misfits = [];
+        (long count, long misfitCount, DateTimeOffset now) = (0, 0, _core.Time.GetUtcNow());
+        RowBatch piece = new(state, _ids);
+        await foreach (RowInput row in rows.WithCancellation(cancellationToken))
+        {
+            if (piece.Add(row, now).Misfit is { } misfit && ++misfitCount <= MisfitsNamed)
+            {
+                misfits.Add(new RowProblem(count, misfit));
+            }
+
+            count++;
+            if (piece.Lines.Length >= PieceBytes)
+            {
+                state = await WritePieceAsync(planned, state, piece, files, cancellationToken);
+                piece = new RowBatch(state, _ids);
+            }
+        }
+
+        if (piece.Rows > 0)
+        {
+            await WritePieceAsync(planned, state, piece, files, cancellationToken);
+        }
+
+        return count == 0 || await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is not null
+            ? new LoadReceipt(count, misfitCount, misfits)
+            : throw new TableException(TableError.Conflict, $"Somebody changed the table {table} during the load. No row was loaded; repeat it.");
+
+        MetadataEdit? Begin(TableState newest) => Folder.KeepsIdsUnique(planned, newest) ? _core.Roots.Edit(newest) : null;
+    }
+
+    private async Task<TableState> PrepareAsync(TableName name, IReadOnlyList<ColumnDeclaration> declared, CancellationToken cancellationToken)
+    {
+        await _core.EnsureTableAsync(name, new TableSettings(), declared, cancellationToken);
+        // Rows in the log are older than the load, and have the first say about the types of their columns.
+        TableState state = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
+        MetadataEdit? Declare(TableState newest) =>
+            SchemaPlan.Declare((state = newest).Metadata.Columns, newest.Metadata.LastColumnId, declared) is var columns
+            && columns.Count > newest.Metadata.Columns.Count
+                ? _core.Roots.Edit(newest).SetColumns(columns)
+                : null;
+        return await _core.Roots.EditAsync(state.Id, Declare, cancellationToken) ?? state;
+    }
+
+    private async Task<TableState> WritePieceAsync(
+        TableState planned, TableState state, RowBatch piece, List<DataFile> files, CancellationToken cancellationToken)
+    {
+        LogObject[] rows = [LogObject.Encode(_core.Parts.NewId(), [piece], 0)];
+        state = await _core.EnsureColumnsAsync(state, rows, cancellationToken);
+        ScanFile[] replaced = [];
+        if (state.Settings.HasUniqueIds)
+        {
+            ILookup<string?, DataFile> deletes = files.ToLookup(file => file.ReferencedPath);
+            replaced = [.. (await _core.ReadFilesAsync(planned, cancellationToken)).Scans
+                .Concat(deletes[null].Select(file => new ScanFile(file, [])))
+                .Select(scan => scan with { Deletes = [.. scan.Deletes, .. deletes[scan.File.Path]] })];
+        }
+
+        files.AddRange(await _folder.WriteAsync(state, rows, replaced, cancellationToken));
+        return state;
+    }
+}

@@ -1,0 +1,136 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Folding;
+using Cairn.Tables.Log;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Writing;
+
+/// <summary>Takes rows into the log. Success means that they are durable, and that every later query on any node sees them.</summary>
+public sealed class TableWrites
+{
+    private const long WaitingBytes = 256 << 20;
+    private const int BatchBytes = 128 << 20;
+    private const int OpenLanes = 10_000;
+    private const int LaneBytes = 1024;
+
+    // How long rows are checked against settings and columns that another node may have changed.
+    private static readonly TimeSpan StateLife = TimeSpan.FromSeconds(1);
+
+    private readonly TableCore _core;
+    private readonly LogWatch _watch;
+    private readonly RowIds _ids;
+    private readonly Lock _gate = new();
+    private readonly LruCache<Lane> _lanes = new(OpenLanes * LaneBytes);
+    private readonly LruCache<Tuple<long, Task<TableState>>> _tables = new(OpenLanes * LaneBytes);
+    private long _waitingBytes;
+
+    internal TableWrites(TableCore core, LogWatch watch, RowIds ids) => (_core, _watch, _ids) = (core, watch, ids);
+
+    /// <summary>Writes the rows that are acceptable, all of them or none. The first write makes the table.</summary>
+    /// <remarks>A producer's batch is refused whole if one of its rows is, so that the producer can mend it and keep its number.</remarks>
+    public async Task<WriteReceipt> WriteAsync(
+        string table, IReadOnlyList<RowInput> rows, ProducerBatch? producer, CancellationToken cancellationToken)
+    {
+        TableName name = TableName.Parse(table);
+        long size = rows.Sum(row => (long)row.Payload.Length);
+        if (rows.Count is 0 or > TableLimits.BatchRows || size > BatchBytes)
+        {
+            throw TableException.Invalid(
+                $"A batch has 1 to {TableLimits.BatchRows} rows and at most {BatchBytes >> 20} MiB. Split it, or load a file.");
+        }
+
+        try
+        {
+            return Interlocked.Add(ref _waitingBytes, size) > WaitingBytes
+                ? throw new TableException(TableError.Busy, "Too many rows are waiting for the store. Try again in a moment.")
+                : await TryWriteAsync(name, rows, producer, cancellationToken)
+                    ?? await TryWriteAsync(name, rows, producer, cancellationToken)
+                    ?? throw new TableException(TableError.Conflict, $"The table {name} was dropped during the write. Try again.");
+        }
+        finally
+        {
+            Interlocked.Add(ref _waitingBytes, -size);
+        }
+    }
+
+    /// <returns>Null: the table has been dropped.</returns>
+    private async Task<WriteReceipt?> TryWriteAsync(
+        TableName name, IReadOnlyList<RowInput> rows, ProducerBatch? producer, CancellationToken cancellationToken)
+    {
+        TableState table = (await OpenAsync(name).WaitAsync(cancellationToken)).RequireManaged();
+        table = _core.Roots.FindCached(table.Id) ?? table;
+        RowBatch batch = new(table, _ids);
+        WriteReceipt receipt = Fill(batch, rows);
+        if (batch.Rows == 0 || (producer is not null && receipt.Refused.Count > 0))
+        {
+            return producer is null
+                ? receipt
+                : throw TableException.Invalid($"No row was written. Row {receipt.Refused[0].Index}: {receipt.Refused[0].Message}");
+        }
+
+        _watch.Admit(table, batch);
+        (TableState? seen, bool isRepeat) = producer is null
+            ? (await LaneOf(table.Id).AppendAsync(batch), false)
+            : await ProducerLane.AppendAsync(_core, table.Id, producer, batch, cancellationToken);
+        if (seen?.IsCalled(name) != true)
+        {
+            _tables.Remove(name.Key);
+        }
+
+        // Without a root the table was purged, or the catalog is lost. In the second case a restore brings these rows back.
+        return seen is null && (await _core.Store.ListAsync(StoreKeys.FolderOf(table.Id), "", cancellationToken)).Objects.Count > 0
+            ? throw new TableException(TableError.Unavailable, $"The root of the table {name} is missing. Restore the metadata.")
+            : seen is { Dropped: null } ? receipt with { IsRepeat = isRepeat } : null;
+    }
+
+    private WriteReceipt Fill(RowBatch batch, IReadOnlyList<RowInput> rows)
+    {
+        DateTimeOffset now = _core.Time.GetUtcNow();
+        string?[] ids = new string?[rows.Count];
+        List<RowProblem> refused = [], misfits = [];
+        for (int index = 0; index < rows.Count; index++)
+        {
+            try
+            {
+                (ids[index], string? misfit) = batch.Add(rows[index], now);
+                if (misfit is not null)
+                {
+                    misfits.Add(new RowProblem(index, misfit));
+                }
+            }
+            catch (TableException failure)
+            {
+                refused.Add(new RowProblem(index, failure.Message));
+            }
+        }
+
+        return new WriteReceipt(ids, refused, misfits);
+    }
+
+    /// <summary>Writers that come together share one look at the table, and make it once.</summary>
+    private Task<TableState> OpenAsync(TableName name)
+    {
+        lock (_gate)
+        {
+            return _tables.Find(name.Key) is (long began, { IsFaulted: false } opening)
+                && (!opening.IsCompleted || _core.Time.GetElapsedTime(began) < StateLife)
+                    ? opening
+                    : _tables.Put(name.Key, Tuple.Create(_core.Time.GetTimestamp(), EnsureAsync()), LaneBytes).Item2;
+        }
+
+        async Task<TableState> EnsureAsync()
+        {
+            await Task.Yield();
+            return await _core.Names.FindAsync(name, CancellationToken.None)
+                ?? (await _core.EnsureTableAsync(name, new TableSettings(), [], CancellationToken.None)).State;
+        }
+    }
+
+    private Lane LaneOf(string tableId)
+    {
+        lock (_gate)
+        {
+            return _lanes.Find(tableId) ?? _lanes.Put(tableId, new Lane(_core, tableId), LaneBytes);
+        }
+    }
+}
