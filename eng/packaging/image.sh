@@ -1,6 +1,6 @@
 #!/bin/bash
 # Makes a container image of a built folder, without a container engine: an OCI layout in one archive, which `docker load` reads
-# as well. It holds the folder and the system libraries that its programs are linked with, no shell and no package manager.
+# as well. It holds the folder, curl and the system libraries that they are linked with, no shell and no package manager.
 # Usage: image.sh FOLDER VERSION ARCHITECTURE OUTPUT
 set -euo pipefail
 folder=$(readlink -f "$1")
@@ -19,6 +19,8 @@ cp -r "$folder" "$root/usr/lib/cairn"
 # OpenSSL lies where the system has it.
 rm -r "$root"/usr/lib/cairn/{native,cairn.1,cairn.service,cairn-mounts,README.md}
 ln -s ../lib/cairn/cairn "$root/usr/bin/cairn"
+# Kubernetes takes the first word of MinIO's "gateway s3 /data" for the program.
+ln -s cairn "$root/usr/bin/gateway"
 
 # What .NET loads while it runs. Only sign-in through LDAP needs libldap.
 loaded=("$(find_library 'libssl[.]so[.]3')" "$(find_library 'libcrypto[.]so[.]3')")
@@ -27,6 +29,12 @@ if [ -n "$ldap" ]; then
   loaded+=("$ldap")
 else
   echo "The image is made without sign-in through LDAP: libldap is not installed here" >&2
+fi
+# Stacks that were written for MinIODB check the health of a container with curl.
+if [ -x /usr/bin/curl ]; then
+  loaded+=(/usr/bin/curl)
+else
+  echo "The image is made without curl: it is not installed here" >&2
 fi
 # What these and the programs are linked with. One library is left out: it loads the tracing system LTTng, if there is one.
 mapfile -t programs < <(find "$folder" -maxdepth 1 -type f \( -name '*.so' -o -name cairn \) ! -name '*traceprovider*')
@@ -87,6 +95,7 @@ created=$(date -u -d "@$time" +%FT%TZ)
 # Data outlives a container that somebody replaces without having named volumes. The folder of secrets is no such volume: the
 # server makes master keys only where they stay, and a volume without a name looks as if it did.
 volumes=$(printf ',"/%s":{}' data{,1,2,3,4})
+# The command "start" means "tables" where their settings name a store elsewhere, and otherwise "server".
 # STATE_DIRECTORY: as under systemd. RUSTFS_VOLUMES is asked last, so it is the default that every other setting replaces.
 cat >"$work/config" <<END
 {
@@ -95,7 +104,7 @@ cat >"$work/config" <<END
   "os": "linux",
   "config": {
     "User": "10001:10001",
-    "ExposedPorts": {"9000/tcp": {}, "9001/tcp": {}, "9002/tcp": {}},
+    "ExposedPorts": {"8080/tcp": {}, "8081/tcp": {}, "9000/tcp": {}, "9001/tcp": {}, "9002/tcp": {}, "9090/tcp": {}},
     "Env": [
       "PATH=/usr/bin",
       "HOME=/var/lib/cairn",
@@ -104,7 +113,7 @@ cat >"$work/config" <<END
       "RUSTFS_VOLUMES=/data"
     ],
     "Entrypoint": ["/usr/bin/cairn"],
-    "Cmd": ["server"],
+    "Cmd": ["start"],
     "Volumes": {${volumes#,}},
     "WorkingDir": "/var/lib/cairn",
     "StopSignal": "SIGTERM",

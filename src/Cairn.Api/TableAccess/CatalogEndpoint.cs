@@ -27,7 +27,8 @@ internal sealed class CatalogEndpoint(HostStyle hosts, AdminServices services) :
 
     /// <summary>No bucket has this name, but a bucket of a virtual host may have any key.</summary>
     public bool Matches(HttpContext context) =>
-        context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.StartsWith(TableOperations.CatalogRoot, StringComparison.Ordinal)
+        context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.StartsWith(
+            TableOperations.CatalogRoot, StringComparison.Ordinal)
         && hosts.FindBucket(context.Request.Headers.Host.ToString()) is null;
 
     public S3Error? Route(S3Call call)

@@ -18,7 +18,7 @@ internal static class TablesCommand
         CommandWithExamples command = new(
             "tables",
             "Serves SQL tables that lie in an S3 store; any number of these nodes give the same answers.",
-            [new("With the credential in CAIRN_TABLES_STORE_ACCESS_KEY and _SECRET_KEY", "cairn tables --tables-store s3.example.com:9000")])
+            [new("With CAIRN_TABLES_STORE_ACCESS_KEY and _SECRET_KEY set", "cairn tables --tables-store s3.example.com:9000")])
         {
             Notes = "It also reads the variables and the YAML file of MinIODB. cairn server serves tables by itself.",
         };

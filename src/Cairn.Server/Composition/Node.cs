@@ -152,7 +152,10 @@ internal sealed class Node : IAsyncDisposable
             store.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
             store.StartLifecycle(LifecycleOf(model, own, formation));
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
-            return new(drives, formation, endpoints, serving, driveLog, logger) { Audit = audit, Telemetry = api.Telemetry, Tables = tables };
+            return new Node(drives, formation, endpoints, serving, driveLog, logger)
+            {
+                Audit = audit, Telemetry = api.Telemetry, Tables = tables,
+            };
         }
         catch
         {

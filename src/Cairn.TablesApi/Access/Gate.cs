@@ -63,8 +63,9 @@ internal sealed class Gate
     private ValueTask<Caller> AuthenticateAsync(HttpRequest request)
     {
         string? authorization = request.Headers.Authorization;
+        bool isBearer = authorization?.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) == true;
         string proof = (string?)request.Headers["X-API-Key"]
-            ?? (authorization?.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) == true ? authorization[Bearer.Length..] : authorization)
+            ?? (isBearer ? authorization![Bearer.Length..] : authorization)
             ?? (string?)request.Query["api_key"]
             ?? throw new NotSignedInException("Send an API key in the header X-API-Key. The command cairn tables key prints one.");
         return Find(proof) is { } caller ? ValueTask.FromResult(caller)

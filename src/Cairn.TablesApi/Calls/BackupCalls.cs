@@ -21,7 +21,8 @@ internal sealed class BackupCalls(TableService service, TableOptions options)
         var backups = await service.Backups.ListAsync(
             days switch { 0 => 30, > 0 and <= MaxDays => days, _ => throw TableException.Invalid($"days is 1 to {MaxDays}.") },
             cancellationToken);
-        return new([.. backups.Select(each => new Answers.Backup(each.Name, each.NodeId, each.Time, each.SizeBytes, each.Time))], backups.Count);
+        return new(
+            [.. backups.Select(each => new Answers.Backup(each.Name, each.NodeId, each.Time, each.SizeBytes, each.Time))], backups.Count);
     }
 
     public async Task<Answers.BackupState> ReadStateAsync(CancellationToken cancellationToken)
@@ -54,7 +55,8 @@ internal sealed class BackupCalls(TableService service, TableOptions options)
             EntriesOk = restored,
             EntriesSkipped = skipped,
             EntriesError = failed,
-            Errors = [.. report.Tables.Where(table => table.Outcome == RestoreOutcome.Failed).Select(table => $"{table.Name}: {table.Message}")],
+            Errors =
+                [.. report.Tables.Where(table => table.Outcome == RestoreOutcome.Failed).Select(table => $"{table.Name}: {table.Message}")],
             Details = report.Tables.GroupBy(table => table.Name)
                 .ToDictionary(same => same.Key, same => string.Join(' ', same.Select(table => table.Message))),
         };

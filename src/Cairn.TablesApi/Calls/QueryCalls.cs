@@ -25,7 +25,8 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
         QueryPage? page = null;
         try
         {
-            page = await cancellation.RunAsync(caller, query.QueryId, token => service.Queries.QueryAsync(request, token), cancellationToken);
+            page = await cancellation.RunAsync(
+                caller, query.QueryId, token => service.Queries.QueryAsync(request, token), cancellationToken);
             return new(Join(page.Rows), page.NextCursor is not null, page.NextCursor ?? "", page.Columns, page.IsCached);
         }
         finally
@@ -36,7 +37,8 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
     }
 
     /// <summary>Runs a statement for its whole result. The caller disposes of it.</summary>
-    public async Task<QueryOutput> ExportAsync(Requests.Query query, ResultFormat format, Caller caller, CancellationToken cancellationToken)
+    public async Task<QueryOutput> ExportAsync(
+        Requests.Query query, ResultFormat format, Caller caller, CancellationToken cancellationToken)
     {
         QueryRequest request = query.Limit is null && string.IsNullOrEmpty(query.Cursor)
             ? Read(query, caller)

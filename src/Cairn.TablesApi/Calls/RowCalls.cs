@@ -64,6 +64,12 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
             }
         }
 
+        // A producer mends its batch and keeps its number.
+        if (producer is not null && problems is [var first, ..])
+        {
+            throw TableException.Invalid($"No row was written. Row {first.Index}: {first.Message}");
+        }
+
         WriteReceipt receipt = rows.Count == 0 ? new([], [], []) : await CountAsync(Given.Table(table), rows, producer, cancellationToken);
         string?[] ids = new string?[records.Count];
         for (int row = 0; row < receipt.Ids.Count; row++)
@@ -101,7 +107,8 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
         return new(true, $"Rows deleted: {count}.", count, []);
     }
 
-    private async Task<WriteReceipt> CountAsync(string table, List<RowInput> rows, ProducerBatch? producer, CancellationToken cancellationToken)
+    private async Task<WriteReceipt> CountAsync(
+        string table, List<RowInput> rows, ProducerBatch? producer, CancellationToken cancellationToken)
     {
         long start = Stopwatch.GetTimestamp();
         (int count, long sizeBytes, bool isSuccess) = (0, 0, false);

@@ -29,7 +29,8 @@ internal sealed record TableConfig
         IdStrategy = settings.IdStrategy,
         IdPrefix = settings.IdPrefix,
         AutoGenerateId = settings.IsIdGenerated,
-        IdValidation = new() { MaxLength = settings.IdMaxLength, Pattern = settings.IdPattern, AllowedChars = settings.IdAllowedCharacters },
+        IdValidation =
+            new() { MaxLength = settings.IdMaxLength, Pattern = settings.IdPattern, AllowedChars = settings.IdAllowedCharacters },
         UniqueId = settings.HasUniqueIds,
         RejectMisfits = settings.RejectsMisfits,
         SortBy = settings.SortBy,

@@ -37,7 +37,8 @@ internal sealed partial class ServiceOptions
         string[] keys = [.. _yaml.Keys.Select(key => ListItem().Replace(key, "")).Distinct()];
         NoteUnknown(foreign, setting => setting.Variables(isOwnProcess: false).Concat(setting.FileVariables));
         NoteUnknown(keys.Where(key => key != Pairs), setting => setting.YamlKeys);
-        IsOfMinIODB = this[ServiceSettings.File] is not null || ServiceSettings.All.Any(setting => foreign.Contains(setting.ForeignVariable));
+        IsOfMinIODB = this[ServiceSettings.File] is not null
+            || ServiceSettings.All.Any(setting => foreign.Contains(setting.ForeignVariable));
         MentionsKeys = foreign.Concat(keys).Concat(variables.Keys.Where(name => name.StartsWith("CAIRN_TABLES_", StringComparison.Ordinal)))
             .Any(name => AboutKeys().IsMatch(name) && name is not ("server.auth_enabled" or "MINIODB_SERVER_AUTH_ENABLED"));
         if (foreign.Concat(keys).Any(name => Needless().IsMatch(name)))

@@ -127,7 +127,8 @@ internal sealed class ServiceOptionsValidator(ServiceOptions options)
         })
         {
             string text = options[setting] ?? "";
-            string[] given = text.Split(text.Contains('\n') ? '\n' : ',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+            string[] given = text.Split(
+                text.Contains('\n') ? '\n' : ',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
             keys.AddRange(given.Select(key => new ApiKey(key, right)));
             if (!given.All(IsKey))
             {

@@ -74,7 +74,7 @@ public sealed class TableHost : IAsyncDisposable
         RestEndpoint.FindRight,
         (context, request) => _rest.HandleAsync(context, _client is null ? request : request with { StoreAddress = null }));
 
-    /// <summary>Ends with true when requests are served, and with false when the store is not fit for tables or the host has left.</summary>
+    /// <summary>True once requests are served; false if the store is not fit for tables, or the host was disposed first.</summary>
     public Task<bool> Started { get; private set; } = Task.FromResult(false);
 
     internal TablePorts Ports { get; }

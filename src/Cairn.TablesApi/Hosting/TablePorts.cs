@@ -39,7 +39,8 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
     }
 
     /// <summary>Lets requests in flight finish. The port for metrics stays open, so that monitors see it.</summary>
-    public Task DrainAsync(TimeSpan limit) => Task.WhenAll(new[] { Rest, Grpc }.OfType<HttpEndpoint>().Select(port => port.DrainAsync(limit)));
+    public Task DrainAsync(TimeSpan limit) =>
+        Task.WhenAll(new[] { Rest, Grpc }.OfType<HttpEndpoint>().Select(port => port.DrainAsync(limit)));
 
     public async ValueTask DisposeAsync()
     {

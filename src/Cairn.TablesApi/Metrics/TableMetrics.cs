@@ -122,7 +122,8 @@ internal sealed class TableMetrics
     public Dictionary<string, long> SummarizeStore() => new() { ["operations_total"] = _store.Total };
 
     /// <summary>The metrics that go up and down. A value that is not known now is null.</summary>
-    public IEnumerable<(MetricFamily Family, double? Value)> ReadGauges(LogBacklog backlog, bool isHealthy, (int All, int Running)? nodes) =>
+    public IEnumerable<(MetricFamily Family, double? Value)> ReadGauges(
+        LogBacklog backlog, bool isHealthy, (int All, int Running)? nodes) =>
     [
         Gauge("cache_hit_rate", "The share of statements since the start that the cache answered.", HitRate),
         Gauge("pending_writes", "Rows that wait for their acknowledgement.", PendingRows),

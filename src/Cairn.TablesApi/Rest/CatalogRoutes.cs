@@ -66,7 +66,8 @@ internal static class CatalogRoutes
     private static async Task ForwardAsync(RestCall call, string pattern)
     {
         Queue<string> values = new(call.Values);
-        string[] path = pattern == "{path}" ? call.Values : [.. pattern.Split('/').Select(step => step[0] == '{' ? values.Dequeue() : step)];
+        string[] path =
+            pattern == "{path}" ? call.Values : [.. pattern.Split('/').Select(step => step[0] == '{' ? values.Dequeue() : step)];
         HttpRequest request = call.Http.Request;
         CatalogAnswer answer = await call.Tables.Service.Iceberg.AnswerAsync(
             new CatalogRequest(

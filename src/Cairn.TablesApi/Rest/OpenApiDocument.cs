@@ -17,8 +17,9 @@ internal static class OpenApiDocument
         TreatNullObliviousAsNonNullable = true,
 
         // These fields are read as JSON of any kind and checked later, so the exporter cannot know their types.
-        TransformSchemaNode = static (context, schema) => context.TypeInfo.Type != typeof(JsonElement) ? schema : context.PropertyInfo?.Name switch
+        TransformSchemaNode = static (context, schema) => context.PropertyInfo?.Name switch
         {
+            _ when context.TypeInfo.Type != typeof(JsonElement) => schema,
             "id" => new JsonObject { ["type"] = "string" },
             "timestamp" => new JsonObject { ["type"] = "string", ["format"] = "date-time" },
             "payload" => new JsonObject { ["type"] = "object" },

@@ -56,8 +56,8 @@ internal static class QueryRoutes
                 : throw TableException.Invalid("The format is one of json, jsonl, csv and parquet.");
         }
 
-        MediaTypeHeaderValue.TryParseList(request.Headers.Accept, out IList<MediaTypeHeaderValue>? accepted);
-        foreach (MediaTypeHeaderValue type in (accepted ?? []).OrderByDescending(type => type.Quality ?? 1))
+        IList<MediaTypeHeaderValue> accepted = request.GetTypedHeaders().Accept;
+        foreach (MediaTypeHeaderValue type in accepted.OrderByDescending(type => type.Quality ?? 1))
         {
             int found = Array.FindIndex(Formats, format => format.Types.Contains(type.MediaType.Value, StringComparer.OrdinalIgnoreCase));
             if (found >= 0 || type.MatchesAllSubTypes || type.MediaType.Equals(RestJson.ContentType, StringComparison.OrdinalIgnoreCase))
@@ -66,7 +66,7 @@ internal static class QueryRoutes
             }
         }
 
-        return accepted is not { Count: > 0 } ? -1 : throw new BadHttpRequestException(
+        return accepted.Count == 0 ? -1 : throw new BadHttpRequestException(
             "Accept names no format that is there. Ask for JSON, JSON lines, CSV or Parquet.", StatusCodes.Status406NotAcceptable);
     }
 }

@@ -62,7 +62,8 @@ internal sealed class RestEndpoint(TableCalls tables)
 
     private static BadHttpRequestException Unknown(HttpContext context, Route[] routes, string path)
     {
-        string methods = string.Join(", ", routes.Select(route => route.Method).Distinct().Where(each => Find(routes, each, path).Route is not null));
+        string methods = string.Join(
+            ", ", routes.Select(route => route.Method).Distinct().Where(each => Find(routes, each, path).Route is not null));
         if (methods.Length == 0)
         {
             return new("There is no such route. /openapi/v1.json lists those below /api/v1 and /v1.", StatusCodes.Status404NotFound);

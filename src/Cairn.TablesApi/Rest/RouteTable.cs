@@ -60,7 +60,8 @@ internal static class RouteTable
             call.Cancellation)) with { Parameters = ["days"] },
         Plain("GET", "metadata/status", Operation.GetMetadataStatus, "Tells the times of backups.",
             call => call.Tables.Backups.ReadStateAsync(call.Cancellation)),
-        Plain("GET", "status", Operation.GetStatus, "Tells of logs and nodes.", call => call.Tables.Node.ReadStatusAsync(call.Cancellation)),
+        Plain(
+            "GET", "status", Operation.GetStatus, "Tells of logs and nodes.", call => call.Tables.Node.ReadStatusAsync(call.Cancellation)),
         Plain("GET", "metrics", Operation.GetMetrics, "Figures of this node.", call => Task.FromResult(call.Tables.Node.GetFigures())),
         Json<Requests.SignIn, Answers.Token>("POST", "auth/token", Operation.GetToken, "Gives tokens for an API key.",
             (call, request) => Task.FromResult(call.Tables.Gate.Tokens.Issue(call.Tables.Gate.SignIn(request.ApiKey, request.ApiSecret)))),
@@ -100,6 +101,7 @@ internal static class RouteTable
     private static async Task CheckHealthAsync(RestCall call)
     {
         Answers.Health health = await call.Tables.Node.CheckAsync();
-        await call.AnswerAsync(health, health.Status == NodeCalls.Healthy ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
+        await call.AnswerAsync(
+            health, health.Status == NodeCalls.Healthy ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
     }
 }

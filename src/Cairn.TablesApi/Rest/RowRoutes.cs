@@ -30,7 +30,8 @@ internal static class RowRoutes
         await (written.RecordsCount > 0
             ? call.AnswerAsync(written)
             : call.AnswerAsync(
-                new Answers.Failure($"No record was written; {written.Errors[0]}", Errors: written.Errors), StatusCodes.Status400BadRequest));
+                new Answers.Failure($"No record was written; {written.Errors[0]}", Errors: written.Errors),
+                    StatusCodes.Status400BadRequest));
     }
 
     public static async Task GetAsync(RestCall call) => await call.AnswerAsync(

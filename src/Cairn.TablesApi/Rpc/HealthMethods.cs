@@ -16,7 +16,8 @@ internal sealed class HealthMethods(TableCalls calls) : Health.HealthBase
             : throw new RpcException(new Status(StatusCode.NotFound, "There is no such service."));
 
     /// <summary>Ends when the node leaves, which would otherwise wait for the watcher.</summary>
-    public override async Task Watch(HealthCheckRequest request, IServerStreamWriter<HealthCheckResponse> responseStream, ServerCallContext context)
+    public override async Task Watch(
+        HealthCheckRequest request, IServerStreamWriter<HealthCheckResponse> responseStream, ServerCallContext context)
     {
         ServingStatus? told = null;
         for (bool isLast = false; !isLast && !context.CancellationToken.IsCancellationRequested;)

@@ -62,7 +62,8 @@ internal sealed class IncomingStream(RowCalls rows, CancellationToken cancellati
         }
         catch (TableException failure)
         {
-            throw new TableException(failure.Error, $"The first {_handled} records of the stream were handled. Then: {failure.Message}", failure);
+            throw new TableException(
+                failure.Error, $"The first {_handled} records of the stream were handled. Then: {failure.Message}", failure);
         }
 
         long untold = _handled - _answer.RecordsCount - _answer.Errors.Count;

@@ -63,7 +63,8 @@ internal static class RecordCodec
     private static Value Render(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.String => Value.ForString(value.GetString()),
-        JsonValueKind.Number when value.GetDouble() is var number && (Math.Abs(number) < MaxExact || value.GetRawText().AsSpan().ContainsAny(".eE"))
+        JsonValueKind.Number when value.GetDouble() is var number
+            && (Math.Abs(number) < MaxExact || value.GetRawText().AsSpan().ContainsAny(".eE"))
             => Value.ForNumber(number),
         JsonValueKind.Number => Value.ForString(value.GetRawText()),
         JsonValueKind.True or JsonValueKind.False => Value.ForBool(value.GetBoolean()),

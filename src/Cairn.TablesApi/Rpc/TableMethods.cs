@@ -21,7 +21,8 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
     public override async Task<QueryDataResponse> QueryData(QueryDataRequest request, ServerCallContext context)
     {
         Answers.Page page = await calls.Queries.QueryAsync(
-            new() { Sql = request.Sql, Limit = request.Limit, Cursor = request.Cursor }, CallGuard.CallerOf(context), context.CancellationToken);
+            new() { Sql = request.Sql, Limit = request.Limit, Cursor = request.Cursor }, CallGuard.CallerOf(context),
+                context.CancellationToken);
         return new() { ResultJson = page.ResultJson, HasMore = page.HasMore, NextCursor = page.NextCursor };
     }
 
@@ -38,7 +39,8 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
         return new() { Success = true, Message = deleted.Message, DeletedCount = int.CreateSaturating(deleted.DeletedCount) };
     }
 
-    public override Task<StreamWriteResponse> StreamWrite(IAsyncStreamReader<StreamWriteRequest> requestStream, ServerCallContext context) =>
+    public override Task<StreamWriteResponse> StreamWrite(
+        IAsyncStreamReader<StreamWriteRequest> requestStream, ServerCallContext context) =>
         RowCalls.ReadProducer(context.GetHttpContext().Request.Headers) is null
             ? new IncomingStream(calls.Rows, context.CancellationToken).WriteAsync(requestStream)
             : throw TableException.Invalid("A stream has no numbered batches. Use WriteData, or the batch route of REST.");
@@ -118,7 +120,8 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
     public override async Task<HealthCheckResponse> HealthCheck(HealthCheckRequest request, ServerCallContext context)
     {
         Answers.Health health = await calls.Node.CheckAsync();
-        return new() { Status = health.Status, Timestamp = Render(health.Timestamp), Version = health.Version, Details = { health.Details } };
+        return new() { Status = health.Status, Timestamp = Render(health.Timestamp), Version = health.Version,
+            Details = { health.Details } };
     }
 
     public override async Task<GetStatusResponse> GetStatus(GetStatusRequest request, ServerCallContext context)

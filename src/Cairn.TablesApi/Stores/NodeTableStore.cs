@@ -63,7 +63,7 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
             ? ObjectError.NoSuchBucket
             : await store.ListAsync(new ObjectQuery { Bucket = bucket, Prefix = prefix, After = after }, cancellationToken);
         return page.IsOk
-            ? new StorePage([.. page.Value.Objects.Select(o => new ListedObject(o.Key, o.Size, o.LastModified))], page.Value.Next is not null)
+            ? new StorePage([.. page.Value.Objects.Select(o => new ListedObject(o.Key, o.Size, o.LastModified))], page.Value.Next != null)
             : page.Error == ObjectError.NoSuchBucket ? new StorePage([], false) : throw Failed(page.Error);
     }
 

@@ -6,7 +6,7 @@ using Cairn.Tables.Storage;
 namespace Cairn.TablesApi.Stores;
 
 /// <summary>The bucket of tables on any S3 server. <see cref="WatchedStore"/> bounds its calls and translates their failures.</summary>
-/// <remarks>Only an answer that names a missing key or bucket counts as absence: a 404 of a proxy must not look like an empty table.</remarks>
+/// <remarks>Only an answer that names a missing key or bucket means absence: a proxy's 404 must not look like an empty table.</remarks>
 internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
 {
     /// <summary>A write that met another one on its key changed nothing and is tried this often.</summary>
@@ -40,7 +40,8 @@ internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
         return found is not null;
     }
 
-    public async Task<string?> PutAsync(string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken)
+    public async Task<string?> PutAsync(
+        string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken)
     {
         KeyValuePair<string, string>[] headers = condition.MustBeAbsent ? [new("if-none-match", "*")]
             : condition.ETag is { } etag ? [new("if-match", etag)]
@@ -119,7 +120,8 @@ internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
             {
                 return await put();
             }
-            catch (S3Exception failure) when (tries < MaxTries && (failure.Code == "NoSuchBucket" || failure.Status == HttpStatusCode.Conflict))
+            catch (S3Exception failure)
+                when (tries < MaxTries && (failure.Code == "NoSuchBucket" || failure.Status == HttpStatusCode.Conflict))
             {
                 await (failure.Code == "NoSuchBucket" ? MakeBucketAsync(cancellationToken) : Task.CompletedTask);
             }

@@ -40,7 +40,8 @@ internal sealed class WatchedStore(ITableStore store, TableMetrics metrics) : IT
         return true;
     }
 
-    private async Task<T> CallAsync<T>(string name, long sizeBytes, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+    private async Task<T> CallAsync<T>(
+        string name, long sizeBytes, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
     {
         long start = Stopwatch.GetTimestamp();
         bool isSuccess = false;

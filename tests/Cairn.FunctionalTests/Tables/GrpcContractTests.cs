@@ -56,7 +56,8 @@ public sealed class GrpcContractTests(S3Server server)
         {
             Marshaller<byte[]> plain = new(bytes => bytes, bytes => bytes);
             Method<byte[], byte[]> method = new(MethodType.Unary, "miniodb.v1.MinIODBService", name, plain, plain);
-            return As(node, TestTables.AdminKey).AsyncUnaryCall(method, null, default, Convert.FromHexString(hex.Replace(" ", ""))).ResponseAsync;
+            return As(node, TestTables.AdminKey).AsyncUnaryCall(
+                method, null, default, Convert.FromHexString(hex.Replace(" ", ""))).ResponseAsync;
         }
 
         // Table "t"; id "a", second 1, and the payload {"s": "x"}.
@@ -76,7 +77,8 @@ public sealed class GrpcContractTests(S3Server server)
         await ExpectAsync(StatusCode.AlreadyExists, client.CreateTableAsync(create).ResponseAsync);
         await client.WriteDataAsync(new() { Table = "t", Data = Record("a", 1) });
         await client.WriteDataAsync(new() { Table = "t", Data = Record("b", 2) });
-        await ExpectAsync(StatusCode.InvalidArgument, client.WriteDataAsync(new() { Table = "t", Data = Record("c", double.NaN) }).ResponseAsync);
+        await ExpectAsync(
+            StatusCode.InvalidArgument, client.WriteDataAsync(new() { Table = "t", Data = Record("c", double.NaN) }).ResponseAsync);
         await client.UpdateDataAsync(new() { Table = "t", Id = "a", Payload = Record("", 5).Payload });
         QueryDataResponse page = await client.QueryDataAsync(new() { Sql = "SELECT n::int AS n FROM t ORDER BY id", Limit = 1 });
         Assert.Equal(("""[{"n":5}]""", true), (page.ResultJson, page.HasMore));
@@ -103,7 +105,8 @@ public sealed class GrpcContractTests(S3Server server)
         await using TestTables node = await TestTables.StartAsync(server);
         MinIODBService.MinIODBServiceClient client = new(As(node, TestTables.AdminKey));
         using var writing = client.StreamWrite();
-        await writing.RequestStream.WriteAsync(new() { Table = "t", Records = { Enumerable.Range(0, 10_500).Select(n => Record($"r{n}", n)) } });
+        await writing.RequestStream.WriteAsync(
+            new() { Table = "t", Records = { Enumerable.Range(0, 10_500).Select(n => Record($"r{n}", n)) } });
         for (int n = 10_500; n < 11_000; n++)
         {
             await writing.RequestStream.WriteAsync(new() { Records = { Record($"r{n}", n) } });
@@ -138,7 +141,8 @@ public sealed class GrpcContractTests(S3Server server)
         foreach (MethodDescriptor each in MinIODBService.Descriptor.Methods.Where(method => method.Name != "HealthCheck"))
         {
             Method<byte[], byte[]> method = new(MethodType.Unary, each.Service.FullName, each.Name, plain, plain);
-            await ExpectAsync(StatusCode.Unauthenticated, node.Channel.CreateCallInvoker().AsyncUnaryCall(method, null, default, []).ResponseAsync);
+            await ExpectAsync(
+                StatusCode.Unauthenticated, node.Channel.CreateCallInvoker().AsyncUnaryCall(method, null, default, []).ResponseAsync);
         }
 
         AuthService.AuthServiceClient tokens = new(node.Channel);

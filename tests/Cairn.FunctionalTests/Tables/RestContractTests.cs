@@ -19,7 +19,8 @@ public sealed class RestContractTests(S3Server server)
     {
         await using TestTables node = await TestTables.StartAsync(server);
         JsonNode written = await node.CallAsync(
-            "POST /api/v1/data/write", "{'table': 't', 'data': {'id': 'a', 'timestamp': '2024-01-18T10:30:00Z', 'payload': {'n': 1, 's': 'ä'}}}");
+            "POST /api/v1/data/write",
+                "{'table': 't', 'data': {'id': 'a', 'timestamp': '2024-01-18T10:30:00Z', 'payload': {'n': 1, 's': 'ä'}}}");
         Assert.Equal((true, "a"), ((bool)written["success"]!, (string?)written["id"]));
         Assert.StartsWith("node-", (string?)written["node_id"]);
         await node.CallAsync("POST /v1/data", "{'table': 't', 'id': 'b', 'payload': {'n': 2}}");
@@ -81,17 +82,19 @@ public sealed class RestContractTests(S3Server server)
     {
         await using TestTables node = await TestTables.StartAsync(server);
         const string Batch = "{'table': 't', 'records': [{'payload': 1}, {'id': 'a', 'payload': {}}, {'id': '\\u0000', 'payload': {}}]}";
-        for (int time = 0; time < 2; time++)
+        JsonNode answer = await node.CallAsync("POST /v1/data/batch", Batch);
+        Assert.Equal((false, 1), ((bool)answer["success"]!, (int)answer["records_count"]!));
+        Assert.Equal(["record 0", "record 2"], answer["errors"]!.AsArray().Select(error => ((string)error!).Split(':')[0]));
+        Assert.Equal("""[null,"a",null]""", answer["ids"]!.ToJsonString());
+
+        string unreadable = ThreeRows.Replace("{'n': 2}", "2");
+        foreach ((int status, string body, string sequence) in new[]
+            { (400, unreadable, "1"), (200, ThreeRows, "1"), (200, ThreeRows, "1"), (409, ThreeRows, "3"), (400, ThreeRows, "two") })
         {
-            JsonNode answer = await node.ExpectAsync(200, "POST /v1/data/batch", Batch, Key, ("Cairn-Producer", "p"), ("Cairn-Sequence", "1"));
-            Assert.Equal((false, 1), ((bool)answer["success"]!, (int)answer["records_count"]!));
-            Assert.Equal(["record 0", "record 2"], answer["errors"]!.AsArray().Select(error => ((string)error!).Split(':')[0]));
-            Assert.Equal("""[null,"a",null]""", answer["ids"]!.ToJsonString());
+            await node.ExpectAsync(status, "POST /v1/data/batch", body, Key, ("Cairn-Producer", "p"), ("Cairn-Sequence", sequence));
         }
 
-        await node.ExpectAsync(409, "POST /v1/data/batch", Batch, Key, ("Cairn-Producer", "p"), ("Cairn-Sequence", "3"));
-        await node.ExpectAsync(400, "POST /v1/data/batch", Batch, Key, ("Cairn-Producer", "p"));
-        Assert.Equal(1, (int)(await node.CallAsync("GET /v1/tables/t"))["stats"]!["record_count"]!);
+        Assert.Equal(4, (int)(await node.CallAsync("GET /v1/tables/t"))["stats"]!["record_count"]!);
     }
 
     [Fact]
@@ -99,7 +102,8 @@ public sealed class RestContractTests(S3Server server)
     {
         await using TestTables node = await TestTables.StartAsync(server);
         await node.CallAsync("POST /v1/data/batch", ThreeRows);
-        JsonNode page = await node.CallAsync("POST /api/v1/data/query", "{'sql': 'SELECT id FROM t WHERE n > $1 ORDER BY id', 'params': [1], 'limit': 1}");
+        JsonNode page = await node.CallAsync(
+            "POST /api/v1/data/query", "{'sql': 'SELECT id FROM t WHERE n > $1 ORDER BY id', 'params': [1], 'limit': 1}");
         Assert.Equal(("""[{"id":"b"}]""", true), ((string?)page["result_json"], (bool)page["has_more"]!));
         Assert.Equal("""[{"name":"id","type":"VARCHAR"}]""", page["columns"]!.ToJsonString());
         page = await node.CallAsync("POST /v1/query", $"{{'cursor': '{page["next_cursor"]}'}}");
@@ -134,7 +138,8 @@ public sealed class RestContractTests(S3Server server)
     {
         await using TestTables node = await TestTables.StartAsync(server, [.. TestTables.Keys, ("CAIRN_TABLES_QUERY_SECONDS", "90")]);
         await using TestTables other = await TestTables.StartAsync(server, bucket: node.Bucket);
-        Task<JsonNode> endless = node.ExpectAsync(400, "POST /v1/query", "{'sql': 'SELECT sum(hash(range)) FROM range(100000000000000)', 'query_id': 'q'}");
+        Task<JsonNode> endless = node.ExpectAsync(
+            400, "POST /v1/query", "{'sql': 'SELECT sum(hash(range)) FROM range(100000000000000)', 'query_id': 'q'}");
         await other.ExpectAsync(404, "DELETE /v1/queries/q", null, ("X-API-Key", TestTables.ReadKey));
         while (!endless.IsCompleted)
         {
@@ -148,7 +153,8 @@ public sealed class RestContractTests(S3Server server)
     public async Task Tables_are_declared_changed_folded_backed_up_and_dropped()
     {
         await using TestTables node = await TestTables.StartAsync(server);
-        const string Table = "'table_name': 't', 'config': {'retention_days': 90, 'id_prefix': 'p'}, 'columns': [{'name': 'n', 'type': 'int'}]";
+        const string Table =
+            "'table_name': 't', 'config': {'retention_days': 90, 'id_prefix': 'p'}, 'columns': [{'name': 'n', 'type': 'int'}]";
         await node.CallAsync("POST /api/v1/tables", $"{{{Table}}}");
         await node.ExpectAsync(409, "POST /v1/tables", $"{{{Table}}}");
         await node.CallAsync("POST /v1/tables", $"{{{Table}, 'if_not_exists': true}}");

@@ -23,7 +23,8 @@ public sealed class TableAccessTests(S3Server server)
     public async Task Only_health_and_tokens_need_no_key()
     {
         await using TestTables node = await TestTables.StartAsync(server);
-        foreach (Route route in RouteTable.Rows.Where(route => route.Path != "health" && !route.Path.StartsWith("auth/", StringComparison.Ordinal)))
+        foreach (Route route in RouteTable.Rows.Where(
+            route => route.Path != "health" && !route.Path.StartsWith("auth/", StringComparison.Ordinal)))
         {
             string line = $"{route.Method} /api/v1/{Regex.Replace(route.Path, "[{}]", "")}";
             await node.ExpectAsync(401, line, null, ("X-Forwarded-For", "127.0.0.1"));
@@ -40,7 +41,8 @@ public sealed class TableAccessTests(S3Server server)
     {
         await using TestTables node = await TestTables.StartAsync(server);
         await node.ExpectAsync(200, "POST /v1/data", Row, Bearer(TestTables.WriteKey));
-        string[] writes = ["POST /v1/data", "PUT /v1/data", "DELETE /v1/data/t/a", "POST /v1/tables", "POST /iceberg/v1/namespaces/default/tables/t"];
+        string[] writes =
+            ["POST /v1/data", "PUT /v1/data", "DELETE /v1/data/t/a", "POST /v1/tables", "POST /iceberg/v1/namespaces/default/tables/t"];
         string[] changes =
         [
             "DELETE /v1/tables/t", "POST /v1/tables/t/schema", "PUT /v1/tables/t/config", "POST /v1/metadata/restore",
@@ -59,7 +61,8 @@ public sealed class TableAccessTests(S3Server server)
     public async Task Tokens_rotate_and_end_on_all_nodes()
     {
         await using TestTables one = await TestTables.StartAsync(server);
-        await using TestTables two = await TestTables.StartAsync(server, [.. TestTables.Keys, .. TestTables.OverS3(server.Address)], one.Bucket);
+        await using TestTables two = await TestTables.StartAsync(
+            server, [.. TestTables.Keys, .. TestTables.OverS3(server.Address)], one.Bucket);
         await using TestTables rekeyed = await TestTables.StartAsync(server, [("CAIRN_TABLES_API_KEYS", "another-key")], one.Bucket);
         await one.ExpectAsync(401, "POST /v1/auth/token", "{'api_key': 'wrong', 'api_secret': 'wrong'}");
         JsonNode first = await one.CallAsync("POST /v1/auth/token", $"{{'api_key': '{TestTables.ReadKey}'}}");
@@ -122,7 +125,7 @@ public sealed class TableAccessTests(S3Server server)
                 unrelated = await Browser.SignInAsync(console, other.AccessKey, other.SecretKey);
             foreach ((Browser browser, string path, string body, int status) in new[]
             {
-                (root, "data", """{"table": "t", "payload": {"card": "4111"}}""", 200), (nobody, "data/query", "{}", 403),
+                (root, "data", """{"table": "t", "payload": {"card": "4111"}}""", 200), (nobody, "data/query", "{}", 401),
                 (unrelated, "data/query", "{}", 403), (reading, "data", "{}", 403), (root, "auth/token", "{}", 404),
                 (reading, "data/query", """{"sql": "SELECT 1", "dry_run": true}""", 200),
                 (reading, "data/query", """{"sql": "DELETE FROM t WHERE true"}""", 403),
@@ -132,7 +135,8 @@ public sealed class TableAccessTests(S3Server server)
                 Assert.Equal((path, body, status), (path, body, (int)answer.StatusCode));
             }
 
-            Assert.Equal(HttpStatusCode.Forbidden, await root.StatusOfAsync(HttpMethod.Get, Root + "tables", ("Origin", "http://page.test")));
+            Assert.Equal(
+                HttpStatusCode.Forbidden, await root.StatusOfAsync(HttpMethod.Get, Root + "tables", ("Origin", "http://page.test")));
             Assert.Equal(HttpStatusCode.OK, await reading.StatusOfAsync(HttpMethod.Get, Root + "tables"));
         }
 
@@ -151,6 +155,7 @@ public sealed class TableAccessTests(S3Server server)
         await using TestTables node = await TestTables.StartAsync(server);
         Uri address = await server.StartAsync(new(), change: parts => parts with { Tables = node.Host.Routes });
         using TestUser reader = await TestUser.AddWithAsync(server, MayRead);
+        using TestTenant tenant = await TestTenant.AddAsync(server);
         RawS3 raw = new(address, new SigV4Signer(S3Server.AccessKey, S3Server.SecretKey, "us-east-1", service));
         SigV4Signer ofReader = new(reader.AccessKey, reader.SecretKey, "us-east-1", service);
         RawRequest list = new("GET", "/_iceberg/v1/namespaces");
@@ -158,6 +163,7 @@ public sealed class TableAccessTests(S3Server server)
         Assert.Equal(403, (await raw.SendAsync(list with { IsSigned = false })).Status);
         Assert.Equal(403, (await raw.SendAsync(list with { Signer = new(reader.AccessKey, "wrong", "us-east-1", service) })).Status);
         Assert.Equal(403, (await raw.SendAsync(create with { Signer = ofReader })).Status);
+        Assert.Equal(403, (await raw.SendAsync(list with { Signer = tenant.Root.Signer })).Status);
         Assert.Equal(403, (await raw.SendAsync(create with { PayloadHash = "UNSIGNED-PAYLOAD" })).Status);
         Assert.Equal(400, (await raw.SendAsync(create with { PayloadHash = new string('0', 64) })).Status);
         Assert.Equal(200, (await raw.SendAsync(create)).Status);

@@ -92,7 +92,8 @@ public sealed class TableStoreTests(S3Server server)
             asked.TrySetResult();
             return context.Response.StatusCode == 200 ? endpoint.HandleAsync(context) : Task.CompletedTask;
         });
-        await using TestTables node = await TestTables.StartAsync(server, [.. TestTables.OverS3(address), .. TestTables.Keys], waits: false);
+        await using TestTables node = await TestTables.StartAsync(
+            server, [.. TestTables.OverS3(address), .. TestTables.Keys], waits: false);
         await asked.Task;
         Assert.Equal("starting", (string?)(await node.ExpectAsync(503, "GET /api/v1/health"))["details"]!["node"]);
         await node.ExpectAsync(503, "POST /v1/data", "{'payload': {}}");
@@ -109,7 +110,8 @@ public sealed class TableStoreTests(S3Server server)
             context.Response.Headers.ETag = "\"1\"";
             return Task.CompletedTask;
         });
-        await using TestTables node = await TestTables.StartAsync(server, [.. TestTables.OverS3(address), .. TestTables.Keys], waits: false);
+        await using TestTables node = await TestTables.StartAsync(
+            server, [.. TestTables.OverS3(address), .. TestTables.Keys], waits: false);
         Assert.False(await node.Host.Started);
         await node.ExpectAsync(503, "POST /v1/data", "{'payload': {}}");
     }

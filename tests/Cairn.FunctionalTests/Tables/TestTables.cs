@@ -61,7 +61,8 @@ internal sealed class TestTables : IAsyncDisposable
         environment["CAIRN_TABLES_ADDRESS"] = environment["CAIRN_TABLES_GRPC_ADDRESS"] = environment["CAIRN_TABLES_METRICS_ADDRESS"] = "0";
         ServiceModel model = ServiceFlags.Read(environment, isOwnProcess: false, out IReadOnlyList<string> problems);
         Assert.Empty(problems);
-        model = model with { Engine = model.Engine with { WorkerCommand = [Path.Combine(AppContext.BaseDirectory, "cairn"), "sql-worker"] } };
+        model =
+            model with { Engine = model.Engine with { WorkerCommand = [Path.Combine(AppContext.BaseDirectory, "cairn"), "sql-worker"] } };
         TableHost host = new(new TableHostParts(model, new SystemEntropy(), new PoolWork(), NullLoggerFactory.Instance)
         {
             Store = server.Store, RootPassword = () => S3Server.SecretKey, StoreAddress = server.Address, Host = IPAddress.Loopback,
