@@ -105,6 +105,7 @@ internal sealed class ClusterRun
             await BecomeWholeAsync("after the layout came to rest");
         }
 
+        await _follower.EnsureBegunAsync();
         await ReadThroughAllAsync("auditor");
         await CheckChangesAsync("after all faults");
         await BlackOutAsync();

@@ -126,6 +126,11 @@ internal sealed class StoreRun
             throw _world.Fail("The store does not become whole: " + _store.Condition());
         }
 
+        if (await _changes.EnsureBegunAsync())
+        {
+            await _world.DelayAsync(TimeSpan.FromSeconds(15));
+        }
+
         // What dead or impatient writers have left is settled without a client.
         if (!_nemesis.HasRotted && _store.FindHalfDone() is { } bay)
         {
@@ -134,17 +139,14 @@ internal sealed class StoreRun
 
         await _audit.ReadAllAsync("auditor");
         await _audit.DecideAsync();
-        await CheckChangesAsync("after all faults");
+        await _changes.CheckAsync("after all faults");
         await _store.RestartAsync(losesPower: true);
         await _audit.ReadAllAsync("auditor after a power loss");
         await AuditWithoutParityAsync();
-        await CheckChangesAsync("at the end");
+        await _changes.CheckAsync("at the end");
         await AssertCleanAsync();
         _audit.Conclude();
     }
-
-    // A note that rots is told by other drives, of which there may be none.
-    private Task CheckChangesAsync(string when) => _nemesis.HasRotted ? Task.CompletedTask : _changes.CheckAsync(when);
 
     /// <summary>What parity is for: as many drives as it covers go away, and everything is still there.</summary>
     private async Task AuditWithoutParityAsync()
