@@ -41,6 +41,6 @@ internal sealed class BoundedDocuments(bool isSecure) : IDocumentRetriever
         using HttpResponseMessage answer = await Http.GetAsync(uri, cancel);
         return answer.IsSuccessStatusCode
             ? await answer.Content.ReadAsStringAsync(cancel)
-            : throw new HttpRequestException($"{uri} answers {(int)answer.StatusCode}");
+            : throw new HttpRequestException($"{uri.AbsoluteUri} answers {(int)answer.StatusCode}");
     }
 }

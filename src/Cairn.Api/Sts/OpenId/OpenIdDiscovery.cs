@@ -105,11 +105,11 @@ internal sealed class OpenIdDiscovery(string address, IDocumentRetriever documen
 
         if (problem is not null && !wasAway)
         {
-            Log.IsAway(logger, problem);
+            Log.IsAway(logger, AddressText.HideQueries(problem));
         }
         else if (problem is null && wasAway)
         {
-            Log.Answers(logger, address);
+            Log.Answers(logger, AddressText.HideQueries(address));
         }
     }
 }

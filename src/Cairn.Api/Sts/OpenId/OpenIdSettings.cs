@@ -54,7 +54,7 @@ public sealed record OpenIdSettings(string Ending)
         {
             refuse(Configuration, uri?.UserInfo.Length > 0
                 ? "an address with a password would be shown in answers"
-                : $"'{address}' is not an address");
+                : $"'{AddressText.HideQueries(address)}' is not an address");
             return null;
         }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Cairn.Api.Sts.OpenId;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.IdentityModel.Protocols;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
@@ -77,6 +78,20 @@ public sealed class OpenIdDiscoveryTests
             () => new BoundedDocuments(isSecure: false).GetDocumentAsync("file:///etc/hostname", Cancellation));
     }
 
+    [Fact]
+    public async Task The_log_names_the_address_of_a_provider_without_its_query()
+    {
+        Lines log = [];
+        OpenIdDiscovery discovery = new($"{Address}?key=hidden", _provider, _time, log);
+        _provider.IsAway = true;
+        await discovery.GetAsync(null, Cancellation);
+        _provider.IsAway = false;
+        _time.Now += TimeSpan.FromSeconds(5);
+        await discovery.GetAsync(null, Cancellation);
+        Assert.Equal(2, log.Count(line => line.Contains(Address, StringComparison.Ordinal)));
+        Assert.DoesNotContain(log, line => line.Contains("hidden", StringComparison.Ordinal));
+    }
+
     private async Task<OpenIdConnectConfiguration> KnownAsync(OpenIdConnectConfiguration? than = null)
     {
         OpenIdConnectConfiguration? known = await _discovery.GetAsync(than, Cancellation);
@@ -96,11 +111,23 @@ public sealed class OpenIdDiscoveryTests
         public Task<string> GetDocumentAsync(string address, CancellationToken cancel)
         {
             Reads += address == Address ? 1 : 0;
-            return IsAway ? Task.FromException<string>(new HttpRequestException("refused"))
-                : Task.FromResult(address == Address
+            return IsAway ? Task.FromException<string>(new HttpRequestException($"{address} answers 503"))
+                : Task.FromResult(address.StartsWith(Address, StringComparison.Ordinal)
                     ? """{"issuer":"https://idp","jwks_uri":"https://idp/keys"}"""
                     : $$"""{"keys":[{"kty":"RSA","use":"sig","kid":"{{Key}}","n":"AQAB","e":"AQAB"}]}""");
         }
+    }
+
+    private sealed class Lines : List<string>, ILogger
+    {
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Add(formatter(state, exception));
     }
 
     private sealed class SetTime : TimeProvider
