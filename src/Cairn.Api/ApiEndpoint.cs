@@ -71,6 +71,7 @@ public sealed class ApiEndpoint
             Identities = parts.Credentials.Identities,
             PublicAddress = parts.PublicAddress,
             SignIn = new ConsoleSignIn(parts.Credentials, parts.Ldap, cookie, parts.Time) { Providers = providers.All },
+            StoreName = parts.StoreName,
             Rotation = new MasterKeyRotation(parts.Store, parts.Time),
             Metrics = new MetricSource(services.Meter, parts.Store, jobs, cluster, readiness, parts.Time)
             {
@@ -80,7 +81,7 @@ public sealed class ApiEndpoint
             },
         };
         _metrics = new MetricsEndpoint(services.Hosts, administration, parts.Credentials, parts.AreMetricsOpen);
-        Topics.Answer(parts, administration, services.Tracer);
+        Topics.Answer(parts, administration, services.Tracer, services.Meter.KeyUses);
         _admin = new AdminEndpoint(services.Hosts, administration, AdminTable.Protocol);
         _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
         Telemetry = new NodeTelemetry(parts, administration);

@@ -43,6 +43,9 @@ public sealed record ApiParts
     /// <summary>Where people reach the S3 API: links to objects begin with it. Null: there are no such links.</summary>
     public Uri? PublicAddress { get; init; }
 
+    /// <summary>What the console calls the store; null: it has no name.</summary>
+    public string? StoreName { get; init; }
+
     /// <summary>Log, settings and mounts of the node; null where no host tells them.</summary>
     public NodeSetup? Setup { get; init; }
 

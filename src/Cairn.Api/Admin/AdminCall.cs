@@ -6,6 +6,7 @@ using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Bodies;
 using Cairn.Api.S3.Buckets;
 using Cairn.Api.S3.Errors;
+using Cairn.Client.Admin;
 using Cairn.Objects;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
@@ -34,6 +35,9 @@ internal sealed class AdminCall(S3Call request, AdminServices services, string a
     /// <summary>Users, groups, keys and policies of the caller's account.</summary>
     public IdentityStore Identities => services.FindIdentities(Author.Identity.Account)
         ?? throw new S3Exception(S3Error.NotImplemented.Because("This server has no users but root."));
+
+    /// <summary>The rest of the path, for an operation whose row has a parameter.</summary>
+    public string Subject => Uri.UnescapeDataString(request.Target.Path[(AdminPaths.Root.Length + request.AdminOperation!.Path.Length)..]);
 
     public CancellationToken Cancellation => request.Cancellation;
 

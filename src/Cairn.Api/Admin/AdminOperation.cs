@@ -16,6 +16,12 @@ internal sealed record AdminOperation(string Name, string Method, string Path, s
     /// <summary>It works on the caller's account alone. All others are refused to accounts beside the store's own.</summary>
     public bool IsOfAccount { get; init; }
 
+    /// <summary>What the rest of a path that ends with a slash is called in the API's description.</summary>
+    public string? Parameter { get; init; }
+
+    /// <summary>The path as the API's description has it.</summary>
+    public string Template => Parameter is null ? Path : $"{Path}{{{Parameter}}}";
+
     /// <summary>The action is asked for by the handler, for the object that the request names.</summary>
     public bool IsAuthorizedByObject { get; init; }
 }

@@ -41,6 +41,9 @@ internal sealed record AdminServices(
     /// <summary>Lets people in to the web console.</summary>
     public ConsoleSignIn? SignIn { get; init; }
 
+    /// <summary>What the console calls the store; null: it has no name.</summary>
+    public string? StoreName { get; init; }
+
     /// <summary>Where people reach the S3 API; null: nobody knows.</summary>
     public Uri? PublicAddress { get; init; }
 

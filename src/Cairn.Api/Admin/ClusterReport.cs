@@ -17,6 +17,10 @@ internal sealed class ClusterReport(ClusterSources sources, ObjectStore store, S
 
     public string Deployment => sources.Deployment;
 
+    public string Version => sources.Version;
+
+    public StoreLayout Layout => sources.Layout();
+
     /// <summary>In memory only: no other node is asked.</summary>
     /// <param name="told">By the nodes that were asked.</param>
     /// <param name="readiness">Of this node.</param>

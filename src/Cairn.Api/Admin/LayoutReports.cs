@@ -7,6 +7,12 @@ namespace Cairn.Api.Admin;
 /// <summary>The layout and its plans as documents.</summary>
 internal static class LayoutReports
 {
+    /// <summary>Bytes a second: half of what a hard disk does, since a move leaves half of the time to clients.</summary>
+    private const double AssumedDrivePace = 50e6;
+
+    /// <summary>Bytes. A smaller move spends its time on agreement, and says little about the pace of copying.</summary>
+    private const long LeastTellingMove = 1_000_000_000;
+
     public static LayoutReport Of(LayoutState state) => new()
     {
         Epoch = state.Layout.Epoch,
@@ -35,6 +41,13 @@ internal static class LayoutReports
     {
         Epoch = plan.Base,
         Moves = plan.Moves.Count,
+        MayFail = MoveTolerance.Compute(plan.Layout) switch
+        {
+            FailureUnit.Zone => "zone",
+            FailureUnit.Node => "node",
+            FailureUnit.Drive => "drive",
+            _ => "nothing",
+        },
         Drives =
         [
             .. plan.Layout.Drives.Zip(plan.Shares, (drive, share) => Describe(drive) with
@@ -54,6 +67,35 @@ internal static class LayoutReports
                 .OrderByDescending(transfer => transfer.Shards),
         ],
     };
+
+    /// <param name="plan">What moves.</param>
+    /// <param name="usedBytes">By the id of a drive.</param>
+    /// <param name="last">What the nodes have moved in their last change.</param>
+    /// <returns>Null if the size of a drive that gives shards is unknown.</returns>
+    public static MoveEstimate? Estimate(LayoutPlanReport plan, IReadOnlyDictionary<string, long?> usedBytes, MoveCounts last)
+    {
+        Dictionary<string, int> holds = plan.Drives.ToDictionary(drive => drive.Id, drive => drive.Holds);
+        Dictionary<string, double> load = [];
+        double bytes = 0;
+        foreach (LayoutTransfer transfer in plan.Transfers)
+        {
+            if (usedBytes.GetValueOrDefault(transfer.From) is not { } used)
+            {
+                return null;
+            }
+
+            double size = (double)used * transfer.Shards / Math.Max(holds[transfer.From], transfer.Shards);
+            load[transfer.From] = load.GetValueOrDefault(transfer.From) + size;
+            load[transfer.To] = load.GetValueOrDefault(transfer.To) + size;
+            bytes += size;
+        }
+
+        bool isMeasured = last.Bytes >= LeastTellingMove;
+        double seconds = isMeasured
+            ? bytes * last.Elapsed.TotalSeconds / last.Bytes
+            : load.Values.DefaultIfEmpty().Max() / AssumedDrivePace;
+        return new MoveEstimate((long)bytes, Math.Ceiling(seconds), isMeasured);
+    }
 
     private static LayoutDriveReport Describe(LayoutDrive drive) => new()
     {

@@ -22,8 +22,8 @@ internal static class AuditedParameters
         // The layout, and healing.
         "epoch", "drain", "keep", "weights", "zones", "bucket", "prefix", "verify",
 
-        // What MinIO's clients ask of the nodes.
-        "action", "dry-run",
+        // What is asked of the nodes. Not "value": somebody may try to set a secret.
+        "action", "dry-run", "node",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     public static void Write(Utf8JsonWriter json, S3Call call, ReadOnlyMemory<byte> document)

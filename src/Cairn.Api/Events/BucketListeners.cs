@@ -5,6 +5,7 @@ using Cairn.Api.Health;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Errors;
+using Cairn.Api.WebConsole;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Events;
 using Cairn.Security.Identities;
@@ -33,6 +34,11 @@ internal sealed class BucketListeners(ServingState serving, IdentityStore? ident
 
     public async Task<S3Error?> HandleAsync(S3Call call)
     {
+        if (RequestGuard.CheckStream(call) is { } refusal)
+        {
+            return refusal;
+        }
+
         if (!int.TryParse(call.Query.FindText("ping") ?? "10", NumberStyles.None, CultureInfo.InvariantCulture, out int ping)
             || ping is < 1 or > LongestPingSeconds)
         {

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Cairn.Api.Admin;
 using Cairn.Api.S3.Errors;
+using Cairn.Api.WebConsole;
 using Cairn.Client.Admin;
 using Microsoft.AspNetCore.Http;
 
@@ -37,6 +38,11 @@ internal sealed class LiveStreams
     /// <param name="last">Says why the server ends the stream.</param>
     public async Task<S3Error?> SendAsync(AdminCall call, Func<Task<byte[]>> next, Func<S3Error, byte[]> last)
     {
+        if (RequestGuard.CheckStream(call.Request) is { } refusal)
+        {
+            return refusal;
+        }
+
         try
         {
             if (Interlocked.Increment(ref _open) > LiveLimits.MaxStreams)

@@ -17,9 +17,17 @@ public sealed class RecentLog(TimeProvider time) : ILoggerProvider
     private readonly Queue<LogLine> _lines = new();
     private readonly long _origin = time.GetUtcNow().ToUnixTimeMilliseconds() * 1000;
     private long _count;
+    private volatile LogLevel _changedLevel = LogLevel.None;
 
     /// <summary>The names of the levels, by their number.</summary>
     internal static string[] Levels { get; } = ["trace", "debug", "information", "warning", "error", "critical"];
+
+    /// <summary>The least severe level that an operator has asked for while the node runs; null: the configured one counts.</summary>
+    public LogLevel? ChangedLevel
+    {
+        get => _changedLevel is not LogLevel.None and var level ? level : null;
+        internal set => _changedLevel = value ?? LogLevel.None;
+    }
 
     public ILogger CreateLogger(string categoryName) => new Writer(this, categoryName);
 

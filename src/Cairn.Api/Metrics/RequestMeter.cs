@@ -7,6 +7,7 @@ using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Routing;
 using Cairn.Api.Sts;
 using Cairn.Api.WebConsole;
+using Cairn.Security.Identities;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.Api.Metrics;
@@ -30,6 +31,7 @@ internal sealed class RequestMeter
     public RequestMeter(TimeProvider time)
     {
         _time = time;
+        KeyUses = new KeyUses(time);
         (string Api, string Name, object Row)[] rows =
         [
             .. OperationTable.Rows.Select(row => ("s3", row.Name, (object)row)),
@@ -47,6 +49,8 @@ internal sealed class RequestMeter
     }
 
     public IReadOnlyList<OperationCounters> Operations { get; }
+
+    public KeyUses KeyUses { get; }
 
     /// <summary>Null: nothing is sent to a collector.</summary>
     public OtlpExport? Otlp { get; set; }
@@ -86,6 +90,7 @@ internal sealed class RequestMeter
         OperationCounters operation = row is not null && _byRow.TryGetValue(row, out OperationCounters? found) ? found : _other;
         int status = call.Error?.Status ?? call.Response.StatusCode;
         operation.Add(RequestOutcomes.Of(status), firstByte, duration, call.ReceivedBytes, CountSent(call, status));
+        KeyUses.Note(call.Signature.Signer, start);
         Otlp?.Instruments.Record(operation, firstByte, duration);
         Otlp?.Spans.Record(call, operation, status, duration);
     }

@@ -45,6 +45,8 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
 
     public TimeProvider Time => services.Time;
 
+    public KeyUses KeyUses => services.Meter.KeyUses;
+
     public Md5Combiner GetMd5(long? length) => services.GetMd5(length);
 
     public Authenticator Authenticator => services.Authenticator;

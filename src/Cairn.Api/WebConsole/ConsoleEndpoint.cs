@@ -56,6 +56,7 @@ internal sealed class ConsoleEndpoint
         IRequestEndpoint endpoint = isS3 ? _s3
             : !IsAt(target, SessionPath) ? _admin
             : HttpMethods.IsPost(request.Method) || IsAt(target, AdminPaths.Root + AdminPaths.SessionOpenId) ? _signIn
+            : IsAt(target, AdminPaths.Root + AdminPaths.SessionStore) ? _signIn
             : _session;
         if (isS3)
         {

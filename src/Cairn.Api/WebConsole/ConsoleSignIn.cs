@@ -130,6 +130,7 @@ internal sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? l
         IPAddress? address = call.Http.Connection.RemoteIpAddress;
         if (_failures.Try(request.User, address, () => IsRight(signer, request.Password), out TimeSpan wait))
         {
+            call.KeyUses.Note(signer, call.Time.GetTimestamp());
             return Describe(await identities.Of(signer!.Identity.Account).Sessions.IssueAsync(signer, Session, call.Cancellation));
         }
 

@@ -1,3 +1,5 @@
+using Cairn.Api.S3;
+using Cairn.Api.S3.Authentication;
 using Cairn.Api.S3.Errors;
 using Microsoft.AspNetCore.Http;
 
@@ -6,11 +8,12 @@ namespace Cairn.Api.WebConsole;
 /// <summary>Keeps pages of other origins from doing anything in the name of whoever is signed in.</summary>
 /// <remarks>
 /// Browsers send the cookie to every port of its host, so that a page in an object, shown on the port of the S3 API, is of the same
-/// site. It can neither set the header without a preflight nor hide its origin.
+/// site. It cannot set the header without a preflight. It can send a GET without an origin, as for an image: browsers mark that with
+/// Sec-Fetch-Site, but only over TLS and on localhost. So streams, which hold one of few places, need the header as changes do.
 /// </remarks>
 internal static class RequestGuard
 {
-    /// <summary>What the page sends with every change.</summary>
+    /// <summary>What the page sends with every request of its scripts.</summary>
     public const string Header = "X-Cairn-Console";
 
     /// <summary>Checks a request, and takes away what means nothing on this port.</summary>
@@ -19,7 +22,7 @@ internal static class RequestGuard
     {
         IHeaderDictionary headers = request.Headers;
         string origin = headers.Origin.ToString();
-        if (origin.Length > 0 && !IsOwn(origin, request))
+        if ((origin.Length > 0 && !IsOwn(origin, request)) || headers["Sec-Fetch-Site"] == "same-site")
         {
             return S3Error.AccessForbidden.Because(
                 "The request comes from a page of another address. A proxy in front of the console must pass on the header Host as it "
@@ -37,6 +40,12 @@ internal static class RequestGuard
         headers.Authorization = default;
         return null;
     }
+
+    /// <returns>Why a stream is refused to a session; null when nothing stands against it.</returns>
+    public static S3Error? CheckStream(S3Call call) =>
+        call.Signature.Mechanism == SignatureMechanism.Cookie && call.Request.Headers[Header] != "1"
+            ? S3Error.AccessForbidden.Because($"On this port a request for a stream carries the header {Header}: 1.")
+            : null;
 
     // The scheme may differ: a proxy may have taken TLS off.
     private static bool IsOwn(string origin, HttpRequest request) =>

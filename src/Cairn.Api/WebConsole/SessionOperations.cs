@@ -52,6 +52,9 @@ internal static class SessionOperations
 
     public static Task<S3Error?> GetAsync(AdminCall call) => AnswerAsync(call);
 
+    public static Task<S3Error?> GetStoreAsync(AdminCall call) =>
+        call.AnswerAsync(new StoreReport(call.Services.StoreName), DiagnosticJson.Default.StoreReport);
+
     public static Task<S3Error?> SignOutAsync(AdminCall call)
     {
         call.Services.SignIn?.SignOut(call.Request);
@@ -69,6 +72,7 @@ internal static class SessionOperations
                 Account = identity.Account.Id,
                 IsRoot = identity.Kind == IdentityKind.Root,
                 Endpoint = call.Services.PublicAddress?.GetLeftPart(UriPartial.Authority),
+                Version = call.Services.Cluster.Version,
                 End = identity.Session!.Expires,
                 Actions = FindActions(call.Request, identity.Account),
             },

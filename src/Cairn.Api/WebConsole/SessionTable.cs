@@ -11,6 +11,7 @@ internal static class SessionTable
         new("SignIn", "POST", AdminPaths.Session, AdminTable.NoAction, SessionOperations.SignInAsync),
         new("GetSession", "GET", AdminPaths.Session, AdminTable.NoAction, SessionOperations.GetAsync),
         new("SignOut", "DELETE", AdminPaths.Session, AdminTable.NoAction, SessionOperations.SignOutAsync),
+        new("GetStore", "GET", AdminPaths.SessionStore, AdminTable.NoAction, SessionOperations.GetStoreAsync),
         new("ListProviders", "GET", AdminPaths.SessionOpenId, AdminTable.NoAction, OpenIdOperations.ListAsync),
         new("BeginOpenIdSignIn", "POST", AdminPaths.SessionOpenId, AdminTable.NoAction, OpenIdOperations.BeginAsync),
         new("SignInWithOpenId", "POST", AdminPaths.SessionOpenIdFinish, AdminTable.NoAction, OpenIdOperations.FinishAsync),

@@ -13,6 +13,7 @@ internal static class AdminCommand
     {
         var command = new Command("admin", "Looks at a running cluster and administers it, through any of its nodes.");
         command.Add(StatusCommand.Build());
+        command.Add(DriveCommand.Build());
         command.Add(VerdictCommand.Build());
         command.Add(MetricsCommand.Build());
         command.Add(CapacityCommand.Build());
@@ -25,6 +26,7 @@ internal static class AdminCommand
         command.Add(LogsCommand.Build());
         command.Add(AuditCommand.Build());
         command.Add(SettingsCommand.Build());
+        command.Add(SettingsCommand.BuildSet());
         command.Add(DoctorCommand.Build());
         command.Add(SupportBundleCommand.Build());
         command.Add(RestartCommand.Build());

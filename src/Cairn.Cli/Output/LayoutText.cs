@@ -40,6 +40,20 @@ internal static class LayoutText
     public static void Write(LayoutPlanReport plan, TextWriter output)
     {
         output.WriteLine($"From layout {plan.Epoch}: {plan.Moves} shards of partitions move");
+        if (plan is { Moves: > 0, Estimate: { } estimate })
+        {
+            string pace = estimate.IsPaceMeasured ? "at the pace of the last move" : "if a drive copies 50 MB/s";
+            output.WriteLine(string.Create(
+                CultureInfo.InvariantCulture, $"About {ByteSize.Format(estimate.Bytes)} in {estimate.Seconds:F0} s, {pace}"));
+        }
+
+        if (plan.MayFail is { } unit)
+        {
+            output.WriteLine(unit == "nothing"
+                ? "Writes stop if any drive fails meanwhile"
+                : $"Reads and writes go on if one {SafeText.Of(unit)} fails meanwhile");
+        }
+
         output.WriteLine();
         Write(plan.Drives, hasFair: true, output);
         if (plan.Transfers.Count > 0)

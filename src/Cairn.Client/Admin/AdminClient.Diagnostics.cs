@@ -35,6 +35,36 @@ public sealed partial class AdminClient
     public Task<SettingsReport> GetSettingsAsync(CancellationToken cancellationToken) =>
         SendAsync(Request(HttpMethod.Get, AdminPaths.Settings), DiagnosticJson.Default.SettingsReport, cancellationToken);
 
+    /// <summary>Changes a setting of running nodes until they restart.</summary>
+    /// <param name="name">Its variable, such as CAIRN_LOG_LEVEL.</param>
+    /// <param name="value">Null: the value that each node was started with.</param>
+    /// <param name="node">Null: all nodes.</param>
+    /// <param name="cancellationToken">Some nodes may have the value already.</param>
+    /// <returns>The settings of the nodes that took it.</returns>
+    public Task<SettingsReport> ChangeSettingAsync(string name, string? value, string? node, CancellationToken cancellationToken)
+    {
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(new SettingChange(value), DiagnosticJson.Default.SettingChange);
+        S3Request request = Request(HttpMethod.Put, AdminPaths.Setting + name, body);
+        return SendAsync(node is null ? request : request.With("node", node), DiagnosticJson.Default.SettingsReport, cancellationToken);
+    }
+
+    /// <summary>One drive, as all nodes see it.</summary>
+    public Task<DriveReport> GetDriveAsync(string id, CancellationToken cancellationToken) =>
+        SendAsync(Request(HttpMethod.Get, AdminPaths.Drive + id), DiagnosticJson.Default.DriveReport, cancellationToken);
+
+    /// <summary>When the access keys of the caller's account were last used.</summary>
+    public Task<KeyUsageReport> GetKeyUsageAsync(CancellationToken cancellationToken) =>
+        SendAsync(Request(HttpMethod.Get, AdminPaths.KeysUsage), DiagnosticJson.Default.KeyUsageReport, cancellationToken);
+
+    /// <summary>Whether the store can do without a node now.</summary>
+    public Task<RestartReport> GetRestartTurnAsync(CancellationToken cancellationToken) =>
+        SendAsync(Request(HttpMethod.Get, AdminPaths.RestartTurn), DiagnosticJson.Default.RestartReport, cancellationToken);
+
+    /// <summary>Has any node leave, for its supervisor to start it again.</summary>
+    /// <exception cref="AdminException">RestartMustWait while the store cannot do without a node.</exception>
+    public Task<RestartReceipt> RestartInTurnAsync(string node, CancellationToken cancellationToken) => SendAsync(
+        Request(HttpMethod.Post, AdminPaths.RestartTurn).With("node", node), AdminJson.Default.RestartReceipt, cancellationToken);
+
     /// <summary>Examines all nodes and their machines; changes nothing.</summary>
     public Task<DoctorReport> GetDoctorAsync(CancellationToken cancellationToken) =>
         SendAsync(Request(HttpMethod.Get, AdminPaths.Doctor), DiagnosticJson.Default.DoctorReport, cancellationToken);

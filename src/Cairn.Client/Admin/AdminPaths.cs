@@ -178,6 +178,15 @@ public static class AdminPaths
     /// <summary>GET: <see cref="SettingsReport"/>.</summary>
     public const string Settings = "settings";
 
+    /// <summary>Followed by a setting's name. PUT of a <see cref="SettingChange"/>, with ?node= for one node alone.</summary>
+    public const string Setting = "settings/";
+
+    /// <summary>Followed by a drive's id. GET: <see cref="DriveReport"/>.</summary>
+    public const string Drive = "drives/";
+
+    /// <summary>GET: <see cref="KeyUsageReport"/>.</summary>
+    public const string KeysUsage = "keys/usage";
+
     /// <summary>GET: <see cref="DoctorReport"/>.</summary>
     public const string Doctor = "doctor";
 
@@ -190,6 +199,9 @@ public static class AdminPaths
     /// </summary>
     public const string Session = "session";
 
+    /// <summary>On the console's port, for everybody. GET: <see cref="StoreReport"/>.</summary>
+    public const string SessionStore = "session/store";
+
     /// <summary>On the console's port. GET: each <see cref="ProviderReport"/>. POST with ?name=: <see cref="ProviderVisit"/>.</summary>
     public const string SessionOpenId = "session/openid";
 
@@ -198,4 +210,7 @@ public static class AdminPaths
 
     /// <summary>POST: the node that is asked leaves, for its supervisor to start it again; <see cref="RestartReceipt"/>.</summary>
     public const string Restart = "restart";
+
+    /// <summary>GET: <see cref="RestartReport"/>. POST with ?node=: that node leaves unless something stands against it.</summary>
+    public const string RestartTurn = "restart/turn";
 }

@@ -14,4 +14,13 @@ public sealed record LayoutPlanReport
 
     /// <summary>From which drive to which, the most first.</summary>
     public required IReadOnlyList<LayoutTransfer> Transfers { get; init; }
+
+    /// <summary>
+    /// The largest part that may fail at any moment of the move while reads and writes of the class STANDARD go on: zone, node, drive
+    /// or nothing. It assumes that all other drives are well. Null from older releases.
+    /// </summary>
+    public string? MayFail { get; init; }
+
+    /// <summary>Null in the answer to a change that is applied, and while the size of a drive that gives shards is unknown.</summary>
+    public MoveEstimate? Estimate { get; init; }
 }

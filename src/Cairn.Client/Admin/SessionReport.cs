@@ -15,6 +15,9 @@ public sealed record SessionReport
     /// <summary>Where programs reach the S3 API; null if the node does not know.</summary>
     public string? Endpoint { get; init; }
 
+    /// <summary>The release of the node that answers.</summary>
+    public string? Version { get; init; }
+
     /// <summary>From then on one has to sign in again.</summary>
     public required DateTimeOffset End { get; init; }
 

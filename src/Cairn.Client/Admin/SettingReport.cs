@@ -2,7 +2,7 @@ namespace Cairn.Client.Admin;
 
 /// <summary>A setting of a node.</summary>
 /// <param name="Name">Its variable, such as CAIRN_REGION.</param>
-/// <param name="Origin">default, argument, variable or file.</param>
+/// <param name="Origin">default, argument, variable or file; changed for a value that was set while the node runs.</param>
 /// <param name="Description">What it does.</param>
 public sealed record SettingReport(string Name, string Origin, string Description)
 {

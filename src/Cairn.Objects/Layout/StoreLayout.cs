@@ -144,6 +144,9 @@ public sealed class StoreLayout
         return !_table.Contains((ushort)index) && Progress.Joints.Values.All(joint => joint.Arriving != index);
     }
 
+    /// <summary>The number of partitions of which the drive holds a shard.</summary>
+    public int CountPartitions(DriveId id) => _table.AsSpan().Count((ushort)Drives.ToList().FindIndex(drive => drive.Id == id));
+
     /// <summary>The drive has the place of another one, which may have voted.</summary>
     public bool IsSuccessor(DriveId id) => Former.Any(former => Drives[former.Index].Id == id);
 

@@ -10,4 +10,7 @@ public sealed record Signer(Credential Credential, Identity Identity, CallerPoli
 {
     /// <summary>Root itself, whom nothing limits.</summary>
     public bool IsUnlimited => Identity.Kind == IdentityKind.Root && Policies is null;
+
+    /// <summary>Where <see cref="KeyUses"/> notes this key; null before its first request.</summary>
+    internal KeyUses.Cell? Use { get; set; }
 }

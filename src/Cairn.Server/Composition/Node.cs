@@ -132,6 +132,7 @@ internal sealed class Node : IAsyncDisposable
                     (text, isProblem) => Log.Identities(logger, isProblem ? LogLevel.Error : LogLevel.Information, text)),
                 Audit = audit,
                 OpenId = model.OpenId,
+                StoreName = model.StoreName,
                 Setup = new NodeSetup(NodeLog.Recent, model.Settings, model.Ignored, FindMount),
                 PublicAddress = addresses.FindPublicAddress(model, own),
                 ConsolePage = Assembly.Load("Cairn.Console"),

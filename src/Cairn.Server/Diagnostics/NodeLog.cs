@@ -13,10 +13,10 @@ internal static class NodeLog
 
     public static ILoggerFactory Open(ServerModel model) => LoggerFactory.Create(builder =>
     {
-        builder.SetMinimumLevel(model.LogLevel).AddProvider(Recent);
+        builder.AddFilter(level => level >= (Recent.ChangedLevel ?? model.LogLevel)).AddProvider(Recent);
 
         // Kestrel tells every connection that a client dropped; that is the client's business.
-        builder.AddFilter("Microsoft", level => level >= LogLevel.Warning && level >= model.LogLevel);
+        builder.AddFilter("Microsoft", level => level >= LogLevel.Warning && level >= (Recent.ChangedLevel ?? model.LogLevel));
         builder.AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
         if (model.IsJsonLog)
         {

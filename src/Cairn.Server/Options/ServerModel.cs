@@ -80,6 +80,8 @@ internal sealed record ServerModel
     /// <summary>Null: none is given, and any will do.</summary>
     public required string? Region { get; init; }
 
+    public string? StoreName { get; init; }
+
     /// <summary>Lower case, without leading or trailing dots.</summary>
     public required IReadOnlyList<string> Domains { get; init; }
 

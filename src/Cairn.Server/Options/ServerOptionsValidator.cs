@@ -75,6 +75,7 @@ internal sealed class ServerOptionsValidator
                 : _options.ServiceFolder,
             ForgottenStore = ReadForgottenStore(),
             Region = ReadRegion(),
+            StoreName = _options[ServerSettings.StoreName],
             Domains = ReadDomains(),
             WalDirectory = ReadWalDirectory(drives),
             StandardParity = standard,

@@ -207,6 +207,12 @@ internal static class ServerSettings
             + "waits for them, since most likely they are not mounted.",
         "the id that the node names while it waits");
 
+    public static readonly Setting StoreName = new(
+        "STORE_NAME", "text", "What the console calls this store, also before somebody signs in.", "any text")
+    {
+        Aliases = ["MINIO_SITE_NAME"],
+    };
+
     public static readonly Setting Region = new(
         "REGION", "name", "The region clients sign for. By default any is accepted, and us-east-1 is shown.",
         "1 to 64 lower-case letters, digits and dashes")
@@ -427,7 +433,7 @@ internal static class ServerSettings
         Drives, Address, ServerUrl, ConsoleAddress, ConsoleEnable, MetricsAddress, MetricsAccess, OtlpEndpoint, OtlpTracePercent,
         ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode,
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, RootUser, RootPassword, OldRootPassword, CredentialsFile,
-        MasterKeyFile, MasterKey, ForgetStore, Region, Domain, WalDirectory,
+        MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         ScrubSeconds, ScrubRate, LifecycleDay, AuditFile, AuditRotation, AuditWebhook, AuditWebhookEnable, AuditWebhookToken,
         AuditWebhookBatch, AuditQueue, .. OpenId, .. LdapSettings.All, .. WebhookSettings.All, LogFormat, LogLevel,

@@ -57,7 +57,7 @@ public sealed class AdminApiTests(S3Server server)
         JsonElement paths = document.RootElement.GetProperty("paths");
         foreach (AdminOperation row in AdminTable.Rows)
         {
-            JsonProperty operation = paths.GetProperty("/" + row.Path).EnumerateObject()
+            JsonProperty operation = paths.GetProperty("/" + row.Template).EnumerateObject()
                 .Single(method => method.Name.Equals(row.Method, StringComparison.OrdinalIgnoreCase));
             Assert.Equal(row.Name, operation.Value.GetProperty("operationId").GetString());
         }

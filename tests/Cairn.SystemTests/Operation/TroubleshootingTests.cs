@@ -49,11 +49,17 @@ public sealed class TroubleshootingTests
             [Hidden, asked.SecretKey[..6], "a secret of system tests"],
             (string secret) => Assert.DoesNotContain(secret, bundle + audit + settings, StringComparison.Ordinal));
 
+        await ChangeLevelAndFindDriveAsync(asked, client, name, limit.Token);
+
         await other.KillAsync();
         await ReadUntilAsync(trace, report => report.Missing.Contains(name));
         ProgramResult doctor = await RunAsync(asked, "doctor");
         Assert.Equal(4, doctor.ExitCode);
         Assert.Matches($@"bad +nodes\s+{name}\s+It does not answer", doctor.Output);
+        Assert.Contains($"{name} is not in service.", (await RunAsync(asked, "restart --check")).Output, StringComparison.Ordinal);
+        AdminException early = await Assert.ThrowsAsync<AdminException>(
+            () => client.RestartInTurnAsync(asked.Endpoint.Authority, limit.Token));
+        Assert.Equal("RestartMustWait", early.Code);
     }
 
     [Fact]
@@ -76,6 +82,20 @@ public sealed class TroubleshootingTests
         Assert.Matches("(?s)2 B Used, 1 Bucket, 1 Object.*4 drives online, 0 drives offline, EC:2", said.Output);
         Assert.Matches("(?s)[1-9][0-9]* shards and records checked.*Kernels checked", said.Output);
         Assert.Matches("'get-config-kv'.*cairn admin settings", said.Errors);
+    }
+
+    private static async Task ChangeLevelAndFindDriveAsync(ProcessNode asked, AdminClient client, string name, CancellationToken limit)
+    {
+        string changed = (await RunAsync(asked, $"set CAIRN_LOG_LEVEL debug --node {name}")).EnsureSuccess().Output;
+        Assert.Matches($"CAIRN_LOG_LEVEL +changed +{name} +debug", changed);
+        Assert.Equal([name], NodesWithChanges(await client.GetSettingsAsync(limit)));
+        Assert.Empty(NodesWithChanges(await client.ChangeSettingAsync("CAIRN_LOG_LEVEL", value: null, node: null, limit)));
+
+        string id = (await client.GetClusterAsync(limit)).Nodes.Single(node => node.Name == name).Drives[0].Id;
+        Assert.Matches($@"(?s)^/.* of {name} is online.*1024 of 1024.*{name} +\d", (await RunAsync(asked, $"drive {id}")).Output);
+
+        static IEnumerable<string> NodesWithChanges(SettingsReport report) =>
+            report.Nodes.Where(node => node.Settings.Any(setting => setting.Origin == "changed")).Select(node => node.Node);
     }
 
     private static Dictionary<string, string> SettingsOf(int node) => new()

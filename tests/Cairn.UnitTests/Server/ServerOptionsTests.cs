@@ -2,6 +2,7 @@ using Cairn.Api.Audit;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
+using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
 using Xunit;
@@ -430,6 +431,18 @@ public sealed class ServerOptionsTests
         string problem = Assert.Single(Refuse());
         Assert.Contains(part, problem, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Log_level_that_is_changed_counts_at_once_for_loggers_that_exist()
+    {
+        using ILoggerFactory logs = NodeLog.Open(Accept());
+        ILogger logger = logs.CreateLogger("Cairn.Server");
+        Assert.Equal((false, true), (logger.IsEnabled(LogLevel.Debug), logger.IsEnabled(LogLevel.Information)));
+        NodeLog.Recent.ChangedLevel = LogLevel.Debug;
+        Assert.Equal((false, true), (logger.IsEnabled(LogLevel.Trace), logger.IsEnabled(LogLevel.Debug)));
+        NodeLog.Recent.ChangedLevel = null;
+        Assert.False(logger.IsEnabled(LogLevel.Debug));
     }
 
     private ServerModel Accept()

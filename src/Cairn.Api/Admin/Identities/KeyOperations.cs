@@ -1,6 +1,8 @@
 using System.Text.Json;
+using Cairn.Api.Live;
 using Cairn.Api.S3.Errors;
 using Cairn.Client.Admin;
+using Cairn.Cluster.Questions;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
@@ -25,6 +27,23 @@ internal static class KeyOperations
                 }),
         ];
         return await call.AnswerAsync(keys, IdentityJson.Default.KeyReportArray);
+    }
+
+    public static async Task<S3Error?> GetUsageAsync(AdminCall call)
+    {
+        IdentityDirectory directory = await call.ReadIdentitiesAsync();
+        NodeAnswers<KeyUseAnswer> answers = await Topics.KeyUse.AskAsync(call);
+        DateTimeOffset now = call.Request.Time.GetUtcNow();
+        KeyUsageReport report = new(
+            answers.Given.SelectMany(given => given.Answer.LastUsed)
+                .Where(use => directory.State.AccessKeys.ContainsKey(use.Key))
+                .GroupBy(use => use.Key, use => use.Value)
+                .ToDictionary(uses => uses.Key, uses => uses.Max()),
+            answers.Given.Select(given => given.Answer.Since).DefaultIfEmpty(now).Max(),
+            IsComplete: answers.Missing.Count == 0,
+            directory.Account.IsStore ? answers.MissingNames : [],
+            now);
+        return await call.AnswerAsync(report, DiagnosticJson.Default.KeyUsageReport);
     }
 
     public static async Task<S3Error?> CreateAsync(AdminCall call)

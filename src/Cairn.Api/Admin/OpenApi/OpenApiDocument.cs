@@ -23,7 +23,7 @@ internal static class OpenApiDocument
     private static JsonObject Create()
     {
         JsonObject paths = [];
-        foreach (IGrouping<string, AdminOperation> path in AdminTable.Rows.Concat(SessionTable.Rows).GroupBy(row => row.Path))
+        foreach (IGrouping<string, AdminOperation> path in AdminTable.Rows.Concat(SessionTable.Rows).GroupBy(row => row.Template))
         {
             JsonObject methods = [];
             foreach (AdminOperation row in path)
@@ -65,6 +65,14 @@ internal static class OpenApiDocument
                 ["default"] = Answer("Not done; the message says why.", AdminJson.Default.AdminError),
             },
         };
+        if (row.Parameter is not null)
+        {
+            described["parameters"]!.AsArray().Add((JsonNode)new JsonObject
+            {
+                ["name"] = row.Parameter, ["in"] = "path", ["required"] = true, ["schema"] = new JsonObject { ["type"] = "string" },
+            });
+        }
+
         if (takes is not null)
         {
             described["requestBody"] = new JsonObject { ["required"] = true, ["content"] = ContentOf(takes) };

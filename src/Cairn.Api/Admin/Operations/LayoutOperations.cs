@@ -1,3 +1,4 @@
+using Cairn.Api.Metrics;
 using Cairn.Api.S3.Errors;
 using Cairn.Client.Admin;
 using Cairn.Objects.Rebalance;
@@ -21,7 +22,18 @@ internal static class LayoutOperations
     public static async Task<S3Error?> PlanAsync(AdminCall call)
     {
         LayoutChangeRequest request = await call.ReadAsync(AdminJson.Default.LayoutChangeRequest);
-        return await AnswerPlanAsync(call, await LayoutOf(call).PlanAsync(WishOf(request), call.Cancellation));
+        LayoutAnswer answer = await LayoutOf(call).PlanAsync(WishOf(request), call.Cancellation);
+        if (ErrorOf(answer) is { } error)
+        {
+            return error;
+        }
+
+        LayoutPlanReport plan = LayoutReports.Of(answer.Plan!);
+        MetricReading reading = await call.Services.Metrics.ReadAsync(call.Cancellation);
+        LayoutState? state = await LayoutOf(call).GetAsync(call.Cancellation);
+        MoveEstimate? estimate = LayoutReports.Estimate(
+            plan, reading.Drives.ToDictionary(pair => pair.Drive.Id, pair => pair.Drive.UsedBytes), state?.Moved ?? default);
+        return await call.AnswerAsync(plan with { Estimate = estimate }, AdminJson.Default.LayoutPlanReport);
     }
 
     public static async Task<S3Error?> ApplyAsync(AdminCall call)

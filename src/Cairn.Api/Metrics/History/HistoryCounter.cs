@@ -12,4 +12,6 @@ internal enum HistoryCounter
     HealedBytes,
     DriveCalls,
     DriveMicroseconds,
+    Gets,
+    Puts,
 }

@@ -53,6 +53,8 @@ internal sealed class HistorySampler(TimeProvider time)
             HistoryCounter.HealedBytes => reading.Healing.Drives.Sum(drive => drive.HealedBytes),
             HistoryCounter.DriveCalls => drives.Sum(drive => drive.Reads + drive.Writes),
             HistoryCounter.DriveMicroseconds => drives.Sum(drive => (long)drive.Waited.TotalMicroseconds),
+            HistoryCounter.Gets => operations.Where(one => one.Operation is "GetObject").Sum(one => one.Ended),
+            HistoryCounter.Puts => operations.Where(one => one.Operation is "PutObject" or "UploadPart").Sum(one => one.Ended),
             _ => throw new ArgumentOutOfRangeException(nameof(counter)),
         };
 

@@ -11,6 +11,8 @@ internal static class HistorySeries
             ["sentBytesPerSecond"] = rows => Rate(rows, HistoryCounter.SentBytes),
             ["receivedBytesPerSecond"] = rows => Rate(rows, HistoryCounter.ReceivedBytes),
             ["requestsPerSecond"] = rows => Rate(rows, HistoryCounter.Requests),
+            ["getsPerSecond"] = rows => RateIfCounted(rows, HistoryCounter.Gets),
+            ["putsPerSecond"] = rows => RateIfCounted(rows, HistoryCounter.Puts),
             ["clientErrorShare"] = rows => Ratio(rows, HistoryCounter.ClientErrors, HistoryCounter.Requests) ?? 0,
             ["serverErrorShare"] = rows => Ratio(rows, HistoryCounter.ServerErrors, HistoryCounter.Requests) ?? 0,
             ["firstByteMedianSeconds"] = rows => Quantile(rows, 0.5),
@@ -37,6 +39,10 @@ internal static class HistorySeries
     // A node that ran for a part of the interval did a part of the work: its own rate would count for too much.
     private static double Rate(HistoryRow[] rows, HistoryCounter counter) =>
         Math.Round(rows.Sum(row => row[counter]) / rows.Max(row => row.Seconds), 4);
+
+    // Rows of an older release lack the counter, which must not look like zero.
+    private static double? RateIfCounted(HistoryRow[] rows, HistoryCounter counter) =>
+        rows.All(row => row.Counts.Length > (int)counter) ? Rate(rows, counter) : null;
 
     private static double? Ratio(HistoryRow[] rows, HistoryCounter part, HistoryCounter whole) =>
         rows.Sum(row => row[whole]) is > 0 and var total ? (double)rows.Sum(row => row[part]) / total : null;

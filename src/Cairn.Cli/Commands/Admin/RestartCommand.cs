@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 
 namespace Cairn.Cli.Commands.Admin;
@@ -29,6 +30,7 @@ internal static class RestartCommand
                 """,
         };
         var rolling = new Option<bool>("--rolling") { Description = "All nodes, one at a time." };
+        var check = new Option<bool>("--check") { Description = "Restart nothing; say what a rolling restart would wait for." };
         var patience = new Option<int>("--patience")
         {
             HelpName = "seconds",
@@ -37,7 +39,7 @@ internal static class RestartCommand
         };
         Option<string?> before = Text("--before", "Run before each node's restart, to install a new release on it.");
         Option<string?> onFailure = Text("--on-failure", "Run for a node that does not come back, to put the old release back.");
-        foreach (Option option in (Option[])[rolling, patience, before, onFailure])
+        foreach (Option option in (Option[])[rolling, check, patience, before, onFailure])
         {
             command.Add(option);
         }
@@ -45,6 +47,11 @@ internal static class RestartCommand
         AdminAction.Set(command, "admin restart", async (parsed, target, cancellationToken) =>
         {
             using var nodes = new NodeAccess(target);
+            if (parsed.GetValue(check))
+            {
+                return await CheckAsync(nodes.Any, cancellationToken);
+            }
+
             var restart = new NodeRestart(
                 nodes, TimeSpan.FromSeconds(parsed.GetValue(patience)), Console.Out, TimeProvider.System)
             {
@@ -59,6 +66,13 @@ internal static class RestartCommand
                     : ExitCodes.Success;
         });
         return command;
+    }
+
+    private static async Task<int> CheckAsync(AdminClient client, CancellationToken cancellationToken)
+    {
+        RestartReport report = await client.GetRestartTurnAsync(cancellationToken);
+        Console.WriteLine(report.WaitsFor.Count == 0 ? "The next node may go." : SafeText.Of(string.Join(' ', report.WaitsFor)));
+        return report.WaitsFor.Count == 0 ? ExitCodes.Success : ExitCodes.Findings;
     }
 
     private static async Task<int> FailAsync(string problem)

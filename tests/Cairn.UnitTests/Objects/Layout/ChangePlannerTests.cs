@@ -58,6 +58,31 @@ public sealed class ChangePlannerTests
         }
     }
 
+    [Theory]
+    [InlineData(1, 1, false, FailureUnit.Nothing)]
+    [InlineData(1, 4, false, FailureUnit.Drive)]
+    [InlineData(2, 4, true, FailureUnit.Drive)]
+    [InlineData(4, 4, false, FailureUnit.Node)]
+    [InlineData(4, 4, true, FailureUnit.Zone)]
+    public void What_may_fail_during_a_move_is_the_largest_unit_that_leaves_a_write_quorum(
+        int nodes, int drives, bool hasZones, FailureUnit expected)
+    {
+        StoreLayout layout = LayoutPlanner.PlanFirst(InZones(Drives("a", nodes, drives)));
+        LayoutPlan plan = ChangePlanner.Plan(layout, new LayoutChange { Added = InZones(Drives("b", 1, drives)) });
+        Assert.Equal(expected, MoveTolerance.Compute(plan.Layout));
+
+        LayoutDrive[] InZones(LayoutDrive[] all) => [.. all.Select(drive => drive with { Zone = hasZones ? drive.Node : "" })];
+    }
+
+    [Fact]
+    public void Node_that_is_to_hold_half_of_each_partition_may_not_fail_although_it_may_today()
+    {
+        StoreLayout layout = LayoutPlanner.PlanFirst(Drives("a", 4, 1));
+        Assert.Equal(FailureUnit.Node, MoveTolerance.Compute(layout));
+        LayoutChange change = new() { Added = Drives("b", 1, 2), Drained = [layout.Drives[0].Id, layout.Drives[1].Id] };
+        Assert.Equal(FailureUnit.Drive, MoveTolerance.Compute(ChangePlanner.Plan(layout, change).Layout));
+    }
+
     [Fact]
     public void Nothing_to_change_moves_nothing()
     {

@@ -5,7 +5,7 @@ using Cairn.Client.Admin;
 
 namespace Cairn.Cli.Commands.Admin.Diagnostics;
 
-/// <summary><c>cairn admin settings</c>: what the nodes were started with.</summary>
+/// <summary><c>cairn admin settings</c> and <c>set</c>: how the nodes are set up.</summary>
 internal static class SettingsCommand
 {
     public static Command Build()
@@ -34,7 +34,43 @@ internal static class SettingsCommand
         return command;
     }
 
-    private static void Write(SettingsReport report, bool withDefaults, TextWriter output)
+    public static Command BuildSet()
+    {
+        var command = new CommandWithExamples(
+            "set",
+            "Changes a setting of running nodes until they restart. CAIRN_LOG_LEVEL is the one that can change.",
+            [
+                new("More in the log of one node", "cairn admin set CAIRN_LOG_LEVEL debug --node node2:9000"),
+                new("Back to what the nodes were started with", "cairn admin set CAIRN_LOG_LEVEL"),
+            ])
+        {
+            Notes = "The exit code is 4 if a node did not take the change.",
+        };
+        Argument<string> name = NamedCommand.Name("SETTING");
+        var value = new Argument<string?>("VALUE")
+        {
+            Description = "Without it, the value that each node was started with.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        Option<string?> node = NamedCommand.Text("--node", "name", "Only this node.");
+        command.Add(name);
+        command.Add(value);
+        command.Add(node);
+        AdminAction.Set(command, "admin set", async (parsed, endpoint, cancellationToken) =>
+        {
+            using var client = new AdminClient(endpoint);
+            string setting = parsed.GetValue(name)!;
+            SettingsReport report =
+                await client.ChangeSettingAsync(setting, parsed.GetValue(value), parsed.GetValue(node), cancellationToken);
+            NodeSettings[] nodes =
+                [.. report.Nodes.Select(one => one with { Settings = [.. one.Settings.Where(known => known.Name == setting)] })];
+            Write(report with { Nodes = nodes, Conflicts = [] }, withDefaults: true, Console.Out, namesNodes: true);
+            return report.Missing.Count == 0 ? ExitCodes.Success : ExitCodes.Findings;
+        });
+        return command;
+    }
+
+    private static void Write(SettingsReport report, bool withDefaults, TextWriter output, bool namesNodes = false)
     {
         TextTable table = new("SETTING", "FROM", "NODES", "VALUE");
         IEnumerable<IGrouping<SettingReport, string>> rows = report.Nodes
@@ -48,7 +84,7 @@ internal static class SettingsCommand
             table.Add(
                 SafeText.Of(setting.Name),
                 SafeText.Of(setting.Source == setting.Name ? setting.Origin : setting.Source ?? setting.Origin),
-                nodes.Count() == report.Nodes.Count ? "all" : SafeText.Of(string.Join(",", nodes)),
+                !namesNodes && nodes.Count() == report.Nodes.Count ? "all" : SafeText.Of(string.Join(",", nodes)),
                 SafeText.Of(setting.Value ?? (setting.Origin == "default" ? "-" : "(secret)")));
         }
 
@@ -58,9 +94,6 @@ internal static class SettingsCommand
             output.WriteLine($"{SafeText.Of(name)} should be the same on all nodes.");
         }
 
-        if (report.Missing.Count > 0)
-        {
-            output.WriteLine($"Without {SafeText.Of(string.Join(", ", report.Missing))}: no answer, or an older release.");
-        }
+        MissingText.Write(report.Missing, output);
     }
 }

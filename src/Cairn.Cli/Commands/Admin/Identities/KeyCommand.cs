@@ -15,6 +15,7 @@ internal static class KeyCommand
         command.Add(BuildCreate());
         command.Add(BuildList());
         command.Add(BuildShow());
+        command.Add(KeyUsageCommand.Build());
         command.Add(BuildEdit());
         command.Add(NamedCommand.Build(
             "key remove",

@@ -1,0 +1,3 @@
+namespace Cairn.Api.Live;
+
+internal sealed record DriveQuestion(string Id);

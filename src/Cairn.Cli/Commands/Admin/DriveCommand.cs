@@ -1,0 +1,49 @@
+using System.CommandLine;
+using System.Globalization;
+using Cairn.Cli.Commands.Admin.Identities;
+using Cairn.Cli.Output;
+using Cairn.Client.Admin;
+
+namespace Cairn.Cli.Commands.Admin;
+
+/// <summary><c>cairn admin drive</c>: one drive, as all nodes see it.</summary>
+internal static class DriveCommand
+{
+    public static Command Build()
+    {
+        var command = new CommandWithExamples(
+            "drive",
+            "Shows one drive: its state, its partitions, and the errors and latency that each node has seen.",
+            [new("Through any node", "cairn admin drive 514ef2075b0e4c559a530c2f6d1e8a77 --endpoint http://node1:9000")]);
+        var id = new Argument<string>("ID") { Description = "As 'cairn admin layout show' lists it." };
+        Option<bool> json = NamedCommand.Json();
+        command.Add(id);
+        command.Add(json);
+        AdminAction.Set(command, "admin drive", async (parsed, endpoint, cancellationToken) =>
+        {
+            using var client = new AdminClient(endpoint);
+            DriveReport report = await client.GetDriveAsync(parsed.GetValue(id)!, cancellationToken);
+            IdentityOutput.Write(report, DiagnosticJson.Default.DriveReport, parsed.GetValue(json), Write);
+            return ExitCodes.Success;
+        });
+        return command;
+    }
+
+    private static void Write(DriveReport report, TextWriter output)
+    {
+        DriveStatus drive = report.Drive;
+        output.WriteLine(SafeText.Of($"{drive.Path ?? drive.Id} of {report.Node} is {drive.State}. {drive.Problem}".TrimEnd()));
+        output.WriteLine($"It holds shards of {report.Holds} of {report.Partitions} partitions. Since each node started:");
+        TextTable table = new("SEEN BY", "ERRORS", "MEAN CALL");
+        foreach (DriveSighting seen in report.SeenBy)
+        {
+            table.Add(
+                SafeText.Of(seen.Node),
+                seen.Errors.ToString(CultureInfo.InvariantCulture),
+                seen.MeanCallMs?.ToString("0.0 'ms'", CultureInfo.InvariantCulture) ?? "-");
+        }
+
+        table.Write(output);
+        MissingText.Write(report.Missing, output);
+    }
+}
