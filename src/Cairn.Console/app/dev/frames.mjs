@@ -1,24 +1,83 @@
-// node dev/frames.mjs URL: frames a second while the list of objects at URL scrolls by 120 px a frame, for ten seconds.
-// It signs in as CAIRN_ROOT_USER with CAIRN_ROOT_PASSWORD.
-import { execSync } from 'node:child_process';
+// node dev/frames.mjs URL: frames a second of the list of objects at URL, such as http://127.0.0.1:9001/buckets/photos/.
+// It signs in as CAIRN_ROOT_USER with CAIRN_ROOT_PASSWORD. The page comes from the node; a stand-in answers its listings with a
+// million objects, so the bucket may be empty.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { getPriority, setPriority, tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { chromium } from 'playwright-core';
 
+const [Objects, Part] = [1_000_000, 1000];
+
+function listing(from) {
+  const entries = Array.from({ length: Part }, (_, i) => {
+    const n = from + i;
+    const changed = new Date(Date.UTC(2026, 0, 1) + n * 25_000).toISOString();
+    const key = `${changed.replace(/\D/g, '').slice(0, 14)}-cam${n % 6}.jpg`;
+    return `<Contents><Key>${key}</Key><LastModified>${changed}</LastModified><ETag>"0"</ETag><Size>${(n * 7919) % 9e6}</Size></Contents>`;
+  });
+  const isTruncated = from + Part < Objects;
+  const next = isTruncated ? `<NextContinuationToken>${from + Part}</NextContinuationToken>` : '';
+  return `<ListBucketResult><IsTruncated>${isTruncated}</IsTruncated>${entries.join('')}${next}</ListBucketResult>`;
+}
+
 const url = process.argv[2];
-const browser = await chromium.launch({ executablePath: execSync('command -v chromium', { encoding: 'utf8' }).trim() });
+
+// Playwright would start it in a session of its own, where Linux ignores the priority that `nice` gave this script.
+const profile = mkdtempSync(join(tmpdir(), 'cairn-frames-'));
+const flags = ['--headless', '--disable-gpu', '--no-sandbox', '--disable-background-networking', '--remote-debugging-port=0'];
+const child = spawn('chromium', [...flags, '--disable-component-update', `--user-data-dir=${profile}`]);
+process.on('exit', () => child.kill());
+const address = await new Promise(found =>
+  child.stderr.on('data', text => String(text).includes('ws://') && found(String(text).match(/ws:\S+/)[0])),
+);
+const browser = await chromium.connectOverCDP(address);
 const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
 await page.request.post(new URL('/cairn/admin/v1/session', url).href, {
   data: { user: process.env.CAIRN_ROOT_USER, password: process.env.CAIRN_ROOT_PASSWORD },
   headers: { 'X-Cairn-Console': '1' },
 });
-await page.goto(url, { waitUntil: 'networkidle' });
-const result = await page.getByRole('grid').evaluate(async grid => {
-  let frames = 0;
-  for (const start = performance.now(); performance.now() - start < 10_000; frames++) {
-    grid.scrollTop += 120;
-    await new Promise(requestAnimationFrame);
+await page.route(/list-type=2/, route => {
+  const from = Number(new URL(route.request().url()).searchParams.get('continuation-token'));
+  return route.fulfill({ contentType: 'application/xml', body: listing(from) });
+});
+await page.goto(url);
+const grid = page.getByRole('grid');
+await grid.waitFor();
+
+// Chromium sets the priorities of its threads itself, and so undoes `nice`.
+if (getPriority() < 0) {
+  const { processInfo } = await (await browser.newBrowserCDPSession()).send('SystemInfo.getProcessInfo');
+  for (const thread of processInfo.flatMap(({ id }) => readdirSync(`/proc/${id}/task`))) setPriority(Number(thread), getPriority());
+}
+
+/** Scrolls by 120 px a frame for ten seconds, as a wheel that is held down does. */
+const measure = () =>
+  grid.evaluate(async grid => {
+    const place = () => Number(grid.querySelector('[aria-rowindex]').ariaRowIndex);
+    const first = place();
+    let frames = 0;
+    for (const start = performance.now(); performance.now() - start < 10_000; frames++) {
+      grid.scrollTop += 120;
+      await new Promise(requestAnimationFrame);
+    }
+
+    return `${frames / 10} frames a second from row ${first} to ${place()} of ${grid.ariaRowCount}`;
+  });
+
+console.log(`While parts are read: ${await measure()}`);
+await grid.evaluate(async (grid, rows) => {
+  while (Number(grid.ariaRowCount) < rows) {
+    grid.dispatchEvent(new KeyboardEvent('keydown', { key: 'End', bubbles: true }));
+    await new Promise(then => setTimeout(then, 10));
   }
 
-  return `${frames / 10} frames a second over ${grid.scrollTop} px`;
-});
-console.log(result);
+  grid.scrollTop = grid.scrollHeight / 2;
+  await new Promise(then => setTimeout(then, 1000));
+}, Objects);
+for (let run = 0; run < 3; run++) console.log(`With all rows read: ${await measure()}`);
 await browser.close();
+child.kill();
+await once(child, 'exit');
+rmSync(profile, { recursive: true, force: true, maxRetries: 5 });

@@ -27,6 +27,7 @@ export function mockServer(): Plugin {
         const what = `${request.method} ${url.pathname.slice('/cairn/admin/v1/'.length)}`;
         if (what === 'POST session') isSignedIn = true;
         if (what === 'DELETE session') isSignedIn = false;
+        if (what === 'GET session/store') return answer(response, 200, { name: 'granite' });
         if (!isSignedIn)
           return answer(response, 401, { code: 'NotSignedIn', message: 'Nobody is signed in.', requestId: 'mock' });
         const isTrouble = process.env['CAIRN_MOCK'] === 'trouble';

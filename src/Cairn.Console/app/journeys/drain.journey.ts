@@ -21,6 +21,8 @@ it('drains a drive, and shows the move to its end', { timeout: 300_000 }, async 
   await page.getByRole('button', { name: 'Single drives' }).click();
   await page.getByRole('checkbox', { name: /^Drive 2/ }).first().click();
   await page.getByRole('heading', { name: 'What would move' }).waitFor();
+  await page.getByText('if a drive copies 50 MB/s').waitFor();
+  await page.getByText('may fail meanwhile').waitFor();
   await picture(page, 'layout-plan');
   expect(await findings(page)).toEqual([]);
   await page.getByRole('button', { name: 'Begin to move' }).click();

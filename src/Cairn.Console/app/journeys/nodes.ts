@@ -28,6 +28,7 @@ export async function freePort(): Promise<number> {
 /** A real node: `cairn server` on folders of its own. */
 export class Node {
   private process: ChildProcess | null = null;
+  private isKilled = false;
   log = '';
 
   constructor(
@@ -76,6 +77,8 @@ export class Node {
     child.stdout.on('data', (text: Buffer) => {
       this.log += text.toString();
     });
+    // As a supervisor does for a node that was asked to restart.
+    child.once('exit', code => code === 75 && !this.isKilled && this.start(home, settings));
     this.process = child;
   }
 
@@ -91,6 +94,7 @@ export class Node {
   }
 
   async kill(): Promise<void> {
+    this.isKilled = true;
     const child = this.process;
     if (child === null || child.exitCode !== null || child.signalCode !== null) return;
     const ended = new Promise(then => child.once('exit', then));

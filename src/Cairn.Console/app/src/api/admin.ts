@@ -41,6 +41,7 @@ async function call<R>(method: string, path: string, body?: unknown, signal?: Ab
 /** An answer whose body the caller reads as it comes. */
 export const open = (path: string, signal: AbortSignal) => send('GET', Base + path, { signal }, readError);
 export const get = <R>(path: string, signal?: AbortSignal) => call<R>('GET', path, undefined, signal);
+export const put = <R = void>(path: string, body: unknown) => call<R>('PUT', path, body);
 const post = <R = void>(path: string, body?: unknown) => call<R>('POST', path, body);
 const remove = (path: string) => call<void>('DELETE', path);
 
@@ -53,6 +54,7 @@ function sortDrives(cluster: T.Cluster): T.Cluster {
 /** The admin API of the store, one function for each request. Failures are {@link ApiError}. */
 export const admin = {
   session: () => get<T.Session>('session'),
+  store: () => get<{ name?: string }>('session/store'),
   signIn: (user: string, password: string) => post<T.Session>('session', { user, password }),
   providers: () => get<{ name: string; displayName?: string }[]>('session/openid'),
   beginOpenId: (name: string) => post<{ address: string; state: string }>(`session/openid${query({ name })}`),
@@ -66,7 +68,10 @@ export const admin = {
   capacity: (signal?: AbortSignal) => get<T.Capacity>('capacity', signal),
   /** With the background work and the drives' paths of all nodes; a silent node takes two seconds. */
   cluster: (signal?: AbortSignal) => get<T.Cluster>('cluster?jobs=all', signal).then(sortDrives),
+  drive: (id: string, signal?: AbortSignal) => get<T.DriveReport>(`drives/${encodeURIComponent(id)}`, signal),
   restart: () => post<{ instance: string }>('restart'),
+  restartTurn: () => get<T.RestartTurn>('restart/turn', AbortSignal.timeout(10_000)),
+  restartInTurn: (node: string) => post<{ instance: string }>(`restart/turn${query({ node })}`),
 
   heal: (signal?: AbortSignal) => get<T.Heal>('heal', signal),
   beginHeal: (request: { bucket?: string; prefix?: string; verify?: boolean }) => post<T.Heal>('heal', request),
@@ -118,6 +123,7 @@ export const admin = {
   explain: (question: T.AccessQuestion) => post<T.AccessAnswer>('policies/explain', question),
 
   keys: () => get<T.AccessKey[]>('keys'),
+  keyUsage: () => get<T.KeyUsage>('keys/usage'),
   addKey: (request: T.KeyRequest) => post<T.KeyReceipt>('keys', request),
   editKey: (request: T.KeyRequest & { clear?: string[] }) => post('keys/edit', request),
   enableKey: (name: string, on: boolean) => post(`keys/${on ? 'enable' : 'disable'}${query({ name })}`),

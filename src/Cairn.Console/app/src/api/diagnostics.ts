@@ -1,4 +1,4 @@
-import { get, open } from './admin';
+import { get, open, put } from './admin';
 import { readEvents } from './events';
 import { ApiError } from './request';
 
@@ -66,10 +66,16 @@ export interface OfNodes {
 export type Trace = OfNodes & { requests: Request[]; matched: number; seconds: number };
 export type Log = OfNodes & { lines: LogLine[]; omitted: number };
 export type Audit = OfNodes & { requests: Request[]; lost: number; unrecorded: string[]; next?: string };
-export type Settings = OfNodes & { nodes: { node: string; settings: Setting[]; ignored: string[] }[]; conflicts: string[] };
+export type Settings = OfNodes & {
+  nodes: { node: string; settings: Setting[]; ignored: string[] }[];
+  conflicts: string[];
+  changeable?: Record<string, string[]>;
+};
 
 export const readAudit = (search: string, signal: AbortSignal) => get<Audit>(`audit${search}`, signal);
 export const readSettings = (signal: AbortSignal) => get<Settings>('settings', signal);
+/** Null: what each node was started with. */
+export const changeSetting = (name: string, value: string | null) => put<Settings>(`settings/${name}`, { value });
 
 /** Hands on the documents of a stream. It ends only by throwing: an {@link ApiError} says why. */
 export async function follow<R>(path: string, signal: AbortSignal, take: (report: R) => void): Promise<never> {

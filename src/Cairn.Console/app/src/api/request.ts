@@ -32,13 +32,13 @@ export function whenSessionEnds(then: () => void): void {
 }
 
 /**
- * Sends a request by the session of the page. Changes carry the header that only this page sends.
+ * Sends a request by the session of the page. It carries the header that only this page can send.
  * An answer that is not a success becomes an {@link ApiError}.
  */
 export async function send(method: string, url: string, init: RequestInit, readError: ReadError): Promise<Response> {
   const headers = new Headers(init.headers);
   const isReading = method === 'GET' || method === 'HEAD';
-  if (!isReading) headers.set('X-Cairn-Console', '1');
+  headers.set('X-Cairn-Console', '1');
   let response: Response;
   try {
     // With no-store the browser adds a Cache-Control header, which a PUT would store with the object.

@@ -74,7 +74,7 @@ describe('requests', () => {
     return fetch;
   };
 
-  it('that change something carry the header of the page, others do not', async () => {
+  it('carry the header of the page, also those that only read', async () => {
     const fetch = serve(
       new Response('<DeleteResult><Error><Key>a</Key><Code>AccessDenied</Code><Message>No.</Message></Error></DeleteResult>'),
     );
@@ -91,7 +91,7 @@ describe('requests', () => {
 
     const list = serve(new Response('<ListBucketResult/>'));
     await listObjects('photos', { prefix: 'a/' });
-    expect(new Headers(list.mock.calls[0]![1]!.headers).has('X-Cairn-Console')).toBe(false);
+    expect(new Headers(list.mock.calls[0]![1]!.headers).has('X-Cairn-Console')).toBe(true);
   });
 
   it('without an answer say so', async () => {

@@ -5,6 +5,8 @@ export interface Session {
   account?: string;
   isRoot: boolean;
   end: string;
+  /** The release of the node that answered. */
+  version?: string;
   /** Where programs reach the S3 API. */
   endpoint?: string;
   /** Admin actions that the caller is allowed, such as admin:ServerInfo. */
@@ -100,6 +102,22 @@ export interface Drive {
   isFull: boolean;
 }
 
+export interface DriveReport {
+  holds: number;
+  partitions: number;
+  /** Each node's calls to the drive since that node started. */
+  seenBy: { node: string; errors: number; meanCallMs?: number }[];
+  missing: string[];
+  asOf: string;
+}
+
+export interface RestartTurn {
+  /** The process of each node that answered. */
+  instances: Record<string, string>;
+  /** Sentences; none: the next node may go. */
+  waitsFor: string[];
+}
+
 export interface Node {
   name: string;
   state: 'starting' | 'joining' | 'active' | 'leaving' | 'failed' | 'unknown';
@@ -166,6 +184,8 @@ export interface LayoutPlan {
   moves: number;
   drives: LayoutDrive[];
   transfers: { from: string; to: string; shards: number }[];
+  mayFail?: 'zone' | 'node' | 'drive' | 'nothing';
+  estimate?: { bytes: number; seconds: number; isPaceMeasured: boolean };
 }
 
 export interface Heal {
@@ -297,6 +317,13 @@ export interface AccessKey {
   expires?: string;
   description?: string;
   policy?: unknown;
+}
+
+export interface KeyUsage {
+  lastUsed: Record<string, string>;
+  /** Uses before it may be forgotten. */
+  since: string;
+  isComplete: boolean;
 }
 
 export interface KeyRequest {

@@ -1,8 +1,10 @@
 import { Suspense, useEffect, useState } from 'react';
+import { IconDots } from '../icons';
 import { Link } from '../parts/Button';
 import { Empty, Loading } from '../parts/Answers';
+import { Menu } from '../parts/Menu';
 import { Toasts } from '../parts/Toasts';
-import { navigate, usePath } from '../routes';
+import { navigate, Phone, useMedia, usePath } from '../routes';
 import { Boundary } from './Boundary';
 import { Finder } from './Finder';
 import { KeyHelp } from './KeyHelp';
@@ -11,7 +13,7 @@ import { Logo } from './Logo';
 import { onOpen } from './open';
 import { Page } from './Page';
 import { screenOf, screens, type Screen } from './screens';
-import { useMay } from './session';
+import { useMay, useSession, useStoreName } from './session';
 import css from './Frame.module.css';
 
 /** The menu and the screen beside it. */
@@ -20,7 +22,11 @@ export function Frame() {
   const may = useMay();
   const open = (s: Screen) => s.needs.length === 0 || s.needs.some(may);
   const current = screenOf(path);
-  const shown = screens.filter(open);
+  const isPhone = useMedia(Phone);
+  const store = useStoreName();
+  const { version } = useSession();
+  const more = screens.filter(s => open(s) && isPhone && s.isMore);
+  const shown = screens.filter(s => open(s) && !more.includes(s));
   const groups = ['', 'Data', 'Machines', 'Watching', 'foot']
     .map(name => ({ name, items: shown.filter(s => s.group === name) }))
     .filter(g => g.items.length > 0);
@@ -59,6 +65,19 @@ export function Frame() {
             ))}
           </div>
         ))}
+        {more.length > 0 && (
+          <Menu
+            label="More"
+            className={`${css.more} ${current?.isMore ? css.current : ''}`}
+            items={more.map(s => ({ text: s.name, icon: s.icon, onDo: () => navigate(`/${s.path}`) }))}>
+            <IconDots size={20} stroke={1.6} />
+            More
+          </Menu>
+        )}
+        <p className={`note name-long ${css.about}`} title={version}>
+          {store && <bdi>{store}, </bdi>}
+          {version && `version ${version.split('+')[0]}`}
+        </p>
       </nav>
       <main id="content" className={css.main} tabIndex={-1}>
         {current === undefined ? (

@@ -8,6 +8,8 @@ export interface Screen {
   /** `foot` stands at the bottom of the menu, without a heading. */
   group: '' | 'Data' | 'Machines' | 'Watching' | 'foot';
   icon: ReactNode;
+  /** On phones it stands behind More, so that the bar has five entries. */
+  isMore?: boolean;
   /** One of these admin actions opens it; none: everybody may. */
   needs: string[];
   view: ComponentType;
@@ -36,6 +38,7 @@ export const screens: Screen[] = [
   {
     path: 'access',
     name: 'Access',
+    isMore: true,
     group: 'Data',
     icon: <IconUsers size={20} stroke={1.6} />,
     needs: ['admin:ListUsers', 'admin:GetPolicy', 'admin:ListGroups', 'admin:ListServiceAccounts'],
@@ -60,6 +63,7 @@ export const screens: Screen[] = [
   {
     path: 'metrics',
     name: 'Metrics',
+    isMore: true,
     group: 'Watching',
     icon: <IconChartLine size={20} stroke={1.6} />,
     needs: ['admin:Prometheus'],
@@ -68,6 +72,7 @@ export const screens: Screen[] = [
   {
     path: 'settings',
     name: 'Settings',
+    isMore: true,
     group: 'foot',
     icon: <IconSettings size={20} stroke={1.6} />,
     needs: ['admin:OBDInfo'],

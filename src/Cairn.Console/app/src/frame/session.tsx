@@ -42,6 +42,9 @@ export function useSessionQuery() {
   });
 }
 
+/** What the operator calls the store, if anything. Nobody has to be signed in for it. */
+export const useStoreName = () => useQuery({ queryKey: ['store'], queryFn: admin.store, staleTime: Infinity }).data?.name;
+
 export function WithSession({ session, children }: { session: Session; children: ReactNode }) {
   return <Current value={session}>{children}</Current>;
 }

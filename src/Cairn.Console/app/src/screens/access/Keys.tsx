@@ -1,6 +1,7 @@
+import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { admin } from '../../api/admin';
-import type { AccessKey, KeyReceipt } from '../../api/types';
+import type { AccessKey, KeyReceipt, KeyUsage } from '../../api/types';
 import { day, time, utc } from '../../format';
 import { useMay, useSession } from '../../frame/session';
 import { IconTrash } from '../../icons';
@@ -17,6 +18,7 @@ import css from './Access.module.css';
 export function Keys() {
   const may = useMay();
   const { isBusy, error, change } = useChange();
+  const usage = useQuery({ queryKey: ['access', 'usage'], queryFn: admin.keyUsage }).data;
   const [isNew, begin] = useState(false);
   const [receipt, setReceipt] = useState<KeyReceipt | null>(null);
   const [doomed, doom] = useState<AccessKey | null>(null);
@@ -46,6 +48,7 @@ export function Keys() {
           { name: 'Of', cell: k => k.user || 'root' },
           { name: 'For', cell: k => <CellName>{k.description}</CellName> },
           { name: 'Made', cell: k => <span title={utc(k.created)}>{day(k.created)}</span> },
+          { name: 'Last used', cell: k => usage && <LastUse usage={usage} accessKey={k.accessKey} /> },
           {
             name: 'Ends',
             cell: k =>
@@ -97,6 +100,17 @@ export function Keys() {
         </Ask>
       )}
     </>
+  );
+}
+
+/** Nodes forget uses when they restart, so no key is ever called unused. */
+function LastUse({ usage, accessKey }: { usage: KeyUsage; accessKey: string }) {
+  const last = Object.hasOwn(usage.lastUsed, accessKey) ? usage.lastUsed[accessKey] : undefined;
+  if (last !== undefined) return <span title={utc(last)}>{time(last) + (usage.isComplete ? '' : ' or later')}</span>;
+  return (
+    <span className="second" title="Nodes remember this only while they run.">
+      {usage.isComplete ? `not since ${time(usage.since)}` : 'not known: a node is missing'}
+    </span>
   );
 }
 

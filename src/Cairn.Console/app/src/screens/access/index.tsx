@@ -5,6 +5,7 @@ import { Empty } from '../../parts/Answers';
 import { usePath } from '../../routes';
 import { Groups } from './Groups';
 import { Keys } from './Keys';
+import { OpenId } from './OpenId';
 import { Policies } from './Policies';
 import { Users } from './Users';
 
@@ -13,6 +14,7 @@ const Parts: { text: string; to: string; needs: string; view: () => ReactNode }[
   { text: 'Users', to: '/access/users', needs: 'admin:ListUsers', view: Users },
   { text: 'Groups', to: '/access/groups', needs: 'admin:ListGroups', view: Groups },
   { text: 'Access keys', to: '/access/keys', needs: 'admin:ListServiceAccounts', view: Keys },
+  { text: 'Sign-in with OpenID', to: '/access/sign-in', needs: 'admin:OBDInfo', view: OpenId },
 ];
 
 export default function Access() {

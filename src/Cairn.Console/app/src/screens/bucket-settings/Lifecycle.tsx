@@ -12,12 +12,14 @@ import { Switch } from '../../parts/Field';
 import { Panel } from '../../parts/Panel';
 import { Table } from '../../parts/Table';
 import { useVersioning } from '../buckets/bucket';
+import { AsText } from './AsText';
 import { forecast } from './forecast';
 import { NewRule } from './NewRule';
 import { RulesInTime } from './RulesInTime';
 import { changeRule, withRule, type Rule } from './rules';
 import { useRules } from './useRules';
 import { useSaving } from '../../parts/useSaving';
+import css from './Settings.module.css';
 
 export function Lifecycle({ bucket }: { bucket: string }) {
   const client = useQueryClient();
@@ -114,16 +116,18 @@ export function Lifecycle({ bucket }: { bucket: string }) {
       {isNew ? (
         <NewRule
           bucket={bucket}
+          document={document}
           taken={rules.data.rules.map(r => r.id)}
           hasVersions={versioning.data === 'Enabled'}
           onClose={() => begin(false)}
           onAdd={rule => put(withRule(document, rule))}
         />
       ) : (
-        <div>
+        <div className={css.line}>
           <Button icon={<IconPlus size={18} />} onClick={() => begin(true)}>
             New rule
           </Button>
+          {document !== null && <AsText bucket={bucket} document={document} />}
         </div>
       )}
     </>

@@ -7,8 +7,9 @@ import { Failure } from '../../parts/Answers';
 import { Button } from '../../parts/Button';
 import { Select, TextField } from '../../parts/Field';
 import { Note } from '../../parts/State';
+import { AsText } from './AsText';
 import { forecast } from './forecast';
-import { documentOf, nameRule, ruleXml, type Draft, type Subject } from './rules';
+import { documentOf, nameRule, ruleXml, withRule, type Draft, type Subject } from './rules';
 import { useSaving } from '../../parts/useSaving';
 import css from './Settings.module.css';
 
@@ -21,12 +22,15 @@ const Things: Record<Subject, [string, string]> = {
 /** A sentence with fields. The server says what the rule would remove, before there is a rule. */
 export function NewRule({
   bucket,
+  document,
   taken,
   hasVersions,
   onAdd,
   onClose,
 }: {
   bucket: string;
+  /** The rules that there are; null: none. */
+  document: string | null;
   taken: string[];
   hasVersions: boolean;
   onAdd: (rule: string) => Promise<void>;
@@ -118,6 +122,7 @@ export function NewRule({
         </Button>
         <Button onClick={onClose}>Cancel</Button>
         {taken.length > 0 && <span className="note">{count(taken.length)} of 1,000 rules</span>}
+        {isValid && <AsText bucket={bucket} document={withRule(document, ruleXml(draft, nameRule(draft, taken)))} />}
       </div>
     </form>
   );

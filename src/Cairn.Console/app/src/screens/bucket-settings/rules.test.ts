@@ -1,6 +1,6 @@
 // @vitest-environment jsdom
 import { expect, test } from 'vitest';
-import { changeRule, documentOf, nameRule, readRules, ruleXml, withRule } from './rules';
+import { asJson, changeRule, documentOf, nameRule, readRules, ruleXml, withRule } from './rules';
 
 const old =
   '<Rule><ID>a</ID><Filter><And><Prefix>x/</Prefix><Tag><Key>k</Key><Value>v</Value></Tag></And></Filter><Status>Enabled</Status>' +
@@ -36,4 +36,19 @@ test('rules are added, switched off and removed without a change to the others',
 test('a new rule gets a name of its own', () => {
   expect(nameRule({ subject: 'objects', prefix: 'rejected/2026/', days: 1 }, [])).toBe('rejected-2026');
   expect(nameRule({ subject: 'versions', prefix: '', days: 1 }, ['old-versions', 'old-versions-2'])).toBe('old-versions-3');
+});
+
+test('rules become the JSON of the AWS CLI, with lists, numbers and text as they were', () => {
+  const tags = '<Tag><Key>a</Key><Value>1</Value></Tag><Tag><Key>b</Key><Value></Value></Tag>';
+  const document = `<LifecycleConfiguration>
+    <Rule><ID>7</ID><Filter><And><Prefix>it's &lt;</Prefix>${tags}</And></Filter><Expiration><Days>3</Days></Expiration></Rule>
+    <Rule><Filter/><Expiration><ExpiredObjectDeleteMarker>true</ExpiredObjectDeleteMarker></Expiration></Rule>
+  </LifecycleConfiguration>`;
+  const Tags = [{ Key: 'a', Value: '1' }, { Key: 'b', Value: '' }];
+  expect(JSON.parse(asJson(document))).toEqual({
+    Rules: [
+      { ID: '7', Filter: { And: { Prefix: "it's <", Tags } }, Expiration: { Days: 3 } },
+      { Filter: {}, Expiration: { ExpiredObjectDeleteMarker: true } },
+    ],
+  });
 });

@@ -109,3 +109,25 @@ export function changeRule(document: string, id: string, change: 'on' | 'off' | 
   else child(rule, 'Status')!.textContent = change === 'on' ? 'Enabled' : 'Disabled';
   return change === 'remove' && rules.length === 1 ? null : new XMLSerializer().serializeToString(xml);
 }
+
+const Numbers = /Days|NewerNoncurrentVersions|ObjectSize/;
+
+function valueOf(element: Xml): unknown {
+  const { name, value } = element;
+  const children = element.children();
+  if (children.length === 0 && name !== 'Filter') {
+    return Numbers.test(name) ? Number(value) : name === 'ExpiredObjectDeleteMarker' ? value === 'true' : value;
+  }
+
+  const fields: Record<string, unknown> = {};
+  for (const child of children) {
+    const isList = child.name === 'Rule' || child.name.endsWith('Transition') || (child.name === 'Tag' && name === 'And');
+    if (isList) ((fields[`${child.name}s`] ??= []) as unknown[]).push(valueOf(child));
+    else fields[child.name] = valueOf(child);
+  }
+
+  return fields;
+}
+
+/** The document in the form that the AWS CLI and the SDKs take. */
+export const asJson = (document: string, indent = 0) => JSON.stringify(valueOf(Xml.read(document)), null, indent);

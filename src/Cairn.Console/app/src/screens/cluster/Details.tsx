@@ -1,9 +1,14 @@
-import type { Cluster, Drive, Layout, Node } from '../../api/types';
+import { useQuery } from '@tanstack/react-query';
+import { admin } from '../../api/admin';
+import type { Cluster, Drive, DriveReport, Layout, Node } from '../../api/types';
 import { useMay } from '../../frame/session';
 import { bytesOf, count, counted, duration, percent, time } from '../../format';
+import { Loaded } from '../../parts/Answers';
 import { ButtonLink, Link } from '../../parts/Button';
+import { Missing } from '../../parts/Missing';
 import { Facts, SidePanel } from '../../parts/Panel';
 import { Note, Progress, StateWord } from '../../parts/State';
+import { Table } from '../../parts/Table';
 import { driveName, driveStanding, isAway, nodeStanding } from '../../store/health';
 import css from './Details.module.css';
 
@@ -20,6 +25,7 @@ export function DrivePanel({
   onClose: () => void;
 }) {
   const may = useMay();
+  const report = useQuery({ queryKey: ['drive', drive.id], queryFn: ({ signal }) => admin.drive(drive.id, signal), refetchInterval: 5_000 });
   const standing = driveStanding(drive, node);
   const place = layout?.drives.find(d => d.id === drive.id);
   const size = (drive.usedBytes ?? 0) + (drive.freeBytes ?? 0);
@@ -73,14 +79,32 @@ export function DrivePanel({
         items={[
           ['Path', drive.path && <span className="mono">{drive.path}</span>],
           ['Used', size > 0 && `${bytesOf(drive.usedBytes!, size)}, ${percent(drive.usedBytes! / size)}`],
-          ['Holds', place && `${count(place.holds)} shards of partitions`],
-          ['Answers in', drive.meanCallMs !== undefined && `${drive.meanCallMs.toFixed(1)} ms on average`],
-          ['Errors', drive.errors !== undefined && `${count(drive.errors)} seen by the node that serves this page`],
+          ['Holds', report.data && `${count(report.data.holds)} of ${count(report.data.partitions)} partitions`],
           ['Leaves', isLeaving && `It is being drained: ${count(place.holds)} to go`],
           ['Node', <Link to={`/cluster?node=${encodeURIComponent(node.name)}`}>{node.name}</Link>],
           ['Id', <span className="mono">{drive.id}</span>],
         ]}
       />
+      <section>
+        <h3>Calls to it, since each node started</h3>
+        <Loaded query={report}>
+          {({ seenBy, missing, asOf }) => (
+            <>
+              <Table<DriveReport['seenBy'][number]>
+                label="Calls to the drive"
+                rows={seenBy}
+                rowKey={s => s.node}
+                columns={[
+                  { name: 'From', cell: s => <span className="name-long">{s.node}</span> },
+                  { name: 'Errors', isNumber: true, cell: s => count(s.errors) },
+                  { name: 'Mean time', isNumber: true, cell: s => (s.meanCallMs == null ? '–' : `${s.meanCallMs.toFixed(1)} ms`) },
+                ]}
+              />
+              <Missing nodes={missing} asOf={asOf} />
+            </>
+          )}
+        </Loaded>
+      </section>
     </SidePanel>
   );
 }

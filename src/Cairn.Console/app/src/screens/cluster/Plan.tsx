@@ -4,9 +4,10 @@ import { admin } from '../../api/admin';
 import { ApiError } from '../../api/request';
 import type { Cluster, LayoutChange, LayoutPlan } from '../../api/types';
 import { useMay } from '../../frame/session';
-import { bytes, count, counted, time } from '../../format';
+import { bytes, count, counted, duration, time } from '../../format';
 import { Command, Failure } from '../../parts/Answers';
 import { Button } from '../../parts/Button';
+import { CellName } from '../../parts/CellName';
 import { Panel } from '../../parts/Panel';
 import { Note, Progress } from '../../parts/State';
 import { Table } from '../../parts/Table';
@@ -15,6 +16,8 @@ import { navigate } from '../../routes';
 import { asCommand, bytesPerShard, flowsOf, sharesOf, type Share } from './change';
 import { FlowChart } from './FlowChart';
 import css from './Layout.module.css';
+
+const MayFail = { zone: 'a whole zone', node: 'a whole node', drive: 'one drive', nothing: 'no drive' };
 
 /** What a change would do, and the button that does it. */
 export function Plan({
@@ -66,13 +69,25 @@ export function Plan({
       ) : (
         <div className={css.figures}>
           <div>
-            <strong>{size === null ? count(plan.moves) : `about ${figure(plan.moves)}`}</strong>
+            <strong>{size === null ? count(plan.moves) : `about ${plan.estimate ? bytes(plan.estimate.bytes) : figure(plan.moves)}`}</strong>
             <span>{counted(plan.moves, 'shard')} of partitions move</span>
           </div>
+          {plan.estimate && (
+            <div>
+              <strong>{duration(plan.estimate.seconds)}</strong>
+              <span>{plan.estimate.isPaceMeasured ? 'at the pace of the last move' : 'if a drive copies 50 MB/s'}</span>
+            </div>
+          )}
           <div>
             <strong>no pause</strong>
             <span>reads and writes go on</span>
           </div>
+          {plan.mayFail && (
+            <div>
+              <strong>{MayFail[plan.mayFail]}</strong>
+              <span>may fail meanwhile without stopping writes</span>
+            </div>
+          )}
         </div>
       )}
       <FlowChart flows={flowsOf(plan)} figure={figure} />
@@ -82,7 +97,7 @@ export function Plan({
           rows={shares}
           rowKey={s => s.node}
           columns={[
-            { name: 'Node', cell: s => <strong className="name-long">{s.node}</strong> },
+            { name: 'Node', cell: s => <CellName isMain>{s.node}</CellName> },
             { name: 'Zone', cell: s => <span className="second">{s.zone}</span> },
             {
               name: 'Now and after',

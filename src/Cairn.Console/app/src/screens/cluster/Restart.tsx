@@ -4,8 +4,9 @@ import { admin } from '../../api/admin';
 import type { Cluster, Node } from '../../api/types';
 import { Page } from '../../frame/Page';
 import { useMay } from '../../frame/session';
-import { Command, Loaded } from '../../parts/Answers';
+import { Command, Failure, Loaded } from '../../parts/Answers';
 import { Button } from '../../parts/Button';
+import { CellName } from '../../parts/CellName';
 import { Ask } from '../../parts/Dialog';
 import { Panel } from '../../parts/Panel';
 import { Note, StateWord } from '../../parts/State';
@@ -14,9 +15,10 @@ import { toast } from '../../parts/toasts';
 import { nodeStanding } from '../../store/health';
 import { useCluster } from '../../store/queries';
 import { useTabs } from './tabs';
+import { beginRolling, useRolling, type Rolling } from './useRolling';
 import css from './Nodes.module.css';
 
-/** Which release each node runs, a restart of the node behind this page, and the command that restarts all in turn. */
+/** Which release each node runs, and a restart of the node behind this page or of all in turn. */
 export function Restart() {
   const cluster = useCluster();
   const tabs = useTabs();
@@ -32,7 +34,12 @@ export function Restart() {
 function Versions({ cluster }: { cluster: Cluster }) {
   const may = useMay();
   const client = useQueryClient();
-  const [asked, ask] = useState(false);
+  const [asked, ask] = useState<'one' | 'all' | null>(null);
+  const rolling = useRolling();
+  const isRolling = rolling?.stop != null;
+  // The node that serves this page goes last, so that the page can show the others.
+  const inTurn = cluster.nodes.filter(n => n.drives.length > 0).map(n => n.name);
+  inTurn.sort((a, b) => Number(a === cluster.answeredBy) - Number(b === cluster.answeredBy));
   const versions = new Set(cluster.nodes.map(n => n.version).filter(Boolean));
   const restart = async () => {
     await admin.restart();
@@ -48,7 +55,7 @@ function Versions({ cluster }: { cluster: Cluster }) {
         </h1>
         <p className="second">One node after the other: clients notice nothing while the others are there.</p>
       </header>
-      {!cluster.isWhole && (
+      {!cluster.isWhole && !isRolling && (
         <Note state="warn">
           <strong>Wait with a restart.</strong> Something is still away or being healed, and the next node that leaves counts
           twice.
@@ -60,7 +67,7 @@ function Versions({ cluster }: { cluster: Cluster }) {
           rows={cluster.nodes}
           rowKey={n => n.name}
           columns={[
-            { name: 'Node', cell: n => <strong className="name-long">{n.name}</strong> },
+            { name: 'Node', cell: n => <CellName isMain>{n.name}</CellName> },
             { name: 'Release', cell: n => n.version ?? <span className="second">not known</span> },
             {
               name: 'State',
@@ -73,8 +80,12 @@ function Versions({ cluster }: { cluster: Cluster }) {
               name: <span className="heard">Restart</span>,
               isNumber: true,
               cell: n =>
-                n.name === cluster.answeredBy &&
-                may('admin:ServiceRestart') && <Button onClick={() => ask(true)}>Restart this node</Button>,
+                isRolling ? (
+                  <Turn node={n.name} rolling={rolling} />
+                ) : (
+                  n.name === cluster.answeredBy &&
+                  may('admin:ServiceRestart') && <Button onClick={() => ask('one')}>Restart this node</Button>
+                ),
             },
           ]}
         />
@@ -83,15 +94,50 @@ function Versions({ cluster }: { cluster: Cluster }) {
         <p className={`second ${css.before}`}>
           Each one leaves in an orderly way; the next one's turn comes when it is back and nothing is left to heal.
         </p>
-        <Command>{`cairn admin restart --rolling --endpoint http://${cluster.nodes[0]?.address ?? cluster.answeredBy}`}</Command>
+        <div className={css.stack}>
+          {rolling?.stop ? (
+            <div role="status">
+              <Note state="work" action={<Button onClick={rolling.stop}>Stop here</Button>}>
+                <strong>
+                  {rolling.done.length} of {inTurn.length} are back. Keep this tab open.
+                </strong>{' '}
+                {rolling.waitsFor.length > 0 && `Waiting: ${rolling.waitsFor.join(' ')}`}
+              </Note>
+            </div>
+          ) : (
+            <>
+              {rolling?.error !== undefined && <Failure title={`Restarted: ${rolling.done.join(', ') || 'none'}.`} error={rolling.error} />}
+              {rolling !== null && rolling.error === undefined && <Note state="ok">All nodes are back, and everything is whole.</Note>}
+              {inTurn.length > 1 && may('admin:ServiceRestart') && (
+                <div>
+                  <Button kind="main" onClick={() => ask('all')}>
+                    Restart all in turn
+                  </Button>
+                </div>
+              )}
+            </>
+          )}
+          <Command>{`cairn admin restart --rolling --endpoint ${cluster.nodes[0]?.address ?? `http://${cluster.answeredBy}`}`}</Command>
+        </div>
       </Panel>
-      {asked && (
+      {asked === 'all' && (
+        <Ask
+          title={`Restart ${inTurn.length} nodes in turn?`}
+          deed="Restart them"
+          stay="Let them run"
+          onDo={async () => void beginRolling(inTurn)}
+          onClose={() => ask(null)}>
+          The supervisor of each node (systemd, compose) has to start it again. This tab drives the restart, and stops at a node that is
+          not back after five minutes. Where one node holds more shards than parity covers, requests fail while it is away.
+        </Ask>
+      )}
+      {asked === 'one' && (
         <Ask
           title={`Restart ${cluster.answeredBy}?`}
           deed="Restart it"
           stay="Let it run"
           onDo={restart}
-          onClose={() => ask(false)}>
+          onClose={() => ask(null)}>
           It ends in an orderly way, and its supervisor (systemd, compose) has to start it again.{' '}
           {cluster.nodes.length > 1
             ? 'The other nodes go on. This page comes from it, and is back when it is.'
@@ -100,4 +146,10 @@ function Versions({ cluster }: { cluster: Cluster }) {
       )}
     </div>
   );
+}
+
+function Turn({ node, rolling }: { node: string; rolling: Rolling }) {
+  if (rolling.done.includes(node)) return <StateWord state="ok">restarted</StateWord>;
+  if (rolling.current !== node) return <StateWord state="off">not yet</StateWord>;
+  return <StateWord state="work">{rolling.hasLeft ? 'restarting' : 'next'}</StateWord>;
 }

@@ -1,4 +1,5 @@
 import type { Cluster, LayoutChange, LayoutPlan } from '../../api/types';
+import { quote } from '../../shell';
 import { groupBy } from '../../store/group';
 import { findDrive } from '../../store/health';
 
@@ -29,8 +30,6 @@ export const isEmpty = (change: LayoutChange): boolean =>
     (change.keep ?? []).length +
     Object.keys(change.zones ?? {}).length ===
   0;
-
-const quote = (text: string) => (/^[\w.:=/@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
 
 /** The same change as a command. */
 export function asCommand(change: LayoutChange, epoch: number): string {

@@ -36,7 +36,11 @@ export const traffic: ChartKind[] = [
   },
   {
     title: 'Requests',
-    lines: [{ series: 'requestsPerSecond', name: 'all kinds of S3', colour: 'c1', isFilled: true }],
+    lines: [
+      { series: 'requestsPerSecond', name: 'all', colour: 'c1', isFilled: true },
+      { series: 'getsPerSecond', name: 'GET', colour: 'c3' },
+      { series: 'putsPerSecond', name: 'PUT', colour: 'c2' },
+    ],
     format: n => `${digits(n)}/s`,
     least: 1,
   },

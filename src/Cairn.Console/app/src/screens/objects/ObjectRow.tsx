@@ -1,20 +1,25 @@
 import { bytes, counted, time, utc } from '../../format';
-import { IconDots, IconFile, IconFolder, IconPhoto } from '../../icons';
+import { IconChevronDown, IconDots, IconFile, IconFolder, IconPhoto } from '../../icons';
 import { Link } from '../../parts/Button';
 import { Check } from '../../parts/Field';
 import { Tag } from '../../parts/State';
 import { useFolderUsage } from '../../store/usage';
 import { addressOf, type Question, type Row } from './listing';
+import type { Order } from './order';
 import { kindOf } from './Preview';
 import css from './Objects.module.css';
 
 export function Head({
+  order,
+  onOrder,
   hasVersions,
   canSelectAll,
   isAll,
   isSome,
   onAll,
 }: {
+  order: Order | undefined;
+  onOrder: (order: Order | undefined) => void;
   hasVersions: boolean;
   /** Not after a jump: everything would include what is above the list, unseen. */
   canSelectAll: boolean;
@@ -22,6 +27,18 @@ export function Head({
   isSome: boolean;
   onAll: (isOn: boolean) => void;
 }) {
+  const sortable = (column: 'size' | 'changed', text: string) => {
+    const direction = order === column ? 'ascending' : order === `-${column}` ? 'descending' : undefined;
+    return (
+      <div role="columnheader" className={css[column]} aria-sort={direction}>
+        <button type="button" className={css.sort} onClick={() => onOrder(direction === 'descending' ? column : `-${column}`)}>
+          {text}
+          {direction && <IconChevronDown size={14} />}
+        </button>
+      </div>
+    );
+  };
+
   return (
     <>
       <div role="columnheader" className={css.check}>
@@ -34,14 +51,12 @@ export function Head({
         />
       </div>
       <div role="columnheader" className={css.name}>
-        Name
+        <button type="button" className={css.sort} onClick={() => onOrder(undefined)}>
+          Name
+        </button>
       </div>
-      <div role="columnheader" className={css.size}>
-        Size
-      </div>
-      <div role="columnheader" className={css.changed}>
-        Changed
-      </div>
+      {sortable('size', 'Size')}
+      {sortable('changed', 'Changed')}
       {hasVersions && (
         <div role="columnheader" className={css.versions}>
           Versions

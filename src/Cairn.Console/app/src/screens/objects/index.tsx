@@ -1,5 +1,6 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useCallback, useEffect, useMemo, useRef, useState, type DragEvent, type KeyboardEvent } from 'react';
+import { count } from '../../format';
 import { useKeys } from '../../frame/keys';
 import { Page } from '../../frame/Page';
 import { Empty, Failure, Loading } from '../../parts/Answers';
@@ -15,6 +16,7 @@ import { Details } from './Details';
 import { droppedOf } from './files';
 import { addressOf, useListing, type Question } from './listing';
 import { Head, ObjectRow } from './ObjectRow';
+import { MostSorted, readOrder, sorted } from './order';
 import { Rail, type RailHandle } from './Rail';
 import { RowMenu, type MenuHandle } from './RowMenu';
 import { has, nothing, toggle, type Selection } from './selection';
@@ -36,11 +38,18 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
   const versioning = useVersioning(bucket);
   const isPhone = useMedia(Phone);
   const [begins, after, hasDeleted] = [values.get('begins') ?? '', values.get('after') ?? '', values.has('deleted')];
+  const order = readOrder(values.get('order'));
   const question = useMemo(
-    (): Question => ({ bucket, prefix, begins, after, hasDeleted }),
-    [bucket, prefix, begins, after, hasDeleted],
+    (): Question => ({ bucket, prefix, begins, after, hasDeleted, order }),
+    [bucket, prefix, begins, after, hasDeleted, order],
   );
-  const { listing, rows, isWhole, isLoading, error } = useListing(question);
+  const { listing, rows: byName, isWhole, isLoading, error } = useListing(question);
+  const canSort = byName.length <= MostSorted;
+  const shownOrder = canSort && isWhole ? order : undefined;
+  const rows = useMemo(() => (shownOrder === undefined ? byName : sorted(byName, shownOrder)), [byName, shownOrder]);
+  useEffect(() => {
+    if (order !== undefined && canSort && !isLoading && error === null) void listing.more();
+  }, [listing, order, canSort, isLoading, error, byName]);
   const [active, setActive] = useState(-1);
   const [selection, setSelection] = useState<Selection>(nothing);
   const [shared, share] = useState<string | null>(null);
@@ -62,6 +71,9 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
     setSelection(nothing);
     setActive(-1);
   }, [question]);
+
+  // The keys are on a place in the list, where another row stands after sorting.
+  useEffect(() => setActive(-1), [shownOrder]);
 
   useAfterUploads(changed);
 
@@ -133,7 +145,7 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
   );
 
   const drop = useDrop(picked => uploads.add(bucket, prefix, picked));
-  const hasRail = !isPhone && begins === '' && (after !== '' || !isWhole || rows.length > Ahead);
+  const hasRail = !isPhone && shownOrder === undefined && begins === '' && (after !== '' || !isWhole || rows.length > Ahead);
   const isAnySelected = selection.isAll || selection.keys.size > 0;
   return (
     <Page
@@ -161,6 +173,13 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
                 Earlier names are not shown. <Link to={addressOf({ ...question, after: '' })}>Go to the start</Link>
               </p>
             )}
+            {order !== shownOrder && rows.length > 0 && (
+              <p className={css.after} role="status">
+                {canSort
+                  ? `Reading all entries to sort them: ${count(rows.length)} so far.`
+                  : `More than ${count(MostSorted)} entries are shown by name only. Narrow the list with “begins with” to sort it.`}
+              </p>
+            )}
             {rows.length === 0 && isWhole && after === '' && <Nothing question={question} />}
             {rows.length > 0 && (
               <div className={css.list}>
@@ -178,6 +197,8 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
                   head={
                     isPhone ? undefined : (
                       <Head
+                        order={shownOrder}
+                        onOrder={next => change({ order: next ?? null, after: null })}
                         hasVersions={question.hasDeleted}
                         canSelectAll={after === ''}
                         isAll={selection.isAll && selection.keys.size === 0}

@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useSyncExternalStore } from 'react';
 import { listObjects, readVersionPage, s3Xml, type VersionPage } from '../../api/s3';
 import { objectsPath } from '../../routes';
+import type { Order } from './order';
 
 export interface Row {
   key: string;
@@ -26,14 +27,18 @@ export interface Question {
   /** The list begins after this name below the prefix. */
   after?: string;
   hasDeleted: boolean;
+  /** Undefined: by name. */
+  order?: Order | undefined;
 }
 
 /** The address of the list as it is, with an object open in it. */
-export function addressOf({ bucket, prefix, begins, after, hasDeleted }: Question, key?: string, version?: string | null): string {
+export function addressOf(question: Question, key?: string, version?: string | null): string {
+  const { bucket, prefix, begins, after, hasDeleted, order } = question;
   const values = new URLSearchParams();
   if (begins !== '') values.set('begins', begins);
   if (after) values.set('after', after);
   if (hasDeleted) values.set('deleted', '');
+  if (order !== undefined) values.set('order', order);
   if (key !== undefined) values.set('key', key);
   if (version != null) values.set('version', version);
   const search = values.toString();

@@ -11,7 +11,7 @@ export interface Row {
 /** The first match counts, and the last group takes settings that this page does not know. */
 const groups: [title: string, names: RegExp][] = [
   ['Drives and data', /^(VOLUMES|WAL|STORAGE|SCRUB|LIFECYCLE|FORGET)/],
-  ['Clients', /^(ADDRESS|SERVER|CONSOLE|REGION|DOMAIN|CERTS|SIGNATURE|OBJECT)/],
+  ['Clients', /^(ADDRESS|STORE_|SERVER|CONSOLE|REGION|DOMAIN|CERTS|SIGNATURE|OBJECT)/],
   ['Cluster', /^(CLUSTER|NODE|GOSSIP|HEARTBEAT|FAILED|LEAVE|DRAIN)/],
   ['Keys', /^(ROOT|CREDENTIALS|MASTER|PLAIN)/],
   ['Sign-in', /^IDENTITY/],
@@ -24,7 +24,7 @@ export function rowsOf(nodes: Settings['nodes']): Row[] {
   for (const { node, settings } of nodes) {
     for (const setting of settings) {
       const row = rows.get(setting.name) ?? { name: setting.name, description: setting.description, isSet: false, values: [] };
-      const same = row.values.find(v => v.setting.value === setting.value && v.setting.source === setting.source);
+      const same = row.values.find(v => v.setting.value === setting.value && v.setting.origin === setting.origin && v.setting.source === setting.source);
       if (same) same.nodes.push(node);
       else row.values.push({ setting, nodes: [node] });
       row.isSet ||= setting.origin !== 'default';

@@ -1,15 +1,17 @@
-import { useQuery } from '@tanstack/react-query';
+import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useRef } from 'react';
-import { readSettings, type Settings as Report } from '../../api/diagnostics';
+import { changeSetting, readSettings, type Settings as Report } from '../../api/diagnostics';
 import { counted, names } from '../../format';
 import { useKeys } from '../../frame/keys';
 import { Page } from '../../frame/Page';
+import { useMay } from '../../frame/session';
 import { IconSearch } from '../../icons';
-import { Command, Empty, Loaded } from '../../parts/Answers';
-import { Segments, TextField } from '../../parts/Field';
+import { Command, Empty, Failure, Loaded } from '../../parts/Answers';
+import { Segments, Select, TextField } from '../../parts/Field';
 import { Missing } from '../../parts/Missing';
 import { Panel } from '../../parts/Panel';
 import { Note, StateWord, Tag } from '../../parts/State';
+import { useSaving } from '../../parts/useSaving';
 import { useValues } from '../../routes';
 import { grouped, rowsOf, type Row } from './groups';
 import css from './Settings.module.css';
@@ -36,14 +38,16 @@ function All({ report }: { report: Report }) {
   const isAll = values.has('all') || text !== '';
   const rows = rowsOf(report.nodes);
   const given = rows.filter(r => r.isSet);
-  const shown = (isAll ? rows : given).filter(r =>
+  const shown = rows.filter(r => isAll || r.isSet || report.changeable?.[r.name]).filter(r =>
     [r.name, r.description, ...r.values.flatMap(v => [v.setting.value, v.setting.source])].join(' ').toLowerCase().includes(text.toLowerCase()),
   );
   return (
     <>
       <header>
         <h1>{counted(given.length, 'setting is', 'settings are')} given, the rest are defaults</h1>
-        <p className="second">A node reads its settings when it starts. To change one, change its flag or variable and restart the node.</p>
+        <p className="second">
+          The log level can change here. For another setting, change its flag or variable and restart the node.
+        </p>
       </header>
       <Missing nodes={report.missing} asOf={report.asOf} />
       {report.conflicts.length > 0 && (
@@ -92,6 +96,8 @@ function All({ report }: { report: Report }) {
 }
 
 function Line({ row, report }: { row: Row; report: Report }) {
+  const may = useMay();
+  const choices = report.changeable?.[row.name];
   return (
     <div className={css.row}>
       <dt>
@@ -115,7 +121,38 @@ function Line({ row, report }: { row: Row; report: Report }) {
             <Tag state={s.origin === 'default' ? 'off' : 'accent'}>{s.origin}</Tag>
           </div>
         ))}
+        {choices && may('admin:ConfigUpdate') && <Change row={row} choices={choices} />}
       </dd>
     </div>
+  );
+}
+
+function Change({ row, choices }: { row: Row; choices: string[] }) {
+  const client = useQueryClient();
+  const { isBusy, error, save } = useSaving();
+  const send = async (value: string | null) => {
+    const { missing } = await changeSetting(row.name, value);
+    await client.invalidateQueries({ queryKey: ['settings'] });
+    if (missing.length > 0) throw new Error(`${names(missing)} did not take the change. The other nodes have it.`);
+  };
+
+  const first = row.values[0]!.setting;
+  const chosen = row.values.every(v => v.setting.origin === 'changed' && v.setting.value === first.value) ? first.value : '';
+  const isMixed = chosen === '' && row.values.some(v => v.setting.origin === 'changed');
+  return (
+    <>
+      <Select
+        label="Change it on all nodes, until they restart"
+        value={isMixed ? 'mixed' : chosen}
+        disabled={isBusy}
+        onChange={e => void save(() => send(e.target.value || null), `${row.name} is changed.`)}
+        options={[
+          ...(isMixed ? [{ value: 'mixed', text: 'differs between nodes' }] : []),
+          { value: '', text: 'as they were started' },
+          ...choices.map(value => ({ value, text: value })),
+        ]}
+      />
+      {error !== null && <Failure error={error} />}
+    </>
   );
 }

@@ -3,7 +3,7 @@ import { useEffect, useState, type FormEvent } from 'react';
 import { admin } from '../../api/admin';
 import { ApiError } from '../../api/request';
 import { Logo } from '../../frame/Logo';
-import { sessionKey } from '../../frame/session';
+import { sessionKey, useStoreName } from '../../frame/session';
 import { IconLogin2 } from '../../icons';
 import { Failure } from '../../parts/Answers';
 import { Button } from '../../parts/Button';
@@ -12,9 +12,10 @@ import { Landscape } from './Landscape';
 import { forgetRefusal, refusal, visit } from './openid';
 import css from './SignIn.module.css';
 
-/** Tells nothing about the store. The address stays, so that one arrives where one wanted to go. */
+/** Tells nothing about the store but its name. The address stays, so that one arrives where one wanted to go. */
 export function SignIn() {
   const client = useQueryClient();
+  const store = useStoreName();
   const [user, setUser] = useState('');
   const [password, setPassword] = useState('');
   const [error, setError] = useState(refusal);
@@ -49,7 +50,7 @@ export function SignIn() {
           <Logo size={30} />
           Cairn
         </p>
-        <h1>Sign in</h1>
+        <h1 className="name-long">Sign in{store && <> to <bdi>{store}</bdi></>}</h1>
         {providers.length > 0 && (
           <div className={css.providers}>
             {providers.map(({ name, displayName }, i) => (

@@ -1,0 +1,1 @@
+const l=e=>/^[\w.:=/@-]+$/.test(e)?e:`'${e.replaceAll("'","'\\''")}'`;export{l as q};
