@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Cairn.Tables.Schemas;
@@ -12,8 +11,7 @@ internal static class RowMerge
     /// <param name="old">The row as a query gives it.</param>
     /// <param name="update">A row with a valid payload.</param>
     /// <param name="isPartial">Values that the payload does not name stay, also those in the column _rest.</param>
-    /// <param name="columns">The table's columns.</param>
-    public static RowInput Apply(ReadOnlyMemory<byte> old, RowInput update, bool isPartial, IReadOnlyList<Column> columns)
+    public static RowInput Apply(ReadOnlyMemory<byte> old, RowInput update, bool isPartial)
     {
         using JsonDocument before = JsonDocument.Parse(old), payload = JsonDocument.Parse(update.Payload);
         DateTimeOffset time = update.Timestamp
@@ -28,7 +26,7 @@ internal static class RowMerge
         OrderedDictionary<string, string> values = new(StringComparer.OrdinalIgnoreCase);
         foreach (JsonProperty value in before.RootElement.EnumerateObject().Where(value => !FixedColumns.IsReserved(value.Name)))
         {
-            values[value.Name] = AsInput(value.Value, columns.First(column => column.Name == value.Name).Type);
+            values[value.Name] = value.Value.GetRawText();
         }
 
         if (before.RootElement.TryGetProperty(FixedColumns.Rest, out JsonElement rest) && rest.GetString() is { } text)
@@ -49,9 +47,4 @@ internal static class RowMerge
         string merged = string.Join(',', values.Select(pair => $"{JsonText.EncodeText(pair.Key)}:{pair.Value}"));
         return new RowInput(update.Id, time, Encoding.UTF8.GetBytes($"{{{merged}}}"));
     }
-
-    /// <summary>A query writes a large double without a point, which would read as a whole number that a double cannot hold.</summary>
-    private static string AsInput(JsonElement value, string type) => type is "double" or "float" && value.ValueKind == JsonValueKind.Number
-        ? value.GetDouble().ToString("E16", CultureInfo.InvariantCulture)
-        : value.GetRawText();
 }

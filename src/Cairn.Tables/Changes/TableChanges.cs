@@ -46,7 +46,7 @@ public sealed class TableChanges
             ReadOnlyMemory<byte> old = await FindAsync(new TableView(state, []), id, cancellationToken)
                 ?? throw new TableException(TableError.NotFound, $"The table {table} has no row with this id. Write it instead.");
             RowBatch batch = new(state, _ids);
-            batch.Add(RowMerge.Apply(old, row, isPartial, state.Metadata.Columns), _core.Time.GetUtcNow());
+            batch.Add(RowMerge.Apply(old, row, isPartial), _core.Time.GetUtcNow());
             LogObject[] rows = [LogObject.Encode(_core.Parts.NewId(), [batch], 0)];
             IReadOnlyList<ScanFile> files = FileFilter.Apply(
                 (await _core.ReadFilesAsync(state, cancellationToken)).Scans, state.Metadata.Columns, [new("id", "=", "text", id)]);

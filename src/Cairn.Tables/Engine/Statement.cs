@@ -5,4 +5,8 @@ namespace Cairn.Tables.Engine;
 /// <param name="Tables">Each table once for each moment at which it is read.</param>
 /// <param name="Columns">Every name that could mean a column, in lower case. Null: any column may be read.</param>
 /// <param name="IsRepeatable">The same rows give the same answer: it asks for neither the time nor chance.</param>
-public sealed record Statement(string Sql, IReadOnlyList<TableReference> Tables, IReadOnlyList<string>? Columns, bool IsRepeatable);
+public sealed record Statement(string Sql, IReadOnlyList<TableReference> Tables, IReadOnlyList<string>? Columns, bool IsRepeatable)
+{
+    /// <summary>The caller wants the plan, and not the rows.</summary>
+    public bool IsExplain { get; init; }
+}

@@ -140,7 +140,7 @@ internal sealed class Folder(TableCore core)
             .ToDictionary(lane => lane, lane => known.GetValueOrDefault(lane, core.Time.GetTimestamp()));
         _idle.Put(newest.Id, idle, idle.Count * 128L);
         Dictionary<string, long> folded = new(newest.Folded.Where(lane => !idle.TryGetValue((lane.Key, lane.Value), out long since)
-            || core.Time.GetElapsedTime(since) < (lane.Key.StartsWith(LogEntry.NodePrefix, StringComparison.Ordinal) ? NodeLaneLife : ProducerLaneLife)));
+            || core.Time.GetElapsedTime(since) < (LogEntry.IsOfNode(lane.Key) ? NodeLaneLife : ProducerLaneLife)));
         Array.ForEach(entries, entry => folded[entry.Lane] = entry.Number);
         return core.Roots.Edit(newest).SetProperty(TableProperties.Folded, JsonText.EncodeText(folded));
     }

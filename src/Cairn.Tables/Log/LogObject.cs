@@ -14,10 +14,10 @@ public sealed class LogObject
     private readonly byte[] _content;
     private volatile Tuple<string, bool>? _misfits;
 
-    private LogObject(string key, LogHeader header, byte[] content) => (Key, Header, _content) = (key, header, content);
+    private LogObject(string key, LogHeader header, byte[] content) => (Identity, Header, _content) = (key, header, content);
 
-    /// <summary>No other rows ever have this key.</summary>
-    public string Key { get; }
+    /// <summary>No other rows ever have it.</summary>
+    public string Identity { get; }
 
     /// <summary>Microseconds since 1970.</summary>
     public long Written => Header.Written;
@@ -117,7 +117,7 @@ public sealed class LogObject
 
     private IEnumerable<ReadOnlyMemory<byte>> ReadLines()
     {
-        ReadOnlyMemory<byte> rest = Inflate(Key, _content).AsMemory()[^Header.SizeBytes..];
+        ReadOnlyMemory<byte> rest = Inflate(Identity, _content).AsMemory()[^Header.SizeBytes..];
         for (int end; (end = rest.Span.IndexOf((byte)'\n')) >= 0; rest = rest[(end + 1)..])
         {
             yield return rest[..end];

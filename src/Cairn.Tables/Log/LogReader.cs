@@ -53,16 +53,17 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
 
     /// <exception cref="FileGoneException">An object was folded in the meantime.</exception>
     public Task<List<LogObject>> LoadAsync(IEnumerable<LogEntry> entries, CancellationToken cancellationToken) =>
-        StoreCalls.MapAsync(entries.Select(entry => entry.Key), async key => _objects.Find(key)
-            ?? Remember(LogObject.Decode(key, (await store.ReadAsync(key, cancellationToken) ?? throw new FileGoneException(key)).Content)));
+        StoreCalls.MapAsync(entries, async entry => _objects.Find(entry.Identity) ?? Remember(LogObject.Decode(
+            entry.Identity, (await store.ReadAsync(entry.Key, cancellationToken) ?? throw new FileGoneException(entry.Key)).Content)));
 
-    public LogObject Remember(LogObject item) => _objects.Put(item.Key, item, item.Content.Length + (item.Header.Kinds.Count * ColumnBytes));
+    public LogObject Remember(LogObject item) =>
+        _objects.Put(item.Identity, item, item.Content.Length + (item.Header.Kinds.Count * ColumnBytes));
 
     /// <summary>Removes objects whose rows are in the files.</summary>
     public Task RemoveAsync(IEnumerable<LogEntry> folded, CancellationToken cancellationToken)
     {
-        string[] keys = [.. folded.Select(entry => entry.Key)];
-        Array.ForEach(keys, _objects.Remove);
-        return roots.TidyAsync(keys, cancellationToken);
+        LogEntry[] entries = [.. folded];
+        Array.ForEach(entries, entry => _objects.Remove(entry.Identity));
+        return roots.TidyAsync(entries.Select(entry => entry.Key), cancellationToken);
     }
 }

@@ -42,7 +42,6 @@ internal static partial class ProducerLane
             throw new TableException(TableError.Busy, $"The table has had {TableLimits.Lanes} producers within a day. Use their names again.");
         }
 
-        // The object is not cached here: if its number was folded and removed a moment ago, other rows have had this key.
         LogObject item = LogObject.Encode(entry.Key, [batch], TimeText.ToMicroseconds(core.Time.GetUtcNow()));
         return (state, await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, cancellationToken) is null);
     }

@@ -1,0 +1,99 @@
+using Cairn.Sql.Parquet;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Sql.Files;
+
+/// <summary>Local copies of the files of tables, shared by all workers. Files never change, so a copy is never stale.</summary>
+/// <remarks>Above its size it removes the files that were used longest ago, but none that a statement is using.</remarks>
+internal sealed class FileCache(ScratchFolder folder, ITableStore store, long capacityBytes)
+{
+    private const int FetchesAtOnce = 8;
+
+    // Bounds the number of files, too, whose footers are in memory.
+    private const long LeastBytes = 256 << 10;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, CachedFile> _files = [];
+    private long _clock;
+
+    /// <summary>Fetches what the scans need, and keeps it until the lease is disposed of.</summary>
+    /// <param name="scans">Their data files and delete files.</param>
+    /// <param name="names">Of the columns that are read, in lower case; null for all.</param>
+    /// <param name="cancellationToken">Stops fetching.</param>
+    public async Task<FileLease> LeaseAsync(IReadOnlyList<TableScan> scans, IReadOnlyList<string>? names, CancellationToken cancellationToken)
+    {
+        FileLease lease = new(this, names);
+        try
+        {
+            List<(CachedFile File, IReadOnlyList<Column>? Columns)> needs = [];
+            foreach (TableScan scan in scans)
+            {
+                IReadOnlyList<Column>? columns = names is null ? null : lease.ColumnsOf(scan);
+                needs.AddRange(scan.Files.Select(rows => (lease.Take(rows.File), columns)));
+                needs.AddRange(scan.Files.SelectMany(rows => rows.Deletes).Select(file => (lease.Take(file), (IReadOnlyList<Column>?)null)));
+            }
+
+            await Parallel.ForEachAsync(
+                needs,
+                new ParallelOptions { MaxDegreeOfParallelism = FetchesAtOnce, CancellationToken = cancellationToken },
+                async (need, stop) => await need.File.FetchAsync(store, need.Columns, stop));
+            return lease;
+        }
+        catch
+        {
+            lease.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Takes in a file that a worker has written, since the next query will want it.</summary>
+    public void Adopt(DataFile file, string path, ParquetFooter footer)
+    {
+        CachedFile cached = new(file, folder.NewCachePath()) { Users = 1 };
+        File.Move(path, cached.Path);
+        cached.SetWhole(footer);
+        lock (_gate)
+        {
+            _files[file.Key] = cached;
+        }
+
+        Release([cached]);
+    }
+
+    public CachedFile Use(DataFile file)
+    {
+        lock (_gate)
+        {
+            CachedFile cached = _files.GetValueOrDefault(file.Key) ?? (_files[file.Key] = new CachedFile(file, folder.NewCachePath()));
+            cached.Users++;
+            return cached;
+        }
+    }
+
+    public void Release(IEnumerable<CachedFile> used)
+    {
+        static long SizeOf(CachedFile file) => Math.Max(LeastBytes, file.LocalBytes);
+        List<string> evicted = [];
+        lock (_gate)
+        {
+            foreach (CachedFile file in used)
+            {
+                (file.Users, file.LastUse) = (file.Users - 1, ++_clock);
+            }
+
+            long excess = _files.Values.Sum(SizeOf) - capacityBytes;
+            foreach ((string key, CachedFile file) in excess <= 0 ? [] : _files.Where(pair => pair.Value.Users == 0)
+                .OrderBy(pair => pair.Value.LastUse).TakeWhile(_ => excess > 0))
+            {
+                excess -= SizeOf(file);
+                _files.Remove(key);
+                evicted.Add(file.Path);
+            }
+        }
+
+        evicted.Where(File.Exists).ToList().ForEach(File.Delete);
+    }
+}

@@ -1,0 +1,33 @@
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Sql.Files;
+
+/// <summary>The local files of one statement.</summary>
+internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) : IDisposable
+{
+    private readonly Dictionary<string, CachedFile> _files = [];
+
+    public CachedFile Take(DataFile file) => _files.GetValueOrDefault(file.Path) ?? (_files[file.Path] = cache.Use(file));
+
+    /// <summary>The columns that a view may name. If all files are small it has all, so that a message can suggest the right one.</summary>
+    public IReadOnlyList<Column> ColumnsOf(TableScan scan)
+    {
+        if (names is null || scan.Files.All(rows => rows.File.SizeBytes <= CachedFile.WholeBytes))
+        {
+            return scan.Columns;
+        }
+
+        Column[] named = [.. scan.Columns.Where(column =>
+            names.Contains(column.Name.ToLowerInvariant()) || (scan.HasUniqueIds && column == FixedColumns.Id))];
+        // A view needs a column, and timestamps take little room.
+        return named.Length > 0 ? named : [scan.Columns.FirstOrDefault(column => column == FixedColumns.Timestamp) ?? scan.Columns[0]];
+    }
+
+    public void Dispose()
+    {
+        cache.Release(_files.Values);
+        _files.Clear();
+    }
+}

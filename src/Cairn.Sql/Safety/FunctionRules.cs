@@ -1,0 +1,28 @@
+using Cairn.Tables.Catalog;
+
+namespace Cairn.Sql.Safety;
+
+/// <summary>Which of DuckDB's functions a statement may call.</summary>
+/// <remarks>A test fails when a new version of DuckDB has other functions, so that somebody looks at them.</remarks>
+internal static class FunctionRules
+{
+    /// <summary>All other table functions read files, settings or the catalog, or run SQL from a text.</summary>
+    public static readonly string[] TableFunctions = ["range", "generate_series", "unnest", "json_each", "json_tree"];
+
+    private static readonly HashSet<string> Refused = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "current_query", "current_setting", "currval", "format_type", "get_block_size", "getvariable", "json_deserialize_sql",
+        "json_serialize_plan", "json_serialize_sql", "nextval", "setseed", "sleep_ms", "write_log",
+    };
+
+    private static readonly HashSet<string> Changing = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "age", "ago", "gen_random_uuid", "get_current_time", "get_current_timestamp", "localtime", "localtimestamp", "now", "random",
+        "today", "transaction_timestamp", "txid_current", "uuid", "uuidv4", "uuidv7",
+    };
+
+    public static bool IsRefused(string function) => Refused.Contains(function) || TableName.IsSystemName(function);
+
+    /// <summary>Whether the function, or a keyword such as current_date, gives another value each time.</summary>
+    public static bool IsChanging(string name) => Changing.Contains(name) || name.StartsWith("current_", StringComparison.OrdinalIgnoreCase);
+}

@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Safety;
+
+/// <summary>Has DuckDB's own parser read a statement, and checks the tree. Words in the text decide nothing.</summary>
+internal static partial class Inspection
+{
+    private const int MaxDepth = 1_000;
+
+    /// <param name="text">The statement.</param>
+    /// <param name="ask">Runs a query of ours and returns the text of its first column, row by row.</param>
+    /// <param name="cancellationToken">Stops the worker.</param>
+    public static async Task<Statement> RunAsync(
+        string text, Func<string, CancellationToken, Task<IReadOnlyList<string>>> ask, CancellationToken cancellationToken)
+    {
+        if (text.Contains('\0'))
+        {
+            throw TableException.Invalid("A statement cannot hold the character NUL. Write chr(0).");
+        }
+
+        // Spaces take the place of EXPLAIN, so that positions in messages stay right. The worker puts the rest in brackets.
+        int explain = Explain().Match(text).Length;
+        string sql = new string(' ', explain) + Ending().Replace(text[explain..], "");
+        JsonNode tree = Parse((await ask($"SELECT json_serialize_sql({SqlText.Text(sql)})::VARCHAR", cancellationToken))[0], sql);
+        SyntaxWalk walk = new(tree["statements"]![0]!);
+        if (walk.HasChangedTree)
+        {
+            sql = (await ask($"SELECT json_deserialize_sql({SqlText.Text(tree.ToJsonString(new() { MaxDepth = MaxDepth }))})", cancellationToken))[0];
+        }
+
+        return new Statement(sql, walk.Tables, walk.Columns, walk.IsRepeatable && explain == 0) { IsExplain = explain > 0 };
+    }
+
+    private static JsonNode Parse(string json, string sql)
+    {
+        JsonNode tree;
+        try
+        {
+            tree = JsonNode.Parse(json, documentOptions: new() { MaxDepth = MaxDepth })!;
+        }
+        catch (JsonException)
+        {
+            throw TableException.Invalid("The statement is nested too deeply, or has a number that is too large. Write it more simply.");
+        }
+
+        if ((string?)tree["error_type"] == "parser")
+        {
+            throw new TableException(TableError.Invalid, $"Parser error: {tree["error_message"]}")
+            {
+                Position = int.TryParse((string?)tree["position"], CultureInfo.InvariantCulture, out int place) ? Math.Min(place, sql.Length) : null,
+            };
+        }
+
+        return tree["statements"] is JsonArray { Count: 1 }
+            ? tree
+            : throw TableException.Invalid("Send one SELECT, EXPLAIN, UPDATE or DELETE at a time. Rows and tables are made through the "
+                + "API, and a PIVOT needs its values listed with IN.");
+    }
+
+    [GeneratedRegex(@"^\s*explain\s", RegexOptions.IgnoreCase)]
+    private static partial Regex Explain();
+
+    [GeneratedRegex(@";(?:[\s;]|--[^\n']*)*\z", RegexOptions.NonBacktracking)]
+    private static partial Regex Ending();
+}

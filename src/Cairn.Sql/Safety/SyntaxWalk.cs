@@ -1,0 +1,142 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Cairn.Tables;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Safety;
+
+/// <summary>Visits every node of a statement's tree, refuses what is not safe, and collects what the statement reads.</summary>
+/// <remarks>
+/// Invariant: every table name is one of ours, or that of a WITH clause and then a plain word that cannot mean a file or a view of
+/// DuckDB's. The worker's allowed folders are no protection by themselves, since they hold the files of all tables.
+/// </remarks>
+internal sealed partial class SyntaxWalk
+{
+    private readonly List<TableReference> _tables = [];
+    private readonly HashSet<string> _columns = [];
+    private readonly HashSet<string> _rowNames = [];
+    private bool _readsAnyColumn;
+
+    public SyntaxWalk(JsonNode statement) => Visit(statement, [], []);
+
+    /// <summary>A table that is named twice is read whole.</summary>
+    public IReadOnlyList<TableReference> Tables =>
+        [.. _tables.GroupBy(table => table.View).Select(same => same.Count() == 1 ? same.First() : same.First() with { Conditions = [] })];
+
+    /// <summary>The name of a table can stand for its whole row.</summary>
+    public IReadOnlyList<string>? Columns => _readsAnyColumn || _rowNames.Overlaps(_tables.SelectMany(NamesOf)) ? null : [.. _columns];
+
+    public bool IsRepeatable { get; private set; } = true;
+
+    /// <summary>Tables with an AT clause have been given other names in the tree.</summary>
+    public bool HasChangedTree { get; private set; }
+
+    private HashSet<string> Aliases { get; } = [];
+
+    private static string TextOf(JsonNode node, string name) => (node[name] as JsonValue)?.ToString() ?? "";
+
+    private static IEnumerable<string> TextsOf(JsonNode node, string name) =>
+        (node[name] as JsonArray ?? []).Select(item => $"{item}".ToLowerInvariant());
+
+    private IEnumerable<string> NamesOf(TableReference table) => Aliases.Append(table.Name.Split('.')[^1]);
+
+    /// <param name="node">Any part of the tree.</param>
+    /// <param name="scope">The names of the WITH clauses that are visible here.</param>
+    /// <param name="conditions">What the SELECT demands of the rows, if this node is its only table.</param>
+    private void Visit(JsonNode? node, string[] scope, IReadOnlyList<ColumnCondition> conditions)
+    {
+        if (node is not JsonObject item)
+        {
+            foreach (JsonNode? child in node as JsonArray ?? [])
+            {
+                Visit(child, scope, []);
+            }
+
+            return;
+        }
+
+        foreach (JsonNode? with in item["cte_map"]?["map"] as JsonArray ?? [])
+        {
+            Visit(with!["value"], scope, []);
+            scope = [.. scope, CheckWithName(TextOf(with, "key"))];
+        }
+
+        Check(item, scope, conditions);
+        string type = TextOf(item, "type");
+        foreach ((string name, JsonNode? child) in item.Where(pair => pair.Key != "cte_map"))
+        {
+            Visit(
+                child,
+                (type, name) is ("RECURSIVE_CTE_NODE", "right") ? [.. scope, CheckWithName(TextOf(item, "cte_name"))] : scope,
+                name == "from_table" && item["sample"] is null && child is not null
+                    ? ConditionReader.Read(item["where_clause"], TextOf(child, "alias") is { Length: > 0 } alias ? alias : TextOf(child, "table_name"))
+                    : []);
+        }
+    }
+
+    private void Check(JsonObject item, string[] scope, IReadOnlyList<ColumnCondition> conditions)
+    {
+        string type = TextOf(item, "type"), function = TextOf(item, "function_name");
+        string[] column = [.. TextsOf(item, "column_names")];
+        _columns.UnionWith(column.Concat(TextsOf(item, "using_columns")));
+        _rowNames.UnionWith(column.TakeLast(1));
+        _readsAnyColumn |= type is "STAR" or "POSITIONAL_REFERENCE" or "PIVOT" || TextOf(item, "ref_type") == "NATURAL";
+        IsRepeatable &= item["sample"] is null && !FunctionRules.IsChanging(function)
+            && !(column is [var keyword] && (keyword.StartsWith("current_", StringComparison.Ordinal) || keyword.StartsWith("localtime", StringComparison.Ordinal)));
+        if (FunctionRules.IsRefused(function))
+        {
+            throw TableException.Invalid($"The function {function} is not available: it is about the engine and not about your tables.");
+        }
+
+        switch (type)
+        {
+            case "BASE_TABLE":
+                AddTable(item, scope, conditions);
+                break;
+            case "TABLE_FUNCTION" when TextOf(item["function"]!, "function_name") is var name
+                && !FunctionRules.TableFunctions.Contains(name, StringComparer.OrdinalIgnoreCase):
+                throw TableException.Invalid($"The table function {name} is not available. SQL reads tables and not files: load a file "
+                    + $"with cairn sql import. There are {string.Join(", ", FunctionRules.TableFunctions)}.");
+            case "SHOW_REF" when item["query"] is null:
+                throw TableException.Invalid("SHOW is not available. GET /api/v1/tables lists the tables, and DESCRIBE shows one.");
+        }
+    }
+
+    private void AddTable(JsonObject item, string[] scope, IReadOnlyList<ColumnCondition> conditions)
+    {
+        string space = TextOf(item, "schema_name"), table = TextOf(item, "table_name"), alias = TextOf(item, "alias");
+        if (TextOf(item, "catalog_name").Length > 0)
+        {
+            throw TableException.Invalid("The name of a table has at most two parts: namespace.table.");
+        }
+
+        if (space.Length == 0 && scope.Any(name => Ascii.EqualsIgnoreCase(name, table) || name == table))
+        {
+            return;
+        }
+
+        TableName name = TableName.Of(space.Length == 0 ? TableName.DefaultNamespace : space, table);
+        bool hasOtherNames = TextsOf(item, "column_name_alias").Any();
+        _readsAnyColumn |= hasOtherNames;
+        Aliases.Add(alias.ToLowerInvariant());
+        (long? snapshot, DateTimeOffset? time) = item["at_clause"] is { } moment ? ConditionReader.ReadMoment(moment) : default;
+        string view = name.Table;
+        if (item["at_clause"] is not null)
+        {
+            view += $"@{_tables.Count}";
+            (item["table_name"], item["alias"], item["at_clause"], HasChangedTree) = (view, alias.Length > 0 ? alias : table, null, true);
+        }
+
+        _tables.Add(new TableReference(
+            name.ToString(), $"{name.Namespace}.{view}", snapshot, time, hasOtherNames || item["sample"] is not null ? [] : conditions));
+    }
+
+    private static string CheckWithName(string name) => PlainWord().IsMatch(name) && !TableName.IsSystemName(name)
+        ? name
+        : throw TableException.Invalid($"Give the WITH clause '{name}' a name of letters, digits and underscores.");
+
+    [GeneratedRegex(@"^[\w ]+\z")]
+    private static partial Regex PlainWord();
+}

@@ -1,0 +1,146 @@
+using System.Globalization;
+using System.Text;
+using Cairn.Sql.Files;
+using Cairn.Sql.Parquet;
+using Cairn.Sql.Worker;
+using Cairn.Sql.Workers;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Sql.Scans;
+
+/// <summary>Has a worker write the data files and delete files of one job, and uploads them.</summary>
+internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableStore store, FileTarget target)
+{
+    private const string Rows = $"{WorkerProgram.OwnSchema}.rows";
+    private const string Hits = $"{WorkerProgram.OwnSchema}.hits";
+    private const long MicrosecondsPerDay = 86_400_000_000;
+
+    private static readonly Column[] DeleteColumns = [new(DataFile.PathFieldId, "file_path", "string"), new(DataFile.PathFieldId - 1, "pos", "long")];
+
+    private readonly List<DataFile> _written = [];
+
+    public async Task<IReadOnlyList<DataFile>> WriteAsync(
+        TableScan rows, FileLease files, TableScan replaced, FileLease ids, CancellationToken cancellationToken)
+    {
+        if (rows.Log.Count > 0)
+        {
+            string log = LogSql.Write(worker.InputPath, rows, rows.Log.Select(item => (item, 0)));
+            await worker.RunAsync($"CREATE OR REPLACE TABLE {Rows} AS {log}", cancellationToken);
+        }
+
+        string select = $"({ScanSql.Select(rows, files, rows.Log.Count > 0 ? Rows : null, hasPositions: false)})";
+        await WriteDaysAsync(select, rows.Columns, cancellationToken);
+        if (replaced.Files.Count > 0)
+        {
+            await worker.RunAsync(
+                $"CREATE OR REPLACE TABLE {Hits} AS SELECT {ScanSql.File}, {ScanSql.Position} "
+                + $"FROM ({ScanSql.Select(replaced, ids, null, hasPositions: true)}) WHERE id IN (SELECT id FROM {select})",
+                cancellationToken);
+            await WriteDeletesAsync(replaced.Files, cancellationToken);
+        }
+
+        return await FinishAsync(cancellationToken);
+    }
+
+    public async Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, FileLease files, CancellationToken cancellationToken)
+    {
+        TableScan table = job.Query.Scans[0];
+        await worker.Views.DefineAsync(job.Query, files, hasPositions: true, cancellationToken);
+        IEnumerable<string> values = job.IsUpdate ? table.Columns.Select(Checked) : [];
+        await worker.CallAsync(
+            new WorkerRequest(
+                WorkerAction.Run,
+                $"CREATE OR REPLACE TABLE {Hits} AS SELECT {SqlText.List([.. values, ScanSql.File, ScanSql.Position])} "
+                + $"FROM (\n{job.Query.Statement.Sql}\n)") { Parameters = job.Query.Parameters },
+            cancellationToken);
+        if (job.IsUpdate)
+        {
+            await WriteDaysAsync(Hits, table.Columns, cancellationToken);
+        }
+
+        await WriteDeletesAsync(table.Files, cancellationToken);
+        return await FinishAsync(cancellationToken);
+    }
+
+    /// <summary>A new value in its column's type. An id has to be there, and a timestamp has to be one that has a day.</summary>
+    private static string Checked(Column column)
+    {
+        string name = SqlText.Name(column.Name), value = $"{name}::{SqlText.Type(column.Type)}";
+        return (column == FixedColumns.Timestamp
+            ? $"CASE WHEN {value} BETWEEN '0001-01-01' AND '9999-12-31' THEN {value} ELSE error('A timestamp is from the years 1 to 9999.') END"
+            : column.IsRequired ? $"coalesce({value}, error({SqlText.Text($"The column {column.Name} cannot be null.")}))" : value) + $" AS {name}";
+    }
+
+    private async Task WriteDaysAsync(string rows, IReadOnlyList<Column> columns, CancellationToken cancellationToken)
+    {
+        const string Time = "epoch_us(\"timestamp\")";
+        string names = SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
+        string order = SqlText.List(target.SortBy.Append(FixedColumns.Timestamp.Name).Select(SqlText.Name));
+        IReadOnlyList<string> days = await worker.ReadTextAsync(
+            $"SELECT DISTINCT (({Time} - ({Time} % {MicrosecondsPerDay} + {MicrosecondsPerDay}) % {MicrosecondsPerDay}) "
+            + $"// {MicrosecondsPerDay})::VARCHAR FROM {rows}",
+            cancellationToken);
+        foreach (int day in days.Select(text => int.Parse(text, CultureInfo.InvariantCulture)))
+        {
+            string where = days.Count == 1 ? "" : $"WHERE \"timestamp\" >= make_timestamptz({day * MicrosecondsPerDay}) "
+                + $"AND \"timestamp\" < make_timestamptz({(day + 1) * MicrosecondsPerDay})";
+            await WriteFileAsync($"SELECT {names} FROM {rows} {where} ORDER BY {order}", columns, day, null, cancellationToken);
+        }
+    }
+
+    private async Task WriteDeletesAsync(IReadOnlyList<ScanFile> files, CancellationToken cancellationToken)
+    {
+        foreach (string text in await worker.ReadTextAsync($"SELECT DISTINCT {ScanSql.File}::VARCHAR FROM {Hits}", cancellationToken))
+        {
+            int number = int.Parse(text, CultureInfo.InvariantCulture);
+            DataFile rows = files[number].File;
+            await WriteFileAsync(
+                $"SELECT {SqlText.Text(rows.Path)} AS file_path, {ScanSql.Position} AS pos FROM {Hits} WHERE {ScanSql.File} = {number} ORDER BY pos",
+                DeleteColumns,
+                rows.Day,
+                rows.Path,
+                cancellationToken);
+        }
+    }
+
+    private async Task WriteFileAsync(
+        string select, IReadOnlyList<Column> columns, int? day, string? deletesOf, CancellationToken cancellationToken)
+    {
+        string ids = SqlText.List(columns.Select(column => $"{SqlText.Name(column.Name)}: {column.Id}"));
+        await worker.RunAsync(
+            $"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} (FORMAT parquet, COMPRESSION zstd, FIELD_IDS {{{ids}}})", cancellationToken);
+        await using FileStream local = File.OpenRead(worker.OutputPath);
+        ThriftStruct fields = ParquetFooter.ReadFields(local.SafeFileHandle, local.Length);
+        ParquetFooter footer = ParquetFooter.From(fields, local.Length);
+        (Dictionary<int, byte[]> lower, Dictionary<int, byte[]> upper) = ParquetBounds.Read(fields, columns);
+        if (deletesOf is not null)
+        {
+            // Engines that do not read the referenced file find it by these bounds.
+            lower[DataFile.PathFieldId] = upper[DataFile.PathFieldId] = Encoding.UTF8.GetBytes(deletesOf);
+        }
+
+        string folder = DateTime.UnixEpoch.AddDays(day ?? 0).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+        string name = $"{Guid.CreateVersion7()}{(deletesOf is null ? "" : "-deletes")}.parquet";
+        DataFile file = new($"{target.Location}/data/{folder}/{name}", footer.Rows, local.Length)
+        {
+            IsDeletes = deletesOf is not null,
+            Day = day,
+            ReferencedPath = deletesOf,
+            LowerBounds = lower,
+            UpperBounds = upper,
+        };
+        await store.UploadAsync(file.Key, local, cancellationToken);
+        cache.Adopt(file, worker.OutputPath, footer);
+        _written.Add(file);
+    }
+
+    private async Task<IReadOnlyList<DataFile>> FinishAsync(CancellationToken cancellationToken)
+    {
+        await worker.RunAsync($"DROP TABLE IF EXISTS {Rows}; DROP TABLE IF EXISTS {Hits}", cancellationToken);
+        File.Delete(worker.InputPath);
+        return _written;
+    }
+}

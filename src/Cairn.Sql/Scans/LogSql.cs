@@ -1,0 +1,62 @@
+using System.Text;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Log;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Sql.Scans;
+
+/// <summary>Hands rows of the log to a worker: as a file of JSON lines, and the SELECT that gives them their types.</summary>
+internal static class LogSql
+{
+    /// <summary>The number that the caller has given a row's log object.</summary>
+    public const string Object = "\"cairn.object\"";
+
+    /// <summary>With unique ids: when the object was written, and the row's place in it.</summary>
+    public const string Written = "\"cairn.written\"";
+
+    public const string Line = "\"cairn.line\"";
+
+    public static string Write(string path, TableScan scan, IEnumerable<(LogObject Rows, int Number)> objects)
+    {
+        RowShape shape = new(scan.Columns);
+        using (FileStream file = new(path, FileMode.Create, FileAccess.Write, FileShare.Read, 256 << 10))
+        {
+            foreach ((LogObject rows, int number) in objects)
+            {
+                byte[] start = Encoding.UTF8.GetBytes($"{{{Object}:{number},");
+                int line = 0;
+                rows.ForEachRow(shape, row =>
+                {
+                    file.Write(start);
+                    file.Write(scan.HasUniqueIds ? Encoding.UTF8.GetBytes($"{Written}:{rows.Written},{Line}:{line++},") : []);
+                    file.Write(row.Span[1..]);
+                    file.WriteByte((byte)'\n');
+                });
+            }
+        }
+
+        (string Name, string Read, string Value)[] columns =
+        [
+            .. scan.Columns.Select(Convert),
+            .. (scan.HasUniqueIds ? [Object, Written, Line] : new[] { Object }).Select(name => (name, "BIGINT", name)),
+        ];
+        return $"SELECT {SqlText.List(columns.Select(column => $"{column.Value} AS {column.Name}"))} FROM read_json({SqlText.Text(path)}, "
+            + "format = 'newline_delimited', records = true, auto_detect = false, hive_partitioning = false, "
+            + $"columns = {{{SqlText.List(columns.Select(column => $"{column.Name}: '{column.Read}'"))}}})";
+    }
+
+    /// <summary>The counterpart of the conversion that RowShape applies.</summary>
+    private static (string Name, string Read, string Value) Convert(Column column)
+    {
+        string name = SqlText.Name(column.Name), type = SqlText.Type(column.Type);
+        return column.Type switch
+        {
+            "boolean" or "int" or "long" or "float" or "double" or "string" => (name, type, name),
+            "timestamptz" => (name, "BIGINT", $"make_timestamptz({name})"),
+            "timestamp" => (name, "BIGINT", $"make_timestamp({name})"),
+            "date" => (name, "INTEGER", $"DATE '1970-01-01' + {name}"),
+            "binary" => (name, "VARCHAR", $"from_base64({name})"),
+            _ => (name, "VARCHAR", $"{name}::{type}"),
+        };
+    }
+}

@@ -1,0 +1,110 @@
+using Cairn.Sql.Files;
+using Cairn.Sql.Safety;
+using Cairn.Sql.Scans;
+using Cairn.Sql.Worker;
+using Cairn.Sql.Workers;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Sql;
+
+/// <summary>Runs SQL with DuckDB in worker processes, which have neither credentials nor a network and read local copies of files.</summary>
+/// <remarks>
+/// Purpose: DuckDB treats SQL as code, and one internal error stops a whole instance. Neither may reach the process that owns drives.
+/// Nothing is started or written before the first statement.
+/// </remarks>
+public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
+{
+    private const int Writers = 2;
+    private const int ChangeTimeouts = 10;
+
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromMinutes(30);
+
+    private readonly SqlEngineOptions _options;
+    private readonly ITableStore _store;
+    private readonly ScratchFolder _folder;
+    private readonly FileCache _cache;
+    private readonly WorkerPool _readers;
+    private readonly WorkerPool _writers;
+
+    public SqlEngine(SqlEngineOptions options, ITableStore store)
+    {
+        (_options, _store) = (options, store);
+        _folder = new ScratchFolder(options.Folder ?? Path.GetTempPath());
+        _cache = new FileCache(_folder, store, options.CacheBytes);
+        _readers = new WorkerPool(options, _folder, options.Workers);
+        _writers = new WorkerPool(options, _folder, Writers);
+    }
+
+    public Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken) => OnLocalFilesAsync(() =>
+        _readers.RunAsync(_options.QueryTimeout, (worker, stop) => Inspection.RunAsync(sql, worker.ReadTextAsync, stop), cancellationToken));
+
+    public Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
+    {
+        using FileLease files = await _cache.LeaseAsync(job.Scans, job.Statement.Columns, cancellationToken);
+        return await _readers.RunAsync(_options.QueryTimeout, async (worker, stop) =>
+        {
+            await worker.Views.DefineAsync(job, files, hasPositions: false, stop);
+            WorkerRequest request = new(job.Statement.IsExplain ? WorkerAction.Explain : WorkerAction.Query, job.Statement.Sql)
+            {
+                Parameters = job.Parameters,
+                Format = job.Format,
+                MaxRows = job.MaxRows,
+                MaxBytes = job.MaxBytes,
+            };
+            return await worker.ReadResultAsync(request, stop);
+        }, cancellationToken);
+    });
+
+    public Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
+    {
+        TableScan replaced = job.Rows with { Files = job.Replaced, Log = [], HasUniqueIds = false };
+        using FileLease files = await _cache.LeaseAsync([job.Rows], null, cancellationToken);
+        using FileLease ids = await _cache.LeaseAsync([replaced], [FixedColumns.Id.Name], cancellationToken);
+        return await _writers.RunAsync(
+            WriteTimeout,
+            (worker, stop) => new FileWriter(worker, _cache, _store, job.Target).WriteAsync(job.Rows, files, replaced, ids, stop),
+            cancellationToken);
+    });
+
+    public Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
+    {
+        using FileLease files = await _cache.LeaseAsync(job.Query.Scans, null, cancellationToken);
+        return await _readers.RunAsync(
+            _options.QueryTimeout * ChangeTimeouts,
+            (worker, stop) => new FileWriter(worker, _cache, _store, job.Target).ChangeAsync(job, files, stop),
+            cancellationToken);
+    });
+
+    public async Task<QueryOutput> ReadParquetAsync(Stream file, CancellationToken cancellationToken)
+    {
+        await using FileStream copy = await OnLocalFilesAsync(() => Task.FromResult(new FileStream(
+            _folder.NewCachePath(), FileMode.CreateNew, FileAccess.Write, FileShare.Read, 0, FileOptions.DeleteOnClose)));
+        await file.CopyToAsync(copy, cancellationToken);
+        WorkerRequest request = new(WorkerAction.Query, $"SELECT * FROM {ScanSql.Read([copy.Name])}");
+        return await OnLocalFilesAsync(() =>
+            _readers.RunAsync(WriteTimeout, (worker, stop) => worker.ReadResultAsync(request, stop), cancellationToken));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _readers.DisposeAsync();
+        await _writers.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    private static async Task<T> OnLocalFilesAsync<T>(Func<Task<T>> work)
+    {
+        try
+        {
+            return await work();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or System.ComponentModel.Win32Exception)
+        {
+            throw new TableException(TableError.Unavailable, $"SQL cannot use its folder or start a worker: {failure.Message}", failure);
+        }
+    }
+}

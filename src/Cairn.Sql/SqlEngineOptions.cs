@@ -1,0 +1,24 @@
+using Cairn.Sql.Worker;
+
+namespace Cairn.Sql;
+
+public sealed record SqlEngineOptions
+{
+    /// <summary>The program and arguments that start a worker.</summary>
+    public IReadOnlyList<string> WorkerCommand { get; init; } = Path.GetFileName(Environment.ProcessPath) == "dotnet"
+        ? [Environment.ProcessPath!, Environment.GetCommandLineArgs()[0], WorkerProgram.CommandName]
+        : [Environment.ProcessPath!, WorkerProgram.CommandName];
+
+    /// <summary>Where cached and temporary files go; null for the system's temporary folder. Nothing there needs to last.</summary>
+    public string? Folder { get; init; }
+
+    public long CacheBytes { get; init; } = 4L << 30;
+
+    /// <summary>For one statement. Larger sorts and joins spill to the folder.</summary>
+    public long MemoryBytes { get; init; } = 1L << 30;
+
+    public TimeSpan QueryTimeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Queries that run at once. Two more workers write Parquet, so that queries never hold up a fold.</summary>
+    public int Workers { get; init; } = Math.Clamp(Environment.ProcessorCount / 2, 2, 8);
+}

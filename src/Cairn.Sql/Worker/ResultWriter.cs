@@ -1,0 +1,125 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using DuckDB.NET.Data;
+
+namespace Cairn.Sql.Worker;
+
+/// <summary>Writes rows as JSON lines or CSV. DuckDB turns every value into text, so that no digit is lost on the way.</summary>
+internal sealed partial class ResultWriter
+{
+    // Up to this length, a whole double is exact as a whole number too.
+    private const int ExactWholeLength = 17;
+
+    private readonly Stream _file;
+    private readonly bool _isCsv;
+    private readonly CellKind[] _kinds;
+    private readonly byte[][] _starts;
+    private readonly ArrayBufferWriter<byte> _line = new();
+    private readonly Utf8JsonWriter _json;
+
+    public ResultWriter(Stream file, IReadOnlyList<ResultColumn> columns, ResultFormat format)
+    {
+        (_file, _isCsv, _json) = (file, format == ResultFormat.Csv, new Utf8JsonWriter(_line, JsonText.Writing));
+        (CellKind Kind, string Sql)[] cells = [.. columns.Select((column, index) => Choose(column.Type, $"#{index + 1}"))];
+        _kinds = [.. cells.Select(cell => cell.Kind)];
+        _starts = [.. columns.Select((column, index) => Encoding.UTF8.GetBytes(_isCsv
+            ? (index == 0 ? "" : ",")
+            : $"{(index == 0 ? '{' : ',')}\"{JsonEncodedText.Encode(column.Name, JsonText.Writing.Encoder)}\":"))];
+        Expressions = SqlText.List(cells.Select(cell => cell.Sql));
+        if (_isCsv)
+        {
+            file.Write(Encoding.UTF8.GetBytes(string.Join(',', columns.Select(column => CsvText(column.Name))) + "\n"));
+        }
+    }
+
+    /// <summary>The select list that gives the texts.</summary>
+    public string Expressions { get; }
+
+    public void Write(DuckDBDataReader row)
+    {
+        _line.ResetWrittenCount();
+        for (int index = 0; index < _kinds.Length; index++)
+        {
+            _line.Write(_starts[index]);
+            (string? text, bool isText) = row.IsDBNull(index) ? (null, false) : Finish(row.GetString(index), _kinds[index]);
+            if (isText && !_isCsv)
+            {
+                _json.Reset();
+                _json.WriteStringValue(text);
+                _json.Flush();
+            }
+            else
+            {
+                Encoding.UTF8.GetBytes(text is null ? (_isCsv ? "" : "null") : _isCsv ? CsvText(text) : text, _line);
+            }
+        }
+
+        _line.Write(_isCsv ? "\n"u8 : "}\n"u8);
+        _file.Write(_line.WrittenSpan);
+    }
+
+    private static (CellKind Kind, string Sql) Choose(string type, string value)
+    {
+        string Time() => $"CASE WHEN isfinite({value}) THEN strftime(make_timestamp(epoch_us({value})), '%Y-%m-%dT%H:%M:%S.%f') "
+            + $"ELSE {value}::VARCHAR END";
+        return type switch
+        {
+            _ when NestedType().IsMatch(type) => (CellKind.Json, $"to_json({value})::VARCHAR"),
+            _ when PlainType().IsMatch(type) => (CellKind.Plain, $"{value}::VARCHAR"),
+            "DOUBLE" or "FLOAT" => (CellKind.Floating, $"{value}::VARCHAR"),
+            "TIMESTAMP WITH TIME ZONE" => (CellKind.UtcTime, Time()),
+            "TIMESTAMP" or "TIMESTAMP_S" or "TIMESTAMP_MS" or "TIMESTAMP_NS" => (CellKind.LocalTime, Time()),
+            "BLOB" => (CellKind.Text, $"to_base64({value})"),
+            _ => (CellKind.Text, $"{value}::VARCHAR"),
+        };
+    }
+
+    /// <summary>JSON has no NaN and no infinity, so these become texts.</summary>
+    private static (string Text, bool IsText) Finish(string text, CellKind kind) => (kind, text) switch
+    {
+        (CellKind.Plain, ['.', ..]) => ($"0{text}", false),
+        (CellKind.Plain, ['-', '.', ..]) => ($"-0{text[1..]}", false),
+        (CellKind.Floating, "nan" or "-nan") => ("NaN", true),
+        (CellKind.Floating, "inf" or "-inf") => ($"{text[..^3]}Infinity", true),
+        (CellKind.Floating, [.., '.', '0']) when text.Length <= ExactWholeLength => (text[..^2], false),
+        (CellKind.Plain or CellKind.Floating, _) => (text, false),
+        (CellKind.UtcTime or CellKind.LocalTime, [.., not 'y']) => (text.TrimEnd('0').TrimEnd('.') + (kind == CellKind.UtcTime ? "Z" : ""), true),
+        (CellKind.Json, _) when IsJson(text) => (text.Replace('\n', ' '), false),
+        _ => (text, true),
+    };
+
+    private static bool IsJson(string text)
+    {
+        try
+        {
+            JsonDocument.Parse(text).Dispose();
+            return true;
+        }
+        catch (JsonException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>An apostrophe keeps a spreadsheet from running a text as a formula. An empty text has quotes, and null has none.</summary>
+    private static string CsvText(string text)
+    {
+        if (text is ['=' or '+' or '-' or '@' or '\t' or '\r', ..] && !double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _))
+        {
+            text = $"'{text}";
+        }
+
+        return text.Length == 0 || text.AsSpan().ContainsAny(",;\"\n\r") ? SqlText.Name(text) : text;
+    }
+
+    [GeneratedRegex(@"^(JSON|VARIANT)$|^(STRUCT|MAP|UNION)\(|\]$")]
+    private static partial Regex NestedType();
+
+    [GeneratedRegex(@"^(BOOLEAN|U?(TINYINT|SMALLINT|INTEGER|BIGINT|HUGEINT)|BIGNUM|DECIMAL\(.*\))$")]
+    private static partial Regex PlainType();
+}

@@ -1,0 +1,127 @@
+using System.Runtime.InteropServices;
+
+namespace Cairn.Sql.Worker;
+
+/// <summary>Takes from a worker what it does not need, before it reads any SQL.</summary>
+/// <remarks>
+/// The check of the syntax tree is the guard; this limits what a fault in DuckDB could do. It needs no privileges. A kernel without
+/// Landlock or seccomp, or a container that forbids them, leaves that part out.
+/// </remarks>
+internal static unsafe partial class Sandbox
+{
+    private const int Niceness = 5;
+    private const ulong MaxFileBytes = 16UL << 30;
+
+    // From linux/landlock.h, version 1: all 13 rights, those to read, and those of a file.
+    private const ulong AllRights = (1 << 13) - 1;
+    private const ulong ReadRights = 0b1100;
+    private const ulong FileRights = 0b0111;
+
+    private static readonly string[] SystemPaths =
+    [
+        "/usr", "/lib", "/lib64", "/etc/ld.so.cache", "/etc/localtime", "/dev/urandom", "/proc/self", "/proc/meminfo", "/proc/cpuinfo",
+        "/proc/sys/vm", "/sys/fs/cgroup", "/sys/devices/system/cpu", "/sys/kernel/mm",
+    ];
+
+    /// <summary>Threads that the caller starts afterwards, such as DuckDB's, are confined like the caller.</summary>
+    public static void Enter(string readable, string writable)
+    {
+        const int FileSizeLimit = 1, CoreLimit = 4, NoNewPrivileges = 38;
+        // Requests for objects go first, and the kernel ends this process first when memory runs out.
+        _ = nice(Niceness);
+        TryWrite("/proc/self/oom_score_adj", "1000");
+        ulong* limit = stackalloc ulong[] { MaxFileBytes, MaxFileBytes, 0, 0 };
+        _ = setrlimit(FileSizeLimit, limit);
+        _ = setrlimit(CoreLimit, limit + 2);
+        _ = prctl(NoNewPrivileges, 1, 0, 0, 0);
+        LimitFiles([readable, AppContext.BaseDirectory, RuntimeEnvironment.GetRuntimeDirectory(), .. SystemPaths], writable);
+        LimitCalls();
+    }
+
+    /// <summary>Ends the process without waiting for any thread.</summary>
+    public static void Exit() => ExitAtOnce(0);
+
+    private static void TryWrite(string path, string text)
+    {
+        try
+        {
+            File.WriteAllText(path, text);
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            // Without /proc the node's own watch on the worker's memory remains.
+        }
+    }
+
+    private static void LimitFiles(string[] readable, string writable)
+    {
+        const int CreateRules = 444, AddRule = 445, RestrictSelf = 446, PathBeneath = 1, OnlyPath = 0x200000;
+        ulong* rule = stackalloc ulong[] { AllRights, 0 };
+        nint rules = syscall(CreateRules, (nint)rule, sizeof(ulong), 0, 0);
+        if (rules < 0)
+        {
+            return;
+        }
+
+        foreach (string path in readable.Append(writable))
+        {
+            if (open(path, OnlyPath) is >= 0 and var handle)
+            {
+                rule[0] = (path == writable ? AllRights : ReadRights) & (Directory.Exists(path) ? AllRights : FileRights);
+                rule[1] = (ulong)handle;
+                syscall(AddRule, rules, PathBeneath, (nint)rule, 0);
+                _ = close(handle);
+            }
+        }
+
+        syscall(RestrictSelf, rules, 0, 0, 0);
+        _ = close((int)rules);
+    }
+
+    /// <summary>Refuses, in all threads: socket, execve, execveat, ptrace, process_vm_readv, process_vm_writev, io_uring_setup.</summary>
+    private static void LimitCalls()
+    {
+        const ushort Load = 0x20, JumpIfEqual = 0x15, JumpIfAtLeast = 0x35, Return = 0x06;
+        const uint Allow = 0x7FFF0000, Refuse = 0x00050001, OtherAbi = 0x40000000;
+        const int SetFilter = 1, AllThreads = 1;
+        (uint architecture, int seccomp, uint[] refused) = RuntimeInformation.ProcessArchitecture == Architecture.X64
+            ? (0xC000003Eu, 317, new uint[] { 41, 59, 322, 101, 310, 311, 425 })
+            : (0xC00000B7u, 277, [198, 221, 281, 117, 270, 271, 425]);
+        static ulong Step(ushort code, uint operand, int ifTrue = 0, int ifFalse = 0) =>
+            code | ((ulong)(byte)ifTrue << 16) | ((ulong)(byte)ifFalse << 24) | ((ulong)operand << 32);
+
+        ulong[] filter =
+        [
+            Step(Load, 4), Step(JumpIfEqual, architecture, ifFalse: refused.Length + 3),
+            Step(Load, 0), Step(JumpIfAtLeast, OtherAbi, ifTrue: refused.Length + 1),
+            .. refused.Select((call, index) => Step(JumpIfEqual, call, ifTrue: refused.Length - index)),
+            Step(Return, Allow), Step(Return, Refuse),
+        ];
+        fixed (ulong* steps = filter)
+        {
+            ulong* program = stackalloc ulong[] { (ulong)filter.Length, (ulong)steps };
+            syscall(seccomp, SetFilter, AllThreads, (nint)program, 0);
+        }
+    }
+
+    [LibraryImport("libc")]
+    private static partial nint syscall(nint number, nint first, nint second, nint third, nint fourth);
+
+    [LibraryImport("libc")]
+    private static partial int prctl(int option, nint first, nint second, nint third, nint fourth);
+
+    [LibraryImport("libc")]
+    private static partial int setrlimit(int resource, ulong* limits);
+
+    [LibraryImport("libc")]
+    private static partial int nice(int increment);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int open(string path, int flags);
+
+    [LibraryImport("libc")]
+    private static partial int close(int handle);
+
+    [LibraryImport("libc", EntryPoint = "_exit")]
+    private static partial void ExitAtOnce(int code);
+}

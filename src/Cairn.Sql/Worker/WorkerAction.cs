@@ -1,0 +1,13 @@
+namespace Cairn.Sql.Worker;
+
+internal enum WorkerAction
+{
+    /// <summary>Runs statements of ours. The answer has the texts of the first column.</summary>
+    Run,
+
+    /// <summary>Runs a checked SELECT and writes its result to the output file.</summary>
+    Query,
+
+    /// <summary>Writes the plan of a checked SELECT to the output file.</summary>
+    Explain,
+}

@@ -1,0 +1,20 @@
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Worker;
+
+/// <summary>One line of JSON on a worker's standard output.</summary>
+internal sealed record WorkerAnswer
+{
+    public IReadOnlyList<string> Texts { get; init; } = [];
+
+    public IReadOnlyList<ResultColumn> Columns { get; init; } = [];
+
+    public bool IsCut { get; init; }
+
+    /// <summary>DuckDB's name for the kind of error, such as Binder; null after a success.</summary>
+    public string? ErrorKind { get; init; }
+
+    public string Message { get; init; } = "";
+
+    public int? Position { get; init; }
+}

@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text;
+using Cairn.Tables;
+using Cairn.Tables.Catalog;
+using DuckDB.NET.Data;
+
+namespace Cairn.Sql.Worker;
+
+/// <summary>The main function of a worker: one DuckDB in memory, one request at a time, until its standard input ends.</summary>
+public static class WorkerProgram
+{
+    public const string CommandName = "sql-worker";
+
+    /// <summary>Holds logs and rows on their way to files. No namespace can begin with an underscore.</summary>
+    internal const string OwnSchema = "_cairn";
+
+    internal const string InputName = "input.json";
+    internal const string OutputName = "output";
+
+    private const int SpillPerMemory = 8;
+
+    /// <param name="args">The folder of the cache, the worker's own folder, and the bytes of memory for a statement.</param>
+    public static int Run(string[] args)
+    {
+        if (args is not [var cache, var folder, var size] || !long.TryParse(size, CultureInfo.InvariantCulture, out long memory))
+        {
+            Console.Error.WriteLine($"cairn {CommandName}: a node starts this command itself. To run SQL, use cairn sql.");
+            return 2;
+        }
+
+        // A signal to the whole process group must not fail the queries that the node is still finishing.
+        using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
+        using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => signal.Cancel = true);
+        using Stream input = Console.OpenStandardInput(), output = Console.OpenStandardOutput();
+        Sandbox.Enter(cache, folder);
+        using DuckDBConnection connection = new("DataSource=:memory:");
+        connection.Open();
+        WorkerSession session = new(connection, Path.Combine(folder, OutputName));
+        // The order matters: after the last two, no statement can change any of the others.
+        if (session.Answer(new WorkerRequest(WorkerAction.Run, $"""
+            SET autoinstall_known_extensions = false; SET autoload_known_extensions = false; SET allow_community_extensions = false;
+            SET memory_limit = '{memory}B'; SET temp_directory = {SqlText.Text(Path.Combine(folder, "spill"))};
+            SET max_temp_directory_size = '{memory * SpillPerMemory}B'; SET TimeZone = 'UTC'; SET errors_as_json = true;
+            SET parquet_metadata_cache = true; SET enable_external_file_cache = false; SET enable_progress_bar = false;
+            CREATE SCHEMA {OwnSchema}; CREATE SCHEMA "{TableName.DefaultNamespace}"; USE memory."{TableName.DefaultNamespace}";
+            SET allowed_directories = [{SqlText.Text(cache + "/")}, {SqlText.Text(folder + "/")}];
+            SET enable_external_access = false; SET lock_configuration = true
+            """)) is { ErrorKind: not null } failed)
+        {
+            Console.Error.WriteLine($"cairn {CommandName}: {failed.Message}");
+            return 1;
+        }
+
+        using BlockingCollection<WorkerRequest> requests = [];
+        new Thread(() => Listen(input, requests, connection)) { IsBackground = true }.Start();
+        while (true)
+        {
+            output.Write([.. JsonText.Encode(session.Answer(requests.Take())), (byte)'\n']);
+        }
+    }
+
+    private static void Listen(Stream input, BlockingCollection<WorkerRequest> requests, DuckDBConnection connection)
+    {
+        using StreamReader lines = new(input, Encoding.UTF8, false, 64 << 10);
+        while (lines.ReadLine() is { } line)
+        {
+            if (line.Length == 0)
+            {
+                connection.NativeConnection.Interrupt();
+            }
+            else
+            {
+                requests.Add(JsonText.Decode<WorkerRequest>(Encoding.UTF8.GetBytes(line), "A request"));
+            }
+        }
+
+        // The node has gone or needs no worker. A statement that is still running must not keep this process alive.
+        Sandbox.Exit();
+    }
+}

@@ -1,0 +1,133 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using DuckDB.NET.Data;
+
+namespace Cairn.Sql.Worker;
+
+/// <summary>Answers requests with DuckDB.</summary>
+internal sealed class WorkerSession(DuckDBConnection connection, string outputPath)
+{
+    private const string DescribePrefix = "DESCRIBE SELECT * FROM (";
+
+    public WorkerAnswer Answer(WorkerRequest request)
+    {
+        bool isDescribing = false;
+        try
+        {
+            if (request.Action == WorkerAction.Run)
+            {
+                return new WorkerAnswer { Texts = Read(request.Sql, request, row => row.IsDBNull(0) ? "" : $"{row.GetValue(0)}") };
+            }
+
+            // The line break ends a comment at the end of the statement.
+            string select = $"{request.Sql}\n";
+            isDescribing = true;
+            List<ResultColumn> columns = Read($"{DescribePrefix}{select})", request, row => new ResultColumn(row.GetString(0), row.GetString(1)));
+            isDescribing = false;
+            if (request.Action == WorkerAction.Explain)
+            {
+                IEnumerable<string> plan = Read($"EXPLAIN {select}", request, row => row.GetString(1)).SelectMany(text => text.TrimEnd().Split('\n'));
+                (select, columns) = ($"SELECT unnest([{SqlText.List(plan.Select(SqlText.Text))}]) AS plan", [new("plan", "VARCHAR")]);
+                request = request with { Parameters = [] };
+            }
+
+            return new WorkerAnswer { Columns = columns, IsCut = Write(select, columns, request) };
+        }
+        catch (DuckDBException failure)
+        {
+            WorkerAnswer answer = Describe(failure.Message);
+            return answer with { Position = isDescribing && answer.Position >= DescribePrefix.Length ? answer.Position - DescribePrefix.Length : null };
+        }
+        catch (Exception failure) when (failure is OperationCanceledException or InvalidOperationException or IOException or FormatException
+            or ArgumentException or InvalidCastException or OverflowException)
+        {
+            return new WorkerAnswer { ErrorKind = failure is IOException ? "IO" : "Parameter", Message = failure.Message };
+        }
+    }
+
+    private static WorkerAnswer Describe(string message)
+    {
+        try
+        {
+            JsonNode error = JsonNode.Parse(message[Math.Max(0, message.IndexOf('{'))..])!;
+            return new WorkerAnswer
+            {
+                ErrorKind = $"{error["exception_type"]}",
+                Message = $"{error["exception_message"]}",
+                Position = int.TryParse($"{error["position"]}", CultureInfo.InvariantCulture, out int position) ? position : null,
+            };
+        }
+        catch (Exception failure) when (JsonText.IsMalformed(failure))
+        {
+            // Some errors come as text: "Kind Error: message".
+            return message.Split(" Error: ", 2) is [var kind, var text] ? new() { ErrorKind = kind, Message = text } : new() { ErrorKind = "SQL", Message = message };
+        }
+    }
+
+    private static object ValueOf(JsonElement parameter) => parameter.ValueKind switch
+    {
+        JsonValueKind.Null => DBNull.Value,
+        JsonValueKind.True or JsonValueKind.False => parameter.GetBoolean(),
+        JsonValueKind.Number => parameter.TryGetInt64(out long whole) ? (object)whole : parameter.GetDouble(),
+        _ => parameter.ToString(),
+    };
+
+    /// <returns>Whether the result was cut.</returns>
+    private bool Write(string select, List<ResultColumn> columns, WorkerRequest request)
+    {
+        if (request.Format == ResultFormat.Parquet)
+        {
+            Read($"COPY ({select}) TO {SqlText.Text(outputPath)} (FORMAT parquet, COMPRESSION zstd)", request, _ => 0);
+            return false;
+        }
+
+        using FileStream file = new(outputPath, FileMode.Create, FileAccess.Write, FileShare.Read, 64 << 10);
+        ResultWriter writer = new(file, columns, request.Format);
+        string limit = request.MaxRows < long.MaxValue ? $" LIMIT {request.MaxRows + 1}" : "";
+        using DuckDBCommand command = Prepare($"SELECT {writer.Expressions} FROM ({select}){limit}", request);
+        using DuckDBDataReader rows = command.ExecuteReader();
+        for (long count = 0; rows.Read(); count++)
+        {
+            if (count == request.MaxRows || file.Position > request.MaxBytes)
+            {
+                return true;
+            }
+
+            writer.Write(rows);
+        }
+
+        return false;
+    }
+
+    private List<T> Read<T>(string sql, WorkerRequest request, Func<DuckDBDataReader, T> convert)
+    {
+        using DuckDBCommand command = Prepare(sql, request);
+        using DuckDBDataReader rows = command.ExecuteReader();
+        List<T> read = [];
+        do
+        {
+            while (rows.Read())
+            {
+                read.Add(convert(rows));
+            }
+        }
+        while (rows.NextResult());
+        return read;
+    }
+
+    /// <summary>Results are not streamed: a stream that fails halfway looks like one that has ended.</summary>
+    private DuckDBCommand Prepare(string sql, WorkerRequest request)
+    {
+        DuckDBCommand command = connection.CreateCommand();
+        command.CommandText = sql;
+        foreach (JsonElement parameter in request.Parameters)
+        {
+            command.Parameters.Add(new DuckDBParameter(ValueOf(parameter)));
+        }
+
+        return command;
+    }
+}

@@ -1,0 +1,154 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text;
+using Cairn.Primitives.Scheduling;
+using Cairn.Sql.Files;
+using Cairn.Sql.Scans;
+using Cairn.Sql.Worker;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Workers;
+
+/// <summary>One worker, from the node's side. One caller at a time.</summary>
+/// <remarks>DuckDB's own limit does not count all of its memory, so the size of the process is watched while it works.</remarks>
+internal sealed class WorkerProcess : IDisposable
+{
+    private const long RuntimeBytes = 512 << 20;
+
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan InterruptLimit = TimeSpan.FromSeconds(2);
+
+    private readonly Process _process;
+    private readonly string _folder;
+    private readonly string _root;
+    private readonly long _memoryBytes;
+    private bool _isBroken;
+
+    public WorkerProcess(SqlEngineOptions options, ScratchFolder scratch)
+    {
+        (_folder, _memoryBytes) = (scratch.NewWorkerFolder(), options.MemoryBytes);
+        _root = Path.GetDirectoryName(_folder) + "/";
+        ProcessStartInfo start = new(options.WorkerCommand[0], [.. options.WorkerCommand.Skip(1), scratch.CachePath, _folder, $"{_memoryBytes}"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            StandardOutputEncoding = Encoding.UTF8,
+            WorkingDirectory = _folder,
+        };
+        // The node's environment holds credentials.
+        foreach (string name in start.Environment.Keys
+            .Where(name => name != "LD_LIBRARY_PATH" && !name.StartsWith("DOTNET_ROOT", StringComparison.Ordinal)).ToArray())
+        {
+            start.Environment.Remove(name);
+        }
+
+        start.Environment["TZ"] = "UTC";
+        start.Environment["HOME"] = _folder;
+        start.Environment["DOTNET_gcServer"] = "0";
+        start.Environment["DOTNET_EnableDiagnostics"] = "0";
+        _process = Process.Start(start)!;
+        Views = new WorkerViews(this);
+    }
+
+    public WorkerViews Views { get; }
+
+    public string InputPath => Path.Combine(_folder, WorkerProgram.InputName);
+
+    public string OutputPath => Path.Combine(_folder, WorkerProgram.OutputName);
+
+    /// <summary>It answers, and has left room for the next statement.</summary>
+    public bool IsUsable => !_isBroken && !_process.HasExited && Directory.Exists(_folder) && ReadSize() < RuntimeBytes + (_memoryBytes / 2);
+
+    public Task RunAsync(string sql, CancellationToken cancellationToken) => CallAsync(new(WorkerAction.Run, sql), cancellationToken);
+
+    /// <summary>Runs a query of ours and returns the texts of its first column.</summary>
+    public async Task<IReadOnlyList<string>> ReadTextAsync(string sql, CancellationToken cancellationToken) =>
+        (await CallAsync(new(WorkerAction.Run, sql), cancellationToken)).Texts;
+
+    public async Task<QueryOutput> ReadResultAsync(WorkerRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            WorkerAnswer answer = await CallAsync(request, cancellationToken);
+            return new QueryOutput(answer.Columns, File.OpenRead(OutputPath), answer.IsCut);
+        }
+        finally
+        {
+            File.Delete(OutputPath);
+        }
+    }
+
+    public async Task<WorkerAnswer> CallAsync(WorkerRequest request, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        _isBroken = true;
+        await SendAsync([.. JsonText.Encode(request), (byte)'\n']);
+        Task<string?> reading = _process.StandardOutput.ReadLineAsync(CancellationToken.None).AsTask();
+        for (long? interrupted = null; !await reading.EndsWithinAsync(WatchInterval, TimeProvider.System);)
+        {
+            if (ReadSize() > RuntimeBytes + (_memoryBytes * 3 / 2))
+            {
+                throw OutOfMemory();
+            }
+
+            if (cancellationToken.IsCancellationRequested)
+            {
+                // A request has several statements, and an interrupt between two of them is lost. So it is repeated.
+                await SendAsync([(byte)'\n']);
+                if (Stopwatch.GetElapsedTime(interrupted ??= Stopwatch.GetTimestamp()) > InterruptLimit)
+                {
+                    cancellationToken.ThrowIfCancellationRequested();
+                }
+            }
+        }
+
+        WorkerAnswer answer = JsonText.Decode<WorkerAnswer>(
+            Encoding.UTF8.GetBytes(await reading ?? throw new WorkerLostException("It has ended.")), "The answer of a worker");
+        _isBroken = answer.ErrorKind is "FATAL" or "INTERNAL" or "Out of Memory";
+        cancellationToken.ThrowIfCancellationRequested();
+        string message = answer.Message.Replace(_root, "", StringComparison.Ordinal);
+        return answer.ErrorKind switch
+        {
+            null => answer,
+            "FATAL" or "INTERNAL" => throw new WorkerLostException(message.Split('\n')[0]),
+            "Out of Memory" => throw OutOfMemory(),
+            "IO" => throw new IOException(message),
+            _ => throw new TableException(TableError.Invalid, $"{answer.ErrorKind} error: {message}") { Position = answer.Position },
+        };
+    }
+
+    public void Dispose()
+    {
+        _process.Kill();
+        _process.Dispose();
+        ScratchFolder.Remove(_folder);
+    }
+
+    private TableException OutOfMemory() => new(
+        TableError.Stopped, $"The statement was stopped because it needs more than {_memoryBytes >> 20} MiB. Ask for fewer rows or groups.");
+
+    private async Task SendAsync(byte[] line)
+    {
+        try
+        {
+            await _process.StandardInput.BaseStream.WriteAsync(line);
+        }
+        catch (IOException)
+        {
+            throw new WorkerLostException("It has ended.");
+        }
+    }
+
+    private long ReadSize()
+    {
+        try
+        {
+            return long.Parse(File.ReadAllText($"/proc/{_process.Id}/statm").Split(' ')[1], CultureInfo.InvariantCulture) * Environment.SystemPageSize;
+        }
+        catch (IOException)
+        {
+            return 0;
+        }
+    }
+}
