@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Cairn.Cli;
 using Cairn.Server.Commands;
 using Cairn.Server.Lifecycle;
+using Cairn.Sql.Worker;
 using Cairn.TablesApi.Hosting;
 
 if (Platform.FindProblem(OperatingSystem.IsLinux(), RuntimeInformation.ProcessArchitecture) is { } problem)
@@ -11,6 +12,11 @@ if (Platform.FindProblem(OperatingSystem.IsLinux(), RuntimeInformation.ProcessAr
 }
 
 NativeLibraries.Load();
+if (args is [WorkerProgram.CommandName, .. var ofWorker])
+{
+    return WorkerProgram.Run(ofWorker);
+}
+
 return await CairnCommandLine.RunAsync(
     ImageCommand.Translate(args, ServerCommand.Variables),
     [ServerCommand.Build(), TablesCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build()]);

@@ -22,8 +22,8 @@ internal static class AuditedParameters
         // The layout, and healing.
         "epoch", "drain", "keep", "weights", "zones", "bucket", "prefix", "verify",
 
-        // What MinIO's clients ask of the nodes.
-        "action", "dry-run",
+        // What is asked of the nodes. Not "value": somebody may try to set a secret.
+        "action", "dry-run", "node",
 
         // Tables; never their rows.
         "sql", "table", "table_name", "cascade", "backup_file", "overwrite", "dry_run",

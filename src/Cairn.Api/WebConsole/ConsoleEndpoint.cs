@@ -60,6 +60,7 @@ internal sealed class ConsoleEndpoint
             : target.StartsWith(TableOperations.ConsoleRoot, StringComparison.Ordinal) ? _tables
             : !IsAt(target, SessionPath) ? _admin
             : HttpMethods.IsPost(request.Method) || IsAt(target, AdminPaths.Root + AdminPaths.SessionOpenId) ? _signIn
+            : IsAt(target, AdminPaths.Root + AdminPaths.SessionStore) ? _signIn
             : _session;
         if (isS3)
         {

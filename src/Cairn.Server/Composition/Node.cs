@@ -138,6 +138,7 @@ internal sealed class Node : IAsyncDisposable
                 Audit = audit,
                 Tables = tables?.Routes,
                 OpenId = model.OpenId,
+                StoreName = model.StoreName,
                 Setup = new NodeSetup(NodeLog.Recent, model.Settings, model.Ignored, FindMount),
                 PublicAddress = addresses.FindPublicAddress(model, own),
                 ConsolePage = Assembly.Load("Cairn.Console"),

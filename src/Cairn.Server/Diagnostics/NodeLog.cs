@@ -12,10 +12,10 @@ internal static class NodeLog
 
     public static ILoggerFactory Open(LogLevel least, bool isJson) => LoggerFactory.Create(builder =>
     {
-        builder.SetMinimumLevel(least).AddProvider(Recent);
+        builder.AddFilter(level => level >= (Recent.ChangedLevel ?? least)).AddProvider(Recent);
 
         // Kestrel tells every connection that a client dropped; that is the client's business.
-        builder.AddFilter("Microsoft", level => level >= LogLevel.Warning && level >= least);
+        builder.AddFilter("Microsoft", level => level >= LogLevel.Warning && level >= (Recent.ChangedLevel ?? least));
         builder.AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
         if (isJson)
         {
