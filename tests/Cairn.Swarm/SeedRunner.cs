@@ -3,6 +3,7 @@ using Cairn.Testing.Simulation.Drives;
 using Cairn.Testing.Simulation.Clusters;
 using Cairn.Testing.Simulation.Members;
 using Cairn.Testing.Simulation.Stores;
+using Cairn.Testing.Simulation.Tables;
 
 namespace Cairn.Swarm;
 
@@ -24,6 +25,10 @@ internal static class SeedRunner
         else if (arguments.Workload == "members")
         {
             MembersRun.Run(world);
+        }
+        else if (arguments.Workload == "tables")
+        {
+            TablesRun.Run(world, TableMutation.None);
         }
         else
         {

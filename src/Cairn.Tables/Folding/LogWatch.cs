@@ -1,4 +1,3 @@
-using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Log;
@@ -69,7 +68,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         ILookup<string, LogEntry> listed =
             LogEntry.Parse(await core.Store.ListAllAsync(StoreKeys.Log, cancellationToken)).ToLookup(entry => entry.TableId);
         TimeSpan listing = core.Time.GetElapsedTime(began);
-        (List<(string Id, LogLevelState Log)> logs, Task woken) = Note(listed);
+        (List<(string Id, LogLevelState Log)> logs, TaskCompletionSource wake) = Note(listed);
         foreach ((string id, LogLevelState log) in logs.Where(pair => pair.Log.RestsUntil <= began))
         {
             try
@@ -87,11 +86,13 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
             }
         }
 
-        TimeSpan pause = Backlog.Tables == 0 ? IdlePause : BusyPause;
-        await woken.WaitAsync(cancellationToken).EndsWithinAsync(pause + (listing * PausePerListing), core.Time);
+        TimeSpan pause = (Backlog.Tables == 0 ? IdlePause : BusyPause) + (listing * PausePerListing);
+        using ITimer timer = core.Time.CreateTimer(_ => wake.TrySetResult(), null, pause, Timeout.InfiniteTimeSpan);
+        using CancellationTokenRegistration stop = cancellationToken.Register(() => wake.TrySetResult());
+        await wake.Task;
     }
 
-    private (List<(string Id, LogLevelState Log)> Logs, Task Woken) Note(ILookup<string, LogEntry> listed)
+    private (List<(string Id, LogLevelState Log)> Logs, TaskCompletionSource Wake) Note(ILookup<string, LogEntry> listed)
     {
         lock (_gate)
         {
@@ -107,7 +108,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
             }
 
             _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            return ([.. listed.Select(table => (table.Key, _logs[table.Key])).OrderBy(pair => pair.Item2.Since)], _wake.Task);
+            return ([.. listed.Select(table => (table.Key, _logs[table.Key])).OrderBy(pair => pair.Item2.Since)], _wake);
         }
     }
 

@@ -1,0 +1,75 @@
+using System.Text;
+using System.Text.Json;
+using Cairn.Primitives;
+using Cairn.Primitives.Scheduling;
+using Cairn.Sql;
+using Cairn.Sql.Worker;
+using Cairn.Tables;
+using Cairn.Tables.Queries;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Writing;
+using Cairn.Testing.Simulation.Tables;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Sql;
+
+/// <summary>Tables with real workers over a bucket in memory. A class of tests shares one, and each test has its own tables.</summary>
+public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
+{
+    private readonly SqlEngine _engine;
+
+    public SqlTables()
+        : this(new MemoryBucket(TimeProvider.System), options => options)
+    {
+    }
+
+    internal SqlTables(MemoryBucket bucket, Func<SqlEngineOptions, SqlEngineOptions> adjust)
+    {
+        Bucket = bucket;
+        SqlEngineOptions options = new()
+        {
+            WorkerCommand = ["dotnet", Path.Combine(AppContext.BaseDirectory, "cairn.dll"), WorkerProgram.CommandName],
+            QueryTimeout = TimeSpan.FromMinutes(2),
+        };
+        _engine = new SqlEngine(adjust(options), bucket);
+        Service = new TableService(new(bucket, _engine, new() { NodeId = "test" }, TimeProvider.System, this, this));
+    }
+
+    public TableService Service { get; }
+
+    internal SqlEngine Engine => _engine;
+
+    internal MemoryBucket Bucket { get; }
+
+    /// <summary>Takes rows as "id timestamp payload", with ' for ".</summary>
+    public Task<WriteReceipt> WriteAsync(string table, params string[] rows) => Service.Writes.WriteAsync(
+        table,
+        [.. rows.Select(row => row.Split(' ', 3)).Select(parts => new RowInput(
+            parts[0], TimeText.TryParse(parts[1], out DateTimeOffset time) ? time : null, Encoding.UTF8.GetBytes(parts[2].Replace('\'', '"'))))],
+        null,
+        default);
+
+    /// <summary>The rows of the first page, with ' for " and a space between them.</summary>
+    public async Task<string> AskAsync(string sql, params object?[] parameters)
+    {
+        QueryPage page = await Service.Queries.QueryAsync(
+            new(sql) { MayChange = true, Parameters = [.. parameters.Select(value => JsonSerializer.SerializeToElement(value))] }, default);
+        return string.Join(' ', page.Rows.Select(row => Encoding.UTF8.GetString(row.Span).Replace('"', '\'')));
+    }
+
+    /// <summary>Asserts an answer while the rows are in the log, and again when they are in files.</summary>
+    public async Task AssertBeforeAndAfterFoldAsync(string table, string sql, string expected)
+    {
+        Assert.Equal(expected, await AskAsync(sql));
+        await Service.FoldAsync(table, default);
+        Assert.Equal(expected, await AskAsync(sql));
+    }
+
+    public ValueTask DisposeAsync() => _engine.DisposeAsync();
+
+    void IEntropy.Fill(Span<byte> destination) => Random.Shared.NextBytes(destination);
+
+    Task IWorkScheduler.RunAsync(Action work) => Task.Run(work);
+
+    void IWorkScheduler.Start(Func<Task> work) => Task.Run(work);
+}

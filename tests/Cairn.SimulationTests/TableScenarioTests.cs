@@ -1,0 +1,132 @@
+using Cairn.Tables;
+using Cairn.Tables.Backups;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Storage;
+using Cairn.Tables.Writing;
+using Cairn.Testing.Simulation;
+using Cairn.Testing.Simulation.Tables;
+using Xunit;
+
+namespace Cairn.SimulationTests;
+
+/// <summary>What takes hours or days: forgotten lanes, retention, expiry, orphans, and tables that were dropped.</summary>
+public sealed class TableScenarioTests
+{
+    private readonly World _world = new(1);
+    private readonly MemoryBucket _bucket;
+    private readonly SimTableStore _store;
+
+    public TableScenarioTests()
+    {
+        _bucket = new MemoryBucket(_world.Root.Time);
+        _store = new SimTableStore(_world, _bucket, TableMutation.None);
+    }
+
+    [Fact]
+    public void A_lane_that_was_forgotten_goes_on_without_losing_a_row() => _world.Run(async () =>
+    {
+        (SimTableNode idle, SimTableNode busy) = (Start("idle"), Start("busy"));
+        await WriteAsync(idle, "first");
+        for (int hour = 0; hour < 4; hour++)
+        {
+            await WriteAsync(busy, $"busy{hour}");
+            await _world.DelayAsync(TimeSpan.FromMinutes(40));
+        }
+
+        Assert.Single((await ReadStateAsync()).Folded);
+        await WriteAsync(idle, "second");
+        Assert.EndsWith("/000000000002", Assert.Single(_bucket.Keys(StoreKeys.Log)), StringComparison.Ordinal);
+        Assert.Equal(6, (await busy.ReadAllAsync()).Count);
+        await _world.DelayAsync(TimeSpan.FromMinutes(2));
+        Assert.Empty(_bucket.Keys(StoreKeys.Log));
+        Assert.Equal(6, (await busy.ReadAllAsync()).Count);
+    });
+
+    [Fact]
+    public void Replaced_files_go_when_no_snapshot_or_backup_needs_them() => _world.Run(async () =>
+    {
+        SimTableNode node = Start("node");
+        for (int row = 0; row < 10; row++)
+        {
+            await WriteAsync(node, $"r{row}");
+            await node.RunAsync(tables => tables.FoldAsync("t", default));
+            if (row == 1)
+            {
+                await node.RunAsync(tables => tables.Backups.BackUpAsync(default));
+            }
+        }
+
+        await _world.DelayAsync(TimeSpan.FromHours(1));
+        Assert.Equal(11, CountFiles());
+        node.Process.Time.Skew = TimeSpan.FromDays(8);
+        await _world.DelayAsync(TimeSpan.FromHours(7));
+        Assert.Equal(11, CountFiles());
+        await _world.DelayAsync(TimeSpan.FromHours(7));
+        Assert.Equal(3, CountFiles());
+        Assert.Equal(10, (await node.ReadAllAsync()).Count);
+
+        string backup = (await node.RunAsync(tables => tables.Backups.ListAsync(30, default))).Single().Name;
+        await node.RunAsync(tables => tables.Restores.RestoreAsync(new() { BackupFile = backup, Overwrites = true }, default));
+        Assert.Equal(["r0", "r1"], (await node.ReadAllAsync()).Select(row => row.Id));
+    });
+
+    [Fact]
+    public void Retention_drops_whole_days_and_keeps_the_rest() => _world.Run(async () =>
+    {
+        SimTableNode node = Start("node");
+        await node.RunAsync(tables => tables.Definitions.CreateAsync("t", new() { RetentionDays = 3 }, [], false, default));
+        await WriteAsync(node, "old", TimeSpan.FromDays(5));
+        await WriteAsync(node, "kept", TimeSpan.FromDays(2.9));
+        await _world.DelayAsync(TimeSpan.FromMinutes(12));
+        Assert.Equal("kept", Assert.Single(await node.ReadAllAsync()).Id);
+    });
+
+    [Fact]
+    public void A_write_after_a_drop_at_another_node_goes_to_the_new_table() => _world.Run(async () =>
+    {
+        (SimTableNode writer, SimTableNode dropper) = (Start("writer"), Start("dropper"));
+        await WriteAsync(writer, "before");
+        await dropper.RunAsync(tables => tables.Definitions.DropAsync("t", cascade: false, default));
+        await WriteAsync(writer, "after");
+        Assert.Equal("after", Assert.Single(await dropper.ReadAllAsync()).Id);
+
+        Assert.Equal(2, _bucket.Keys(StoreKeys.Roots).Length);
+        writer.Process.Time.Skew = dropper.Process.Time.Skew = TimeSpan.FromDays(31);
+        await _world.DelayAsync(TimeSpan.FromMinutes(12));
+        Assert.Single(_bucket.Keys(StoreKeys.Roots));
+        Assert.Single(_bucket.Keys(StoreKeys.Tables).DistinctBy(key => key.Split('/')[1]));
+    });
+
+    [Fact]
+    public void A_lost_catalog_keeps_its_files_and_log_until_it_is_restored() => _world.Run(async () =>
+    {
+        SimTableNode node = Start("node");
+        await WriteAsync(node, "folded");
+        await node.RunAsync(tables => tables.FoldAsync("t", default));
+        await WriteAsync(node, "logged");
+        await _bucket.LoseCatalogAsync();
+        node.Process.Time.Skew = TimeSpan.FromDays(40);
+        await _world.DelayAsync(TimeSpan.FromHours(1));
+        await node.RunAsync(tables => tables.Restores.RestoreAsync(new(), default));
+        Assert.Equal(["folded", "logged"], (await node.ReadAllAsync()).Select(row => row.Id));
+    });
+
+    [Fact]
+    public void A_node_without_tables_writes_nothing() => _world.Run(async () =>
+    {
+        Start("node");
+        await _world.DelayAsync(TimeSpan.FromHours(1));
+        Assert.Empty(_bucket.Keys(""));
+    });
+
+    private SimTableNode Start(string id) => new(_world, _store, new TableOptions { NodeId = id, BackupInterval = null });
+
+    private int CountFiles() => _bucket.Keys(StoreKeys.Tables).Count(key => key.EndsWith(".parquet", StringComparison.Ordinal));
+
+    private Task<WriteReceipt> WriteAsync(SimTableNode node, string id, TimeSpan age = default) => node.RunAsync(tables =>
+        tables.Writes.WriteAsync("t", [new(id, _world.Root.Time.GetUtcNow() - age, "{\"value\":1}"u8.ToArray())], null, default));
+
+    private Task<TableState> ReadStateAsync() =>
+        new TableCore(new(_bucket, null!, new() { NodeId = "" }, _world.Root.Time, _world.Root.Entropy, _world.Root.Work))
+            .Names.ReadAsync(TableName.Parse("t"), default);
+}

@@ -1,0 +1,35 @@
+using Cairn.Testing.Simulation;
+using Cairn.Testing.Simulation.Tables;
+using Xunit;
+
+namespace Cairn.SimulationTests;
+
+/// <summary>Log, fold, commit, compaction and restore of tables under kills and a failing store.</summary>
+public sealed class TableSeedTests
+{
+    [Fact]
+    public void Every_acknowledged_row_is_there_exactly_once()
+    {
+        var (failures, _) = SeedSweep.Run(0, 24, 1, seed => TablesRun.Run(new World(seed), TableMutation.None));
+        Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
+    }
+
+    [Theory]
+    [InlineData(nameof(TableMutation.BlindCommit))]
+    [InlineData(nameof(TableMutation.EarlyRoot))]
+    [InlineData(nameof(TableMutation.EarlyAnswer))]
+    public void A_store_that_breaks_its_promise_is_caught(string mutation)
+    {
+        var (failures, _) = SeedSweep.Run(0, 50, 1, seed => TablesRun.Run(new World(seed), Enum.Parse<TableMutation>(mutation)));
+        Assert.Matches("The row|is not in the store|is missing", failures.Values.FirstOrDefault()?.Message);
+    }
+
+    [Fact]
+    public void Tables_replay_a_seed_exactly()
+    {
+        World first = new(3), second = new(3);
+        TablesRun.Run(first, TableMutation.None);
+        TablesRun.Run(second, TableMutation.None);
+        Assert.Equal(first.Trace.Hash, second.Trace.Hash);
+    }
+}

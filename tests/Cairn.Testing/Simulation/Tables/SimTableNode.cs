@@ -1,0 +1,66 @@
+using System.Diagnostics;
+using System.Text.Json.Nodes;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Queries;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Testing.Simulation.Tables;
+
+/// <summary>A node that serves tables. Each start is a new process with empty caches.</summary>
+internal sealed class SimTableNode
+{
+    private readonly World _world;
+    private readonly ITableStore _store;
+    private readonly TableOptions _options;
+    private TableService _service;
+    private int _starts;
+
+    public SimTableNode(World world, ITableStore store, TableOptions options)
+    {
+        (_world, _store, _options) = (world, store, options);
+        (Process, _service) = Start();
+    }
+
+    public SimProcess Process { get; private set; }
+
+    public void Restart()
+    {
+        Process.Kill();
+        (Process, _service) = Start();
+    }
+
+    public Task<T> RunAsync<T>(Func<TableService, Task<T>> call)
+    {
+        TableService service = _service;
+        return Process.RunAsync(() => call(service));
+    }
+
+    public Task RunAsync(Func<TableService, Task> call)
+    {
+        TableService service = _service;
+        return Process.RunAsync(() => call(service));
+    }
+
+    /// <summary>The ids and values of all rows of table t.</summary>
+    public Task<List<(string Id, int Value)>> ReadAllAsync() => RunAsync(async tables =>
+    {
+        QueryPage page = await tables.Queries.QueryAsync(new("SELECT * FROM t") { Limit = TableLimits.PageRows }, CancellationToken.None);
+        return page.Rows.Select(row => JsonNode.Parse(row.Span)!).Select(row => ((string)row["id"]!, (int)row["value"]!)).ToList();
+    });
+
+    private (SimProcess, TableService) Start()
+    {
+        SimProcess process = new(_world, $"{_options.NodeId} start {++_starts}");
+        TableService service = new(new(_store, new ModelEngine(_store, process.Entropy), _options, process.Time, process.Entropy, process.Work));
+        service.Events.Failed += (step, failure) =>
+        {
+            if (failure is not (TableException { Error: TableError.Unavailable or TableError.Busy or TableError.NotFound } or FileGoneException))
+            {
+                _world.Fail($"{step} failed: {failure.Message}", failure);
+            }
+        };
+        service.Start();
+        return (process, service);
+    }
+}
