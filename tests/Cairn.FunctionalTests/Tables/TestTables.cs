@@ -5,7 +5,7 @@ using Cairn.FunctionalTests.Hosting;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Hosting;
 using Grpc.Net.Client;
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Tables;
@@ -16,6 +16,9 @@ internal sealed class TestTables : IAsyncDisposable
     public const string AdminKey = "key-of-the-admin";
     public const string WriteKey = "key-of-a-writer";
     public const string ReadKey = "key-of-a-reader";
+
+    /// <summary>An answer of 500 does not tell its cause.</summary>
+    private static readonly ILoggerFactory Errors = LoggerFactory.Create(logs => logs.SetMinimumLevel(LogLevel.Error).AddSimpleConsole());
 
     private static int _last;
 
@@ -63,7 +66,7 @@ internal sealed class TestTables : IAsyncDisposable
         Assert.Empty(problems);
         model =
             model with { Engine = model.Engine with { WorkerCommand = [Path.Combine(AppContext.BaseDirectory, "cairn"), "sql-worker"] } };
-        TableHost host = new(new TableHostParts(model, new SystemEntropy(), new PoolWork(), NullLoggerFactory.Instance)
+        TableHost host = new(new TableHostParts(model, new SystemEntropy(), new PoolWork(), Errors)
         {
             Store = server.Store, RootPassword = () => S3Server.SecretKey, StoreAddress = server.Address, Host = IPAddress.Loopback,
         });

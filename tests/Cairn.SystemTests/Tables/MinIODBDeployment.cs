@@ -57,7 +57,6 @@ internal sealed class MinIODBDeployment(ProcessNode store) : IAsyncDisposable
         ["MINIODB_METADATA_BACKUP_ENABLED"] = "true",
         ["MINIODB_METADATA_BACKUP_INTERVAL"] = "3600",
         ["TMPDIR"] = _scratch.CreateFolder($"node{number}"),
-        ["DOTNET_ROOT"] = Environment.GetEnvironmentVariable("DOTNET_ROOT") ?? "",
     });
 
     public void StartBalancer()

@@ -31,7 +31,6 @@ public sealed class TablePortTests
             ["CAIRN_ROOT_PASSWORD"] = node.SecretKey,
             ["CURL_CA_BUNDLE"] = certificate.CertificatePath,
             ["PATH"] = $"{Path.GetDirectoryName(CairnExecutable.FilePath)}:/usr/bin:/bin",
-            ["DOTNET_ROOT"] = Environment.GetEnvironmentVariable("DOTNET_ROOT") ?? "",
         });
         Assert.Contains("\"success\":true", (await shell.CallAsync("-c", line)).Output);
         Assert.Equal(0, await node.StopAsync());

@@ -436,7 +436,7 @@ public sealed class ServerOptionsTests
     [Fact]
     public void Log_level_that_is_changed_counts_at_once_for_loggers_that_exist()
     {
-        using ILoggerFactory logs = NodeLog.Open(Accept());
+        using ILoggerFactory logs = NodeLog.Open(Accept().LogLevel, isJson: false);
         ILogger logger = logs.CreateLogger("Cairn.Server");
         Assert.Equal((false, true), (logger.IsEnabled(LogLevel.Debug), logger.IsEnabled(LogLevel.Information)));
         NodeLog.Recent.ChangedLevel = LogLevel.Debug;
