@@ -11,7 +11,9 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Sql;
 
-/// <summary>Runs SQL with DuckDB in worker processes, which have neither credentials nor a network and read local copies of files.</summary>
+/// <summary>
+/// Runs SQL with DuckDB in worker processes, which have neither credentials nor a network and read local copies of files.
+/// </summary>
 /// <remarks>
 /// Purpose: DuckDB treats SQL as code, and one internal error stops a whole instance. Neither may reach the process that owns drives.
 /// Nothing is started or written before the first statement.
@@ -40,7 +42,8 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     }
 
     public Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken) => OnLocalFilesAsync(() =>
-        _readers.RunAsync(_options.QueryTimeout, (worker, stop) => Inspection.RunAsync(sql, worker.ReadTextAsync, stop), cancellationToken));
+        _readers.RunAsync(
+            _options.QueryTimeout, (worker, stop) => Inspection.RunAsync(sql, worker.ReadTextAsync, stop), cancellationToken));
 
     public Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {

@@ -27,11 +27,12 @@ internal static class SqlText
     private static string Nested(JsonElement type)
     {
         static string Of(JsonElement parent, string name) => Type(parent.GetProperty(name).ToString());
+        static string Field(JsonElement field) => $"{Name(field.GetProperty("name").ToString())} {Of(field, "type")}";
         return type.GetProperty("type").GetString() switch
         {
             "list" => $"{Of(type, "element")}[]",
             "map" => $"MAP({Of(type, "key")}, {Of(type, "value")})",
-            _ => $"STRUCT({List(type.GetProperty("fields").EnumerateArray().Select(f => $"{Name($"{f.GetProperty("name")}")} {Of(f, "type")}"))})",
+            _ => $"STRUCT({List(type.GetProperty("fields").EnumerateArray().Select(Field))})",
         };
     }
 }

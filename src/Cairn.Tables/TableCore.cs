@@ -77,7 +77,9 @@ internal sealed class TableCore
         return (holder, holder.Id == id);
     }
 
-    /// <summary>Commits the columns that these rows need. It is a commit of its own, so that no two writers pick the same field id.</summary>
+    /// <summary>
+    /// Commits the columns that these rows need. It is a commit of its own, so that no two writers pick the same field id.
+    /// </summary>
     public async Task<TableState> EnsureColumnsAsync(TableState state, IReadOnlyList<LogObject> rows, CancellationToken cancellationToken)
     {
         if (SchemaPlan.Extend(state.Metadata, rows) == state.Metadata.Columns)

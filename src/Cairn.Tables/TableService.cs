@@ -92,12 +92,14 @@ public sealed class TableService : IAsyncDisposable
     public Task<IReadOnlyList<TableNode>> ListNodesAsync(CancellationToken cancellationToken) => _nodes.ListAsync(cancellationToken);
 
     /// <summary>Returns once every row that was acknowledged before the call is in Parquet, where other engines see it.</summary>
-    public Task FoldAsync(string table, CancellationToken cancellationToken) => _folder.FoldAllAsync(TableName.Parse(table), cancellationToken);
+    public Task FoldAsync(string table, CancellationToken cancellationToken) =>
+        _folder.FoldAllAsync(TableName.Parse(table), cancellationToken);
 
     /// <summary>Does now what maintenance would compact next.</summary>
     /// <returns>The number of files that were replaced.</returns>
     public Task<int> CompactAsync(string table, CancellationToken cancellationToken) => TableCore.PlanAsync(async () =>
-        await _maintenance.CompactAsync((await _core.Names.ReadAsync(TableName.Parse(table), cancellationToken)).RequireManaged(), cancellationToken));
+        await _maintenance.CompactAsync(
+            (await _core.Names.ReadAsync(TableName.Parse(table), cancellationToken)).RequireManaged(), cancellationToken));
 
     /// <summary>Ends the background work. Rows in the log stay there, for any node to fold.</summary>
     public async ValueTask DisposeAsync()

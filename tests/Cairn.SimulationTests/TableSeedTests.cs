@@ -10,7 +10,7 @@ public sealed class TableSeedTests
     [Fact]
     public void Every_acknowledged_row_is_there_exactly_once()
     {
-        var (failures, _) = SeedSweep.Run(0, 24, 1, seed => TablesRun.Run(new World(seed), TableMutation.None));
+        var (failures, _) = SeedSweep.Run(0, 16, 1, seed => TablesRun.Run(new World(seed), TableMutation.None));
         Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
     }
 

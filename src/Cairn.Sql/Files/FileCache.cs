@@ -23,7 +23,8 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     /// <param name="scans">Their data files and delete files.</param>
     /// <param name="names">Of the columns that are read, in lower case; null for all.</param>
     /// <param name="cancellationToken">Stops fetching.</param>
-    public async Task<FileLease> LeaseAsync(IReadOnlyList<TableScan> scans, IReadOnlyList<string>? names, CancellationToken cancellationToken)
+    public async Task<FileLease> LeaseAsync(
+        IReadOnlyList<TableScan> scans, IReadOnlyList<string>? names, CancellationToken cancellationToken)
     {
         FileLease lease = new(this, names);
         try
@@ -33,7 +34,8 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
             {
                 IReadOnlyList<Column>? columns = names is null ? null : lease.ColumnsOf(scan);
                 needs.AddRange(scan.Files.Select(rows => (lease.Take(rows.File), columns)));
-                needs.AddRange(scan.Files.SelectMany(rows => rows.Deletes).Select(file => (lease.Take(file), (IReadOnlyList<Column>?)null)));
+                needs.AddRange(
+                    scan.Files.SelectMany(rows => rows.Deletes).Select(file => (lease.Take(file), (IReadOnlyList<Column>?)null)));
             }
 
             await Parallel.ForEachAsync(

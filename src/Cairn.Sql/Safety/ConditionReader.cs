@@ -18,7 +18,9 @@ internal static class ConditionReader
     public static IReadOnlyList<ColumnCondition> Read(JsonNode? node, string table)
     {
         IEnumerable<ColumnCondition> Compare(string left, string comparison, string right) =>
-            ReadColumn(node[left], table) is { } column && ReadConstant(node[right]) is var (kind, value) ? [new(column, comparison, kind, value)] : [];
+            ReadColumn(node[left], table) is { } column && ReadConstant(node[right]) is var (kind, value)
+                ? [new(column, comparison, kind, value)]
+                : [];
         ColumnCondition[] EitherWay(string comparison, string mirrored) =>
             [.. Compare("left", comparison, "right"), .. Compare("right", mirrored, "left")];
 
@@ -41,7 +43,8 @@ internal static class ConditionReader
         {
             ("VERSION", ("number" or "text", var text)) when long.TryParse(text, CultureInfo.InvariantCulture, out long id) => (id, null),
             ("TIMESTAMP", ("time" or "text", var text)) when TimeText.TryParse(text, out DateTimeOffset time) => (null, time),
-            _ => throw TableException.Invalid("Write AT (VERSION => 123) with a snapshot's id, or AT (TIMESTAMP => '2024-01-18 10:30:00')."),
+            _ => throw TableException.Invalid(
+                "Write AT (VERSION => 123) with a snapshot's id, or AT (TIMESTAMP => '2024-01-18 10:30:00')."),
         };
 
     private static string? ReadColumn(JsonNode? node, string table) =>

@@ -17,12 +17,16 @@ internal static class FunctionRules
 
     private static readonly HashSet<string> Changing = new(StringComparer.OrdinalIgnoreCase)
     {
-        "age", "ago", "gen_random_uuid", "get_current_time", "get_current_timestamp", "localtime", "localtimestamp", "now", "random",
+        "age", "ago", "gen_random_uuid", "get_current_time", "get_current_timestamp", "now", "random",
         "today", "transaction_timestamp", "txid_current", "uuid", "uuidv4", "uuidv7",
     };
 
     public static bool IsRefused(string function) => Refused.Contains(function) || TableName.IsSystemName(function);
 
-    /// <summary>Whether the function, or a keyword such as current_date, gives another value each time.</summary>
-    public static bool IsChanging(string name) => Changing.Contains(name) || name.StartsWith("current_", StringComparison.OrdinalIgnoreCase);
+    /// <summary>Whether the function gives another value each time.</summary>
+    public static bool IsChanging(string function) => Changing.Contains(function) || IsChangingKeyword(function);
+
+    /// <summary>The same for a word without brackets, such as current_date, which the tree shows as a column.</summary>
+    public static bool IsChangingKeyword(string word) =>
+        word.StartsWith("current_", StringComparison.OrdinalIgnoreCase) || word.StartsWith("localtime", StringComparison.OrdinalIgnoreCase);
 }

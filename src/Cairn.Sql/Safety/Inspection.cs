@@ -30,7 +30,8 @@ internal static partial class Inspection
         SyntaxWalk walk = new(tree["statements"]![0]!);
         if (walk.HasChangedTree)
         {
-            sql = (await ask($"SELECT json_deserialize_sql({SqlText.Text(tree.ToJsonString(new() { MaxDepth = MaxDepth }))})", cancellationToken))[0];
+            sql = (await ask(
+                $"SELECT json_deserialize_sql({SqlText.Text(tree.ToJsonString(new() { MaxDepth = MaxDepth }))})", cancellationToken))[0];
         }
 
         return new Statement(sql, walk.Tables, walk.Columns, walk.IsRepeatable && explain == 0) { IsExplain = explain > 0 };
@@ -52,7 +53,9 @@ internal static partial class Inspection
         {
             throw new TableException(TableError.Invalid, $"Parser error: {tree["error_message"]}")
             {
-                Position = int.TryParse((string?)tree["position"], CultureInfo.InvariantCulture, out int place) ? Math.Min(place, sql.Length) : null,
+                Position = int.TryParse((string?)tree["position"], CultureInfo.InvariantCulture, out int place)
+                    ? Math.Min(place, sql.Length)
+                    : null,
             };
         }
 

@@ -71,7 +71,8 @@ internal sealed partial class SyntaxWalk
                 child,
                 (type, name) is ("RECURSIVE_CTE_NODE", "right") ? [.. scope, CheckWithName(TextOf(item, "cte_name"))] : scope,
                 name == "from_table" && item["sample"] is null && child is not null
-                    ? ConditionReader.Read(item["where_clause"], TextOf(child, "alias") is { Length: > 0 } alias ? alias : TextOf(child, "table_name"))
+                    ? ConditionReader.Read(
+                        item["where_clause"], TextOf(child, "alias") is { Length: > 0 } alias ? alias : TextOf(child, "table_name"))
                     : []);
         }
     }
@@ -84,7 +85,7 @@ internal sealed partial class SyntaxWalk
         _rowNames.UnionWith(column.TakeLast(1));
         _readsAnyColumn |= type is "STAR" or "POSITIONAL_REFERENCE" or "PIVOT" || TextOf(item, "ref_type") == "NATURAL";
         IsRepeatable &= item["sample"] is null && !FunctionRules.IsChanging(function)
-            && !(column is [var keyword] && (keyword.StartsWith("current_", StringComparison.Ordinal) || keyword.StartsWith("localtime", StringComparison.Ordinal)));
+            && !(column is [var keyword] && FunctionRules.IsChangingKeyword(keyword));
         if (FunctionRules.IsRefused(function))
         {
             throw TableException.Invalid($"The function {function} is not available: it is about the engine and not about your tables.");

@@ -18,7 +18,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     private const string Hits = $"{WorkerProgram.OwnSchema}.hits";
     private const long MicrosecondsPerDay = 86_400_000_000;
 
-    private static readonly Column[] DeleteColumns = [new(DataFile.PathFieldId, "file_path", "string"), new(DataFile.PathFieldId - 1, "pos", "long")];
+    private static readonly Column[] DeleteColumns =
+        [new(DataFile.PathFieldId, "file_path", "string"), new(DataFile.PathFieldId - 1, "pos", "long")];
 
     private readonly List<DataFile> _written = [];
 
@@ -69,9 +70,10 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     private static string Checked(Column column)
     {
         string name = SqlText.Name(column.Name), value = $"{name}::{SqlText.Type(column.Type)}";
-        return (column == FixedColumns.Timestamp
-            ? $"CASE WHEN {value} BETWEEN '0001-01-01' AND '9999-12-31' THEN {value} ELSE error('A timestamp is from the years 1 to 9999.') END"
-            : column.IsRequired ? $"coalesce({value}, error({SqlText.Text($"The column {column.Name} cannot be null.")}))" : value) + $" AS {name}";
+        (string condition, string problem) = column == FixedColumns.Timestamp
+            ? ($"year({value}) BETWEEN 1 AND 9999", "A timestamp is from the years 1 to 9999.")
+            : (column.IsRequired ? $"{value} IS NOT NULL" : "true", $"The column {column.Name} cannot be null.");
+        return $"CASE WHEN {condition} THEN {value} ELSE error({SqlText.Text(problem)}) END AS {name}";
     }
 
     private async Task WriteDaysAsync(string rows, IReadOnlyList<Column> columns, CancellationToken cancellationToken)
@@ -98,7 +100,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             int number = int.Parse(text, CultureInfo.InvariantCulture);
             DataFile rows = files[number].File;
             await WriteFileAsync(
-                $"SELECT {SqlText.Text(rows.Path)} AS file_path, {ScanSql.Position} AS pos FROM {Hits} WHERE {ScanSql.File} = {number} ORDER BY pos",
+                $"SELECT {SqlText.Text(rows.Path)} AS file_path, {ScanSql.Position} AS pos FROM {Hits} "
+                + $"WHERE {ScanSql.File} = {number} ORDER BY pos",
                 DeleteColumns,
                 rows.Day,
                 rows.Path,
@@ -111,7 +114,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     {
         string ids = SqlText.List(columns.Select(column => $"{SqlText.Name(column.Name)}: {column.Id}"));
         await worker.RunAsync(
-            $"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} (FORMAT parquet, COMPRESSION zstd, FIELD_IDS {{{ids}}})", cancellationToken);
+            $"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} (FORMAT parquet, COMPRESSION zstd, FIELD_IDS {{{ids}}})",
+            cancellationToken);
         await using FileStream local = File.OpenRead(worker.OutputPath);
         ThriftStruct fields = ParquetFooter.ReadFields(local.SafeFileHandle, local.Length);
         ParquetFooter footer = ParquetFooter.From(fields, local.Length);

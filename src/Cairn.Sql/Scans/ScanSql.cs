@@ -57,12 +57,13 @@ internal static class ScanSql
         string positions = hasPositions || deletes.Length > 0
             ? $", [{SqlText.List(group.Select(rows => $"{rows.Index}"))}][file_index::BIGINT + 1] AS {File}, file_row_number AS {Position}"
             : "";
-        string select = $"(SELECT {Casts(columns, footer.Find)}{positions} FROM {Read(group.Select(rows => files.Take(rows.Item.File).Path))})";
+        string select =
+            $"(SELECT {Casts(columns, footer.Find)}{positions} FROM {Read(group.Select(rows => files.Take(rows.Item.File).Path))})";
+        string numbers = SqlText.List(group.Select(rows => $"({SqlText.Text(rows.Item.File.Path)}, {rows.Index})"));
         return deletes.Length == 0 ? select : $"""
             {select} ANTI JOIN (
                 SELECT number AS {File}, pos AS {Position} FROM {Read(deletes.Select(file => files.Take(file).Path))}
-                JOIN (VALUES {SqlText.List(group.Select(rows => $"({SqlText.Text(rows.Item.File.Path)}, {rows.Index})"))}) f(file_path, number)
-                USING (file_path)) USING ({File}, {Position})
+                JOIN (VALUES {numbers}) f(file_path, number) USING (file_path)) USING ({File}, {Position})
             """;
     }
 

@@ -8,7 +8,9 @@ using Cairn.Tables.Schemas;
 namespace Cairn.Sql.Scans;
 
 /// <summary>The views that one worker has, and the logs that it holds in memory. A query adds only the log objects that are new.</summary>
-/// <remarks>Invariant: an entry is removed before the worker is asked to change it, so a failed call leaves nothing that is trusted.</remarks>
+/// <remarks>
+/// Invariant: an entry is removed before the worker is asked to change it, so a failed call leaves nothing that is trusted.
+/// </remarks>
 internal sealed class WorkerViews(WorkerProcess worker)
 {
     // The logs of other tables take memory from the statement.
@@ -36,7 +38,8 @@ internal sealed class WorkerViews(WorkerProcess worker)
             _views[view] = null;
             if (known != select)
             {
-                await worker.RunAsync($"CREATE SCHEMA IF NOT EXISTS {name[0]}; CREATE OR REPLACE VIEW {view} AS {select}", cancellationToken);
+                await worker.RunAsync(
+                    $"CREATE SCHEMA IF NOT EXISTS {name[0]}; CREATE OR REPLACE VIEW {view} AS {select}", cancellationToken);
             }
 
             _views[view] = select;
@@ -75,7 +78,8 @@ internal sealed class WorkerViews(WorkerProcess worker)
         if (missing.Length > 0)
         {
             string select = LogSql.Write(worker.InputPath, scan, missing.Select(rows => (rows, objects[rows.Identity])));
-            await worker.RunAsync(isKept ? $"INSERT INTO {table} {select}" : $"CREATE OR REPLACE TABLE {table} AS {select}", cancellationToken);
+            await worker.RunAsync(
+                isKept ? $"INSERT INTO {table} {select}" : $"CREATE OR REPLACE TABLE {table} AS {select}", cancellationToken);
         }
 
         _logs[table] = (shape, objects);

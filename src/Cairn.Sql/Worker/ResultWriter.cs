@@ -88,7 +88,8 @@ internal sealed partial class ResultWriter
         (CellKind.Floating, "inf" or "-inf") => ($"{text[..^3]}Infinity", true),
         (CellKind.Floating, [.., '.', '0']) when text.Length <= ExactWholeLength => (text[..^2], false),
         (CellKind.Plain or CellKind.Floating, _) => (text, false),
-        (CellKind.UtcTime or CellKind.LocalTime, [.., not 'y']) => (text.TrimEnd('0').TrimEnd('.') + (kind == CellKind.UtcTime ? "Z" : ""), true),
+        (CellKind.UtcTime or CellKind.LocalTime, [.., not 'y']) =>
+            (text.TrimEnd('0').TrimEnd('.') + (kind == CellKind.UtcTime ? "Z" : ""), true),
         (CellKind.Json, _) when IsJson(text) => (text.Replace('\n', ' '), false),
         _ => (text, true),
     };
@@ -109,7 +110,8 @@ internal sealed partial class ResultWriter
     /// <summary>An apostrophe keeps a spreadsheet from running a text as a formula. An empty text has quotes, and null has none.</summary>
     private static string CsvText(string text)
     {
-        if (text is ['=' or '+' or '-' or '@' or '\t' or '\r', ..] && !double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _))
+        if (text is ['=' or '+' or '-' or '@' or '\t' or '\r', ..]
+            && !double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _))
         {
             text = $"'{text}";
         }

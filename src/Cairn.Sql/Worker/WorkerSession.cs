@@ -25,11 +25,13 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
             // The line break ends a comment at the end of the statement.
             string select = $"{request.Sql}\n";
             isDescribing = true;
-            List<ResultColumn> columns = Read($"{DescribePrefix}{select})", request, row => new ResultColumn(row.GetString(0), row.GetString(1)));
+            List<ResultColumn> columns =
+                Read($"{DescribePrefix}{select})", request, row => new ResultColumn(row.GetString(0), row.GetString(1)));
             isDescribing = false;
             if (request.Action == WorkerAction.Explain)
             {
-                IEnumerable<string> plan = Read($"EXPLAIN {select}", request, row => row.GetString(1)).SelectMany(text => text.TrimEnd().Split('\n'));
+                IEnumerable<string> plan =
+                    Read($"EXPLAIN {select}", request, row => row.GetString(1)).SelectMany(text => text.TrimEnd().Split('\n'));
                 (select, columns) = ($"SELECT unnest([{SqlText.List(plan.Select(SqlText.Text))}]) AS plan", [new("plan", "VARCHAR")]);
                 request = request with { Parameters = [] };
             }
@@ -39,7 +41,8 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         catch (DuckDBException failure)
         {
             WorkerAnswer answer = Describe(failure.Message);
-            return answer with { Position = isDescribing && answer.Position >= DescribePrefix.Length ? answer.Position - DescribePrefix.Length : null };
+            int? position = answer.Position - DescribePrefix.Length;
+            return answer with { Position = isDescribing && position >= 0 ? position : null };
         }
         catch (Exception failure) when (failure is OperationCanceledException or InvalidOperationException or IOException or FormatException
             or ArgumentException or InvalidCastException or OverflowException)
@@ -63,7 +66,9 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         catch (Exception failure) when (JsonText.IsMalformed(failure))
         {
             // Some errors come as text: "Kind Error: message".
-            return message.Split(" Error: ", 2) is [var kind, var text] ? new() { ErrorKind = kind, Message = text } : new() { ErrorKind = "SQL", Message = message };
+            return message.Split(" Error: ", 2) is [var kind, var text]
+                ? new() { ErrorKind = kind, Message = text }
+                : new() { ErrorKind = "SQL", Message = message };
         }
     }
 

@@ -30,7 +30,8 @@ internal sealed class WorkerPool : IAsyncDisposable
     /// <param name="limit">For the wait, and again for the work.</param>
     /// <param name="work">Can be repeated.</param>
     /// <param name="cancellationToken">Interrupts the worker, and ends it if that does not help.</param>
-    public async Task<T> RunAsync<T>(TimeSpan limit, Func<WorkerProcess, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
+    public async Task<T> RunAsync<T>(
+        TimeSpan limit, Func<WorkerProcess, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
         await EnterAsync(limit, cancellationToken);
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);

@@ -29,7 +29,8 @@ internal sealed class WorkerProcess : IDisposable
     {
         (_folder, _memoryBytes) = (scratch.NewWorkerFolder(), options.MemoryBytes);
         _root = Path.GetDirectoryName(_folder) + "/";
-        ProcessStartInfo start = new(options.WorkerCommand[0], [.. options.WorkerCommand.Skip(1), scratch.CachePath, _folder, $"{_memoryBytes}"])
+        ProcessStartInfo start =
+            new(options.WorkerCommand[0], [.. options.WorkerCommand.Skip(1), scratch.CachePath, _folder, $"{_memoryBytes}"])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -58,7 +59,8 @@ internal sealed class WorkerProcess : IDisposable
     public string OutputPath => Path.Combine(_folder, WorkerProgram.OutputName);
 
     /// <summary>It answers, and has left room for the next statement.</summary>
-    public bool IsUsable => !_isBroken && !_process.HasExited && Directory.Exists(_folder) && ReadSize() < RuntimeBytes + (_memoryBytes / 2);
+    public bool IsUsable =>
+        !_isBroken && !_process.HasExited && Directory.Exists(_folder) && ReadSize() < RuntimeBytes + (_memoryBytes / 2);
 
     public Task RunAsync(string sql, CancellationToken cancellationToken) => CallAsync(new(WorkerAction.Run, sql), cancellationToken);
 
@@ -126,7 +128,8 @@ internal sealed class WorkerProcess : IDisposable
     }
 
     private TableException OutOfMemory() => new(
-        TableError.Stopped, $"The statement was stopped because it needs more than {_memoryBytes >> 20} MiB. Ask for fewer rows or groups.");
+        TableError.Stopped,
+            $"The statement was stopped because it needs more than {_memoryBytes >> 20} MiB. Ask for fewer rows or groups.");
 
     private async Task SendAsync(byte[] line)
     {
@@ -144,7 +147,8 @@ internal sealed class WorkerProcess : IDisposable
     {
         try
         {
-            return long.Parse(File.ReadAllText($"/proc/{_process.Id}/statm").Split(' ')[1], CultureInfo.InvariantCulture) * Environment.SystemPageSize;
+            return long.Parse(
+                File.ReadAllText($"/proc/{_process.Id}/statm").Split(' ')[1], CultureInfo.InvariantCulture) * Environment.SystemPageSize;
         }
         catch (IOException)
         {

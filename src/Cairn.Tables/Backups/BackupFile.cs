@@ -15,9 +15,12 @@ internal sealed record BackupFile(int Format, string NodeId, IReadOnlyList<Backu
         JsonText.Encode(new BackupFile(CurrentFormat, nodeId, tables, ChecksumOf(tables)));
 
     public static BackupFile Decode(byte[] content, string name) =>
-        JsonText.Decode<BackupFile>(content, $"The backup {name}") is { Format: CurrentFormat } file && file.Checksum == ChecksumOf(file.Tables)
+        JsonText.Decode<BackupFile>(content, $"The backup {name}") is { Format: CurrentFormat } file
+            && file.Checksum == ChecksumOf(file.Tables)
             ? file
-            : throw new TableException(TableError.Damaged, $"The backup {name} is damaged or of a newer format. Use another, or from_latest.");
+            : throw new TableException(
+                TableError.Damaged, $"The backup {name} is damaged or of a newer format. Use another, or from_latest.");
 
-    private static string ChecksumOf(IReadOnlyList<BackupEntry> tables) => Convert.ToHexStringLower(SHA256.HashData(JsonText.Encode(tables)));
+    private static string ChecksumOf(IReadOnlyList<BackupEntry> tables) =>
+        Convert.ToHexStringLower(SHA256.HashData(JsonText.Encode(tables)));
 }

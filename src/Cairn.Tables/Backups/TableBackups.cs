@@ -17,14 +17,17 @@ public sealed class TableBackups
     {
         string name = BackupName.Of(_core.Time.GetUtcNow());
         List<BackupEntry> entries = [];
-        foreach (TableState table in (await _core.Names.ListAsync(null, _ => true, cancellationToken)).Where(t => t.Settings.IsBackupEnabled))
+        foreach (TableState table in (await _core.Names.ListAsync(null, _ => true, cancellationToken))
+            .Where(t => t.Settings.IsBackupEnabled))
         {
             try
             {
                 TableState state = await _folder.FoldAllAsync(table.Name, cancellationToken);
                 state = await _core.Roots.EditAsync(
                     state.Id,
-                    newest => newest.Metadata.Current is { } current ? _core.Roots.Edit(newest).SetRef(BackupName.TagOf(name), current.Id) : null,
+                    newest => newest.Metadata.Current is { } current
+                        ? _core.Roots.Edit(newest).SetRef(BackupName.TagOf(name), current.Id)
+                        : null,
                     cancellationToken) ?? state;
                 entries.Add(new BackupEntry(
                     state.Id,
@@ -64,7 +67,8 @@ public sealed class TableBackups
         }
 
         IEnumerable<BackupDescription> kept = all.Where(backup => (now - backup.Time).TotalDays < 1)
-            .Concat(all.DistinctBy(backup => backup.Time.Date).Where(b => (now - b.Time).TotalDays <= _core.Parts.Options.BackupRetentionDays));
+            .Concat(all.DistinctBy(backup => backup.Time.Date)
+                .Where(b => (now - b.Time).TotalDays <= _core.Parts.Options.BackupRetentionDays));
         await _core.Store.DeleteAllAsync(all.Skip(1).Except(kept).Select(backup => StoreKeys.Backups + backup.Name), cancellationToken);
     }
 

@@ -23,7 +23,9 @@ public sealed class TableRestores
 
     public async Task<RestoreReport> RestoreAsync(RestoreRequest request, CancellationToken cancellationToken)
     {
-        (string name, BackupFile? backup) = request.BackupFile is { } wanted ? await _backups.ReadAsync(wanted, cancellationToken) : ("", null);
+        (string name, BackupFile? backup) = request.BackupFile is { } wanted
+            ? await _backups.ReadAsync(wanted, cancellationToken)
+            : ("", null);
         Dictionary<string, BackupEntry> entries = backup?.Tables.ToDictionary(entry => entry.Id) ?? [];
         List<(string Id, TableState? State, bool HasRoot)> found = [];
         List<RestoredTable> report = [];
@@ -33,7 +35,8 @@ public sealed class TableRestores
             await AttemptAsync(id, async () =>
             {
                 TableState? state = await _core.Roots.ReadAsync(id, cancellationToken);
-                found.Add((id, state ?? await RebuildAsync(id, entries.GetValueOrDefault(id), request, cancellationToken), state is not null));
+                found.Add((id, state ?? await RebuildAsync(id, entries.GetValueOrDefault(id), request, cancellationToken),
+                    state is not null));
                 return null;
             });
         }

@@ -19,7 +19,8 @@ public sealed class TableDefinitions
 
     /// <returns>False: the table was there, and nothing was changed.</returns>
     public async Task<bool> CreateAsync(
-        string name, TableSettings settings, IReadOnlyList<ColumnDeclaration> columns, bool ifNotExists, CancellationToken cancellationToken)
+        string name, TableSettings settings, IReadOnlyList<ColumnDeclaration> columns, bool ifNotExists,
+        CancellationToken cancellationToken)
     {
         (_, bool isNew) = await _core.EnsureTableAsync(TableName.Parse(name), settings, columns, cancellationToken);
         return isNew || ifNotExists

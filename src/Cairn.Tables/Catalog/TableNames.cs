@@ -110,7 +110,8 @@ internal sealed class TableNames(TableServiceParts parts, TableRoots roots)
         roots.Edit(state).SetProperty(TableProperties.Dropped, $"{parts.Time.GetUtcNow().ToUnixTimeMilliseconds()}");
 
     /// <summary>Empties the object of a name that no table has, so that listings can skip it. A delete could not be conditional.</summary>
-    private Task<TableState?> ReleaseAsync(TableName name, CancellationToken cancellationToken) => ReplaceAsync(name, null, cancellationToken);
+    private Task<TableState?> ReleaseAsync(TableName name, CancellationToken cancellationToken) =>
+        ReplaceAsync(name, null, cancellationToken);
 
     /// <returns>The claimant, or the other table that has the name.</returns>
     private async Task<TableState> ClaimAsync(TableName name, TableState claimant, CancellationToken cancellationToken) =>

@@ -27,7 +27,8 @@ internal sealed partial record ChangeStatement(TableName Table, string Select, I
         bool isUpdate = Is(words[0], "update");
         int where = words.FindIndex(word => Is(word, "where")), end = where < 0 ? words.Count : where;
         int set = isUpdate ? words.FindIndex(word => Is(word, "set")) : end;
-        List<string> target = set > end || set < 2 || !(isUpdate || Is(words[1], "from")) ? throw Malformed() : words[(isUpdate ? 1 : 2)..set];
+        List<string> target = set > end || set < 2 || !(isUpdate || Is(words[1], "from"))
+            ? throw Malformed() : words[(isUpdate ? 1 : 2)..set];
         int nameLength = target is [_, ".", ..] ? 3 : 1;
         if (target.Count < nameLength || target[nameLength..] is not ([] or [_] or ["as" or "AS", _]) || where == words.Count - 1)
         {
@@ -87,7 +88,8 @@ internal sealed partial record ChangeStatement(TableName Table, string Select, I
 
     private static bool Is(string word, string keyword) => word.Equals(keyword, StringComparison.OrdinalIgnoreCase);
 
-    private static string Unquote(string word) => word is ['"', .. var inner, '"'] ? inner.Replace("\"\"", "\"", StringComparison.Ordinal) : word;
+    private static string Unquote(string word) =>
+        word is ['"', .. var inner, '"'] ? inner.Replace("\"\"", "\"", StringComparison.Ordinal) : word;
 
     private static TableException Malformed() => TableException.Invalid(
         "Write DELETE FROM table WHERE condition, or UPDATE table SET column = value, ... WHERE condition; one statement at a time.");

@@ -32,7 +32,8 @@ internal static class RowMerge
         if (before.RootElement.TryGetProperty(FixedColumns.Rest, out JsonElement rest) && rest.GetString() is { } text)
         {
             using JsonDocument misfits = JsonDocument.Parse(text);
-            foreach (JsonProperty value in misfits.RootElement.EnumerateObject().Where(v => values.GetValueOrDefault(v.Name, "null") == "null"))
+            foreach (JsonProperty value in misfits.RootElement.EnumerateObject()
+                .Where(v => values.GetValueOrDefault(v.Name, "null") == "null"))
             {
                 values[value.Name] = value.Value.GetRawText();
             }

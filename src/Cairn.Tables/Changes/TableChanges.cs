@@ -83,7 +83,8 @@ public sealed class TableChanges
                 throw TableException.Invalid("UPDATE cannot change the ids of a table with unique ids. Write the row anew, and delete it.");
             }
 
-            List<TableView> others = await _planner.ReadViewsAsync(statement with { Tables = [.. statement.Tables.Skip(1)] }, cancellationToken);
+            List<TableView> others =
+                await _planner.ReadViewsAsync(statement with { Tables = [.. statement.Tables.Skip(1)] }, cancellationToken);
             QueryJob query = await _planner.PlanAsync(statement, [new TableView(state, []), .. others], parameters, cancellationToken);
             return await _core.Parts.Engine.ChangeAsync(new ChangeJob(query, state.Target, change.IsUpdate), cancellationToken);
         }, cancellationToken);
@@ -108,7 +109,8 @@ public sealed class TableChanges
         {
             TableState state = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
             IReadOnlyList<DataFile> files = await write(state);
-            return files.Count == 0 || await _core.CommitFilesAsync(state, FileChange.Of(files), _core.Roots.Edit, cancellationToken) is not null
+            return files.Count == 0
+                || await _core.CommitFilesAsync(state, FileChange.Of(files), _core.Roots.Edit, cancellationToken) is not null
                 ? files.Where(file => file.IsDeletes).Sum(file => file.Rows)
                 : null;
         }

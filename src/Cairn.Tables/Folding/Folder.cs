@@ -63,8 +63,8 @@ internal sealed class Folder(TableCore core)
         try
         {
             TableState state = await core.EnsureColumnsAsync(view.State, rows, cancellationToken); // (2)
-            IReadOnlyList<DataFile> files = await WriteAsync( // (3)
-                state, rows, state.Settings.HasUniqueIds ? (await core.ReadFilesAsync(state, cancellationToken)).Scans : [], cancellationToken);
+            SnapshotFiles older = state.Settings.HasUniqueIds ? await core.ReadFilesAsync(state, cancellationToken) : SnapshotFiles.None;
+            IReadOnlyList<DataFile> files = await WriteAsync(state, rows, older.Scans, cancellationToken); // (3)
             LogEntry[] entries = [.. chosen.Select(item => item.Entry)];
             if (await core.CommitFilesAsync(state, FileChange.Of(files), Begin, cancellationToken) is not { } folded) // (4)
             {
@@ -117,11 +117,13 @@ internal sealed class Folder(TableCore core)
 
         Dictionary<string, long> reached = [];
         var ordered = view.Unfolded.Zip(await core.Log.LoadAsync(view.Unfolded, cancellationToken))
-            .Select(pair => (pair, Time: reached[pair.First.Lane] = Math.Max(pair.Second.Written, reached.GetValueOrDefault(pair.First.Lane))))
+            .Select(pair =>
+                (pair, Time: reached[pair.First.Lane] = Math.Max(pair.Second.Written, reached.GetValueOrDefault(pair.First.Lane))))
             .OrderBy(item => item.Time);
         long size = 0;
         return (view, [.. ordered
-            .TakeWhile(item => item.Time <= cut && (size += item.pair.Second.Header.SizeBytes) - item.pair.Second.Header.SizeBytes < FoldBytes)
+            .TakeWhile(item =>
+                item.Time <= cut && (size += item.pair.Second.Header.SizeBytes) - item.pair.Second.Header.SizeBytes < FoldBytes)
             .Select(item => item.pair)]);
     }
 

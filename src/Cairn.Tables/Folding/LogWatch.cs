@@ -131,7 +131,8 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
             : core.Parts.Options.FoldInterval;
         if (isOwner && state.Dropped is null)
         {
-            log.Rows = (await core.Log.LoadAsync(new TableView(state, listed).Unfolded, cancellationToken)).Sum(item => (long)item.Header.Rows);
+            log.Rows = (await core.Log.LoadAsync(new TableView(state, listed).Unfolded, cancellationToken))
+                .Sum(item => (long)item.Header.Rows);
         }
 
         // The pause between two rounds counts towards the interval.

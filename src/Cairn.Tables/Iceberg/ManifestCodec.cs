@@ -59,7 +59,9 @@ internal static class ManifestCodec
     /// <summary>Entries that leave out their snapshot or their numbers inherit those of the manifest.</summary>
     public static List<ManifestEntry> Decode(byte[] content, Manifest manifest, bool isPartitionedByDay) =>
         [.. AvroFile.Read(content).Select(record => new ManifestEntry(
-            record.GetLong(0) is >= 0 and <= 2 and var status ? (EntryStatus)status : throw new InvalidDataException("A status is unknown."),
+            record.GetLong(0) is >= 0 and <= 2 and var status
+                ? (EntryStatus)status
+                : throw new InvalidDataException("A status is unknown."),
             record.FindLong(1) ?? manifest.SnapshotId,
             record.FindLong(3) ?? manifest.SequenceNumber,
             record.FindLong(4) ?? manifest.SequenceNumber,

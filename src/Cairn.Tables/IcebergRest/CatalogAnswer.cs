@@ -8,8 +8,8 @@ public sealed record CatalogAnswer(int Status, byte[] Body)
 {
     internal static CatalogAnswer Empty { get; } = new(204, []);
 
-    public static CatalogAnswer Error(int status, string type, string message) => Of(
-        new JsonObject { ["error"] = new JsonObject { ["message"] = message, ["type"] = type, ["code"] = status } }) with { Status = status };
+    public static CatalogAnswer Error(int status, string type, string message) =>
+        new(status, JsonText.Encode(new { Error = new { Message = message, Type = type, Code = status } }));
 
     internal static CatalogAnswer Of(JsonNode body) => new(200, Encoding.UTF8.GetBytes(body.ToJsonString()));
 }

@@ -76,10 +76,13 @@ internal sealed class CatalogNamespaces(TableCore core)
     private static CatalogAnswer Describe(string name, Dictionary<string, string> properties) =>
         new(200, JsonText.Encode(new { Namespace = new[] { name }, Properties = properties }));
 
-    private async Task<(Dictionary<string, string> Properties, string? ETag)?> FindAsync(string name, CancellationToken cancellationToken) =>
+    private async Task<(Dictionary<string, string> Properties, string? ETag)?> FindAsync(
+        string name, CancellationToken cancellationToken) =>
         await core.Store.ReadAsync(KeyOf(name), cancellationToken) is { } stored
             ? (JsonText.Decode<Dictionary<string, string>>(stored.Content, $"The namespace {name}"), stored.ETag)
-            : TableName.CheckNamespace(name) == TableName.DefaultNamespace || await HasTablesAsync(name, cancellationToken) ? ([], null) : null;
+            : TableName.CheckNamespace(name) == TableName.DefaultNamespace || await HasTablesAsync(name, cancellationToken)
+                ? ([], null)
+                : null;
 
     private async Task<bool> HasTablesAsync(string name, CancellationToken cancellationToken) =>
         (await core.Names.ListAsync(TableName.CheckNamespace(name), _ => true, cancellationToken)).Count > 0;

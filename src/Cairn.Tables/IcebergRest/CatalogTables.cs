@@ -37,10 +37,13 @@ internal sealed class CatalogTables(TableCore core, CatalogNamespaces namespaces
             return Describe(await CreateAsync(name, id, edit, cancellationToken), request);
         }
 
-        return await core.Names.FindAsync(name, cancellationToken) is null ? Describe(null, edit.Finish(null), request) : throw Exists(name);
+        return await core.Names.FindAsync(name, cancellationToken) is null
+            ? Describe(null, edit.Finish(null), request)
+            : throw Exists(name);
     }
 
-    public async Task<CatalogAnswer> CommitAsync(TableName name, JsonObject body, CatalogRequest request, CancellationToken cancellationToken)
+    public async Task<CatalogAnswer> CommitAsync(
+        TableName name, JsonObject body, CatalogRequest request, CancellationToken cancellationToken)
     {
         if (body.Items("requirements").Any(requirement => requirement.Text("type") == "assert-create"))
         {
@@ -84,7 +87,8 @@ internal sealed class CatalogTables(TableCore core, CatalogNamespaces namespaces
 
     private static TableException Exists(TableName name) => new(TableError.Exists, $"The table {name} exists.");
 
-    private static CatalogAnswer Describe(string? location, TableMetadata metadata, CatalogRequest request) => CatalogAnswer.Of(new JsonObject
+    private static CatalogAnswer Describe(string? location, TableMetadata metadata, CatalogRequest request) =>
+        CatalogAnswer.Of(new JsonObject
     {
         ["metadata-location"] = location,
         ["metadata"] = JsonNode.Parse(metadata.Json),

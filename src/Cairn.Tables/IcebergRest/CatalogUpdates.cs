@@ -46,7 +46,9 @@ internal static class CatalogUpdates
             void Choose(string field, string list, string idName, string asked)
             {
                 int id = (int)update.Field(asked) is >= 0 and var given ? given : added[list];
-                edit[field] = edit.GetList(list).Any(entry => (int)entry![idName]! == id) ? id : throw new JsonException($"{list} has no {id}.");
+                edit[field] = edit.GetList(list).Any(entry => (int)entry![idName]! == id)
+                    ? id
+                    : throw new JsonException($"{list} has no {id}.");
             }
 
             switch (update.Text("action"))

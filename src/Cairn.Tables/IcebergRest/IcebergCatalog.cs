@@ -50,7 +50,8 @@ public sealed class IcebergCatalog
         }
         catch (Exception failure) when (JsonText.IsMalformed(failure))
         {
-            return CatalogAnswer.Error(400, "BadRequestException", $"The request does not have the form of the specification: {failure.Message}");
+            return CatalogAnswer.Error(
+                400, "BadRequestException", $"The request does not have the form of the specification: {failure.Message}");
         }
     }
 
@@ -77,10 +78,12 @@ public sealed class IcebergCatalog
             ("POST", ["namespaces", var space, "properties"]) => _namespaces.ChangeAsync(space, Body(), cancellationToken),
             ("GET", ["namespaces", var space, "tables"]) => _tables.ListAsync(space, cancellationToken),
             ("POST", ["namespaces", var space, "tables"]) => _tables.CreateAsync(space, Body(), request, cancellationToken),
-            ("GET", ["namespaces", var space, "tables", var table]) => _tables.LoadAsync(TableName.Of(space, table), request, cancellationToken),
+            ("GET", ["namespaces", var space, "tables", var table]) =>
+                _tables.LoadAsync(TableName.Of(space, table), request, cancellationToken),
             ("POST", ["namespaces", var space, "tables", var table]) =>
                 _tables.CommitAsync(TableName.Of(space, table), Body(), request, cancellationToken),
-            ("DELETE", ["namespaces", var space, "tables", var table]) => _tables.DropAsync(TableName.Of(space, table), request, cancellationToken),
+            ("DELETE", ["namespaces", var space, "tables", var table]) =>
+                _tables.DropAsync(TableName.Of(space, table), request, cancellationToken),
             ("POST", ["namespaces", _, "tables", _, "metrics"]) => Task.FromResult(CatalogAnswer.Empty),
             ("POST", ["tables", "rename"]) => _tables.RenameAsync(Body(), cancellationToken),
             _ => Task.FromResult(CatalogAnswer.Error(

@@ -86,7 +86,9 @@ internal sealed class Lane(TableCore core, string tableId)
 
     private async Task PutAsync(RowBatch[] batches)
     {
-        LogEntry entry = _last is { } last ? last with { Number = last.Number + 1 } : new(tableId, LogEntry.NodePrefix + core.Parts.NewId(), 1);
+        LogEntry entry = _last is { } last
+            ? last with { Number = last.Number + 1 }
+            : new(tableId, LogEntry.NodePrefix + core.Parts.NewId(), 1);
         _last = null;
         _written = Math.Max(_written + 1, TimeText.ToMicroseconds(core.Time.GetUtcNow()));
         LogObject item = LogObject.Encode(entry.Key, batches, _written);

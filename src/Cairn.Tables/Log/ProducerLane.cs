@@ -39,7 +39,8 @@ internal static partial class ProducerLane
 
         if (folded == 0 && entry.Number == 1 && state.Folded.Count >= TableLimits.Lanes)
         {
-            throw new TableException(TableError.Busy, $"The table has had {TableLimits.Lanes} producers within a day. Use their names again.");
+            throw new TableException(
+                TableError.Busy, $"The table has had {TableLimits.Lanes} producers within a day. Use their names again.");
         }
 
         LogObject item = LogObject.Encode(entry.Key, [batch], TimeText.ToMicroseconds(core.Time.GetUtcNow()));

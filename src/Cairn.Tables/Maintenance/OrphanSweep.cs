@@ -21,7 +21,8 @@ internal sealed class OrphanSweep(TableCore core)
     /// <returns>The number of files that were deleted.</returns>
     public async Task<int> RunIfDueAsync(string id, CancellationToken cancellationToken)
     {
-        (long began, HashSet<string> suspects) = _last.Find(id) ?? _last.Put(id, Tuple.Create(core.Time.GetTimestamp(), new HashSet<string>()), 0);
+        (long began, HashSet<string> suspects) = _last.Find(id)
+            ?? _last.Put(id, Tuple.Create(core.Time.GetTimestamp(), new HashSet<string>()), 0);
         if (core.Time.GetElapsedTime(began) < Interval)
         {
             return 0;
@@ -35,7 +36,8 @@ internal sealed class OrphanSweep(TableCore core)
 
         HashSet<string> named = await ListNamedAsync(state, cancellationToken);
         HashSet<string> orphans = [.. listed
-            .Where(item => core.Time.GetUtcNow() - item.Modified > LeastAge && Path.GetExtension(item.Key) is ".parquet" or ".avro" or ".json")
+            .Where(item =>
+                core.Time.GetUtcNow() - item.Modified > LeastAge && Path.GetExtension(item.Key) is ".parquet" or ".avro" or ".json")
             .Select(item => item.Key)
             .Where(key => !named.Contains(key))];
         string[] confirmed = [.. orphans.Where(suspects.Contains)];

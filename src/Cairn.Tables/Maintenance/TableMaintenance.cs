@@ -27,7 +27,9 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
             {
                 if (nodes.Owns(id) && await core.Roots.ReadAsync(id, cancellationToken) is { } state)
                 {
-                    await (state.Dropped is null ? KeepAsync(state, backupTags, cancellationToken) : PurgeIfDueAsync(state, cancellationToken));
+                    await (state.Dropped is null
+                        ? KeepAsync(state, backupTags, cancellationToken)
+                        : PurgeIfDueAsync(state, cancellationToken));
                 }
             }
             catch (Exception failure) when (failure is not OperationCanceledException)
@@ -40,7 +42,8 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
         {
             List<ListedObject> results = await core.Store.ListAllAsync(StoreKeys.Results, cancellationToken);
             await core.Store.DeleteAllAsync(
-                results.Where(item => core.Time.GetUtcNow() - item.Modified > ResultPages.Life).Select(item => item.Key), cancellationToken);
+                results.Where(item => core.Time.GetUtcNow() - item.Modified > ResultPages.Life).Select(item => item.Key),
+                cancellationToken);
         }
     }
 
@@ -55,7 +58,8 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
             room -= group.Sum(scan => scan.File.SizeBytes);
             IReadOnlyList<DataFile> written = await core.Parts.Engine.WriteAsync(
                 new WriteJob(new TableScan(state.Id, state.Metadata.Columns, group, [], false), state.Target, []), cancellationToken);
-            if (await core.CommitFilesAsync(state, new FileChange("replace", written, group), core.Roots.Edit, cancellationToken) is not null)
+            if (await core.CommitFilesAsync(
+                state, new FileChange("replace", written, group), core.Roots.Edit, cancellationToken) is not null)
             {
                 replaced += group.Count;
                 core.Events.OnNoted($"Compacted {group.Count} files of the table {state.Name} into {written.Count}.");
@@ -86,7 +90,9 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
     private async Task<TableState?> RetainAsync(TableState state, CancellationToken cancellationToken)
     {
         int days = state.Settings.RetentionDays, firstDay = TimeText.ToDay(core.Time.GetUtcNow()) - days;
-        ScanFile[] old = days == 0 ? [] : [.. (await core.ReadFilesAsync(state, cancellationToken)).Scans.Where(scan => scan.File.Day < firstDay)];
+        ScanFile[] old = days == 0
+            ? []
+            : [.. (await core.ReadFilesAsync(state, cancellationToken)).Scans.Where(scan => scan.File.Day < firstDay)];
         TableState? retained = old.Length == 0 ? null : await core.CommitFilesAsync(
             state,
             new FileChange("delete", [], old),
@@ -106,7 +112,8 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
         DateTimeOffset now = core.Time.GetUtcNow();
         string[] stale = [.. state.Metadata.Refs.Keys.Where(tag => BackupName.IsSettledTag(tag, now) && !backupTags.Contains(tag))];
         HashSet<long> expired = !state.IsManaged ? []
-            : ExpiryPlan.Choose(state.Metadata.Snapshots, state.Metadata.Refs.ExceptBy(stale, tag => tag.Key).Select(tag => tag.Value), now);
+            : ExpiryPlan.Choose(
+                state.Metadata.Snapshots, state.Metadata.Refs.ExceptBy(stale, tag => tag.Key).Select(tag => tag.Value), now);
         if (stale.Length + expired.Count == 0)
         {
             return null;

@@ -25,7 +25,9 @@ internal sealed class QueryPlanner(TableCore core)
 
         Statement statement = _statements.Find(sql)
             ?? _statements.Put(sql, await core.Parts.Engine.InspectAsync(sql, cancellationToken), 4L * sql.Length);
-        return statement.Tables.Count <= MaxTables ? statement : throw TableException.Invalid($"A statement reads at most {MaxTables} tables.");
+        return statement.Tables.Count <= MaxTables
+            ? statement
+            : throw TableException.Invalid($"A statement reads at most {MaxTables} tables.");
     }
 
     public Task<List<TableView>> ReadViewsAsync(Statement statement, CancellationToken cancellationToken) =>

@@ -48,7 +48,8 @@ public sealed class TableQueries
         }
 
         Statement statement = await _planner.InspectAsync(request.Sql, cancellationToken);
-        (ResultPiece page, bool isCached) = request.MaxAge > TimeSpan.Zero && _cache.Find(ResultCache.KeyOf(request, []), request.MaxAge) is { } old
+        (ResultPiece page, bool isCached) = request.MaxAge > TimeSpan.Zero
+            && _cache.Find(ResultCache.KeyOf(request, []), request.MaxAge) is { } old
             ? (old, true)
             : await TableCore.PlanAsync(() => SelectAsync(statement, request, cancellationToken));
         return new QueryPage(page.Columns, page.Rows, page.Next)

@@ -35,7 +35,8 @@ public static partial class ColumnTypes
 
     /// <summary>Whether files of the one type can be read as the other.</summary>
     internal static bool CanWiden(string from, string to) => (from, to) is ("int", "long") or ("float", "double")
-        || (FindDecimal(from) is { } narrow && FindDecimal(to) is { } wide && wide.Scale == narrow.Scale && wide.Precision >= narrow.Precision);
+        || (FindDecimal(from) is { } narrow && FindDecimal(to) is { } wide && wide.Scale == narrow.Scale
+            && wide.Precision >= narrow.Precision);
 
     /// <summary>The type that holds all of these values without loss.</summary>
     internal static string Infer(ValueKinds kinds) =>

@@ -51,7 +51,9 @@ public sealed class RowShape
             reader.Skip();
             ReadOnlySpan<byte> value = line[start..(int)reader.BytesConsumed];
             if (_columns.TryGetValue(name, out Column? column)
-                && (column.Id == FixedColumns.Timestamp.Id ? value.ToArray() : ValueConversion.Convert(value, column.Type)) is { } converted)
+                && (column.Id == FixedColumns.Timestamp.Id
+                    ? value.ToArray()
+                    : ValueConversion.Convert(value, column.Type)) is { } converted)
             {
                 row.WritePropertyName(column.Name);
                 row.WriteRawValue(converted, skipInputValidation: true);

@@ -53,7 +53,8 @@ internal static class SchemaPlan
         int lastId = table.LastColumnId;
         foreach (SchemaChange change in changes)
         {
-            string Type() => ColumnTypes.Normalize(change.Type ?? throw TableException.Invalid($"To {change.Action} a column, give a type."));
+            string Type() =>
+                ColumnTypes.Normalize(change.Type ?? throw TableException.Invalid($"To {change.Action} a column, give a type."));
             if (change.Action == "add")
             {
                 Add(columns, new Column(++lastId, FreeName(columns, change.Column), Type()));

@@ -35,7 +35,8 @@ internal sealed class RowBatch(TableState table, RowIds ids)
     {
         if (row.Payload.Length > TableLimits.RowBytes)
         {
-            throw TableException.Invalid($"A row has at most {TableLimits.RowBytes >> 20} MiB. Put large values into objects of their own.");
+            throw TableException.Invalid(
+                $"A row has at most {TableLimits.RowBytes >> 20} MiB. Put large values into objects of their own.");
         }
 
         string id = ids.Take(row.Id, table.Settings, now);

@@ -56,12 +56,14 @@ public sealed class TableLoads
 
         return count == 0 || await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is not null
             ? new LoadReceipt(count, misfitCount, misfits)
-            : throw new TableException(TableError.Conflict, $"Somebody changed the table {table} during the load. No row was loaded; repeat it.");
+            : throw new TableException(
+                TableError.Conflict, $"Somebody changed the table {table} during the load. No row was loaded; repeat it.");
 
         MetadataEdit? Begin(TableState newest) => Folder.KeepsIdsUnique(planned, newest) ? _core.Roots.Edit(newest) : null;
     }
 
-    private async Task<TableState> PrepareAsync(TableName name, IReadOnlyList<ColumnDeclaration> declared, CancellationToken cancellationToken)
+    private async Task<TableState> PrepareAsync(
+        TableName name, IReadOnlyList<ColumnDeclaration> declared, CancellationToken cancellationToken)
     {
         await _core.EnsureTableAsync(name, new TableSettings(), declared, cancellationToken);
         // Rows in the log are older than the load, and have the first say about the types of their columns.

@@ -64,7 +64,8 @@ public sealed class ChangeTests(SqlTables tables) : IClassFixture<SqlTables>
         await tables.WriteAsync("latest", "a - {'n':3}");
         await tables.WriteAsync("latest", "a - {'n':4}");
         await tables.AssertBeforeAndAfterFoldAsync("latest", "select id from latest where n < 4", "{'id':'b'}");
-        await tables.Service.Loads.LoadAsync("latest", [], new RowInput[] { new("b", null, """{"n":9}"""u8.ToArray()) }.ToAsyncEnumerable(), default);
+        await tables.Service.Loads.LoadAsync(
+            "latest", [], new RowInput[] { new("b", null, """{"n":9}"""u8.ToArray()) }.ToAsyncEnumerable(), default);
         Assert.Equal("{'n':4} {'n':9}", await tables.AskAsync("select n from latest order by id"));
     }
 

@@ -24,7 +24,8 @@ public sealed class ReadingTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         if (await tables.Service.Definitions.CreateAsync("days", new(), [], true, default))
         {
-            await tables.WriteAsync("days", "a 2024-01-01T12:00Z {'v':'z'}", "b 2024-01-02T12:00Z {'v':'z'}", "c 2024-01-03T12:00Z {'v':'z'}");
+            await tables.WriteAsync(
+                "days", "a 2024-01-01T12:00Z {'v':'z'}", "b 2024-01-02T12:00Z {'v':'z'}", "c 2024-01-03T12:00Z {'v':'z'}");
             await tables.Service.FoldAsync("days", default);
         }
 
@@ -37,7 +38,8 @@ public sealed class ReadingTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         Random random = new(1);
         IEnumerable<RowInput> rows = Enumerable.Range(0, 4000).Select(n => new RowInput(
-            $"r{n}", DateTimeOffset.UnixEpoch, Encoding.UTF8.GetBytes($"{{\"noise\":\"{random.GetHexString(3000)}\",\"n\":{n},\"k\":{n % 3}}}")));
+            $"r{n}", DateTimeOffset.UnixEpoch,
+                Encoding.UTF8.GetBytes($"{{\"noise\":\"{random.GetHexString(3000)}\",\"n\":{n},\"k\":{n % 3}}}")));
         await tables.Service.Loads.LoadAsync("wide", [], rows.ToAsyncEnumerable(), default);
         await using SqlTables other = new(tables.Bucket, options => options with { CacheBytes = 1 });
         long before = tables.Bucket.CopiedBytes;

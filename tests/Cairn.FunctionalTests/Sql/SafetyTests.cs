@@ -35,7 +35,8 @@ public sealed class SafetyTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("install httpfs")]
     [InlineData("set lock_configuration = false")]
     [InlineData("pragma version")]
-    public async Task What_is_not_a_query_of_tables_is_refused_before_it_runs(string sql, TableError error = TableError.Invalid) => Assert.Equal(
+    public async Task What_is_not_a_query_of_tables_is_refused_before_it_runs(string sql, TableError error = TableError.Invalid) =>
+        Assert.Equal(
         error, (await Assert.ThrowsAsync<TableException>(() => tables.Service.Queries.EstimateAsync(new(sql), default))).Error);
 
     [Fact]
@@ -46,7 +47,9 @@ public sealed class SafetyTests(SqlTables tables) : IClassFixture<SqlTables>
             select 'drop table x; --' t, sum(i) n from r -- read_csv('x')
             """));
 
-    /// <summary>If this fails, look at each new function of DuckDB, put it into FunctionRules if need be, and then change the sum.</summary>
+    /// <summary>
+    /// If this fails, look at each new function of DuckDB, put it into FunctionRules if need be, and then change the sum.
+    /// </summary>
     [Fact]
     public async Task The_functions_of_the_engine_are_those_that_were_looked_at()
     {
@@ -67,7 +70,8 @@ public sealed class SafetyTests(SqlTables tables) : IClassFixture<SqlTables>
     public async Task A_statement_that_never_ends_is_stopped()
     {
         await using SqlTables hasty = new(tables.Bucket, options => options with { QueryTimeout = TimeSpan.FromSeconds(1) });
-        TableException stopped = await Assert.ThrowsAsync<TableException>(() => hasty.AskAsync("select sum(hash(i)) from range(1e15::long) t(i)"));
+        TableException stopped =
+            await Assert.ThrowsAsync<TableException>(() => hasty.AskAsync("select sum(hash(i)) from range(1e15::long) t(i)"));
         Assert.Equal(TableError.Stopped, stopped.Error);
         Assert.Contains("after 1 s", stopped.Message, StringComparison.Ordinal);
     }
@@ -78,7 +82,8 @@ public sealed class SafetyTests(SqlTables tables) : IClassFixture<SqlTables>
     public async Task A_statement_that_takes_all_memory_is_stopped_and_the_next_one_runs(string sql)
     {
         await using SqlTables small = new(tables.Bucket, options => options with { MemoryBytes = 64 << 20 });
-        Assert.Contains("more than 64 MiB", (await Assert.ThrowsAsync<TableException>(() => small.AskAsync(sql))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "more than 64 MiB", (await Assert.ThrowsAsync<TableException>(() => small.AskAsync(sql))).Message, StringComparison.Ordinal);
         Assert.Equal("{'n':1}", await small.AskAsync("select 1 n"));
     }
 
@@ -90,7 +95,8 @@ public sealed class SafetyTests(SqlTables tables) : IClassFixture<SqlTables>
         {
             await own.WriteAsync("survives", "a - {'n':1}");
             Assert.Equal("{'n':1}", await own.AskAsync("select n from survives"));
-            string process = Directory.GetDirectories("/proc").Single(path => Read($"{path}/cmdline").Contains(folder.Name, StringComparison.Ordinal));
+            string process =
+                Directory.GetDirectories("/proc").Single(path => Read($"{path}/cmdline").Contains(folder.Name, StringComparison.Ordinal));
             Assert.DoesNotContain("\0PATH=", "\0" + Read($"{process}/environ"), StringComparison.Ordinal);
             Assert.Contains("NoNewPrivs:\t1\nSeccomp:\t2", Read($"{process}/status"), StringComparison.Ordinal);
             using Process worker = Process.GetProcessById(int.Parse(Path.GetFileName(process), CultureInfo.InvariantCulture));

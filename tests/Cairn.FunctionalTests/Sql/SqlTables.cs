@@ -45,7 +45,8 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
     public Task<WriteReceipt> WriteAsync(string table, params string[] rows) => Service.Writes.WriteAsync(
         table,
         [.. rows.Select(row => row.Split(' ', 3)).Select(parts => new RowInput(
-            parts[0], TimeText.TryParse(parts[1], out DateTimeOffset time) ? time : null, Encoding.UTF8.GetBytes(parts[2].Replace('\'', '"'))))],
+            parts[0], TimeText.TryParse(parts[1], out DateTimeOffset time) ? time : null,
+                Encoding.UTF8.GetBytes(parts[2].Replace('\'', '"'))))],
         null,
         default);
 

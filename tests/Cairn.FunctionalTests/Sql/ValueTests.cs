@@ -67,13 +67,16 @@ public sealed class ValueTests(SqlTables tables) : IClassFixture<SqlTables>
         await tables.Service.Definitions.CreateAsync("changing", new(), [new("a", "int"), new("b", "string")], false, default);
         await tables.WriteAsync("changing", "one 2024-01-01 {'a':1,'b':'old'}");
         await tables.Service.Definitions.AlterAsync(
-            "changing", [new("widen", "a", "long"), new("drop", "b"), new("rename", "a", NewName: "b"), new("add", "a", "string")], default);
+            "changing", [new("widen", "a", "long"), new("drop", "b"), new("rename", "a", NewName: "b"), new("add", "a", "string")],
+                default);
         await tables.WriteAsync("changing", "two 2024-01-01 {'b':5000000000,'a':'new'}");
-        await tables.AssertBeforeAndAfterFoldAsync("changing", "select b, a from changing order by b", "{'b':1,'a':null} {'b':5000000000,'a':'new'}");
+        await tables.AssertBeforeAndAfterFoldAsync(
+            "changing", "select b, a from changing order by b", "{'b':1,'a':null} {'b':5000000000,'a':'new'}");
         SnapshotDescription first = (await tables.Service.Definitions.DescribeAsync("changing", default)).Snapshots[0];
         Assert.Equal(
             "{'a':1,'b':'old','now':2}",
-            await tables.AskAsync($"select changing.a, b, (select count(*) from changing) as now from changing at (version => {first.Id})"));
+            await tables.AskAsync(
+                $"select changing.a, b, (select count(*) from changing) as now from changing at (version => {first.Id})"));
         Assert.Equal("{'b':'old'}", await tables.AskAsync($"select b from changing at (timestamp => '{first.Time:O}')"));
     }
 
@@ -85,7 +88,8 @@ public sealed class ValueTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Equal(
             "{'id':'b','said':''; --','none':null,'half':0.5}",
             await tables.AskAsync(
-                "select id, $3 as said, $4 as none, $5 as half from asked where timestamp >= $1 and n = $2;", "2024-01-02", 2, "'; --", null, 0.5));
+                "select id, $3 as said, $4 as none, $5 as half from asked where timestamp >= $1 and n = $2;", "2024-01-02", 2, "'; --",
+                    null, 0.5));
         await Assert.ThrowsAsync<TableException>(() => tables.AskAsync("select $1, $2", 1));
     }
 

@@ -48,7 +48,8 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
 
     private static string IdOf(JsonNode row) => (string)row["id"]!;
 
-    private static byte[] Encode(IEnumerable<JsonNode> rows) => Encoding.UTF8.GetBytes(string.Concat(rows.Select(r => r.ToJsonString() + "\n")));
+    private static byte[] Encode(IEnumerable<JsonNode> rows) =>
+        Encoding.UTF8.GetBytes(string.Concat(rows.Select(r => r.ToJsonString() + "\n")));
 
     private async Task<IEnumerable<(DataFile? File, int Position, JsonNode Values)>> SelectAsync(QueryJob job) =>
         (await ReadAsync(job.Scans[0])).Where(row => job.Parameters is not [var id] || id.GetString() == IdOf(row.Values));
@@ -60,7 +61,8 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
             scan.Files, async file => (file, await Task.WhenAll(file.Deletes.Prepend(file.File).Select(ReadAsync)))))
         {
             HashSet<int> deleted = [.. read.Skip(1).SelectMany(deletes => deletes).Select(position => (int)position)];
-            rows.AddRange(read[0].Index().Where(row => !deleted.Contains(row.Index)).Select(row => ((DataFile?)file.File, row.Index, row.Item)));
+            rows.AddRange(
+                read[0].Index().Where(row => !deleted.Contains(row.Index)).Select(row => ((DataFile?)file.File, row.Index, row.Item)));
         }
 
         foreach (LogObject item in scan.Log.OrderBy(item => item.Written))
@@ -78,7 +80,8 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
 
     private async Task<JsonNode[]> ReadAsync(DataFile file) =>
     [
-        .. Encoding.UTF8.GetString((await store.ReadAsync(file.Key, CancellationToken.None) ?? throw new FileGoneException(file.Key)).Content)
+        .. Encoding.UTF8.GetString(
+            (await store.ReadAsync(file.Key, CancellationToken.None) ?? throw new FileGoneException(file.Key)).Content)
             .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!),
     ];
 

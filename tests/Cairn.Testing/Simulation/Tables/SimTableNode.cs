@@ -52,7 +52,8 @@ internal sealed class SimTableNode
     private (SimProcess, TableService) Start()
     {
         SimProcess process = new(_world, $"{_options.NodeId} start {++_starts}");
-        TableService service = new(new(_store, new ModelEngine(_store, process.Entropy), _options, process.Time, process.Entropy, process.Work));
+        TableService service =
+            new(new(_store, new ModelEngine(_store, process.Entropy), _options, process.Time, process.Entropy, process.Work));
         service.Events.Failed += (step, failure) =>
         {
             if (failure is not (TableException { Error: TableError.Unavailable or TableError.Busy or TableError.NotFound } or FileGoneException))

@@ -48,7 +48,8 @@ internal sealed class TablesRun
 
     public static void Run(World world, TableMutation mutation) => world.Run(() => new TablesRun(world, mutation).RunAsync());
 
-    private static RowInput Row(string id, int value) => new(id, null, Encoding.UTF8.GetBytes($"{{\"value\":{value},\"c{id.Length}\":true}}"));
+    private static RowInput Row(string id, int value) =>
+        new(id, null, Encoding.UTF8.GetBytes($"{{\"value\":{value},\"c{id.Length}\":true}}"));
 
     /// <returns>Whether the call was acknowledged.</returns>
     private static async Task<bool> AttemptAsync(Func<Task> call)
@@ -68,7 +69,8 @@ internal sealed class TablesRun
     private async Task RunAsync()
     {
         TableSettings settings = new() { HasUniqueIds = _hasUniqueIds };
-        bool[] made = await Task.WhenAll(_nodes.Select(node => node.RunAsync(t => t.Definitions.CreateAsync("t", settings, [], true, default))));
+        bool[] made =
+            await Task.WhenAll(_nodes.Select(node => node.RunAsync(t => t.Definitions.CreateAsync("t", settings, [], true, default))));
         Require(made.Count(isNew => isNew) == 1, "Not exactly one node has made the table.");
         _store.FaultRate = _random.Pick([0, 0.002, 0.02]);
         await Task.WhenAll(
@@ -133,7 +135,8 @@ internal sealed class TablesRun
             ProducerBatch batch = new("producer", ++sequence);
             for (bool isDone = false; !isDone || _random.Chance(0.2);)
             {
-                isDone |= await AttemptAsync(() => AnyNode.RunAsync(t => t.Writes.WriteAsync("t", [.. ids.Select(id => Row(id, 1))], batch, default)));
+                isDone |= await AttemptAsync(
+                    () => AnyNode.RunAsync(t => t.Writes.WriteAsync("t", [.. ids.Select(id => Row(id, 1))], batch, default)));
                 Require(_world.Now < Duration * 10, "The producer's batch is never taken.");
             }
 
@@ -155,7 +158,8 @@ internal sealed class TablesRun
         {
             _ledger.Try(id, state);
             bool isWrite = _hasUniqueIds && _random.Chance(0.7);
-            if (!await AttemptAsync(() => AnyNode.RunAsync(tables => state == RowLedger.Deleted ? tables.Changes.DeleteAsync("t", [id], default)
+            if (!await AttemptAsync(
+                () => AnyNode.RunAsync(tables => state == RowLedger.Deleted ? tables.Changes.DeleteAsync("t", [id], default)
                 : isWrite ? tables.Writes.WriteAsync("t", [Row(id, state)], null, default)
                 : tables.Changes.UpdateAsync("t", Row(id, state), isPartial: true, default))))
             {
