@@ -22,22 +22,16 @@ export class Xml {
   }
 
   all(name: string): Xml[] {
-    return this.children().filter(child => child.name === name);
+    return [...this.element.children].filter(child => child.localName === name).map(child => new Xml(child));
   }
 
   /** All children, whatever they are called, in their order. */
   children(): Xml[] {
-    // Walking the siblings spares a live collection for each element, of which a listing has thousands.
-    const all: Xml[] = [];
-    for (let child = this.element.firstElementChild; child !== null; child = child.nextElementSibling) all.push(new Xml(child));
-    return all;
+    return [...this.element.children].map(child => new Xml(child));
   }
 
   first(name: string): Xml | null {
-    for (let child = this.element.firstElementChild; child !== null; child = child.nextElementSibling) {
-      if (child.localName === name) return new Xml(child);
-    }
-
+    for (const child of this.element.children) if (child.localName === name) return new Xml(child);
     return null;
   }
 

@@ -55,9 +55,10 @@ export function nodeStanding(node: Node): Standing {
   return { state: worst.state, words: worst.state === 'bad' ? `${which} ${verb}` : `look at ${which}` };
 }
 
-/** The drive's place in its node, from 1, as people count bays. */
+/** The drive's place in its node, from 1, as people count bays. A silent node tells no paths, so a number could name the wrong one. */
 export function driveName(node: Node, drive: Drive): string {
-  return `Drive ${node.drives.indexOf(drive) + 1} of ${node.name}`;
+  const isPlaced = drive.path !== undefined || !isAway(node);
+  return `Drive ${isPlaced ? node.drives.indexOf(drive) + 1 : drive.id.slice(0, 8)} of ${node.name}`;
 }
 
 export function findDrive(cluster: Cluster | undefined, id: string | null): { node: Node; drive: Drive } | null {

@@ -24,7 +24,7 @@ export function GoingOn({ items }: { items: Going[] }) {
         <li>
           <span className={css.title}>
             <Mark state="ok" />
-            Nothing is left to heal or to move
+            Nothing is being healed or moved
           </span>
         </li>
       )}
