@@ -24,6 +24,9 @@ internal static class AuditedParameters
 
         // What is asked of the nodes. Not "value": somebody may try to set a secret.
         "action", "dry-run", "node",
+
+        // Tables; never their rows.
+        "sql", "table", "table_name", "cascade", "backup_file", "overwrite", "dry_run",
     }.ToFrozenSet(StringComparer.Ordinal);
 
     public static void Write(Utf8JsonWriter json, S3Call call, ReadOnlyMemory<byte> document)
