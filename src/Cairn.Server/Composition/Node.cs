@@ -107,16 +107,13 @@ internal sealed class Node : IAsyncDisposable
             StoreFormation formation = await StoreFormation.RunAsync( // (3)
                 PartsOf(model, own, drives, environment, logs) with { MasterKeys = masterKeys }, stop);
             await OwnDriveOpening.RememberAsync(drives, memory, logger); // (4)
-            ObjectStore store = formation.Store;
-            DriveLog driveLog = new(logger, drives.Bays);
+            (ObjectStore store, DriveLog driveLog) = (formation.Store, new(logger, drives.Bays));
             driveLog.Follow(store);
             store.Events.Start(model.Webhooks, NotificationDocument.Find);
             masterKeys.Follow(store.Documents);
-            await StartAsync(new MasterKeyWatch(
-                new MasterKeyFile(model), masterKeys, new MasterKeyRotation(store, environment.Time), formation.Jobs, environment, logger),
-                store,
-                () => ClockDeviationOf(own, formation),
-                stop);
+            MasterKeyWatch watch = new(
+                new MasterKeyFile(model), masterKeys, new MasterKeyRotation(store, environment.Time), formation.Jobs, environment, logger);
+            await StartAsync(watch, store, () => ClockDeviationOf(own, formation), stop);
 
             IdentityStore identities = new(
                 store.Documents, environment, new StoreKeyring(root.Password, model.OldRootPassword, environment), root.User);
@@ -131,10 +128,7 @@ internal sealed class Node : IAsyncDisposable
                 Store = store,
                 Credentials = credentials,
                 Cluster = SourcesOf(model, own, formation),
-                Ldap = model.Ldap is null ? null : new LdapSignIn(
-                    model.Ldap,
-                    environment.Time,
-                    (text, isProblem) => Log.Identities(logger, isProblem ? LogLevel.Error : LogLevel.Information, text)),
+                Ldap = LdapOf(model, environment.Time, logger),
                 Audit = audit,
                 Tables = tables?.Routes,
                 OpenId = model.OpenId,
@@ -226,6 +220,10 @@ internal sealed class Node : IAsyncDisposable
             return MasterKeyWatch.Period;
         });
     }
+
+    private static LdapSignIn? LdapOf(ServerModel model, TimeProvider time, ILogger logger) => model.Ldap is null
+        ? null
+        : new(model.Ldap, time, (text, isProblem) => Log.Identities(logger, isProblem ? LogLevel.Error : LogLevel.Information, text));
 
     private static TableHost? TablesOf(
         ServerModel model, RootCredential root, ClientAddresses addresses, TopologyNode own,

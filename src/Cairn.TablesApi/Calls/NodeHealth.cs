@@ -10,13 +10,17 @@ internal sealed class NodeHealth(TableService service)
 {
     private static readonly TimeSpan Reuse = TimeSpan.FromSeconds(1);
 
-    /// <summary>Less than the two seconds that HAProxy gives a check.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.5);
+    /// <summary>Then a check gets the last verdict: HAProxy waits two seconds, and a busy store must not take all nodes out.</summary>
+    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(0.5);
+
+    /// <summary>A store that is silent for this long counts as unreachable.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
 
     private readonly Lock _lock = new();
     private volatile bool _isStarted;
     private volatile bool _isLeaving;
-    private Task<bool>? _look;
+    private volatile bool _isReachable = true;
+    private Task? _look;
     private long _lookedAt;
 
     public bool IsLeaving => _isLeaving;
@@ -43,18 +47,19 @@ internal sealed class NodeHealth(TableService service)
             return _isLeaving ? "leaving" : "starting";
         }
 
-        Task<bool> look;
+        Task look;
         lock (_lock)
         {
             if (_look is null || (_look.IsCompleted && TimeProvider.System.GetElapsedTime(_lookedAt) > Reuse))
             {
-                (_lookedAt, _look) = (TimeProvider.System.GetTimestamp(), TryAsync(service.PingAsync));
+                (_lookedAt, _look) = (TimeProvider.System.GetTimestamp(), LookAsync());
             }
 
             look = _look;
         }
 
-        return await look ? null : "unreachable";
+        await (look.IsCompleted ? look : Task.WhenAny(look, Task.Delay(AnswerTime)));
+        return _isReachable ? null : "unreachable";
     }
 
     /// <returns>Null if the store does not answer.</returns>
@@ -65,6 +70,8 @@ internal sealed class NodeHealth(TableService service)
             ? (nodes.Count, nodes.Count(node => node.IsRunning))
             : null;
     }
+
+    private async Task LookAsync() => _isReachable = await TryAsync(service.PingAsync);
 
     private static async Task<bool> TryAsync(Func<CancellationToken, Task> call)
     {

@@ -198,7 +198,7 @@ internal static class ServiceSettings
     public static readonly ServiceSetting Leave = new(
         "LEAVE_SECONDS", "seconds", "After SIGTERM the node reports itself unhealthy and serves on for this long.", "0 to 86400")
     {
-        Default = "8", IsOfProcess = true,
+        Default = "9", IsOfProcess = true,
     };
 
     public static readonly ServiceSetting LogFormat = new("LOG_FORMAT", "plain|json", "The form of the log.", "plain, json")

@@ -29,6 +29,8 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
     /// <summary>Where this caller's engine reaches the store by S3.</summary>
     public Uri? StoreAddress { get; init; }
 
+    public BodyBudget? Budget { get; init; }
+
     public CancellationToken Cancellation => Http.RequestAborted;
 
     public string? Query(string name) => Http.Request.Query[name];
@@ -57,7 +59,9 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
             filled += count;
             if (filled == bytes.Length)
             {
-                Array.Resize(ref bytes, (int)Math.Min(4L * filled, (filled <= announced ? announced : limit) + 1));
+                int size = (int)Math.Min(4L * filled, (filled <= announced ? announced : limit) + 1);
+                Budget?.Take(Http.Response, size - filled);
+                Array.Resize(ref bytes, size);
             }
         }
 

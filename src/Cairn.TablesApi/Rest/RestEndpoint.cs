@@ -15,6 +15,8 @@ namespace Cairn.TablesApi.Rest;
 /// </remarks>
 internal sealed class RestEndpoint(TableCalls tables)
 {
+    private readonly BodyBudget _bodies = new();
+
     /// <summary>Finds the right that a request of a store's user needs; null if there is no such route for users.</summary>
     public static TableRight? FindRight(string method, string path, bool isCatalog) =>
         Find(isCatalog ? RouteTable.Catalog : RouteTable.Rows, method, path).Route is { } route
@@ -85,7 +87,7 @@ internal sealed class RestEndpoint(TableCalls tables)
             tables.Health.DemandStarted(route.Operation);
             await route.Handler(new RestCall(context, tables, caller, values)
             {
-                Record = user?.Record, StoreAddress = user?.StoreAddress ?? tables.StoreAddress,
+                Budget = _bodies, Record = user?.Record, StoreAddress = user?.StoreAddress ?? tables.StoreAddress,
             });
         }
         catch (Exception failure) when (context.RequestAborted.IsCancellationRequested || failure is ConnectionResetException)

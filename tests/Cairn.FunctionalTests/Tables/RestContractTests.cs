@@ -78,6 +78,17 @@ public sealed class RestContractTests(S3Server server)
     }
 
     [Fact]
+    public async Task Large_bodies_give_their_memory_back()
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        string padded = "{}" + new string(' ', 15 << 20);
+        for (int time = 0; time < 10; time++)
+        {
+            await node.ExpectAsync(400, "POST /v1/data", padded);
+        }
+    }
+
+    [Fact]
     public async Task A_batch_names_bad_records_and_a_producer_writes_it_once()
     {
         await using TestTables node = await TestTables.StartAsync(server);

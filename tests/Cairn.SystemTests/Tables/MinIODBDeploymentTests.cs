@@ -31,6 +31,10 @@ public sealed class MinIODBDeploymentTests : IDisposable
         Array.ForEach([1, 2, 3], nodes.StartNode);
         await store.StartAsync();
         await Eventually.HoldsAsync(() => nodes.Log.Split(": Ready").Length == 4);
+
+        // HAProxy takes a server out for one slow first check, and the first answer of a process is its slowest.
+        await Task.WhenAll(
+            Enumerable.Range(1, 3).Select(node => _http.GetStringAsync($"http://{nodes.AddressOf(node, "8081")}/v1/health", Cancellation)));
         nodes.StartBalancer();
         _balancer = $"http://{nodes.AddressOf(0, "8081")}/api/v1/";
         await Eventually.HoldsAsync(async () => await TryAsync("tables", """{"table_name": "t", "if_not_exists": true}""") is not null);

@@ -86,7 +86,7 @@ public sealed class TableOptionsTests : IDisposable
     [InlineData("", "server: {tls_enable: true}", "server.tls_enabled")]
     [InlineData("", "server: {tls_cert_file: /not/there.pem}", "/not/there.pem")]
     [InlineData("", "server:\n  api_keys: [\"hush", "not valid YAML")]
-    [InlineData("", "server:\n\tapi_keys: hush", "line 2")]
+    [InlineData("", "server:\n\tapi_keys: hush", "a tab")]
     [InlineData("", "auth: {api_key_pairs: [{key: a, secret: hush-hush, role: boss}]}", "role")]
     public void Mistakes_are_named_and_secrets_are_not(string variables, string? yaml, string cause)
     {
