@@ -17,5 +17,11 @@ public static class TaskLimit
         {
             return false;
         }
+        catch (TimeoutException)
+        {
+            // The task ended just after the limit, or the exception is its own. Either way its outcome counts.
+            await task;
+            return true;
+        }
     }
 }
