@@ -23,6 +23,9 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     private const int Writers = 2;
     private const int ChangeTimeouts = 10;
 
+    // The size of a fold is chosen for this much memory. With less, a log could never be folded.
+    private const long LeastWriterBytes = 1L << 30;
+
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromMinutes(30);
 
     private readonly SqlEngineOptions _options;
@@ -38,7 +41,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         _folder = new ScratchFolder(options.Folder ?? Path.GetTempPath());
         _cache = new FileCache(_folder, store, options.CacheBytes);
         _readers = new WorkerPool(options, _folder, options.Workers);
-        _writers = new WorkerPool(options, _folder, Writers);
+        _writers = new WorkerPool(options with { MemoryBytes = Math.Max(options.MemoryBytes, LeastWriterBytes) }, _folder, Writers);
     }
 
     public Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken) => OnLocalFilesAsync(() =>
@@ -75,7 +78,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
 
     public Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
-        using FileLease files = await _cache.LeaseAsync(job.Query.Scans, null, cancellationToken);
+        using FileLease files = await _cache.LeaseAsync(job.Query.Scans, job.Query.Statement.Columns, cancellationToken);
         return await _readers.RunAsync(
             _options.QueryTimeout * ChangeTimeouts,
             (worker, stop) => new FileWriter(worker, _cache, _store, job.Target).ChangeAsync(job, files, stop),
@@ -84,13 +87,16 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
 
     public async Task<QueryOutput> ReadParquetAsync(Stream file, CancellationToken cancellationToken)
     {
-        await using FileStream copy = await OnLocalFilesAsync(() => Task.FromResult(new FileStream(
-            _folder.NewCachePath(), FileMode.CreateNew, FileAccess.Write, FileShare.Read, 0, FileOptions.DeleteOnClose)));
+        await using FileStream copy = await OpenTemporaryAsync();
         await file.CopyToAsync(copy, cancellationToken);
         WorkerRequest request = new(WorkerAction.Query, $"SELECT * FROM {ScanSql.Read([copy.Name])}");
         return await OnLocalFilesAsync(() =>
             _readers.RunAsync(WriteTimeout, (worker, stop) => worker.ReadResultAsync(request, stop), cancellationToken));
     }
+
+    /// <summary>A new file in the engine's folder, without a buffer. It is deleted when it is closed.</summary>
+    public Task<FileStream> OpenTemporaryAsync() => OnLocalFilesAsync(() => Task.FromResult(new FileStream(
+        _folder.NewCachePath(), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Read, 0, FileOptions.DeleteOnClose)));
 
     public async ValueTask DisposeAsync()
     {

@@ -11,6 +11,12 @@ public static class TableLimits
     /// <summary>Escaping can make a row six times as long, and the worker reads lines of up to 16 MiB.</summary>
     public const int RowBytes = 2 << 20;
 
+    /// <summary>Rows times columns that a worker writes in one job. Its memory goes by cells, however empty they are.</summary>
+    public const long JobCells = (long)BatchRows * Columns;
+
+    /// <summary>Each day is a file of its own.</summary>
+    public const int JobDays = 2 * BatchRows;
+
     public const int StatementLength = 100_000;
 
     /// <summary>Every query reads the whole log, so writers are refused when folding cannot keep up.</summary>

@@ -48,7 +48,7 @@ public sealed class TableService : IAsyncDisposable
         Queries = new TableQueries(_core, planner, Changes);
         Backups = new TableBackups(_core, _folder);
         Restores = new TableRestores(_core, _folder, Backups);
-        Iceberg = new IcebergCatalog(_core);
+        Iceberg = new IcebergCatalog(_core, _folder);
         _maintenance = new TableMaintenance(_core, _nodes, Backups);
     }
 
@@ -78,9 +78,9 @@ public sealed class TableService : IAsyncDisposable
         TableOptions options = _core.Parts.Options;
         Repeat("Announcing this node", NodeRegistry.Interval, _nodes.AnnounceAsync);
         Repeat("Listing the log", TimeSpan.Zero, _watch.StepAsync);
-        Repeat("Maintenance", options.MaintenanceInterval, stop => _nodes.IsInUse ? _maintenance.RunAsync(stop) : Task.CompletedTask);
+        Repeat("Maintenance", options.MaintenanceInterval, stop => _nodes.MayMaintain() ? _maintenance.RunAsync(stop) : Task.CompletedTask);
         Repeat("The backup", options.BackupInterval < BackupPause ? options.BackupInterval.Value : BackupPause, stop =>
-            _nodes.IsInUse && _nodes.Owns(StoreKeys.Backups) ? Backups.KeepAsync(stop) : Task.CompletedTask);
+            _nodes.Owns(StoreKeys.Backups) && _nodes.MayMaintain() ? Backups.KeepAsync(stop) : Task.CompletedTask);
     }
 
     /// <summary>Tests that a foreign store honours conditions: Invalid if it does not.</summary>

@@ -1,5 +1,4 @@
 using Cairn.Tables;
-using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
@@ -58,7 +57,7 @@ public sealed class TableScenarioTests
 
         await _world.DelayAsync(TimeSpan.FromHours(1));
         Assert.Equal(11, CountFiles());
-        node.Process.Time.Skew = TimeSpan.FromDays(8);
+        _world.Root.Time.Skew = node.Process.Time.Skew = TimeSpan.FromDays(8);
         await _world.DelayAsync(TimeSpan.FromHours(7));
         Assert.Equal(11, CountFiles());
         await _world.DelayAsync(TimeSpan.FromHours(7));
@@ -79,6 +78,11 @@ public sealed class TableScenarioTests
         await WriteAsync(node, "kept", TimeSpan.FromDays(2.9));
         await _world.DelayAsync(TimeSpan.FromMinutes(12));
         Assert.Equal("kept", Assert.Single(await node.ReadAllAsync()).Id);
+
+        // A clock that is far ahead of the store's drops nothing.
+        node.Process.Time.Skew = TimeSpan.FromDays(365);
+        await _world.DelayAsync(TimeSpan.FromMinutes(12));
+        Assert.Single(await node.ReadAllAsync());
     });
 
     [Fact]
@@ -91,7 +95,7 @@ public sealed class TableScenarioTests
         Assert.Equal("after", Assert.Single(await dropper.ReadAllAsync()).Id);
 
         Assert.Equal(2, _bucket.Keys(StoreKeys.Roots).Length);
-        writer.Process.Time.Skew = dropper.Process.Time.Skew = TimeSpan.FromDays(31);
+        _world.Root.Time.Skew = writer.Process.Time.Skew = dropper.Process.Time.Skew = TimeSpan.FromDays(31);
         await _world.DelayAsync(TimeSpan.FromMinutes(12));
         Assert.Single(_bucket.Keys(StoreKeys.Roots));
         Assert.Single(_bucket.Keys(StoreKeys.Tables).DistinctBy(key => key.Split('/')[1]));
@@ -105,7 +109,7 @@ public sealed class TableScenarioTests
         await node.RunAsync(tables => tables.FoldAsync("t", default));
         await WriteAsync(node, "logged");
         await _bucket.LoseCatalogAsync();
-        node.Process.Time.Skew = TimeSpan.FromDays(40);
+        _world.Root.Time.Skew = node.Process.Time.Skew = TimeSpan.FromDays(40);
         await _world.DelayAsync(TimeSpan.FromHours(1));
         await node.RunAsync(tables => tables.Restores.RestoreAsync(new(), default));
         Assert.Equal(["folded", "logged"], (await node.ReadAllAsync()).Select(row => row.Id));

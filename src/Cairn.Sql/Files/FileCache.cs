@@ -1,4 +1,5 @@
 using Cairn.Sql.Parquet;
+using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
@@ -14,6 +15,9 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
 
     // Bounds the number of files, too, whose footers are in memory.
     private const long LeastBytes = 256 << 10;
+
+    // Compaction needs this much, however small the cache is.
+    private const long LeastLeaseBytes = 1L << 30;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, CachedFile> _files = [];
@@ -38,10 +42,19 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
                     scan.Files.SelectMany(rows => rows.Deletes).Select(file => (lease.Take(file), (IReadOnlyList<Column>?)null)));
             }
 
+            long leased = 0;
             await Parallel.ForEachAsync(
-                needs,
+                needs.Distinct(),
                 new ParallelOptions { MaxDegreeOfParallelism = FetchesAtOnce, CancellationToken = cancellationToken },
-                async (need, stop) => await need.File.FetchAsync(store, need.Columns, stop));
+                async (need, stop) =>
+                {
+                    await need.File.FetchAsync(store, need.Columns, stop);
+                    if (Interlocked.Add(ref leased, need.File.LocalBytes) > Math.Max(capacityBytes, LeastLeaseBytes))
+                    {
+                        throw new TableException(TableError.Stopped, $"The statement reads more than the {capacityBytes >> 20} MiB of "
+                            + "this node's cache. Name fewer columns or days, or raise the size of the cache.");
+                    }
+                });
             return lease;
         }
         catch

@@ -1,9 +1,11 @@
 using System.Globalization;
 using System.Text;
+using Cairn.Primitives;
 using Cairn.Sql.Files;
 using Cairn.Sql.Parquet;
 using Cairn.Sql.Worker;
 using Cairn.Sql.Workers;
+using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
@@ -17,6 +19,11 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     private const string Rows = $"{WorkerProgram.OwnSchema}.rows";
     private const string Hits = $"{WorkerProgram.OwnSchema}.hits";
     private const long MicrosecondsPerDay = 86_400_000_000;
+
+    // A row group is held in memory until it is full, so wide tables get shorter ones.
+    private const int GroupRows = 122_880;
+    private const int GroupCells = 4_000_000;
+    private const int VectorRows = 2_048;
 
     private static readonly Column[] DeleteColumns =
         [new(DataFile.PathFieldId, "file_path", "string"), new(DataFile.PathFieldId - 1, "pos", "long")];
@@ -85,6 +92,11 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             $"SELECT DISTINCT (({Time} - ({Time} % {MicrosecondsPerDay} + {MicrosecondsPerDay}) % {MicrosecondsPerDay}) "
             + $"// {MicrosecondsPerDay})::VARCHAR FROM {rows}",
             cancellationToken);
+        if (days.Count > TableLimits.JobDays)
+        {
+            throw TableException.Invalid($"The rows lie on {days.Count} different days, and each day is a file. Check the timestamps.");
+        }
+
         foreach (int day in days.Select(text => int.Parse(text, CultureInfo.InvariantCulture)))
         {
             string where = days.Count == 1 ? "" : $"WHERE \"timestamp\" >= make_timestamptz({day * MicrosecondsPerDay}) "
@@ -113,9 +125,9 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         string select, IReadOnlyList<Column> columns, int? day, string? deletesOf, CancellationToken cancellationToken)
     {
         string ids = SqlText.List(columns.Select(column => $"{SqlText.Name(column.Name)}: {column.Id}"));
-        await worker.RunAsync(
-            $"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} (FORMAT parquet, COMPRESSION zstd, FIELD_IDS {{{ids}}})",
-            cancellationToken);
+        int groupRows = Math.Clamp(GroupCells / columns.Count / VectorRows * VectorRows, VectorRows, GroupRows);
+        string format = $"FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}";
+        await worker.RunAsync($"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} ({format})", cancellationToken);
         await using FileStream local = File.OpenRead(worker.OutputPath);
         ThriftStruct fields = ParquetFooter.ReadFields(local.SafeFileHandle, local.Length);
         ParquetFooter footer = ParquetFooter.From(fields, local.Length);

@@ -13,10 +13,8 @@ namespace Cairn.Sql.Scans;
 /// </remarks>
 internal static class ScanSql
 {
-    /// <summary>The place of a row's file in the scan. No user's column has a point in its name.</summary>
-    public const string File = "\"cairn.file\"";
-
-    public const string Position = "\"cairn.position\"";
+    public const string File = ChangeJob.FileColumn;
+    public const string Position = ChangeJob.PositionColumn;
 
     public static string Read(IEnumerable<string> paths) =>
         $"read_parquet([{SqlText.List(paths.Select(SqlText.Text))}], hive_partitioning = false)";

@@ -22,7 +22,7 @@ public sealed class TableBackups
         {
             try
             {
-                TableState state = await _folder.FoldAllAsync(table.Name, cancellationToken);
+                TableState state = await FoldAsync(table, cancellationToken);
                 state = await _core.Roots.EditAsync(
                     state.Id,
                     newest => newest.Metadata.Current is { } current
@@ -34,6 +34,7 @@ public sealed class TableBackups
                     state.Name.ToString(),
                     state.Root.Metadata,
                     state.Metadata.Refs.TryGetValue(BackupName.TagOf(name), out long snapshot) ? snapshot : null,
+                    state.Metadata.SchemaId,
                     state.Metadata.Properties.GetValueOrDefault(TableProperties.Settings)));
             }
             catch (TableException failure) when (failure.Error == TableError.NotFound)
@@ -61,7 +62,7 @@ public sealed class TableBackups
     {
         List<BackupDescription> all = await ListFilesAsync(cancellationToken);
         DateTimeOffset now = _core.Time.GetUtcNow();
-        if (_core.Parts.Options.BackupInterval is { } interval && (all.Count == 0 || now - all[0].Time >= interval))
+        if (_core.Parts.Options.BackupInterval is { } interval && !all.Any(backup => (now - backup.Time).Duration() < interval))
         {
             _core.Events.OnNoted($"Made the backup {(await BackUpAsync(cancellationToken)).Name}.");
         }
@@ -81,6 +82,20 @@ public sealed class TableBackups
             ? (found.Name, BackupFile.Decode(stored.Content, found.Name))
             : throw new TableException(
                 TableError.NotFound, $"There is no backup {wanted}. GET /api/v1/metadata/backups lists them; from_latest needs none.");
+
+    /// <summary>A log that cannot be folded must not keep the other tables out of the backup. Its rows stay in the log.</summary>
+    private async Task<TableState> FoldAsync(TableState table, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _folder.FoldAllAsync(table.Name, cancellationToken);
+        }
+        catch (TableException failure) when (failure.Error is TableError.Invalid or TableError.Stopped or TableError.Damaged)
+        {
+            _core.Events.OnFailed($"Folding the table {table.Name} for a backup", failure);
+            return table;
+        }
+    }
 
     private async Task<string> FindMakerAsync(string name, CancellationToken cancellationToken)
     {

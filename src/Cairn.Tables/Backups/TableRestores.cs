@@ -184,13 +184,8 @@ public sealed class TableRestores
         await _core.Roots.EditAsync(past.Id, state =>
         {
             MetadataEdit edit = _core.Roots.Edit(state).SetProperty(TableProperties.Settings, past.Settings);
-            if (past.Snapshot is not { } id)
-            {
-                return edit.SetRef(TableMetadata.MainBranch, null);
-            }
-
-            edit["current-schema-id"] = state.Metadata.FindSnapshot(id)?.SchemaId ?? state.Metadata.SchemaId;
-            return edit.SetRef(TableMetadata.MainBranch, id);
+            edit["current-schema-id"] = past.Schema;
+            return past.Snapshot is { } id ? edit.SetRef(TableMetadata.MainBranch, id) : edit.SetRef(TableMetadata.MainBranch, null);
         }, cancellationToken);
     }
 }

@@ -1,5 +1,7 @@
 using System.Text.RegularExpressions;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Changes;
 
@@ -13,6 +15,9 @@ namespace Cairn.Tables.Changes;
 /// <param name="Assigned">The columns that an update sets, in lower case; empty for a delete.</param>
 internal sealed partial record ChangeStatement(TableName Table, string Select, IReadOnlyList<string> Assigned)
 {
+    /// <summary>All that a delete has to select.</summary>
+    public const string Places = $"{ChangeJob.FileColumn}, {ChangeJob.PositionColumn}";
+
     public bool IsUpdate => Assigned.Count > 0;
 
     /// <summary>Null for any other statement.</summary>
@@ -36,11 +41,11 @@ internal sealed partial record ChangeStatement(TableName Table, string Select, I
         }
 
         List<(string Column, string Value)> assignments = isUpdate ? ReadAssignments(words[(set + 1)..end]) : [];
-        string replace = isUpdate ? $" REPLACE ({string.Join(", ", assignments.Select(pair => $"({pair.Value}) AS {pair.Column}"))})" : "";
+        string values = string.Join(", ", assignments.Select(pair => $"({pair.Value}) AS {pair.Column}"));
         TableName table = TableName.Parse(string.Concat(target[..nameLength].Select(Unquote)));
         return new ChangeStatement(
             table,
-            $"SELECT *{replace} FROM {Quote(table)} {string.Join(' ', target[nameLength..])}"
+            $"SELECT {(isUpdate ? $"* REPLACE ({values})" : Places)} FROM {Quote(table)} {string.Join(' ', target[nameLength..])}"
                 + (where < 0 ? "" : $" WHERE ({string.Join(' ', words[(where + 1)..])})"),
             [.. assignments.Select(pair => Unquote(pair.Column).ToLowerInvariant())]);
     }

@@ -23,7 +23,7 @@ internal static class RowMerge
             return update with { Timestamp = time };
         }
 
-        OrderedDictionary<string, string> values = new(StringComparer.OrdinalIgnoreCase);
+        OrderedDictionary<string, string> values = [];
         foreach (JsonProperty value in before.RootElement.EnumerateObject().Where(value => !FixedColumns.IsReserved(value.Name)))
         {
             values[value.Name] = value.Value.GetRawText();

@@ -65,7 +65,7 @@ public sealed class TableChanges
         TableName name = TableName.Parse(table);
         string condition = ids.Count == 1 ? "id = $1" : "id IN (SELECT unnest(from_json($1, '[\"VARCHAR\"]')))";
         return RunAsync(
-            new ChangeStatement(name, $"SELECT * FROM {ChangeStatement.Quote(name)} WHERE {condition}", []),
+            new ChangeStatement(name, $"SELECT {ChangeStatement.Places} FROM {ChangeStatement.Quote(name)} WHERE {condition}", []),
             [JsonSerializer.SerializeToElement(ids.Count == 1 ? ids[0] : JsonText.EncodeText(ids))],
             cancellationToken);
     }

@@ -13,7 +13,6 @@ namespace Cairn.Tables.Folding;
 /// </remarks>
 internal sealed class Folder(TableCore core)
 {
-    private const long FoldBytes = 128 << 20;
     private const int Rounds = 100;
 
     // A lane is forgotten when it has had no object for this long. A put that was delayed even longer would double its rows.
@@ -96,7 +95,6 @@ internal sealed class Folder(TableCore core)
             new WriteJob(new TableScan(state.Id, state.Metadata.Columns, [], rows, state.Settings.HasUniqueIds), state.Target, replaced),
             cancellationToken);
 
-    /// <summary>The oldest objects of the log, up to the size of one fold, and of each lane an unbroken run.</summary>
     private async Task<(TableView View, List<(LogEntry Entry, LogObject Rows)> Chosen)?> ChooseAsync(
         string id, CancellationToken cancellationToken)
     {
@@ -115,16 +113,7 @@ internal sealed class Folder(TableCore core)
             return null;
         }
 
-        Dictionary<string, long> reached = [];
-        var ordered = view.Unfolded.Zip(await core.Log.LoadAsync(view.Unfolded, cancellationToken))
-            .Select(pair =>
-                (pair, Time: reached[pair.First.Lane] = Math.Max(pair.Second.Written, reached.GetValueOrDefault(pair.First.Lane))))
-            .OrderBy(item => item.Time);
-        long size = 0;
-        return (view, [.. ordered
-            .TakeWhile(item =>
-                item.Time <= cut && (size += item.pair.Second.Header.SizeBytes) - item.pair.Second.Header.SizeBytes < FoldBytes)
-            .Select(item => item.pair)]);
+        return (view, FoldPlan.Choose(view, await core.Log.LoadAsync(view.Unfolded, cancellationToken), cut));
     }
 
     /// <returns>Null: another fold has taken some of these objects.</returns>

@@ -54,6 +54,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
             }
 
             log.NewRows += batch.Rows;
+            log.SizeBytes += batch.Lines.Length;
             if (wasIdle || (log.NewRows > batch.Rows && log.NewRows >= RowsOf(table)))
             {
                 _wake.TrySetResult();
@@ -131,8 +132,9 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
             : core.Parts.Options.FoldInterval;
         if (isOwner && state.Dropped is null)
         {
-            log.Rows = (await core.Log.LoadAsync(new TableView(state, listed).Unfolded, cancellationToken))
-                .Sum(item => (long)item.Header.Rows);
+            // The listing has only the compressed sizes.
+            List<LogObject> objects = await core.Log.LoadAsync(new TableView(state, listed).Unfolded, cancellationToken);
+            (log.Rows, log.SizeBytes) = (objects.Sum(item => (long)item.Header.Rows), objects.Sum(item => (long)item.Header.SizeBytes));
         }
 
         // The pause between two rounds counts towards the interval.

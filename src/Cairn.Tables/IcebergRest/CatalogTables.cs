@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Folding;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
@@ -8,7 +9,7 @@ using Cairn.Tables.Storage;
 namespace Cairn.Tables.IcebergRest;
 
 /// <summary>The catalog's operations on tables. A commit is refused unless Cairn can read its result.</summary>
-internal sealed class CatalogTables(TableCore core, CatalogNamespaces namespaces)
+internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamespaces namespaces)
 {
     public async Task<CatalogAnswer> ListAsync(string space, CancellationToken cancellationToken)
     {
@@ -55,7 +56,10 @@ internal sealed class CatalogTables(TableCore core, CatalogNamespaces namespaces
             return Describe(await CreateAsync(name, id, edit, cancellationToken), request);
         }
 
-        TableState table = await core.Names.ReadAsync(name, cancellationToken);
+        // The log names columns and not their ids, so its rows have to be in files before a name changes.
+        TableState table = body.Items("updates").Any(update => update.Text("action") == "set-current-schema")
+            ? await folder.FoldAllAsync(name, cancellationToken)
+            : await core.Names.ReadAsync(name, cancellationToken);
         return Describe(await core.Roots.CommitAsync(table.Id, ChangeAsync, cancellationToken) ?? table, request);
 
         async Task<MetadataEdit?> ChangeAsync(TableState state)
@@ -84,6 +88,14 @@ internal sealed class CatalogTables(TableCore core, CatalogNamespaces namespaces
         await namespaces.ReadAsync(to.Namespace, cancellationToken);
         return await core.Names.NameAsync(table.Id, to, undoesDrop: false, cancellationToken) ? CatalogAnswer.Empty : throw Exists(to);
     }
+
+    private static IEnumerable<(int Id, string Name)> NestedFields(JsonNode? type, string parent) => type is not JsonObject nested ? [] :
+    [
+        .. nested.Items("fields").SelectMany(field =>
+            NestedFields(field["type"], $"{field["id"]}").Prepend(((int)field.Field("id"), $"{parent}.{field.Text("name")}"))),
+        .. NestedFields(nested["element"], parent), .. NestedFields(nested["key"], $"{parent} key"),
+            .. NestedFields(nested["value"], parent),
+    ];
 
     private static TableException Exists(TableName name) => new(TableError.Exists, $"The table {name} exists.");
 
@@ -121,6 +133,15 @@ internal sealed class CatalogTables(TableCore core, CatalogNamespaces namespaces
         {
             throw TableException.Invalid("Cairn writes to this table. It keeps id, timestamp and its partitioning by day, and its other "
                 + "columns are optional, named in lower case, and of a type that Cairn writes.");
+        }
+
+        // DuckDB matches the fields of a structure by name, and would read old files wrongly.
+        (int Id, string Name)[] nested =
+            [.. after.Schemas.Values.SelectMany(columns => columns).Where(column => column.Type.StartsWith('{'))
+            .SelectMany(column => NestedFields(JsonNode.Parse(column.Type), $"{column.Id}")).Distinct()];
+        if (nested.DistinctBy(field => field.Id).DistinctBy(field => field.Name).Count() < nested.Length)
+        {
+            throw TableException.Invalid("Fields within a structure cannot be renamed, or take the name of a dropped one. Add a new one.");
         }
 
         try

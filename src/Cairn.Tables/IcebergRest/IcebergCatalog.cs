@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Folding;
 
 namespace Cairn.Tables.IcebergRest;
 
@@ -20,10 +21,10 @@ public sealed class IcebergCatalog
     private readonly CatalogNamespaces _namespaces;
     private readonly CatalogTables _tables;
 
-    internal IcebergCatalog(TableCore core)
+    internal IcebergCatalog(TableCore core, Folder folder)
     {
         _namespaces = new CatalogNamespaces(core);
-        _tables = new CatalogTables(core, _namespaces);
+        _tables = new CatalogTables(core, folder, _namespaces);
     }
 
     public async Task<CatalogAnswer> AnswerAsync(CatalogRequest request, CancellationToken cancellationToken)

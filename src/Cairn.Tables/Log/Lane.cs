@@ -1,5 +1,4 @@
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
 
@@ -20,7 +19,6 @@ internal sealed class Lane(TableCore core, string tableId)
     private readonly Lock _gate = new();
     private readonly Queue<(RowBatch Batch, TaskCompletionSource<TableState?> Done)> _waiting = new();
     private LogEntry? _last;
-    private long _written;
     private bool _isWriting;
 
     /// <summary>Completes when the rows are durable.</summary>
@@ -73,9 +71,11 @@ internal sealed class Lane(TableCore core, string tableId)
         List<(RowBatch, TaskCompletionSource<TableState?>)> group = [];
         lock (_gate)
         {
-            for (int size = 0; size < ObjectBytes && _waiting.TryDequeue(out var waiter); size += waiter.Batch.Lines.Length)
+            // An object is folded whole, so it has no more rows than one batch may have.
+            for ((int size, int rows) = (0, 0); size < ObjectBytes && _waiting.TryPeek(out var next)
+                && (rows += next.Batch.Rows) <= TableLimits.BatchRows; size += next.Batch.Lines.Length)
             {
-                group.Add(waiter);
+                group.Add(_waiting.Dequeue());
             }
 
             _isWriting = group.Count > 0;
@@ -89,9 +89,9 @@ internal sealed class Lane(TableCore core, string tableId)
         LogEntry entry = _last is { } last
             ? last with { Number = last.Number + 1 }
             : new(tableId, LogEntry.NodePrefix + core.Parts.NewId(), 1);
+        long written = await core.Log.ReadNextTimeAsync(tableId, batches[0], core.Time.GetUtcNow(), CancellationToken.None);
+        LogObject item = LogObject.Encode(entry.Key, batches, written);
         _last = null;
-        _written = Math.Max(_written + 1, TimeText.ToMicroseconds(core.Time.GetUtcNow()));
-        LogObject item = LogObject.Encode(entry.Key, batches, _written);
         // Nobody else writes to this lane, so an object that exists is from an earlier try.
         await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, CancellationToken.None);
         core.Log.Remember(item);

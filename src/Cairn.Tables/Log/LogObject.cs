@@ -43,7 +43,8 @@ public sealed class LogObject
         }
     }
 
-    internal static LogObject Encode(string key, IReadOnlyList<RowBatch> batches, long written)
+    internal static LogObject Encode(
+        string key, IReadOnlyList<RowBatch> batches, long written, CompressionLevel level = CompressionLevel.Fastest)
     {
         Dictionary<string, ValueKinds> kinds = [];
         foreach ((string name, ValueKinds seen) in batches.SelectMany(batch => batch.Kinds))
@@ -55,7 +56,7 @@ public sealed class LogObject
             LogHeader.CurrentFormat, batches.Sum(batch => batch.Rows), batches.Sum(batch => batch.Lines.Length), written,
             batches.Min(batch => batch.Oldest), batches.Max(batch => batch.Newest), kinds);
         using MemoryStream content = new();
-        using (BufferedStream gzip = new(new GZipStream(content, CompressionLevel.Fastest, leaveOpen: true), 16 << 10))
+        using (BufferedStream gzip = new(new GZipStream(content, level, leaveOpen: true), 16 << 10))
         {
             gzip.Write(JsonText.Encode(header));
             gzip.WriteByte((byte)'\n');

@@ -1,6 +1,8 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
+using Cairn.Tables.Writing;
 
 namespace Cairn.Tables.Log;
 
@@ -55,6 +57,16 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
     public Task<List<LogObject>> LoadAsync(IEnumerable<LogEntry> entries, CancellationToken cancellationToken) =>
         StoreCalls.MapAsync(entries, async entry => _objects.Find(entry.Identity) ?? Remember(LogObject.Decode(
             entry.Identity, (await store.ReadAsync(entry.Key, cancellationToken) ?? throw new FileGoneException(entry.Key)).Content)));
+
+    /// <summary>The time to give a new log object.</summary>
+    /// <remarks>With unique ids it decides which row counts, so there it is later than all of the log, whatever the clocks say.</remarks>
+    public async Task<long> ReadNextTimeAsync(string id, RowBatch rows, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        List<LogObject> last = !rows.HasUniqueIds ? [] : await TableCore.PlanAsync(async () => await LoadAsync(
+            (await FindAsync(id, cancellationToken))?.Unfolded.GroupBy(entry => entry.Lane).Select(lane => lane.Last()) ?? [],
+            cancellationToken));
+        return last.Select(item => item.Written + 1).Append(TimeText.ToMicroseconds(now)).Max();
+    }
 
     public LogObject Remember(LogObject item) =>
         _objects.Put(item.Identity, item, item.Content.Length + (item.Header.Kinds.Count * ColumnBytes));

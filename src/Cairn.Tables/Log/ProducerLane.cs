@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
 
@@ -43,7 +42,8 @@ internal static partial class ProducerLane
                 TableError.Busy, $"The table has had {TableLimits.Lanes} producers within a day. Use their names again.");
         }
 
-        LogObject item = LogObject.Encode(entry.Key, [batch], TimeText.ToMicroseconds(core.Time.GetUtcNow()));
+        long written = await core.Log.ReadNextTimeAsync(tableId, batch, core.Time.GetUtcNow(), cancellationToken);
+        LogObject item = LogObject.Encode(entry.Key, [batch], written);
         return (state, await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, cancellationToken) is null);
     }
 

@@ -10,14 +10,24 @@ internal sealed class NodeRegistry(TableServiceParts parts)
 {
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(35);
     private static readonly TimeSpan Memory = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxDeviation = TimeSpan.FromMinutes(15);
 
     private readonly string _key = StoreKeys.Nodes + Uri.EscapeDataString(parts.Options.NodeId);
     private volatile string[] _running = [];
+    private volatile Tuple<DateTimeOffset, long>? _announced;
 
     public static TimeSpan Interval { get; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>This node's clock against the store's, also if it has jumped since the last announcement.</summary>
+    private TimeSpan Deviation => parts.Time.GetUtcNow() - _announced!.Item1 - parts.Time.GetElapsedTime(_announced.Item2);
+
     /// <summary>Whether the bucket has had a table.</summary>
     public bool IsInUse => _running.Length > 0;
+
+    /// <summary>Whether this node may delete by age. It may not while its clock and the store's disagree.</summary>
+    /// <exception cref="TableException">Unavailable: they do.</exception>
+    public bool MayMaintain() => IsInUse && (Deviation.Duration() < MaxDeviation ? true : throw new TableException(
+        TableError.Unavailable, $"This node's clock is {Deviation.TotalMinutes:0} minutes off the store's. Set the clocks."));
 
     /// <summary>Rendezvous hashing: when a node comes or goes, only its own share moves.</summary>
     public bool Owns(string subject) =>
@@ -32,6 +42,7 @@ internal sealed class NodeRegistry(TableServiceParts parts)
 
         await parts.Store.PutAsync(_key, Encoding.UTF8.GetBytes(parts.Options.Address), PutCondition.None, cancellationToken);
         List<(ListedObject Node, TimeSpan Age)> nodes = await ListAgesAsync(cancellationToken);
+        _announced = Tuple.Create(nodes.Select(node => node.Node.Modified + node.Age).FirstOrDefault(), parts.Time.GetTimestamp());
         _running = [.. nodes.Where(node => node.Age < Silence).Select(node => node.Node.Key)];
         await parts.Store.DeleteAllAsync(nodes.Where(node => node.Age > Memory).Select(node => node.Node.Key), cancellationToken);
     }

@@ -48,7 +48,7 @@ public static partial class ColumnTypes
         "boolean" => ValueKinds.Boolean,
         "double" => ValueKinds.Whole | ValueKinds.Fraction,
         "long" => ValueKinds.Whole | ValueKinds.Long,
-        "string" => ValueKinds.Text | ValueKinds.Nested,
+        "string" => ValueKinds.Text,
         _ => ValueKinds.None,
     })) == 0;
 
@@ -57,13 +57,12 @@ public static partial class ColumnTypes
     {
         JsonTokenType.Null => ValueKinds.None,
         JsonTokenType.True or JsonTokenType.False => ValueKinds.Boolean,
-        JsonTokenType.String => ValueKinds.Text,
         JsonTokenType.Number when value.ValueSpan.IndexOfAny(".eE"u8) >= 0 =>
             value.TryGetDouble(out double number) && double.IsFinite(number) ? ValueKinds.Fraction : ValueKinds.Huge,
         JsonTokenType.Number => !value.TryGetInt64(out long whole) ? ValueKinds.Huge
             : whole is >= -LargestExactDouble and <= LargestExactDouble ? ValueKinds.Whole
             : ValueKinds.Long,
-        _ => ValueKinds.Nested,
+        _ => ValueKinds.Text,
     };
 
     [GeneratedRegex(@"^decimal\( *([0-9]{1,2}) *, *([0-9]{1,2}) *\)\z")]

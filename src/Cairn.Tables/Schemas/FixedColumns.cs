@@ -10,6 +10,7 @@ public static class FixedColumns
 
     public static Column Timestamp { get; } = new(2, "timestamp", "timestamptz", IsRequired: true);
 
-    /// <summary>Whether a payload cannot have a column of this name. DuckDB uses the last two to say where a row lies.</summary>
-    public static bool IsReserved(string name) => name is "id" or "timestamp" or Rest or "file_index" or "file_row_number";
+    /// <summary>Whether a payload cannot have a column of this name. DuckDB gives the last three a meaning of its own.</summary>
+    public static bool IsReserved(string name) =>
+        name is "id" or "timestamp" or Rest or "file_index" or "file_row_number" or "__duckdb_field_id";
 }

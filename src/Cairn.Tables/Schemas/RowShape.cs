@@ -7,7 +7,7 @@ namespace Cairn.Tables.Schemas;
 /// <summary>Brings rows of the log into the shape of a table's columns. A value that does not fit goes to the column _rest.</summary>
 public sealed class RowShape
 {
-    private readonly Dictionary<string, Column> _columns = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, Column> _columns = [];
 
     public RowShape(IReadOnlyList<Column> columns)
     {
@@ -22,9 +22,11 @@ public sealed class RowShape
     /// <summary>Equal for equal columns.</summary>
     public string Signature { get; }
 
+    internal bool Has(string name) => _columns.ContainsKey(name);
+
     /// <summary>Whether all such values can go to the worker unchanged.</summary>
     internal bool FitsAsItIs(IReadOnlyDictionary<string, ValueKinds> kinds) => kinds.All(pair =>
-        _columns.TryGetValue(pair.Key, out Column? column) && column.Name == pair.Key && ColumnTypes.FitsAsItIs(column.Type, pair.Value));
+        _columns.TryGetValue(pair.Key, out Column? column) && ColumnTypes.FitsAsItIs(column.Type, pair.Value));
 
     /// <summary>The column of this name if the value does not fit it.</summary>
     internal Column? FindMisfit(string name, ValueKinds kind, ReadOnlySpan<byte> value) =>

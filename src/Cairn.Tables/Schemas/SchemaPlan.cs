@@ -9,7 +9,7 @@ internal static class SchemaPlan
     /// <summary>Adds a column for each new key, with a type that holds all its values. Returns the same list if none is new.</summary>
     public static IReadOnlyList<Column> Extend(TableMetadata table, IReadOnlyList<LogObject> log)
     {
-        HashSet<string> known = new(table.Columns.Select(column => column.Name), StringComparer.OrdinalIgnoreCase);
+        HashSet<string> known = [.. table.Columns.Select(column => column.Name)];
         OrderedDictionary<string, ValueKinds> fresh = [];
         foreach ((string name, ValueKinds kinds) in log.SelectMany(item => item.Header.Kinds).Where(pair => !known.Contains(pair.Key)))
         {
@@ -105,10 +105,10 @@ internal static class SchemaPlan
             : name;
     }
 
-    private static int Find(List<Column> columns, string name) => IndexOf(columns, name) is >= 0 and var index
+    private static int Find(List<Column> columns, string name) => IndexOf(columns, ColumnName.Clean(name)) is >= 0 and var index
         ? index
         : throw new TableException(TableError.NotFound, $"The table has no column '{name}'.");
 
     private static int IndexOf(List<Column> columns, string name) =>
-        columns.FindIndex(column => column.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+        columns.FindIndex(column => column.Name == name);
 }

@@ -16,8 +16,7 @@ internal enum ValueKinds
 
     /// <summary>A number that neither holds.</summary>
     Huge = 16,
-    Text = 32,
 
-    /// <summary>An object or a list.</summary>
-    Nested = 64,
+    /// <summary>Also an object or a list, which is kept as its JSON text.</summary>
+    Text = 32,
 }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
@@ -22,7 +23,12 @@ internal sealed class RowBatch(TableState table, RowIds ids)
 
     public Dictionary<string, ValueKinds> Kinds { get; } = [];
 
+    public bool HasUniqueIds => table.Settings.HasUniqueIds;
+
     public int Rows { get; private set; }
+
+    /// <summary>How many of the rows' columns the table does not have yet.</summary>
+    public int NewColumns { get; private set; }
 
     public long Oldest { get; private set; } = long.MaxValue;
 
@@ -33,12 +39,7 @@ internal sealed class RowBatch(TableState table, RowIds ids)
     /// <exception cref="TableException">Invalid: the row is refused.</exception>
     public (string Id, string? Misfit) Add(RowInput row, DateTimeOffset now)
     {
-        if (row.Payload.Length > TableLimits.RowBytes)
-        {
-            throw TableException.Invalid(
-                $"A row has at most {TableLimits.RowBytes >> 20} MiB. Put large values into objects of their own.");
-        }
-
+        CheckSize(row.Payload.Length);
         string id = ids.Take(row.Id, table.Settings, now);
         long time = TimeText.ToMicroseconds(row.Timestamp ?? now);
         _line.ResetWrittenCount();
@@ -46,19 +47,30 @@ internal sealed class RowBatch(TableState table, RowIds ids)
         _line.Write(JsonEncodedText.Encode(id).EncodedUtf8Bytes);
         Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\",\"timestamp\":{time}"), _line);
         string? misfit = WritePayload(row.Payload.Span);
+        CheckSize(_line.WrittenCount);
         if (misfit is not null && table.Settings.RejectsMisfits)
         {
             throw TableException.Invalid($"{misfit}. Send a value of that type.");
         }
 
-        // In valid JSON a line break can only be white space.
-        Span<byte> copy = _lines.GetSpan(_line.WrittenCount)[.._line.WrittenCount];
-        _line.WrittenSpan.Replace(copy, (byte)'\n', (byte)' ');
-        _lines.Advance(copy.Length);
+        _lines.Write(_line.WrittenSpan);
         _lines.Write("}\n"u8);
-        _members.ForEach(member => Kinds[member.Name] = Kinds.GetValueOrDefault(member.Name) | member.Kind);
+        foreach ((string name, ValueKinds kind) in _members)
+        {
+            CollectionsMarshal.GetValueRefOrAddDefault(Kinds, name, out bool isKnown) |= kind;
+            NewColumns += isKnown || table.Shape.Has(name) ? 0 : 1;
+        }
+
         (Rows, Oldest, Newest) = (Rows + 1, Math.Min(Oldest, time), Math.Max(Newest, time));
         return (id, misfit is null ? null : $"{misfit}, so it is kept in the column {FixedColumns.Rest}.");
+    }
+
+    private static void CheckSize(int sizeBytes)
+    {
+        if (sizeBytes > TableLimits.RowBytes)
+        {
+            throw TableException.Invalid($"A row has at most {TableLimits.RowBytes >> 20} MiB. Put large values into objects.");
+        }
     }
 
     /// <summary>Moves to the end of the value. Decoding its escapes finds halves of surrogate pairs, which are no text.</summary>
@@ -100,7 +112,9 @@ internal sealed class RowBatch(TableState table, RowIds ids)
                     _line.Write(",\""u8);
                     Encoding.UTF8.GetBytes(name, _line);
                     _line.Write("\":"u8);
-                    _line.Write(value);
+                    int written = _line.WrittenCount;
+                    WriteValue(value);
+                    value = _line.WrittenSpan[written..];
                     _members.Add((name, kind));
                     misfit ??= table.Shape.FindMisfit(name, kind, value) is { } column ? $"The value of {name} is no {column.Type}" : null;
                 }
@@ -114,6 +128,36 @@ internal sealed class RowBatch(TableState table, RowIds ids)
         {
             throw TableException.Invalid($"The payload is not valid JSON: {failure.Message}");
         }
+    }
+
+    /// <summary>An object or a list becomes a text without white space. Its numbers keep every digit, as no parser sees them.</summary>
+    private void WriteValue(ReadOnlySpan<byte> value)
+    {
+        if (value[0] is not ((byte)'{' or (byte)'['))
+        {
+            _line.Write(value);
+            return;
+        }
+
+        Span<byte> text = _line.GetSpan((2 * value.Length) + 2);
+        (int length, bool isQuoted, bool isEscaped) = (1, false, false);
+        foreach (byte next in value)
+        {
+            if (next is (byte)'"' or (byte)'\\')
+            {
+                text[length++] = (byte)'\\';
+            }
+
+            if (isQuoted || next > ' ')
+            {
+                text[length++] = next;
+            }
+
+            (isQuoted, isEscaped) = (isQuoted ^ (next == '"' && !isEscaped), next == '\\' && !isEscaped);
+        }
+
+        text[0] = text[length++] = (byte)'"';
+        _line.Advance(length);
     }
 
     private string ClaimName(string key)

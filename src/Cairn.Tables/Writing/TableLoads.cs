@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Folding;
@@ -42,7 +43,8 @@ public sealed class TableLoads
             }
 
             count++;
-            if (piece.Lines.Length >= PieceBytes)
+            if (piece.Lines.Length >= PieceBytes
+                || (long)piece.Rows * (state.Metadata.Columns.Count + piece.NewColumns) >= TableLimits.JobCells)
             {
                 state = await WritePieceAsync(planned, state, piece, files, cancellationToken);
                 piece = new RowBatch(state, _ids);
@@ -79,7 +81,7 @@ public sealed class TableLoads
     private async Task<TableState> WritePieceAsync(
         TableState planned, TableState state, RowBatch piece, List<DataFile> files, CancellationToken cancellationToken)
     {
-        LogObject[] rows = [LogObject.Encode(_core.Parts.NewId(), [piece], 0)];
+        LogObject[] rows = [LogObject.Encode(_core.Parts.NewId(), [piece], 0, CompressionLevel.NoCompression)];
         state = await _core.EnsureColumnsAsync(state, rows, cancellationToken);
         ScanFile[] replaced = [];
         if (state.Settings.HasUniqueIds)

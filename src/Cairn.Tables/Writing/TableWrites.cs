@@ -59,6 +59,12 @@ public sealed class TableWrites
     {
         TableState table = (await OpenAsync(name).WaitAsync(cancellationToken)).RequireManaged();
         table = _core.Roots.FindCached(table.Id) ?? table;
+        if (!table.IsCalled(name))
+        {
+            _tables.Remove(name.Key);
+            return null;
+        }
+
         RowBatch batch = new(table, _ids);
         WriteReceipt receipt = Fill(batch, rows);
         if (batch.Rows == 0 || (producer is not null && receipt.Refused.Count > 0))
@@ -80,7 +86,9 @@ public sealed class TableWrites
         // Without a root the table was purged, or the catalog is lost. In the second case a restore brings these rows back.
         return seen is null && (await _core.Store.ListAsync(StoreKeys.FolderOf(table.Id), "", cancellationToken)).Objects.Count > 0
             ? throw new TableException(TableError.Unavailable, $"The root of the table {name} is missing. Restore the metadata.")
-            : seen is { Dropped: null } ? receipt with { IsRepeat = isRepeat } : null;
+            : seen is not { Dropped: null } ? null
+            : seen.Name == name ? receipt with { IsRepeat = isRepeat }
+            : throw new TableException(TableError.Unavailable, $"The table {name} has just been renamed. The rows are in {seen.Name}.");
     }
 
     private WriteReceipt Fill(RowBatch batch, IReadOnlyList<RowInput> rows)

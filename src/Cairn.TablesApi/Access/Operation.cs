@@ -21,6 +21,7 @@ internal enum Operation
     ReadCatalog,
     WriteData,
     StreamWrite,
+    LoadFile,
     UpdateData,
     DeleteData,
     CreateTable,

@@ -18,7 +18,7 @@ internal static class Rights
 
         // The first write makes a table, so writers may also declare one.
         Operation.WriteData or Operation.StreamWrite or Operation.UpdateData or Operation.DeleteData or Operation.CreateTable
-            or Operation.FoldTable or Operation.CommitToCatalog => TableRight.Write,
+            or Operation.LoadFile or Operation.FoldTable or Operation.CommitToCatalog => TableRight.Write,
         _ => TableRight.Manage,
     };
 }

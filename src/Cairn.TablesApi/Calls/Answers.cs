@@ -18,6 +18,8 @@ internal static class Answers
         public IReadOnlyList<string>? Warnings { get; init; }
     }
 
+    public sealed record Loaded(bool Success, string Message, long RecordsCount, IReadOnlyList<string> Warnings);
+
     public sealed record Deleted(bool Success, string Message, long DeletedCount, IReadOnlyList<string> Errors);
 
     public sealed record Page(string ResultJson, bool HasMore, string NextCursor, IReadOnlyList<ResultColumn> Columns, bool Cached);

@@ -64,6 +64,9 @@ internal sealed class DefinitionCalls(TableService service)
         return new($"The settings of {name} are changed.");
     }
 
+    public async Task<Answers.Done> CompactAsync(string name, CancellationToken cancellationToken) =>
+        new($"Files that were replaced: {await service.CompactAsync(name, cancellationToken)}.");
+
     public async Task<Answers.Done> FoldAsync(string name, CancellationToken cancellationToken)
     {
         await service.FoldAsync(name, cancellationToken);

@@ -41,6 +41,8 @@ internal sealed class TableCalls
 
     public NodeCalls Node { get; }
 
+    public required LoadCalls Loads { get; init; }
+
     public required Gate Gate { get; init; }
 
     public required ILogger Logger { get; init; }

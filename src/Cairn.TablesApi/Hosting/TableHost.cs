@@ -1,6 +1,7 @@
 using Cairn.Api.Http;
 using Cairn.Api.TableAccess;
 using Cairn.Client.S3;
+using Cairn.Import;
 using Cairn.Sql;
 using Cairn.Tables;
 using Cairn.Tables.Storage;
@@ -62,6 +63,7 @@ public sealed class TableHost : IAsyncDisposable
         _calls = new TableCalls(service, Store, _model, new NodeHealth(service), metrics)
         {
             Gate = new Gate(_model, _secret, Store, TimeProvider.System),
+            Loads = new LoadCalls(new FileImport(service, _engine), _engine, metrics),
             Logger = logger,
             StoreAddress = _model.Store?.Endpoint ?? parts.StoreAddress,
         };

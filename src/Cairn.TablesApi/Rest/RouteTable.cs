@@ -1,3 +1,4 @@
+using Cairn.Import;
 using Cairn.Tables;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
@@ -49,6 +50,11 @@ internal static class RouteTable
             (call, request) => call.Tables.Definitions.AlterAsync(call.Values[0], request, call.Cancellation)),
         Json<TableConfig, Answers.Done>("PUT", "tables/{table}/config", Operation.ConfigureTable, "Changes the settings that it names.",
             (call, request) => call.Tables.Definitions.ConfigureAsync(call.Values[0], request, call.Cancellation)),
+        Plain("POST", "tables/{table}/load", Operation.LoadFile, "Loads the body: CSV, TSV, JSON, JSON lines, Excel or Parquet.",
+            call => call.Tables.Loads.LoadAsync(call.Values[0], call.Http.Request, ImportOptions.Parse(call.Query), call.Cancellation))
+            with { Parameters = ImportOptions.Names },
+        Plain("POST", "tables/{table}/compact", Operation.FoldTable, "Merges small files now.",
+            call => call.Tables.Definitions.CompactAsync(call.Values[0], call.Cancellation)),
         Plain("POST", "tables/{table}/fold", Operation.FoldTable, "Folds the log into Parquet now.",
             call => call.Tables.Definitions.FoldAsync(call.Values[0], call.Cancellation)),
         Json<Requests.BackUp, Answers.BackedUp>("POST", "metadata/backup", Operation.BackupMetadata, "Backs the catalog up.",

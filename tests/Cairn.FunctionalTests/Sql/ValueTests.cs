@@ -62,6 +62,27 @@ public sealed class ValueTests(SqlTables tables) : IClassFixture<SqlTables>
     }
 
     [Fact]
+    public async Task Odd_keys_and_long_numbers_in_objects_are_kept()
+    {
+        await tables.WriteAsync("odd", "a - {'ΟΔΟΣ':1,'οδος':2,'__duckdb_field_id':3,'o':{ 'k \\' ':[0.12345678901234567890123] }}");
+        await tables.AssertBeforeAndAfterFoldAsync(
+            "odd",
+            "select * exclude (id, timestamp) from odd",
+            "{'οδοσ':1,'οδος':2,'__duckdb_field_id_2':3,'o':'{\\'k \\\\\\' \\':[0.12345678901234567890123]}'}");
+    }
+
+    [Fact]
+    public async Task The_widest_table_is_folded_in_pieces_that_fit_the_memory()
+    {
+        string[] rows = [.. Enumerable.Range(0, TableLimits.BatchRows).Select(row => $"r 2024-01-01 {{'c{row % 1005}':'v'}}")];
+        await tables.WriteAsync("widest", rows);
+        await tables.WriteAsync("widest", rows[..10]);
+        await tables.Service.FoldAsync("widest", default);
+        Assert.Equal("{'n':11,'r':63}", await tables.AskAsync("select count(c0) n, count(_rest) r from widest"));
+        Assert.Equal(2, (await tables.Service.Definitions.DescribeAsync("widest", default)).Statistics.Files);
+    }
+
+    [Fact]
     public async Task Columns_change_without_rewriting_files_and_old_snapshots_keep_theirs()
     {
         await tables.Service.Definitions.CreateAsync("changing", new(), [new("a", "int"), new("b", "string")], false, default);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
@@ -56,7 +55,8 @@ internal sealed class SimTableNode
             new(new(_store, new ModelEngine(_store, process.Entropy), _options, process.Time, process.Entropy, process.Work));
         service.Events.Failed += (step, failure) =>
         {
-            if (failure is not (TableException { Error: TableError.Unavailable or TableError.Busy or TableError.NotFound } or FileGoneException))
+            if (failure is not (TableException { Error: TableError.Unavailable or TableError.Busy or TableError.NotFound }
+                or FileGoneException))
             {
                 _world.Fail($"{step} failed: {failure.Message}", failure);
             }

@@ -179,8 +179,7 @@ internal sealed class TablesRun
             return;
         }
 
-        // The order of rows with one id rests on the clocks; nothing else does.
-        node.Process.Time.Skew = _hasUniqueIds ? TimeSpan.Zero : _random.Between(TimeSpan.FromHours(-3), TimeSpan.FromHours(3));
+        node.Process.Time.Skew = _random.Between(TimeSpan.FromHours(-3), TimeSpan.FromHours(3));
         node.Process.Pause();
         await _world.DelayAsync(_random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(4)));
         node.Process.Resume();

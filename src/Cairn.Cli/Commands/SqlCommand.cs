@@ -1,0 +1,156 @@
+using System.CommandLine;
+using System.Text.Json;
+using Cairn.Cli.Output;
+using Cairn.Cli.Sql;
+
+namespace Cairn.Cli.Commands;
+
+/// <summary><c>cairn sql</c>: runs statements on the tables, and loads files into them.</summary>
+internal sealed class SqlCommand
+{
+    private const string KeyVariable = "TABLES_API_KEY";
+    private const string EndpointVariable = "TABLES_ENDPOINT";
+    private const string DefaultEndpoint = "http://127.0.0.1:8081";
+
+    private static readonly (string Name, string Value, string Help)[] ImportOptions =
+    [
+        ("separator", "char", "Between the fields of a text file; tab for a tabulator."),
+        ("decimal", "comma|point", "The sign before the fraction of a number."),
+        ("dates", "dmy|mdy", "Whether 01/02/2024 is in February or in January."),
+        ("time-zone", "zone", "Of times that name none, such as Europe/Berlin (default: UTC)."),
+        ("encoding", "name", "Such as windows-1250 or shift_jis."),
+        ("header-line", "number", "The line with the names of the columns; 0 if there is none."),
+        ("last-line", "number", "Lines behind it, such as totals, are left out."),
+        ("sheet", "name", "Of a workbook that has several."),
+        ("id-column", "name", "The column that becomes the id of a row (default: id)."),
+        ("timestamp-column", "name", "The column that becomes the timestamp of a row; none for the time of the load (default: timestamp)."),
+        ("types", "list", "Of new columns, such as 'zip:string;price:decimal(10,2)'."),
+    ];
+
+    private readonly Option<string?> _endpoint = new("--endpoint")
+    {
+        Description = $"The REST address of the tables; also from {EndpointVariable} (default: {DefaultEndpoint}).",
+        HelpName = "url",
+        Recursive = true,
+    };
+
+    private readonly Option<bool> _insecure = new("--insecure") { Description = "Accept any TLS certificate.", Recursive = true };
+
+    public static Command Build()
+    {
+        SqlCommand sql = new();
+        Argument<string?> statement = new("STATEMENT")
+        {
+            Description = "Without it, statements are read from the terminal or from standard input.",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        Option<string> format = new("--format") { Description = "How results are printed.", DefaultValueFactory = _ => "table" };
+        format.AcceptOnlyFromAmong("table", "csv", "json", "jsonl", "parquet");
+        CommandWithExamples command = new(
+            "sql",
+            "Runs SQL on the tables: one statement, a script, or a session with history and completion.",
+            [
+                new("Begin a session", "cairn sql"),
+                new("Save a result", "cairn sql 'SELECT * FROM weather' --format parquet > weather.parquet"),
+            ])
+        {
+            Notes = $"The API key comes from {KeyVariable}. The format table shows the first rows; the others have all.",
+        };
+        command.Add(statement);
+        command.Add(format);
+        command.Add(sql._endpoint);
+        command.Add(sql._insecure);
+        command.Add(sql.BuildImport());
+        command.SetAction((parsed, _) => sql.RunAsync(parsed, client =>
+            new SqlSession(client, parsed.GetRequiredValue(format)).RunAsync(parsed.GetValue(statement))));
+        return command;
+    }
+
+    private static async Task<int> ImportAsync(TablesClient client, string table, string[] files, string query)
+    {
+        foreach (string path in files)
+        {
+            await using FileStream file = File.OpenRead(path);
+            Task<JsonElement> load = client.LoadAsync(table, query, file);
+            using (ProgressLine progress = new(Console.Error, Console.IsErrorRedirected))
+            {
+                for (int seconds = 1; await Task.WhenAny(load, Task.Delay(TimeSpan.FromSeconds(1))) != load; seconds++)
+                {
+                    progress.Show(file.CanSeek && file.Position < file.Length
+                        ? $"Sent {ByteSize.Format(file.Position)} of {ByteSize.Format(file.Length)}"
+                        : $"Loading, {seconds} s");
+                }
+            }
+
+            try
+            {
+                JsonElement answer = await load;
+                Console.WriteLine(SafeText.Of($"{path}: {answer.GetProperty("message")}"));
+                answer.GetProperty("warnings").EnumerateArray().ToList().ForEach(note => Console.WriteLine($"  {SafeText.Of($"{note}")}"));
+            }
+            catch (TablesException refusal)
+            {
+                // The server names its options as the API has them.
+                string message = ImportOptions.Aggregate(refusal.Message, (text, option) =>
+                    text.Replace($"the option {option.Name.Replace('-', '_')}", $"--{option.Name}", StringComparison.OrdinalIgnoreCase));
+                throw new TablesException($"{path}: {message}{(path == files[^1] ? "" : " The files behind it were not tried.")}");
+            }
+        }
+
+        return ExitCodes.Success;
+    }
+
+    private CommandWithExamples BuildImport()
+    {
+        Argument<string[]> files = new("FILE") { Description = "Each is loaded whole or not at all.", Arity = ArgumentArity.OneOrMore };
+        Option<string> table = new("--table") { Description = "It is made if it does not exist.", HelpName = "name", Required = true };
+        Option<string?>[] options =
+            [.. ImportOptions.Select(
+                option => new Option<string?>($"--{option.Name}") { Description = option.Help, HelpName = option.Value })];
+        CommandWithExamples command = new(
+            "import",
+            "Loads CSV, TSV, JSON, JSON lines, Excel and Parquet files into a table.",
+            [new("Load two files", "cairn sql import 2023.csv 2024.xlsx --table sales --timestamp-column sold")])
+        {
+            Notes = "Format, separator, encoding, header and types are found out. Where a file leaves a doubt, it is refused with the "
+                + "line and the option that decides.",
+        };
+        command.Add(files);
+        command.Add(table);
+        Array.ForEach(options, command.Add);
+        command.SetAction((parsed, _) => RunAsync(parsed, client => ImportAsync(
+            client,
+            parsed.GetRequiredValue(table),
+            parsed.GetRequiredValue(files),
+            string.Join('&', options.Where(option => parsed.GetValue(option) is not null)
+                .Select(option => $"{option.Name[2..].Replace('-', '_')}={Uri.EscapeDataString(parsed.GetValue(option)!)}")))));
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parsed, Func<TablesClient, Task<int>> run)
+    {
+        string address = parsed.GetValue(_endpoint) ?? Environment.GetEnvironmentVariable(EndpointVariable) ?? DefaultEndpoint;
+        if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? endpoint) || endpoint is not { Scheme: "http" or "https", UserInfo: "" })
+        {
+            await Console.Error.WriteLineAsync($"cairn sql: --endpoint: accepted: a URL such as {DefaultEndpoint}");
+            return ExitCodes.Usage;
+        }
+
+        using TablesClient client = new(endpoint, Environment.GetEnvironmentVariable(KeyVariable), parsed.GetValue(_insecure));
+        try
+        {
+            return await run(client);
+        }
+        catch (TablesException refusal)
+        {
+            string hint = refusal.NeedsKey ? $" Set {KeyVariable}; cairn tables key prints the key of a node that names none." : "";
+            await Console.Error.WriteLineAsync($"cairn sql: {refusal.Describe()}{hint}");
+            return ExitCodes.Failure;
+        }
+        catch (HttpRequestException failure)
+        {
+            await Console.Error.WriteLineAsync($"cairn sql: {endpoint} does not answer: {failure.GetBaseException().Message}");
+            return ExitCodes.Unavailable;
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using System.Text.RegularExpressions;
+
+namespace Cairn.Cli.Sql;
+
+/// <summary>Splits text into statements at semicolons that are not in a text, a name or a comment.</summary>
+internal static partial class SqlScript
+{
+    /// <returns>The statements that a semicolon ends, and what follows the last; that is empty if it has only comments.</returns>
+    public static (List<string> Ended, string Open) Split(string text)
+    {
+        List<string> ended = [];
+        int? start = null;
+        foreach (Match token in Token().Matches(text).Where(token => !token.Groups["comment"].Success))
+        {
+            if (token.Value == ";")
+            {
+                ended.AddRange(start is { } first ? [text[first..token.Index]] : []);
+            }
+
+            start = token.Value == ";" ? null : start ?? token.Index;
+        }
+
+        return (ended, start is { } open ? text[open..] : "");
+    }
+
+    [GeneratedRegex(
+        """
+        (?<comment>--[^\n]*|/\*.*?\*/) | /\*.* | [eE]'(?>[^'\\]|\\.)*'? | '[^']*'? | "[^"]*"?
+        | \$(?<tag>[A-Za-z_]*)\$.*?(\$\k<tag>\$|\z) | \w+ | \S
+        """,
+        RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline)]
+    private static partial Regex Token();
+}

@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Text;
+using Cairn.Tables;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Import;
+
+/// <summary>What a user says about a file. Whatever is null is found out from the file, or asked for if that leaves a doubt.</summary>
+public sealed record ImportOptions
+{
+    /// <summary>The names of the options, as the API and messages have them.</summary>
+    public static readonly string[] Names =
+    [
+        "encoding", "separator", "decimal", "dates", "time_zone", "header_line", "last_line", "sheet", "id_column", "timestamp_column",
+            "types",
+    ];
+
+    static ImportOptions() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
+
+    public Encoding? Encoding { get; init; }
+
+    public char? Separator { get; init; }
+
+    public bool? HasDecimalComma { get; init; }
+
+    public bool? IsDayFirst { get; init; }
+
+    /// <summary>For times that name no zone; null means UTC.</summary>
+    public TimeZoneInfo? TimeZone { get; init; }
+
+    /// <summary>0: the file has no header.</summary>
+    public int? HeaderLine { get; init; }
+
+    public int? LastLine { get; init; }
+
+    public string? Sheet { get; init; }
+
+    public string IdColumn { get; init; } = FixedColumns.Id.Name;
+
+    public string TimestampColumn { get; init; } = FixedColumns.Timestamp.Name;
+
+    /// <summary>Iceberg types by the cleaned names of columns.</summary>
+    public IReadOnlyDictionary<string, string> Types { get; init; } = new Dictionary<string, string>();
+
+    /// <param name="find">Gives the text of an option, or null.</param>
+    public static ImportOptions Parse(Func<string, string?> find)
+    {
+        T? Read<T>(string name, string accepted, Func<string, T?> parse)
+        {
+            try
+            {
+                return find(name) is not { Length: > 0 } text ? default : parse(text) ?? throw new FormatException();
+            }
+            catch (Exception failure) when (failure is FormatException or ArgumentException or OverflowException or NotSupportedException
+                or TimeZoneNotFoundException or InvalidTimeZoneException)
+            {
+                throw TableException.Invalid($"The option {name} takes {accepted}.");
+            }
+        }
+
+        static int? Line(string text) => int.Parse(text, NumberStyles.None, CultureInfo.InvariantCulture);
+        return new ImportOptions
+        {
+            Encoding = Read("encoding", "a name such as utf-8, windows-1252 or shift_jis", Encoding.GetEncoding),
+            Separator = Read<char?>("separator", "one character, or tab", text => text == "tab" ? '\t' : char.Parse(text)),
+            HasDecimalComma = Read<bool?>("decimal", "comma or point", text => text == "comma" ? true : text == "point" ? false : null),
+            IsDayFirst = Read<bool?>("dates", "dmy or mdy", text => text == "dmy" ? true : text == "mdy" ? false : null),
+            TimeZone = Read("time_zone", "a zone that the node knows, such as Europe/Berlin", TimeZoneInfo.FindSystemTimeZoneById),
+            HeaderLine = Read("header_line", "the number of a line, or 0 for none", Line),
+            LastLine = Read("last_line", "the number of a line", Line),
+            Sheet = find("sheet"),
+            IdColumn = ColumnName.Clean(find("id_column") ?? FixedColumns.Id.Name),
+            TimestampColumn = ColumnName.Clean(find("timestamp_column") ?? FixedColumns.Timestamp.Name),
+            Types = Read("types", "a list such as zip:string;price:decimal(10,2)", ParseTypes) ?? [],
+        };
+    }
+
+    private static Dictionary<string, string> ParseTypes(string text) => text.Split(';', StringSplitOptions.RemoveEmptyEntries)
+        .Select(pair =>
+            pair.Split(':', StringSplitOptions.TrimEntries) is [var name, var type] ? (name, type) : throw new FormatException())
+        .ToDictionary(pair => ColumnName.Clean(pair.name), pair => ColumnTypes.Normalize(pair.type));
+}

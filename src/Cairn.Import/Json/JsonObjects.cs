@@ -1,0 +1,91 @@
+using System.Text.Json;
+
+namespace Cairn.Import.Json;
+
+/// <summary>Finds the objects in a stream of JSON: those of an array, or one after the other as in JSON lines.</summary>
+internal sealed class JsonObjects(Stream input)
+{
+    private const int MaxObjectBytes = 64 << 20;
+
+    private byte[] _buffer = new byte[256 << 10];
+    private JsonReaderState _state = new(Lenient with { AllowMultipleValues = true });
+    private int _start;
+    private int _end;
+    private long _line = 1;
+    private bool _isAtEnd;
+
+    /// <summary>Files that people have edited have comments and commas at the end of lists.</summary>
+    public static JsonReaderOptions Lenient => new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
+
+    /// <summary>Whether the last object stood alone, and not in an array.</summary>
+    public bool IsTopLevel { get; private set; }
+
+    /// <summary>The next object, which is valid until the next call; null at the end.</summary>
+    public (long Line, ReadOnlyMemory<byte> Json)? Read()
+    {
+        try
+        {
+            while (true)
+            {
+                if (TryRead() is { } found)
+                {
+                    return found;
+                }
+
+                if (_isAtEnd)
+                {
+                    return null;
+                }
+
+                Fill();
+            }
+        }
+        catch (JsonException failure)
+        {
+            throw Problem.At((failure.LineNumber ?? 0) + 1, $"this is not valid JSON. {failure.Message.Split(" LineNumber:")[0]}");
+        }
+    }
+
+    private (long Line, ReadOnlyMemory<byte> Json)? TryRead()
+    {
+        int origin = _start;
+        Utf8JsonReader reader = new(_buffer.AsSpan(origin.._end), _isAtEnd, _state);
+        while (reader.Read())
+        {
+            int first = origin + (int)reader.TokenStartIndex;
+            long line = _line + _buffer.AsSpan(_start..first).Count((byte)'\n');
+            bool isObject = reader.TokenType == JsonTokenType.StartObject;
+            if (!isObject && (reader.CurrentDepth > 0 || reader.TokenType is not (JsonTokenType.StartArray or JsonTokenType.EndArray)))
+            {
+                throw Problem.At(line, "each row must be a JSON object, such as {\"city\": \"Oslo\"}.");
+            }
+
+            IsTopLevel = reader.CurrentDepth == 0;
+            if (isObject && !reader.TrySkip())
+            {
+                return null;
+            }
+
+            (_start, _state) = (origin + (int)reader.BytesConsumed, reader.CurrentState);
+            _line = line + _buffer.AsSpan(first.._start).Count((byte)'\n');
+            if (isObject)
+            {
+                return (line, _buffer.AsMemory(first.._start));
+            }
+        }
+
+        return null;
+    }
+
+    private void Fill()
+    {
+        int rest = _end - _start;
+        byte[] next = rest < _buffer.Length ? _buffer
+            : rest < MaxObjectBytes ? new byte[2 * rest]
+            : throw Problem.At(
+                _line, $"one object has more than {MaxObjectBytes >> 20} MiB. Save the rows as an array, or one on each line.");
+        Array.Copy(_buffer, _start, next, 0, rest);
+        int count = input.ReadAtLeast(next.AsSpan(rest), next.Length - rest, throwOnEndOfStream: false);
+        (_buffer, _start, _end, _isAtEnd) = (next, 0, rest + count, rest + count < next.Length);
+    }
+}

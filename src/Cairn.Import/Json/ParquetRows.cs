@@ -1,0 +1,30 @@
+using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Import.Json;
+
+/// <summary>The rows of a Parquet file, which a worker has turned into JSON lines. Its columns keep their types.</summary>
+internal static class ParquetRows
+{
+    public static ImportedRows Read(QueryOutput file, ImportOptions options, List<string> notes)
+    {
+        IEnumerable<ColumnDeclaration> columns =
+            from column in file.Columns
+            let name = ColumnName.Clean(column.Name)
+            where name != options.IdColumn && name != options.TimestampColumn
+            select new ColumnDeclaration(name, options.Types.GetValueOrDefault(name) ?? TypeOf(column.Type));
+        return JsonRows.Read(file.Content, options, notes, mayBeWrapped: false) with { Columns = [.. columns] };
+    }
+
+    /// <summary>Lists, structures and whatever else has no counterpart become text.</summary>
+    private static string TypeOf(string type) => type switch
+    {
+        "TINYINT" or "SMALLINT" or "UTINYINT" or "USMALLINT" => "int",
+        "UINTEGER" => "long",
+        "UBIGINT" => "decimal(20, 0)",
+        "TIMESTAMP WITH TIME ZONE" => "timestamptz",
+        "TIMESTAMP_S" or "TIMESTAMP_MS" or "TIMESTAMP_NS" => "timestamp",
+        "BLOB" => "binary",
+        _ => ColumnTypes.Find(type) ?? "string",
+    };
+}

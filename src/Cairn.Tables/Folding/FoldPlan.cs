@@ -1,0 +1,42 @@
+using Cairn.Tables.Log;
+
+namespace Cairn.Tables.Folding;
+
+/// <summary>Chooses the log objects of one fold.</summary>
+internal static class FoldPlan
+{
+    private const long FoldBytes = 128 << 20;
+    private const long MicrosecondsPerDay = 86_400_000_000;
+
+    /// <summary>The oldest objects that one job of a worker can take, but at least one, and of each lane an unbroken run.</summary>
+    /// <param name="view">The table.</param>
+    /// <param name="objects">Its unfolded objects.</param>
+    /// <param name="cut">Objects that were written later are left.</param>
+    public static List<(LogEntry Entry, LogObject Rows)> Choose(TableView view, List<LogObject> objects, long cut)
+    {
+        // A clock can go back, and a lane's order must not.
+        Dictionary<string, long> reached = [];
+        (LogEntry Entry, LogObject Rows, long Time)[] ordered = [.. view.Unfolded
+            .Zip(objects,
+                (entry, rows) => (entry, rows, reached[entry.Lane] = Math.Max(rows.Written, reached.GetValueOrDefault(entry.Lane))))
+            .OrderBy(item => item.Item3)];
+        List<(LogEntry, LogObject)> chosen = [];
+        HashSet<string> columns = [.. view.State.Metadata.Columns.Select(column => column.Name)];
+        (long size, long count, long days) = (0, 0, 0);
+        foreach ((LogEntry entry, LogObject rows, _) in ordered.TakeWhile(item => item.Time <= cut))
+        {
+            LogHeader header = rows.Header;
+            columns.UnionWith(header.Kinds.Keys);
+            (size, count) = (size + header.SizeBytes, count + header.Rows);
+            days += Math.Min(header.Rows, ((header.Newest - header.Oldest) / MicrosecondsPerDay) + 2);
+            if (chosen.Count > 0 && (size > FoldBytes || count * columns.Count > TableLimits.JobCells || days > TableLimits.JobDays))
+            {
+                break;
+            }
+
+            chosen.Add((entry, rows));
+        }
+
+        return chosen;
+    }
+}
