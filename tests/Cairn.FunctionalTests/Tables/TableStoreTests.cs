@@ -1,7 +1,7 @@
 using Amazon.S3.Model;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.FunctionalTests.Identities;
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Tables;
 using Cairn.Tables.Storage;
 using Xunit;
@@ -58,14 +58,10 @@ public sealed class TableStoreTests(S3Server server)
     [Fact]
     public async Task A_bucket_of_another_account_is_neither_read_nor_written()
     {
-        Assert.True((await server.Store.CreateBucketAsync(new NewBucket("tables-of-another") { Owner = "123456789012" }, default)).IsOk);
-        await using (TestTables node = await TestTables.StartAsync(server, bucket: "tables-of-another"))
-        {
-            Assert.Contains("another account", (string)(await node.ExpectAsync(503, "POST /v1/data", "{'payload': {}}"))["error"]!);
-            await Assert.ThrowsAsync<TableException>(() => node.Host.Store.ReadAsync("a", default));
-        }
-
-        Assert.Equal(ObjectError.None, await server.Store.DeleteBucketAsync("tables-of-another", default));
+        using TestTenant tenant = await TestTenant.AddAsync(server);
+        await using TestTables node = await TestTables.StartAsync(server, bucket: await tenant.AddBucketAsync());
+        Assert.Contains("another account", (string)(await node.ExpectAsync(503, "POST /v1/data", "{'payload': {}}"))["error"]!);
+        await Assert.ThrowsAsync<TableException>(() => node.Host.Store.ReadAsync("a", default));
     }
 
     [Fact]
