@@ -1,5 +1,6 @@
 #!/bin/bash
-# Builds and runs the benchmarks: ./bench.sh small-put, ./bench.sh (all rows), ./bench.sh kernels --quick, ./bench.sh policy.
+# Builds and runs the benchmarks: ./bench.sh small-put, ./bench.sh (all rows), ./bench.sh kernels --quick, ./bench.sh policy,
+# ./bench.sh tables.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 . eng/prerequisites.sh
@@ -9,15 +10,15 @@ if [ "${1:-}" = kernels ]; then
   area=kernels
   shift
   ensure_packages libisal2
-elif [ "${1:-}" = policy ]; then
-  area=policy
+elif [ "${1:-}" = policy ] || [ "${1:-}" = tables ]; then
+  area=$1
   shift
 fi
 if [ "$area" = http ] && [[ $# -eq 0 || "$*" =~ xfs|--against ]]; then
   # Without it the benchmark measures the other file systems.
   (ensure_packages xfsprogs) || true
 fi
-if [ "$area" = http ] && [ -z "${CAIRN_EXECUTABLE:-}" ]; then
+if [[ $area = http || $area = tables ]] && [ -z "${CAIRN_EXECUTABLE:-}" ]; then
   # What is installed is measured: compiled ahead of time, where a development build spends its first minute compiling.
   ./build.sh folder >&2
   export CAIRN_EXECUTABLE=$PWD/artifacts/cairn/cairn

@@ -22,14 +22,16 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
     public async Task<ImportReport> LoadAsync(string table, Stream file, ImportOptions options, CancellationToken cancellationToken)
     {
         List<string> notes = [];
-        options = options with { Types = options.Types.UnionBy(await ReadTypesAsync(table, cancellationToken), type => type.Key)
-            .ToDictionary() };
+        KeyValuePair<string, string>[] known = await ReadTypesAsync(table, cancellationToken);
+        options = options with { Types = options.Types.UnionBy(known, type => type.Key).ToDictionary() };
         using QueryOutput? parquet = StartsWith(file, "PAR1"u8) ? await engine.ReadParquetAsync(file, cancellationToken) : null;
         ImportedRows imported = parquet is null ? Read(file, options, notes, cancellationToken) : ParquetRows.Read(parquet, options, notes);
         long? line = null;
         try
         {
             LoadReceipt receipt = await tables.Loads.LoadAsync(table, imported.Columns, Track().ToAsyncEnumerable(), cancellationToken);
+            string[] added = [.. (await ReadTypesAsync(table, cancellationToken)).Except(known).Select(type => $"{type.Key} {type.Value}")];
+            notes.InsertRange(0, added.Length > 0 ? [$"New columns: {string.Join(", ", added)}."] : []);
             notes.AddRange(receipt.Misfits.Take(3).Select(misfit => $"Row {misfit.Index + 1}: {misfit.Message}"));
             notes.AddRange(receipt.MisfitRows > 3 ? [$"{receipt.MisfitRows} rows have a value in the column {FixedColumns.Rest}."] : []);
             return new ImportReport(receipt.Rows, notes);
@@ -78,12 +80,12 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
         return magic.SequenceEqual(start);
     }
 
-    private async Task<IEnumerable<KeyValuePair<string, string>>> ReadTypesAsync(string table, CancellationToken cancellationToken)
+    private async Task<KeyValuePair<string, string>[]> ReadTypesAsync(string table, CancellationToken cancellationToken)
     {
         try
         {
-            return (await tables.Definitions.DescribeAsync(table, cancellationToken)).Columns
-                .Where(column => !FixedColumns.IsReserved(column.Name)).Select(column => KeyValuePair.Create(column.Name, column.Type));
+            return [.. (await tables.Definitions.DescribeAsync(table, cancellationToken)).Columns
+                .Where(column => !FixedColumns.IsReserved(column.Name)).Select(column => KeyValuePair.Create(column.Name, column.Type))];
         }
         catch (TableException failure) when (failure.Error == TableError.NotFound)
         {

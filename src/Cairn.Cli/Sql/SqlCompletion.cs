@@ -5,7 +5,7 @@ using PrettyPrompt.Documents;
 
 namespace Cairn.Cli.Sql;
 
-/// <summary>Tab offers tables, columns and keywords. Enter begins a new line until a semicolon ends the statement.</summary>
+/// <summary>Suggests tables, columns and keywords. Enter begins a new line until a semicolon ends the statement.</summary>
 internal sealed class SqlCompletion : PromptCallbacks
 {
     private static readonly string[] Keywords =
@@ -28,7 +28,14 @@ internal sealed class SqlCompletion : PromptCallbacks
     }
 
     protected override Task<bool> ShouldOpenCompletionWindowAsync(
-        string text, int caret, KeyPress keyPress, CancellationToken cancellationToken) => Task.FromResult(false);
+        string text, int caret, KeyPress keyPress, CancellationToken cancellationToken) =>
+        Task.FromResult(char.IsLetter(keyPress.ConsoleKeyInfo.KeyChar) && !SqlSession.IsCommand(text));
+
+    protected override IEnumerable<(KeyPressPattern Pattern, KeyPressCallbackAsync Callback)> GetKeyPressCallbacks() =>
+    [
+        (new KeyPressPattern(ConsoleModifiers.Control, ConsoleKey.D),
+            (text, _, _) => Task.FromResult(text.Length == 0 ? new KeyPressCallbackResult(".quit", null) : null)),
+    ];
 
     protected override Task<KeyPress> TransformKeyPressAsync(
         string text, int caret, KeyPress keyPress, CancellationToken cancellationToken) =>

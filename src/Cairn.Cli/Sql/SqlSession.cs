@@ -14,9 +14,10 @@ internal sealed class SqlSession(TablesClient client, string format)
     private const int PageRows = 10_000;
 
     private const string Help = """
-        End a statement with a semicolon. Tab completes, the arrows go through the history, and Ctrl C stops a statement.
+        End a statement with a semicolon. Ctrl C stops it.
+        Tab takes a suggestion, and the arrows go through the history.
           .tables        list the tables; DESCRIBE t; shows the columns of one
-          .quit          leave
+          .quit          leave; so does Ctrl D
         """;
 
     public static bool IsCommand(string text) => text.TrimStart().StartsWith('.') || text.Trim() is "exit" or "quit" or "help" or "\\q";
@@ -69,7 +70,7 @@ internal sealed class SqlSession(TablesClient client, string format)
         await using Prompt prompt = new(
             PrepareHistory(),
             completion,
-            configuration: new PromptConfiguration(new KeyBindings(commitCompletion: tab, triggerCompletionList: tab), prompt: "sql> "));
+            configuration: new PromptConfiguration(new KeyBindings(commitCompletion: tab), prompt: "sql> "));
         Console.WriteLine(Help);
         while (await prompt.ReadLineAsync() is var line
             && !(line.IsSuccess && line.Text.Trim() is ".quit" or ".exit" or "exit" or "quit" or "\\q"))

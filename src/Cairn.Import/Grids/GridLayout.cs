@@ -95,7 +95,7 @@ internal sealed partial class GridLayout
         if (_grid.HasFixedWidth && row.Cells.Count <= Columns[^1].Index)
         {
             throw Problem.At(
-                row.Line, $"it has {row.Cells.Count} fields, and the header has {Columns[^1].Index + 1}. Complete or remove it; "
+                row.Line, $"it has {row.Cells.Count} field(s), and the header has {Columns[^1].Index + 1}. Complete or remove it; "
                 + "the option last_line leaves out the end of a file.");
         }
 

@@ -70,10 +70,10 @@ internal sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>Starts a node of any build on drive1 to drive4 of a folder, which somebody else removes.</summary>
-    public static Task<ServerProcess> StartOnDrivesAsync(string program, string folder)
+    public static Task<ServerProcess> StartOnDrivesAsync(string program, string folder, params string[] flags)
     {
         int port = FindPort();
-        return StartAsync(program, SingleNode(port, folder), port, folder: null);
+        return StartAsync(program, [.. SingleNode(port, folder), .. flags], port, folder: null);
     }
 
     /// <summary>Starts four nodes with a drive each, which form one store.</summary>
@@ -189,7 +189,7 @@ internal sealed class ServerProcess : IAsyncDisposable
             $"{program} {string.Join(' ', arguments)} ended, or took too long, before it was ready: {await log}");
     }
 
-    private static int FindPort()
+    public static int FindPort()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();

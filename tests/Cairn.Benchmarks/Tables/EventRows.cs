@@ -1,0 +1,52 @@
+using DuckDB.NET.Data;
+
+namespace Cairn.Benchmarks.Tables;
+
+/// <summary>Events with 20 columns, and the DuckDB in this process that makes them and is the limit.</summary>
+internal sealed class EventRows : IDisposable
+{
+    public static readonly (string Name, string Sql)[] Queries =
+    [
+        ("scan and filter", "SELECT count(*), sum(bytes_out) FROM events WHERE status = 500 AND latency_ms > 100"),
+        ("group by two texts", "SELECT event_type, country, count(*) c, avg(latency_ms) FROM events GROUP BY ALL ORDER BY c DESC LIMIT 5"),
+        ("group by tenant", "SELECT tenant_id, count(*) c, sum(amount) FROM events GROUP BY ALL ORDER BY c DESC LIMIT 10"),
+        ("an hour of a tenant",
+            "SELECT * FROM events WHERE \"timestamp\" BETWEEN '2026-11-02 10:00:00' AND '2026-11-02 11:00:00' AND tenant_id = 77"),
+        ("one id", "SELECT * FROM events WHERE id = 'c4ca4238a0b923820dcc'"),
+    ];
+
+    private readonly DuckDBConnection _connection = new("DataSource=:memory:");
+
+    public EventRows()
+    {
+        _connection.Open();
+        Run("SET TimeZone = 'UTC'; SET parquet_metadata_cache = true; SET enable_external_file_cache = false");
+    }
+
+    /// <summary>Writes the events of a day as JSON lines.</summary>
+    public void Write(string path, int day, int rows) => Run($$"""
+        COPY (SELECT left(md5(i::TEXT), 20) AS id,
+            strftime(TIMESTAMP '2026-11-01' + to_days({{day}}) + to_microseconds(i % {{rows}} * (86400000000 // {{rows}})),
+                '%Y-%m-%dT%H:%M:%S.%fZ') AS "timestamp",
+            a % 1000 AS tenant_id, b % 5000000 AS user_id, 'event' || a // 7 % 12 AS event_type, 'c' || b // 3 % 50 AS country,
+            'device' || a // 11 % 5 AS device, 'https://example.org/page/' || b // 5 % 20000 AS url,
+            'https://example.com/from/' || a // 13 % 500 AS referrer, [200, 200, 200, 404, 500][1 + (a // 17 % 5)::INT] AS status,
+            b // 19 % 400 AS latency_ms, a // 23 % 100000 AS bytes_out, b // 29 % 10000 / 100 AS amount, a // 31 % 20 = 0 AS is_bot,
+            a // 37 % 18000 / 100 - 90 AS lat, b // 41 % 36000 / 100 - 180 AS lon, 's' || i // 20 AS session_id,
+            {'plan': b // 43 % 4, 'beta': a // 47 % 2 = 0} AS attrs, i % 16 AS shard, b // 53 % 1000 / 1000 AS score
+        FROM (SELECT i, hash(i) a, hash(-i) b FROM range({{(long)day * rows}}, {{(day + 1L) * rows}}) t(i))) TO '{{path}}' (FORMAT json)
+        """);
+
+    public void Copy(string from, string to) =>
+        Run($"COPY (FROM {from} ORDER BY \"timestamp\") TO '{to}' (FORMAT parquet, COMPRESSION zstd)");
+
+    /// <returns>The first value of the first row, if any.</returns>
+    public object? Run(string sql)
+    {
+        using DuckDBCommand command = _connection.CreateCommand();
+        command.CommandText = sql;
+        return command.ExecuteScalar();
+    }
+
+    public void Dispose() => _connection.Dispose();
+}

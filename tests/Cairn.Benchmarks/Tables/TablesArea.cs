@@ -1,0 +1,219 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Cairn.Benchmarks.Http;
+using Cairn.Client.S3;
+
+namespace Cairn.Benchmarks.Tables;
+
+/// <summary>Tables against their limits, which take turns with them in one run: DuckDB on local files, and the store's own puts.</summary>
+internal sealed class TablesArea(string folder, EventRows duck)
+{
+    private const int DayRows = 1_000_000;
+    private const int FoldRows = 100_000;
+    private const int Runs = 9;
+    private const string Bucket = "cairn-tables";
+
+    private string Lines => Path.Combine(folder, "rows.json");
+
+    private string Packed => Path.Combine(folder, "limit.parquet");
+
+    /// <param name="args">Any of queries, rows, folds and many (default: all), and the millions of rows to query (default: 20).</param>
+    public static int Run(string[] args)
+    {
+        string folder = Directory.CreateDirectory(ServerProcess.PickFolder(Path.GetTempPath())).FullName;
+        using EventRows duck = new();
+        TablesArea area = new(folder, duck);
+        int days = args.Select(text => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : (int?)null).Max() ?? 20;
+        (string Name, Func<TablesNode, Task> Measure)[] parts =
+            [("queries", node => area.QueryAsync(node, days)), ("rows", WriteAsync), ("folds", area.FoldAsync), ("many", WriteManyAsync)];
+        try
+        {
+            foreach (var part in parts.Where(part => args.Contains(part.Name) || !parts.Any(any => args.Contains(any.Name))))
+            {
+                area.OnNewNodeAsync(part.Measure).GetAwaiter().GetResult();
+            }
+
+            return 0;
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static async Task<double> TimeAsync(Func<Task> work)
+    {
+        long began = Stopwatch.GetTimestamp();
+        await work();
+        return Stopwatch.GetElapsedTime(began).TotalMilliseconds;
+    }
+
+    private static Task<double> TimeAsync(Action work) => TimeAsync(() => Task.Run(work));
+
+    private static void Report(string what, string unit, List<(double Ours, double Limit)> pairs)
+    {
+        Spread ratio = Spread.Of(pairs.Select(pair => pair.Ours / pair.Limit));
+        Console.WriteLine($"{what}: {Spread.Of(pairs.Select(pair => pair.Ours)).Median:N0} {unit}, limit "
+            + $"{Spread.Of(pairs.Select(pair => pair.Limit)).Median:N0}, {ratio.Median:F2}x ({ratio.Lowest:F2} to {ratio.Highest:F2})");
+    }
+
+    private static async Task WriteAsync(TablesNode node)
+    {
+        List<(double, double)> pairs = [];
+        for (int run = 0; run < 5; run++)
+        {
+            string puts = $"--op put --size 4096 --clients 64 --objects 1000000 --warmup 0s --duration 5s --keep --prefix run{run}/";
+            pairs.Add((SingleRows.Measure(node.Port, 64, TimeSpan.FromSeconds(5)),
+                (await LoadGenerator.RunAsync(node.Process, puts)).OperationsPerSecond));
+        }
+
+        Report("single rows from 64 clients against small puts", "a second", pairs[2..]);
+    }
+
+    private static async Task WriteManyAsync(TablesNode node)
+    {
+        const int Tables = 1_000, Seconds = 30;
+        Console.WriteLine($"without tables: {node.Process.ReadResidentMiB():N0} MiB");
+        for (int round = 1; round <= 6; round++)
+        {
+            (double puts, int rows, long began) = (await node.ReadPutsAsync(), 0, Stopwatch.GetTimestamp());
+            await Task.WhenAll(Enumerable.Range(0, Tables).Select(async table =>
+            {
+                await Task.Delay(table);
+                using PeriodicTimer second = new(TimeSpan.FromSeconds(1));
+                do
+                {
+                    await node.PostAsync("data", new { table = $"t{table}", payload = new { round } });
+                    Interlocked.Increment(ref rows);
+                }
+                while (Stopwatch.GetElapsedTime(began).TotalSeconds < Seconds - 1 && await second.WaitForNextTickAsync());
+            }));
+            double elapsed = Stopwatch.GetElapsedTime(began).TotalSeconds;
+            Console.WriteLine($"{Tables} tables, {round * Seconds} s: {rows / elapsed:N0} rows and "
+                + $"{(await node.ReadPutsAsync() - puts) / elapsed:N0} puts a second, {node.Process.ReadResidentMiB():N0} MiB");
+        }
+    }
+
+    private async Task OnNewNodeAsync(Func<TablesNode, Task> measure)
+    {
+        await using (TablesNode node = await TablesNode.StartAsync(Directory.CreateDirectory(Path.Combine(folder, "node")).FullName))
+        {
+            await measure(node);
+        }
+
+        Directory.Delete(Path.Combine(folder, "node"), recursive: true);
+    }
+
+    private async Task QueryAsync(TablesNode node, int days)
+    {
+        List<(double, double)> loads = [];
+        for (int day = 0; day < days; day++)
+        {
+            duck.Write(Lines, day, DayRows);
+            double load = await TimeAsync(() => node.SendAsync("tables/events/load", new StreamContent(File.OpenRead(Lines), 1 << 20)));
+            loads.AddRange(day is > 0 and < 6 ? [(load, await TimeAsync(() => duck.Copy($"read_json('{Lines}')", Packed)))] : []);
+        }
+
+        Report("a million JSON lines", "ms", loads);
+        await node.PostAsync("tables/events/compact", new { });
+        (string files, double bytesPerMs) = await FetchAsync(node);
+        duck.Run($"CREATE VIEW events AS FROM read_parquet({files})");
+        foreach ((string name, string sql) in EventRows.Queries)
+        {
+            List<(double, double)> pairs = [];
+            for (int run = 0; run < Runs + 2; run++)
+            {
+                pairs.Add((await TimeAsync(() => node.PostAsync("query", new { sql })), await TimeAsync(() => duck.Run(sql))));
+            }
+
+            Report($"{name}, {days} million rows, warm", "ms", pairs[2..]);
+        }
+
+        await node.Process.StopAsync();
+        await QueryColdAsync(files, bytesPerMs);
+    }
+
+    /// <summary>A new process has an empty cache. Its worker is started by another table's query first.</summary>
+    private async Task QueryColdAsync(string files, double bytesPerMs)
+    {
+        string sql = EventRows.Queries[0].Sql;
+        double bytes = (double)duck.Run($"SELECT sum(total_compressed_size)::DOUBLE FROM parquet_metadata({files}) "
+            + "WHERE path_in_schema IN ('bytes_out', 'status', 'latency_ms')")!;
+        List<(double, double)> pairs = [];
+        for (int run = 0; run < 3; run++)
+        {
+            await using TablesNode node = await TablesNode.StartAsync(Path.Combine(folder, "node"));
+            await node.PostAsync("data", new { table = "other", payload = new { run } });
+            await node.PostAsync("query", new { sql = "FROM other" });
+            pairs.Add((await TimeAsync(() => node.PostAsync("query", new { sql })),
+                (bytes / bytesPerMs) + await TimeAsync(() => duck.Run(sql))));
+        }
+
+        Report($"{EventRows.Queries[0].Name}, cold, against fetching {bytes / 1e6:N0} MB and the warm limit", "ms", pairs);
+    }
+
+    /// <summary>Copies the table's current files out of the store: for each day the newest, which compaction has written.</summary>
+    private async Task<(string Files, double BytesPerMs)> FetchAsync(TablesNode node)
+    {
+        using S3Client store = new(new S3ClientOptions
+        {
+            Endpoint = new Uri(node.Process.Endpoint), AccessKey = ServerProcess.AccessKey, SecretKey = ServerProcess.SecretKey,
+        });
+        string local = Directory.CreateDirectory(Path.Combine(folder, "files")).FullName;
+        S3ListedObject[] files = [.. (await store.ListObjectsAsync(Bucket, new S3ListQuery { Prefix = "tables/" }, default)).Objects
+            .Where(item => item.Key.EndsWith(".parquet", StringComparison.Ordinal))
+            .GroupBy(item => Path.GetDirectoryName(item.Key)).SelectMany(day => day.Count() > 8 ? day.TakeLast(1) : day)];
+        double time = await TimeAsync(() => Parallel.ForEachAsync(files, async (item, stop) =>
+        {
+            using S3Object read = await store.GetObjectAsync(Bucket, item.Key, null, stop);
+            await using FileStream copy = File.Create(Path.Combine(local, Path.GetFileName(item.Key)));
+            await read.Content.CopyToAsync(copy, stop);
+        }));
+        Console.WriteLine($"{duck.Run($"SELECT count(*) FROM '{local}/*.parquet'"):N0} rows in {files.Length} files of "
+            + $"{files.Sum(item => item.Size) / 1e6:N0} MB, below {local}");
+        return ($"'{local}/*.parquet'", files.Sum(item => item.Size) / time);
+    }
+
+    private async Task FoldAsync(TablesNode node)
+    {
+        duck.Write(Lines, 0, FoldRows);
+        string[] batches = [.. File.ReadLines(Lines).Select(line => new JsonObject { ["payload"] = JsonNode.Parse(line) }).Select(Lift)
+            .Chunk(10_000).Select(rows => string.Join(',', rows))];
+        List<(double, double)> folds = [], compactions = [];
+        for (int run = 0; run < 3; run++)
+        {
+            string table = $"folded{run}";
+            await node.PostAsync(
+                "tables", new { table_name = table, config = new { buffer_size = 1_000_000, flush_interval_seconds = 3600 } });
+            for (int file = 0; file < 8; file++)
+            {
+                foreach (string batch in batches)
+                {
+                    await node.SendAsync("data/batch", new StringContent($"{{\"table\":\"{table}\",\"records\":[{batch}]}}"));
+                }
+
+                folds.Add((await TimeAsync(() => node.PostAsync($"tables/{table}/fold", new { })),
+                    await TimeAsync(() => duck.Copy($"read_json('{Lines}')", Packed))));
+            }
+
+            string eight = $"read_parquet([{string.Join(',', Enumerable.Repeat($"'{Packed}'", 8))}])";
+            compactions.Add((await TimeAsync(() => node.PostAsync($"tables/{table}/compact", new { })),
+                await TimeAsync(() => duck.Copy(eight, Packed + ".all"))));
+        }
+
+        Report($"fold of {FoldRows:N0} rows", "ms", folds);
+        Report("compaction of 8 such files", "ms", compactions);
+
+        static string Lift(JsonObject record)
+        {
+            foreach (string name in (string[])["id", "timestamp"])
+            {
+                record["payload"]!.AsObject().Remove(name, out JsonNode? value);
+                record[name] = value?.DeepClone();
+            }
+
+            return record.ToJsonString();
+        }
+    }
+}

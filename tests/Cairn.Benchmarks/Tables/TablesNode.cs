@@ -1,0 +1,57 @@
+using System.Globalization;
+using System.Text.Json;
+using Cairn.Benchmarks.Http;
+
+namespace Cairn.Benchmarks.Tables;
+
+/// <summary>A node with tables and without a cache of results, and a client of it.</summary>
+internal sealed class TablesNode(ServerProcess process, int port, int metricsPort) : IAsyncDisposable
+{
+    public const string Key = "the-key-of-the-benchmark";
+
+    private readonly HttpClient _http = new()
+    {
+        BaseAddress = new Uri($"http://127.0.0.1:{port}/v1/"),
+        Timeout = Timeout.InfiniteTimeSpan,
+        DefaultRequestHeaders = { { "X-API-Key", Key } },
+    };
+
+    public ServerProcess Process => process;
+
+    public int Port => port;
+
+    public static async Task<TablesNode> StartAsync(string folder)
+    {
+        (int port, int metricsPort) = (ServerProcess.FindPort(), ServerProcess.FindPort());
+        Environment.SetEnvironmentVariable("CAIRN_TABLES_API_KEYS", Key);
+        string[] flags =
+        [
+            "--tables", "on", "--tables-address", $"{port}", "--tables-grpc-address", "off", "--tables-metrics-address", $"{metricsPort}",
+            "--tables-result-cache", "off", "--tables-backup", "off", "--console-address", "off",
+        ];
+        return new TablesNode(await ServerProcess.StartOnDrivesAsync(ServerProcess.Cairn, folder, flags), port, metricsPort);
+    }
+
+    public Task PostAsync(string path, object body) => SendAsync(path, new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body)));
+
+    public async Task SendAsync(string path, HttpContent body)
+    {
+        using HttpResponseMessage answer = await _http.PostAsync(path, body);
+        body.Dispose();
+        if (!answer.IsSuccessStatusCode)
+        {
+            throw new InvalidOperationException($"{path}: {await answer.Content.ReadAsStringAsync()}");
+        }
+    }
+
+    public async Task<double> ReadPutsAsync() => (await _http.GetStringAsync($"http://127.0.0.1:{metricsPort}/metrics")).Split('\n')
+        .Where(line => line.StartsWith("miniodb_minio_operations_total{operation=\"put\"", StringComparison.Ordinal))
+        .Sum(line => double.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
+
+    public async ValueTask DisposeAsync()
+    {
+        _http.Dispose();
+        await process.StopAsync();
+        await process.DisposeAsync();
+    }
+}

@@ -1,0 +1,42 @@
+using System.Diagnostics;
+using Cairn.FunctionalTests.Hosting;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Tables;
+
+/// <summary>Files go in and results come out through the real command line.</summary>
+public sealed class LoadTests(S3Server server)
+{
+    [Fact]
+    public async Task A_file_is_loaded_whole_or_not_at_all_and_comes_back_through_parquet()
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("cairn-load-");
+        await File.WriteAllTextAsync(Path.Combine(folder.FullName, "good.csv"), "id;sold;price\na;18.01.2024;1.234,5\nb;03.02.2024;7\n");
+        await File.WriteAllTextAsync(Path.Combine(folder.FullName, "bad.jsonl"), "{\"id\":\"c\"}\n{\"id\":\"\\n\"}\n");
+        using Process shell = Process.Start(new ProcessStartInfo("bash", ["-c", """
+            cairn sql import good.csv bad.jsonl --table t --timestamp-column sold --types 'price:decimal(8,2)' 2>&1; echo "exit $?"
+            cairn sql 'FROM t' --format parquet > t.parquet && cairn sql import t.parquet --table u > /dev/null
+            echo 'FROM u ORDER BY id; SELECT nothing FROM u' | cairn sql --format csv 2>&1
+            """])
+        {
+            WorkingDirectory = folder.FullName,
+            RedirectStandardOutput = true,
+            Environment =
+            {
+                ["PATH"] = $"{AppContext.BaseDirectory}:{Environment.GetEnvironmentVariable("PATH")}",
+                ["TABLES_ENDPOINT"] = node.Http.BaseAddress!.ToString(),
+                ["TABLES_API_KEY"] = TestTables.WriteKey,
+            },
+        })!;
+        string output = await shell.StandardOutput.ReadToEndAsync();
+        folder.Delete(recursive: true);
+        Assert.Contains("good.csv: Loaded 2 rows into t.\n  New columns: price decimal(8, 2).\n", output, StringComparison.Ordinal);
+        Assert.Contains(
+            "cairn sql: bad.jsonl: Line 2: An id must be text without control characters.\nexit 1\n", output, StringComparison.Ordinal);
+        Assert.Contains(
+            "id,timestamp,price\na,2024-01-18T00:00:00Z,1234.50\nb,2024-02-03T00:00:00Z,7.00\ncairn", output, StringComparison.Ordinal);
+        Assert.EndsWith("  SELECT nothing FROM u\n         ^\n", output, StringComparison.Ordinal);
+        await node.ExpectAsync(403, "POST /v1/tables/t/load", "a\nb\n", ("X-API-Key", TestTables.ReadKey));
+    }
+}
