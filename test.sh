@@ -10,9 +10,9 @@ ensure_dotnet
 # Project and the least number of tests it must run: an empty run is a failure, not a success.
 kinds='
 Cairn.UnitTests       500
-Cairn.SimulationTests   4
 Cairn.FunctionalTests 100
 Cairn.SystemTests      20
+Cairn.SimulationTests   4
 '
 
 # Each of these loads the whole machine. With them, a run on two slow cores takes more than an hour.
@@ -20,7 +20,8 @@ left_out=()
 if [ "${1:-}" = --long ]; then
   shift
 else
-  for class in Chaos.ChaosTests Clusters.SilenceTests Clusters.WideClusterTests Balancers.BalancerTests Operation.RollingRestartTests; do
+  for class in Chaos.ChaosTests Clusters.SilenceTests Clusters.WideClusterTests Balancers.BalancerTests Operation.RollingRestartTests \
+    Faults.HangingDriveTests Operation.LifecycleTests; do
     left_out+=(-class- "Cairn.SystemTests.$class")
   done
   left_out+=(-method- '*RollingUpdateTests.Users_of_a_release*')
@@ -63,11 +64,29 @@ use_installed_program() {
   export CAIRN_EXECUTABLE=${CAIRN_EXECUTABLE:-$PWD/artifacts/cairn/cairn} DOTNET_TieredPGO=0
 }
 
+asked=" $* "
+is_asked() { [ "$asked" = '  ' ] || [[ $asked == *" $1 "* ]]; }
+
+# Two things go on beside the other tests. The simulation runs on its own clock, so it can take the processor time that they
+# leave. Installing the clients is mostly waiting.
+trap 'kill $(jobs -p) 2>/dev/null' EXIT
+arguments=(-noLogo -noColor "${left_out[@]}")
+if is_asked Cairn.SimulationTests; then
+  nice -n 19 artifacts/bin/Cairn.SimulationTests/release/Cairn.SimulationTests "${arguments[@]}" \
+    -junit "$results/Cairn.SimulationTests.xml" >"$results/Cairn.SimulationTests.log" 2>&1 </dev/null &
+  simulation=$!
+fi
+if is_asked Cairn.SystemTests; then
+  eng/clients/install.sh >"$results/clients.txt" 2>&1 </dev/null &
+  clients=$!
+fi
+
 while read -r project minimum; do
-  if [ -z "$project" ] || { [ $# -gt 0 ] && [[ " $* " != *" $project "* ]]; }; then
+  if [ -z "$project" ] || ! is_asked "$project"; then
     continue
   fi
-  if [ "$project" = Cairn.SystemTests ] && ! eng/clients/install.sh; then
+  if [ "$project" = Cairn.SystemTests ] && ! wait "$clients"; then
+    tail "$results/clients.txt" >&2
     echo "The foreign clients could not be installed" >&2
   fi
   if [ "$project" = Cairn.SystemTests ] && ! { eng/release.sh acf2481 && eng/release.sh 48af523; }; then
@@ -79,8 +98,14 @@ while read -r project minimum; do
   echo "== $project"
   started=$SECONDS
   log=$results/$project.log
-  "artifacts/bin/$project/release/$project" -noLogo -noColor "${left_out[@]}" -junit "$results/$project.xml" 2>&1 | tee "$log"
-  code=${PIPESTATUS[0]}
+  if [ "$project" = Cairn.SimulationTests ]; then
+    wait "$simulation"
+    code=$?
+    cat "$log"
+  else
+    "artifacts/bin/$project/release/$project" "${arguments[@]}" -junit "$results/$project.xml" 2>&1 | tee "$log"
+    code=${PIPESTATUS[0]}
+  fi
   summary=$(grep -E '^ +Cairn\.[A-Za-z]+Tests +Total: ' "$log" | tail -1)
   number() { sed -n "s/.*\b$1: *\([0-9]*\).*/\1/p" <<<"$summary"; }
   total=$(number Total)
@@ -103,7 +128,7 @@ while read -r project minimum; do
   table+=$(printf '%-24s %5d passed %5d failed %5d skipped %5d s' "$project" "$good" "$bad" "${skipped:-0}" $((SECONDS - started)))$'\n'
 done <<<"$kinds"
 
-if [ $# -eq 0 ] || [[ " $* " == *" console "* ]]; then
+if is_asked console; then
   if command -v npm >/dev/null; then
     use_installed_program
     echo "== console"

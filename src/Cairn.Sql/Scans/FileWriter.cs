@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Cairn.Primitives;
 using Cairn.Sql.Files;
 using Cairn.Sql.Parquet;
 using Cairn.Sql.Worker;

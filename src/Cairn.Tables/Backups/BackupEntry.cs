@@ -1,5 +1,3 @@
-using Cairn.Tables.Iceberg;
-
 namespace Cairn.Tables.Backups;
 
 /// <param name="Id">The table's id.</param>

@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Changes;
 

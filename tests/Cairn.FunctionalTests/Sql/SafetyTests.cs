@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Folding;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;
