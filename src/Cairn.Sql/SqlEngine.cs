@@ -24,7 +24,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     private const int ChangeTimeouts = 10;
 
     // The size of a fold is chosen for this much memory. With less, a log could never be folded.
-    private const long LeastWriterBytes = 1L << 30;
+    private const long LeastWriterBytes = 2L << 30;
 
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromMinutes(30);
 

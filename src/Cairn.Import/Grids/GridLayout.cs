@@ -71,6 +71,7 @@ internal sealed partial class GridLayout
         GridRow[] rows = [.. sample.SkipWhile((row, index) =>
             (row.Filled * 2 <= width
                 && (row.Filled == 1 || !sample.Skip(index + 1).Take(1).Any(next => next.Filled > row.Filled && HasValues(next))))
+            || (row.Filled == 2 && width > 2 && row.Cells[0].Text.EndsWith(':'))
             || (row.Cells[0].Text.StartsWith("# ", StringComparison.Ordinal) && row.Cells[0].Text.Length > 2))];
         if (rows is not [var header, ..])
         {

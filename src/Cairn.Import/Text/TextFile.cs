@@ -40,7 +40,8 @@ internal sealed partial class TextFile
         if (known is not null || text.FindLine(Decoded()) is not null || western.FindLine(NotWestern()) is not null)
         {
             throw Problem.At(
-                line, $"this is not text in {(known ?? Encoding.UTF8).WebName}, or has a NUL. Save it as UTF-8, or set the option encoding.");
+                line,
+                $"this is not text in {(known ?? Encoding.UTF8).WebName}, or has a NUL. Save it as UTF-8, or set the option encoding.");
         }
 
         notes.Add($"Line {line} is not UTF-8, so the file was read as Windows-1252. If that is wrong, set the option encoding.");
