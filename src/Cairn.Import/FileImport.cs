@@ -23,7 +23,7 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
     {
         List<string> notes = [];
         KeyValuePair<string, string>[] known = await ReadTypesAsync(table, cancellationToken);
-        options = options with { Types = options.Types.UnionBy(known, type => type.Key).ToDictionary() };
+        options = options with { TableTypes = known.ToDictionary() };
         using QueryOutput? parquet = StartsWith(file, "PAR1"u8) ? await engine.ReadParquetAsync(file, cancellationToken) : null;
         ImportedRows imported = parquet is null ? Read(file, options, notes, cancellationToken) : ParquetRows.Read(parquet, options, notes);
         long? line = null;
@@ -57,7 +57,7 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
     {
         if (StartsWith(file, "PK\u0003\u0004"u8) || StartsWith(file, [0xD0, 0xCF, 0x11, 0xE0]))
         {
-            return GridRows.Read(SheetGrid.Open(file, options), options, notes, cancellationToken);
+            return GridRows.Read(SheetGrid.Open(file, options, cancellationToken), options, notes, cancellationToken);
         }
 
         if (StartsWith(file, [0x1F, 0x8B]))

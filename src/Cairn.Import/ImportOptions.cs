@@ -42,6 +42,9 @@ public sealed record ImportOptions
     /// <summary>Iceberg types by the cleaned names of columns.</summary>
     public IReadOnlyDictionary<string, string> Types { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>The same for the columns that the table has.</summary>
+    internal IReadOnlyDictionary<string, string> TableTypes { get; init; } = new Dictionary<string, string>();
+
     /// <param name="find">Gives the text of an option, or null.</param>
     public static ImportOptions Parse(Func<string, string?> find)
     {
@@ -52,7 +55,7 @@ public sealed record ImportOptions
                 return find(name) is not { Length: > 0 } text ? default : parse(text) ?? throw new FormatException();
             }
             catch (Exception failure) when (failure is FormatException or ArgumentException or OverflowException or NotSupportedException
-                or TimeZoneNotFoundException or InvalidTimeZoneException)
+                or TimeZoneNotFoundException or InvalidTimeZoneException or System.Security.SecurityException)
             {
                 throw TableException.Invalid($"The option {name} takes {accepted}.");
             }
@@ -74,6 +77,18 @@ public sealed record ImportOptions
             Types = Read("types", "a list such as zip:string;price:decimal(10,2)", ParseTypes) ?? [],
         };
     }
+
+    /// <summary>Refuses a file that lacks a column which the user has named.</summary>
+    internal void RequireColumns(IReadOnlyCollection<string> present)
+    {
+        if (new[] { IdColumn, TimestampColumn }.Except(["id", "timestamp", "none"]).Concat(Types.Keys).Except(present)
+            .FirstOrDefault() is { } missing)
+        {
+            throw TableException.Invalid($"The file has no column {missing}. It has {string.Join(", ", present.Take(50))}.");
+        }
+    }
+
+    internal string? FindType(string column) => Types.GetValueOrDefault(column) ?? TableTypes.GetValueOrDefault(column);
 
     private static Dictionary<string, string> ParseTypes(string text) => text.Split(';', StringSplitOptions.RemoveEmptyEntries)
         .Select(pair =>

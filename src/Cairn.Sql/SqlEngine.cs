@@ -22,6 +22,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
 {
     private const int Writers = 2;
     private const int ChangeTimeouts = 10;
+    private const long MaxUnpackedBytes = 12L << 30;
 
     // The size of a fold is chosen for this much memory. With less, a log could never be folded.
     private const long LeastWriterBytes = 2L << 30;
@@ -89,7 +90,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     {
         await using FileStream copy = await OpenTemporaryAsync();
         await file.CopyToAsync(copy, cancellationToken);
-        WorkerRequest request = new(WorkerAction.Query, $"SELECT * FROM {ScanSql.Read([copy.Name])}");
+        WorkerRequest request = new(WorkerAction.Query, $"SELECT * FROM {ScanSql.Read([copy.Name])}") { MaxBytes = MaxUnpackedBytes };
         return await OnLocalFilesAsync(() =>
             _readers.RunAsync(WriteTimeout, (worker, stop) => worker.ReadResultAsync(request, stop), cancellationToken));
     }

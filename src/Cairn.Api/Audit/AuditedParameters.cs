@@ -12,6 +12,9 @@ internal static class AuditedParameters
     /// <summary>A list of members or a policy may be long; what is longer is left out.</summary>
     private const int MaxValue = 4096;
 
+    /// <summary>Any statement that tables run, even with every character escaped.</summary>
+    private const int MaxStatement = 600_002;
+
     private static readonly FrozenSet<string> Names = new[]
     {
         // Users, groups, keys and policies, in Cairn's words and in MinIO's.
@@ -63,7 +66,7 @@ internal static class AuditedParameters
             {
                 if (Names.Contains(field.Name)
                     && field.Value.ValueKind != JsonValueKind.Null
-                    && field.Value.GetRawText().Length <= MaxValue)
+                    && field.Value.GetRawText().Length <= (field.Name == "sql" ? MaxStatement : MaxValue))
                 {
                     field.WriteTo(json);
                 }

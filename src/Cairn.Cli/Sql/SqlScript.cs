@@ -25,7 +25,7 @@ internal static partial class SqlScript
 
     [GeneratedRegex(
         """
-        (?<comment>--[^\n]*|/\*.*?\*/) | /\*.* | [eE]'(?>[^'\\]|\\.)*'? | '[^']*'? | "[^"]*"?
+        (?<comment>--[^\n]*|/\*(?>/\*(?<inner>)|\*/(?<-inner>)|(?!\*/).)*\*/) | /\*.* | [eE]'(?>[^'\\]|\\.)*'? | '[^']*'? | "[^"]*"?
         | \$(?<tag>[A-Za-z_]*)\$.*?(\$\k<tag>\$|\z) | \w+ | \S
         """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline)]

@@ -14,8 +14,10 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
     private (long Line, string Text)? _null;
     private (long Line, string Text)? _otherUnit;
     private (long Line, string Text)? _shortYear;
+    private (long Line, string Text)? _dotted;
     private string? _unit;
-    private bool _hasText;
+    private (long Line, string Text)? _code;
+    private long? _emptyLine;
     private bool _hasFraction;
     private bool _hasTime;
     private bool _lacksZone;
@@ -29,7 +31,7 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
 
     /// <summary>The declared type, or the one that holds all values. Null while the column has no value.</summary>
     public string? Type => wanted ?? (_values == 0 && _null is null ? null
-        : _hasText ? "string"
+        : _code is not null ? "string"
         : IsMostly(_truths) ? "boolean"
         : IsMostly(Times) ? (_hasTime ? "timestamptz" : "date")
         : !IsMostly(Numbers) || (_digits > LongDigits && !_hasFraction) ? "string"
@@ -45,12 +47,13 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
         string text = cell.Text.Trim();
         if (wanted == "string" || cell.IsEmpty || CellValues.IsNull(text))
         {
+            _emptyLine ??= row.Line;
             _null ??= cell.IsEmpty ? null : (row.Line, text);
             return;
         }
 
         _values++;
-        _hasText |= cell.Origin == CellOrigin.Text || CellValues.IsCode(text);
+        _code ??= cell.Origin == CellOrigin.Text || CellValues.IsCode(text) ? (row.Line, text) : null;
         _truths.Add(row.Line, text, CellValues.ReadTruth(text), CellValues.ReadTruth(text));
         (string Json, string Unit)? point = CellValues.ReadNumber(text, false);
         (string Json, string Unit)? comma = cell.Origin == CellOrigin.Exact ? point : CellValues.ReadNumber(text, true);
@@ -67,6 +70,7 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
         else if ((dayFirst ?? monthFirst) is { } time)
         {
             (_hasTime, _lacksZone) = (_hasTime || time.HasTime, _lacksZone || time is { HasTime: true, Offset: null });
+            _dotted ??= text.IndexOf('.') is 1 or 2 ? (row.Line, text) : null;
             _shortYear ??= time.HasShortYear ? (row.Line, text) : null;
         }
     }
@@ -93,10 +97,15 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
                     : $"set the option types to {name}:string."));
         }
 
-        if (IsTime && options.IsDayFirst is null && _shortYear is var (place, date) && date.Contains('/'))
+        if (IsTime && options.IsDayFirst is null && _shortYear is var (place, date) && !date.Contains('.') && !char.IsLetter(date[3]))
         {
             throw Problem.At(
                 place, $"the year of {Problem.Show(date)} could be its first or last part. If last, set the option dates to dmy or mdy.");
+        }
+
+        if (IsTime && options.IsDayFirst == false && _dotted is var (dottedLine, dotted))
+        {
+            throw Problem.At(dottedLine, $"{Problem.Show(dotted)} has its day first, as dates with points do. Check the option dates.");
         }
 
         Note(notes, options);
@@ -130,6 +139,13 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
         [
             _null is var (line, text) ? $"{Problem.Show(text)} on line {line}, and the like, were read as no value" : null,
             !IsNumber || _unit is null or "" ? null : _unit == "%" ? "percentages were divided by 100" : $"the sign {_unit} was left out",
+            IsNumber && _code is var (codeLine, code) ? $"{Problem.Show(code)} on line {codeLine}, and the like, became numbers" : null,
+            Type == "double" && _digits > LongDigits
+                ? "digits beyond the 17th were rounded; a decimal in the option types keeps them"
+                : null,
+            name == options.TimestampColumn && _emptyLine is { } empty
+                ? $"line {empty}, and others without a value, got the time of the load"
+                : null,
             IsTime && _shortYear is not null ? "years of two digits were read as 1969 to 2068" : null,
             Type == "timestamptz" && _lacksZone && options.TimeZone is null
                 ? "times without a zone were read as UTC; see the option time_zone"

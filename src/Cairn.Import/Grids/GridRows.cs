@@ -35,6 +35,11 @@ internal static class GridRows
 
     private static ColumnSurvey[] Name(GridLayout layout, ImportOptions options, List<string> notes)
     {
+        if (layout.Columns.Count > TableLimits.Columns)
+        {
+            throw TableException.Invalid($"The file has {layout.Columns.Count} columns, and a table at most {TableLimits.Columns}.");
+        }
+
         HashSet<string> taken = [], own = [options.IdColumn, options.TimestampColumn];
         ColumnSurvey[] columns = [.. layout.Columns.Select(column =>
         {
@@ -42,12 +47,10 @@ internal static class GridRows
             string name = own.Remove(cleaned) && taken.Add(cleaned) ? cleaned : ColumnName.Claim(cleaned, taken);
             notes.AddRange(name == cleaned ? [] : [$"The column {Problem.Show(column.Title)} is called {name}, since its name is taken."]);
             string? type = name == options.IdColumn ? "string" : name == options.TimestampColumn ? "timestamptz" : null;
-            return new ColumnSurvey(column.Index, name, type ?? options.Types.GetValueOrDefault(name));
+            return new ColumnSurvey(column.Index, name, type ?? options.FindType(name));
         })];
-        return own.FirstOrDefault(name => name is not ("id" or "timestamp" or "none")) is { } missing
-            ? throw TableException.Invalid(
-                $"The file has no column {missing}. It has {string.Join(", ", columns.Select(column => column.Name))}.")
-            : columns;
+        options.RequireColumns([.. columns.Select(column => column.Name)]);
+        return columns;
     }
 
     private static IEnumerable<(long Line, RowInput Row)> Convert(

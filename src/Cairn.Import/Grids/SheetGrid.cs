@@ -11,8 +11,9 @@ internal static class SheetGrid
 {
     // The library holds all texts of a workbook in memory.
     private const long MaxUnpackedBytes = 1L << 30;
+    private const long MaxCells = 100_000_000;
 
-    public static Grid Open(Stream file, ImportOptions options)
+    public static Grid Open(Stream file, ImportOptions options, CancellationToken cancellationToken)
     {
         Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
         List<string> sheets = Guard(() =>
@@ -29,7 +30,7 @@ internal static class SheetGrid
         });
         string sheet = options.Sheet ?? (sheets is [var only] ? only : "");
         return sheets.Contains(sheet)
-            ? new Grid(Read(file, sheet), HasFixedWidth: false, PrefersPoint: false)
+            ? new Grid(Read(file, sheet, cancellationToken), HasFixedWidth: false, PrefersPoint: false)
             : throw TableException.Invalid(sheets.Count == 0
                 ? "The workbook has no cells."
                 : $"The workbook has the sheets {string.Join(", ", sheets.Select(Problem.Show))}. Name one with the option sheet.");
@@ -50,7 +51,7 @@ internal static class SheetGrid
         return ExcelReaderFactory.CreateReader(file, new ExcelReaderConfiguration { LeaveOpen = true });
     }
 
-    private static IEnumerable<GridRow> Read(Stream file, string sheet)
+    private static IEnumerable<GridRow> Read(Stream file, string sheet, CancellationToken cancellationToken)
     {
         using IExcelDataReader book = Guard(() => OpenBook(file));
         while (book.Name != sheet)
@@ -58,10 +59,17 @@ internal static class SheetGrid
             Guard(book.NextResult);
         }
 
+        if ((long)book.RowCount * book.FieldCount > MaxCells)
+        {
+            throw TableException.Invalid(
+                $"The sheet spans {book.RowCount} rows and {book.FieldCount} columns. Remove stray cells, or save CSV.");
+        }
+
         // Only the first of merged cells has the value, which the rows below would silently lack.
         HashSet<long> merged = [.. book.MergeCells?.Where(range => range.ToRow > range.FromRow).Select(range => range.FromRow + 1L) ?? []];
         for (long line = 1; Guard(book.Read); line++)
         {
+            cancellationToken.ThrowIfCancellationRequested();
             yield return merged.Contains(line)
                 ? throw Problem.At(line, "cells are merged over several rows. Unmerge them, and give each row its value.")
                 : new GridRow(line, [.. Enumerable.Range(0, book.FieldCount).Select(column => ReadCell(book, column, line))]);
@@ -72,7 +80,7 @@ internal static class SheetGrid
     {
         null when book.GetCellError(column) is { } error && error != CellError.NA =>
             throw Problem.At(line, $"the cell in column {column + 1} has the error {error}. Mend or empty it."),
-        null => new(""),
+        null => new(book.GetCellError(column) is null ? "" : "#N/A"),
         string text => new(text.Trim()),
         bool truth => new(truth ? "true" : "false", CellOrigin.Exact),
         // Excel counts days from 1900, so a time without a date lies just before.

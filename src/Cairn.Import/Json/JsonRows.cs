@@ -16,6 +16,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
 
     private readonly ArrayBufferWriter<byte> _payload = new();
     private readonly Dictionary<string, string> _cleaned = [];
+    private readonly (byte[]? Raw, string Name)[] _lastKeys = new (byte[]?, string)[TableLimits.Columns];
     private bool _hasNotedZone;
 
     public static bool IsJson(TextFile file)
@@ -73,12 +74,16 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
         {
             yield return (linesBefore + number, Convert(text.Span, linesBefore + number));
         }
+
+        // Rows in the form of the API have their columns one level down.
+        HashSet<string> names = [.. _cleaned.Values];
+        options.RequireColumns(names.Contains("payload") || names.Count is 0 or >= MaxNames ? [.. names, .. options.Types.Keys] : names);
     }
 
     /// <summary>Takes the id and the timestamp out of an object. One in the form of the API has the rest in its member payload.</summary>
     private RowInput Convert(ReadOnlySpan<byte> json, long line)
     {
-        (RowInput row, Range? inner, int members) = (default, null, 0);
+        (RowInput row, Range? inner, int members, int keys) = (default, null, 0, 0);
         _payload.ResetWrittenCount();
         _payload.Write("{"u8);
         Utf8JsonReader reader = new(json, JsonObjects.Lenient);
@@ -86,7 +91,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
         {
             for (reader.Read(); reader.Read() && reader.TokenType == JsonTokenType.PropertyName;)
             {
-                (int start, string name) = ((int)reader.TokenStartIndex, Clean(reader.GetString()!));
+                (int start, string name) = ((int)reader.TokenStartIndex, ReadName(ref reader, keys++));
                 reader.Read();
                 (int valueStart, JsonTokenType kind) = ((int)reader.TokenStartIndex, reader.TokenType);
                 reader.Skip();
@@ -114,6 +119,18 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
         return row with { Payload = members == 1 && inner is { } payload ? json[payload].ToArray() : _payload.WrittenMemory };
     }
 
+    /// <summary>Most rows have the keys of the row before, in the same order.</summary>
+    private string ReadName(ref Utf8JsonReader key, int place)
+    {
+        place %= _lastKeys.Length;
+        if (_lastKeys[place].Raw is not { } raw || !key.ValueSpan.SequenceEqual(raw))
+        {
+            _lastKeys[place] = (key.ValueSpan.ToArray(), Clean(key.GetString()!));
+        }
+
+        return _lastKeys[place].Name;
+    }
+
     private string Clean(string key) =>
         _cleaned.TryGetValue(key, out string? name) ? name : _cleaned.Count < MaxNames
             ? _cleaned[key] = ColumnName.Clean(key)
@@ -121,9 +138,14 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
 
     private DateTimeOffset? ReadTime(string? text, long line)
     {
-        if (string.IsNullOrEmpty(text) || (text.EndsWith('Z') && TimeText.TryParse(text, out _)))
+        if (string.IsNullOrEmpty(text))
         {
-            return TimeText.TryParse(text ?? "", out DateTimeOffset exact) ? exact : null;
+            return null;
+        }
+
+        if (text.EndsWith('Z') && TimeText.TryParse(text, out DateTimeOffset exact))
+        {
+            return exact;
         }
 
         CellTime? time = CellValues.ReadTime(text.Trim(), options.IsDayFirst ?? true);

@@ -8,11 +8,16 @@ internal static class ParquetRows
 {
     public static ImportedRows Read(QueryOutput file, ImportOptions options, List<string> notes)
     {
+        if (file.IsCut)
+        {
+            throw TableException.Invalid($"The rows of the file take more than {file.Content.Length >> 30} GiB as text. Split it.");
+        }
+
         IEnumerable<ColumnDeclaration> columns =
             from column in file.Columns
             let name = ColumnName.Clean(column.Name)
             where name != options.IdColumn && name != options.TimestampColumn
-            select new ColumnDeclaration(name, options.Types.GetValueOrDefault(name) ?? TypeOf(column.Type));
+            select new ColumnDeclaration(name, options.FindType(name) ?? TypeOf(column.Type));
         return JsonRows.Read(file.Content, options, notes, mayBeWrapped: false) with { Columns = [.. columns] };
     }
 

@@ -20,7 +20,8 @@ internal static class CsvGrid
         }
 
         char separator = given ?? announced ?? Choose(file);
-        return new Grid(Read(file, separator).Skip(announced is null ? 0 : 1), HasFixedWidth: true, PrefersPoint: separator == ',');
+        return new Grid(Read(file, separator).Skip(announced is null ? 0 : 1), HasFixedWidth: true,
+            PrefersPoint: separator == ',' && Score(file, ',').Rows > 0);
     }
 
     /// <summary>The separator that gives most rows the same number of fields, and then the most fields.</summary>

@@ -70,6 +70,7 @@ internal static class ServerCommand
     private static async Task<int> RunAsync(ServerOptions options, ServiceModel tables, IReadOnlyList<string> ofTables)
     {
         UnknownVariables unknown = UnknownVariables.Find(Variables, ServerSettings.FindKnown(Variables.Keys));
+        ofTables = tables.IsEnabled == false ? [] : ofTables;
         string[] problems = [.. ServerOptionsValidator.Validate(options, out ServerModel? model), .. ofTables, .. unknown.Refused];
         if (model is null || problems.Length > 0)
         {

@@ -58,7 +58,10 @@ public static partial class ColumnTypes
         JsonTokenType.Null => ValueKinds.None,
         JsonTokenType.True or JsonTokenType.False => ValueKinds.Boolean,
         JsonTokenType.Number when value.ValueSpan.IndexOfAny(".eE"u8) >= 0 =>
-            value.TryGetDouble(out double number) && double.IsFinite(number) ? ValueKinds.Fraction : ValueKinds.Huge,
+            (value.ValueSpan.Length < MaxPrecision && !value.ValueSpan.ContainsAny("eE"u8))
+            || (value.TryGetDouble(out double number) && double.IsFinite(number))
+                ? ValueKinds.Fraction
+                : ValueKinds.Huge,
         JsonTokenType.Number => !value.TryGetInt64(out long whole) ? ValueKinds.Huge
             : whole is >= -LargestExactDouble and <= LargestExactDouble ? ValueKinds.Whole
             : ValueKinds.Long,

@@ -22,18 +22,11 @@ public sealed class RowShape
     /// <summary>Equal for equal columns.</summary>
     public string Signature { get; }
 
-    internal bool Has(string name) => _columns.ContainsKey(name);
+    internal Column? Find(string name) => _columns.GetValueOrDefault(name);
 
     /// <summary>Whether all such values can go to the worker unchanged.</summary>
     internal bool FitsAsItIs(IReadOnlyDictionary<string, ValueKinds> kinds) => kinds.All(pair =>
         _columns.TryGetValue(pair.Key, out Column? column) && ColumnTypes.FitsAsItIs(column.Type, pair.Value));
-
-    /// <summary>The column of this name if the value does not fit it.</summary>
-    internal Column? FindMisfit(string name, ValueKinds kind, ReadOnlySpan<byte> value) =>
-        _columns.TryGetValue(name, out Column? column) && !ColumnTypes.FitsAsItIs(column.Type, kind)
-        && ValueConversion.Convert(value, column.Type) is null
-            ? column
-            : null;
 
     /// <summary>Writes one line of the log in this shape, without its line break.</summary>
     /// <returns>Whether a value went to _rest.</returns>

@@ -17,7 +17,8 @@ internal sealed class RowBatch(TableState table, RowIds ids)
     private readonly ArrayBufferWriter<byte> _line = new();
     private readonly Dictionary<string, string> _cleaned = [];
     private readonly HashSet<string> _taken = [];
-    private readonly List<(string Name, ValueKinds Kind)> _members = [];
+    private readonly List<PayloadKey> _keys = [];
+    private readonly List<(PayloadKey Key, ValueKinds Kind)> _newKinds = [];
 
     public ReadOnlyMemory<byte> Lines => _lines.WrittenMemory;
 
@@ -55,10 +56,11 @@ internal sealed class RowBatch(TableState table, RowIds ids)
 
         _lines.Write(_line.WrittenSpan);
         _lines.Write("}\n"u8);
-        foreach ((string name, ValueKinds kind) in _members)
+        foreach ((PayloadKey key, ValueKinds kind) in _newKinds)
         {
-            CollectionsMarshal.GetValueRefOrAddDefault(Kinds, name, out bool isKnown) |= kind;
-            NewColumns += isKnown || table.Shape.Has(name) ? 0 : 1;
+            key.Kinds |= kind;
+            CollectionsMarshal.GetValueRefOrAddDefault(Kinds, key.Name, out bool isKnown) |= kind;
+            NewColumns += isKnown || key.Column is not null ? 0 : 1;
         }
 
         (Rows, Oldest, Newest) = (Rows + 1, Math.Min(Oldest, time), Math.Max(Newest, time));
@@ -89,8 +91,7 @@ internal sealed class RowBatch(TableState table, RowIds ids)
 
     private string? WritePayload(ReadOnlySpan<byte> payload)
     {
-        _taken.Clear();
-        _members.Clear();
+        _newKinds.Clear();
         string? misfit = null;
         try
         {
@@ -100,23 +101,23 @@ internal sealed class RowBatch(TableState table, RowIds ids)
                 throw TableException.Invalid("The payload must be a JSON object in UTF-8, such as {\"temperature\": 21.5}.");
             }
 
-            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+            for (int place = 0; reader.Read() && reader.TokenType == JsonTokenType.PropertyName; place++)
             {
-                string name = ClaimName(reader.GetString()!);
+                PayloadKey key = ReadKey(ref reader, place);
                 reader.Read();
                 (int start, ValueKinds kind) = ((int)reader.TokenStartIndex, ColumnTypes.KindOf(ref reader));
                 CheckValue(ref reader);
                 if (kind != ValueKinds.None)
                 {
                     ReadOnlySpan<byte> value = payload[start..(int)reader.BytesConsumed];
-                    _line.Write(",\""u8);
-                    Encoding.UTF8.GetBytes(name, _line);
-                    _line.Write("\":"u8);
+                    _line.Write(key.Start);
                     int written = _line.WrittenCount;
                     WriteValue(value);
-                    value = _line.WrittenSpan[written..];
-                    _members.Add((name, kind));
-                    misfit ??= table.Shape.FindMisfit(name, kind, value) is { } column ? $"The value of {name} is no {column.Type}" : null;
+                    misfit ??= key.FindMisfit(kind, _line.WrittenSpan[written..]);
+                    if ((key.Kinds & kind) == 0)
+                    {
+                        _newKinds.Add((key, kind));
+                    }
                 }
             }
 
@@ -160,13 +161,25 @@ internal sealed class RowBatch(TableState table, RowIds ids)
         _line.Advance(length);
     }
 
-    private string ClaimName(string key)
+    /// <summary>Most rows have the keys of the row before, in the same order. A key's name depends only on the keys before it.</summary>
+    private PayloadKey ReadKey(ref Utf8JsonReader reader, int place)
     {
-        if (_taken.Count == TableLimits.Columns)
+        if (place < _keys.Count && reader.ValueSpan.SequenceEqual(_keys[place].Raw))
+        {
+            return _keys[place];
+        }
+
+        if (place == TableLimits.Columns)
         {
             throw TableException.Invalid($"A row has at most {TableLimits.Columns} keys. Keep rare values in one JSON object.");
         }
 
-        return ColumnName.Claim(_cleaned.TryGetValue(key, out string? name) ? name : _cleaned[key] = ColumnName.Clean(key), _taken);
+        string key = reader.GetString()!;
+        _keys[place..].ForEach(former => _taken.Remove(former.Name));
+        _keys.RemoveRange(place, _keys.Count - place);
+        string name =
+            ColumnName.Claim(_cleaned.TryGetValue(key, out string? known) ? known : _cleaned[key] = ColumnName.Clean(key), _taken);
+        _keys.Add(new PayloadKey(reader.ValueSpan.ToArray(), name, table.Shape.Find(name)));
+        return _keys[place];
     }
 }

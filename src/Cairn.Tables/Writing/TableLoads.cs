@@ -35,6 +35,7 @@ public sealed class TableLoads
         List<RowProblem> misfits = [];
         (long count, long misfitCount, DateTimeOffset now) = (0, 0, _core.Time.GetUtcNow());
         RowBatch piece = new(state, _ids);
+        Task writing = Task.CompletedTask;
         await foreach (RowInput row in rows.WithCancellation(cancellationToken))
         {
             if (piece.Add(row, now).Misfit is { } misfit && ++misfitCount <= MisfitsNamed)
@@ -46,20 +47,29 @@ public sealed class TableLoads
             if (piece.Lines.Length >= PieceBytes
                 || (long)piece.Rows * (state.Metadata.Columns.Count + piece.NewColumns) >= TableLimits.JobCells)
             {
-                state = await WritePieceAsync(planned, state, piece, files, cancellationToken);
-                piece = new RowBatch(state, _ids);
+                await PassOnAsync();
             }
         }
 
         if (piece.Rows > 0)
         {
-            await WritePieceAsync(planned, state, piece, files, cancellationToken);
+            await PassOnAsync();
         }
 
+        await writing;
         return count == 0 || await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is not null
             ? new LoadReceipt(count, misfitCount, misfits)
             : throw new TableException(
                 TableError.Conflict, $"Somebody changed the table {table} during the load. No row was loaded; repeat it.");
+
+        // A worker writes one piece while the next is read.
+        async Task PassOnAsync()
+        {
+            LogObject[] full = [LogObject.Encode(_core.Parts.NewId(), [piece], 0, CompressionLevel.NoCompression)];
+            state = await _core.EnsureColumnsAsync(state, full, cancellationToken);
+            await writing;
+            (writing, piece) = (WritePieceAsync(planned, state, full, files, cancellationToken), new RowBatch(state, _ids));
+        }
 
         MetadataEdit? Begin(TableState newest) => Folder.KeepsIdsUnique(planned, newest) ? _core.Roots.Edit(newest) : null;
     }
@@ -78,11 +88,9 @@ public sealed class TableLoads
         return await _core.Roots.EditAsync(state.Id, Declare, cancellationToken) ?? state;
     }
 
-    private async Task<TableState> WritePieceAsync(
-        TableState planned, TableState state, RowBatch piece, List<DataFile> files, CancellationToken cancellationToken)
+    private async Task WritePieceAsync(
+        TableState planned, TableState state, LogObject[] rows, List<DataFile> files, CancellationToken cancellationToken)
     {
-        LogObject[] rows = [LogObject.Encode(_core.Parts.NewId(), [piece], 0, CompressionLevel.NoCompression)];
-        state = await _core.EnsureColumnsAsync(state, rows, cancellationToken);
         ScanFile[] replaced = [];
         if (state.Settings.HasUniqueIds)
         {
@@ -93,6 +101,5 @@ public sealed class TableLoads
         }
 
         files.AddRange(await _folder.WriteAsync(state, rows, replaced, cancellationToken));
-        return state;
     }
 }

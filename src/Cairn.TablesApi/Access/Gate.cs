@@ -19,7 +19,9 @@ internal sealed class Gate
     public Gate(ServiceModel model, NodeSecret secret, ITableStore store, TimeProvider time)
     {
         _isOpen = model.IsOpen;
-        _keys = new(() => (model.Keys.Count > 0 ? model.Keys : [new ApiKey(secret.ApiKey, TableRight.Manage)]).ToDictionary(
+        // Open tables give tokens to anybody. They are of a key that closed tables never have, so closing them ends these tokens.
+        ApiKey Derive() => new(model.IsOpen ? $"{secret.ApiKey} open" : secret.ApiKey, TableRight.Manage);
+        _keys = new(() => (model.Keys.Count > 0 ? model.Keys : [Derive()]).ToDictionary(
             key => key.Name, key => (key, new Caller(secret.SubjectOf(key), right => right <= key.Right))));
         _tokens = new(() => new Tokens(_keys.Value.Values, secret, new TokenMarks(store, time), time));
     }

@@ -38,9 +38,10 @@ internal sealed partial class ServiceOptions
         NoteUnknown(foreign, setting => setting.Variables(isOwnProcess: false).Concat(setting.FileVariables));
         NoteUnknown(keys.Where(key => key != Pairs), setting => setting.YamlKeys);
         IsOfMinIODB = this[ServiceSettings.File] is not null
-            || ServiceSettings.All.Any(setting => foreign.Contains(setting.ForeignVariable));
+            || ServiceSettings.All.Any(setting => foreign.Contains(setting.ForeignVariable) && IsSet(setting.ForeignVariable!));
         MentionsKeys = foreign.Concat(keys).Concat(variables.Keys.Where(name => name.StartsWith("CAIRN_TABLES_", StringComparison.Ordinal)))
-            .Any(name => AboutKeys().IsMatch(name) && name is not ("server.auth_enabled" or "MINIODB_SERVER_AUTH_ENABLED"));
+            .Any(name => AboutKeys().IsMatch(name) && name is not ("server.auth_enabled" or "MINIODB_SERVER_AUTH_ENABLED"))
+            || this[ServiceSettings.TokenSecret] is not null;
         if (foreign.Concat(keys).Any(name => Needless().IsMatch(name)))
         {
             Notes.Add("The settings for Redis and the coordinator are not needed: nodes on one bucket agree through the store.");
@@ -140,7 +141,8 @@ internal sealed partial class ServiceOptions
                 continue;
             }
 
-            string? meant = NearestName.Find(name, known.Keys);
+            string? meant = NearestName.Find(name, known.Keys)
+                ?? (name.EndsWith("_ENABLE_TLS", StringComparison.Ordinal) ? ServiceSettings.Tls.ForeignVariable : null);
             if (meant is not null && known[meant])
             {
                 Problems.Add($"{name}: is not known, and {meant} decides how tables are protected; correct the name, or remove it");
@@ -158,6 +160,6 @@ internal sealed partial class ServiceOptions
     [GeneratedRegex(@"^(MINIODB_(REDIS|COORDINATOR)_|(redis|coordinator|network\.pools\.redis)(\.|$))")]
     private static partial Regex Needless();
 
-    [GeneratedRegex("auth|api.?key|keys|valid_tokens|jwt", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("auth|api.?key|keys|valid_tokens|jwt|security_mode", RegexOptions.IgnoreCase)]
     private static partial Regex AboutKeys();
 }

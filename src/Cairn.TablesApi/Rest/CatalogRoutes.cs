@@ -1,5 +1,8 @@
 using System.Net;
 using System.Text;
+using System.Text.Json.Nodes;
+using Cairn.Api.TableAccess;
+using Cairn.Tables;
 using Cairn.Tables.IcebergRest;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
@@ -63,18 +66,40 @@ internal static class CatalogRoutes
             : gate.SignIn(id, secret);
     }
 
+    /// <summary>Writers may make a table, so a commit that does may hold anything.</summary>
+    private static bool ChangesMoreThanRows(ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            JsonNode? commit = JsonNode.Parse(body.Span);
+            return commit?["requirements"]?.AsArray().Any(requirement => (string?)requirement?["type"] == "assert-create") != true
+                && commit?["updates"]?.AsArray().Any(update => (string?)update?["action"] is not
+                    ("add-snapshot" or "set-snapshot-ref" or "set-properties" or "set-statistics" or "set-partition-statistics")) == true;
+        }
+        catch (Exception failure) when (JsonText.IsMalformed(failure))
+        {
+            return !body.IsEmpty;
+        }
+    }
+
     private static async Task ForwardAsync(RestCall call, string pattern)
     {
         Queue<string> values = new(call.Values);
         string[] path =
             pattern == "{path}" ? call.Values : [.. pattern.Split('/').Select(step => step[0] == '{' ? values.Dequeue() : step)];
         HttpRequest request = call.Http.Request;
+        ReadOnlyMemory<byte> body = await call.ReadBodyAsync();
+        if (!call.Caller.May(TableRight.Manage) && path is [_, _, "tables", _] && ChangesMoreThanRows(body))
+        {
+            throw new TableException(TableError.Forbidden, "To change columns or remove snapshots, use a key that may manage tables.");
+        }
+
         CatalogAnswer answer = await call.Tables.Service.Iceberg.AnswerAsync(
             new CatalogRequest(
                 request.Method,
                 path,
                 request.Query.ToDictionary(parameter => parameter.Key, parameter => parameter.Value.ToString()),
-                await call.ReadBodyAsync(),
+                body,
                 call.StoreAddress?.GetLeftPart(UriPartial.Authority) is { } address ? address + "/" : null),
             call.Cancellation);
         await call.AnswerAsync(answer.Body, RestJson.ContentType, answer.Status);

@@ -79,6 +79,8 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
         try
         {
             return body.IsEmpty ? new T()
+                : body.Length > FirstBufferBytes && CountItems(body.Span) > 2 * TableLimits.BatchRows
+                    ? throw TableException.Invalid($"A list in a request has at most {TableLimits.BatchRows} items.")
                 : !Utf8.IsValid(body.Span) ? throw TableException.Invalid("The body is not UTF-8. Save or send it in that encoding.")
                 : JsonSerializer.Deserialize<T>(body.Span, RestJson.Options) ?? throw TableException.Invalid("The body is null.");
         }
@@ -100,6 +102,18 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
             Begin(contentType, body.Length);
             await response.BodyWriter.WriteAsync(body, Cancellation);
         }
+    }
+
+    /// <summary>The items of the body's lists. Each becomes an object that is many times its size.</summary>
+    private static int CountItems(ReadOnlySpan<byte> body)
+    {
+        int count = 0;
+        for (Utf8JsonReader reader = new(body); reader.Read();)
+        {
+            count += reader.CurrentDepth == 2 && reader.TokenType is not (JsonTokenType.EndObject or JsonTokenType.EndArray) ? 1 : 0;
+        }
+
+        return count;
     }
 
     /// <summary>Sets the headers of an answer. No browser or proxy may keep it or take it for a page.</summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Cairn.Api.TableAccess;
+using Cairn.Tables;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
 using Microsoft.AspNetCore.Connections;
@@ -85,6 +86,12 @@ internal sealed class RestEndpoint(TableCalls tables)
                 : user is null ? await tables.Gate.AdmitAsync(context.Request, route.Operation)
                 : new Caller("user " + user.User, user.May);
             tables.Health.DemandStarted(route.Operation);
+            if (routes == RouteTable.Rows && context.Request.QueryString.HasValue && route.Method != "GET"
+                && context.Request.Query.Keys.Except(route.Parameters).FirstOrDefault(name => name != "api_key") is { } unknown)
+            {
+                throw TableException.Invalid($"This route has no parameter {unknown}. /openapi/v1.json lists its parameters and fields.");
+            }
+
             await route.Handler(new RestCall(context, tables, caller, values)
             {
                 Budget = _bodies, Record = user?.Record, StoreAddress = user?.StoreAddress ?? tables.StoreAddress,

@@ -13,7 +13,7 @@ public sealed class LoadTests(S3Server server)
         await using TestTables node = await TestTables.StartAsync(server);
         DirectoryInfo folder = Directory.CreateTempSubdirectory("cairn-load-");
         await File.WriteAllTextAsync(Path.Combine(folder.FullName, "good.csv"), "id;sold;price\na;18.01.2024;1.234,5\nb;03.02.2024;7\n");
-        await File.WriteAllTextAsync(Path.Combine(folder.FullName, "bad.jsonl"), "{\"id\":\"c\"}\n{\"id\":\"\\n\"}\n");
+        await File.WriteAllTextAsync(Path.Combine(folder.FullName, "bad.jsonl"), "{\"id\":\"c\",\"price\":1}\n{\"id\":\"\\n\"}\n");
         using Process shell = Process.Start(new ProcessStartInfo("bash", ["-c", """
             cairn sql import good.csv bad.jsonl --table t --timestamp-column sold --types 'price:decimal(8,2)' 2>&1; echo "exit $?"
             cairn sql 'FROM t' --format parquet > t.parquet && cairn sql import t.parquet --table u > /dev/null
@@ -37,6 +37,10 @@ public sealed class LoadTests(S3Server server)
         Assert.Contains(
             "id,timestamp,price\na,2024-01-18T00:00:00Z,1234.50\nb,2024-02-03T00:00:00Z,7.00\ncairn", output, StringComparison.Ordinal);
         Assert.EndsWith("  SELECT nothing FROM u\n         ^\n", output, StringComparison.Ordinal);
+        await node.ExpectAsync(400, "POST /v1/query?dry_run=true", "{'sql': 'DELETE FROM t'}");
+        await node.ExpectAsync(
+            403, "POST /iceberg/v1/namespaces/default/tables/t", "{'updates': [{'action': 'remove-snapshots'}]}",
+                ("X-API-Key", TestTables.WriteKey));
         await node.ExpectAsync(403, "POST /v1/tables/t/load", "a\nb\n", ("X-API-Key", TestTables.ReadKey));
     }
 }

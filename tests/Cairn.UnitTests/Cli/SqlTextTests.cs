@@ -9,8 +9,8 @@ public sealed class SqlTextTests
     [Fact]
     public void Semicolons_in_texts_names_and_comments_end_no_statement()
     {
-        (List<string> ended, string open) = SqlScript.Split("select ';', \"a;\" /* ; */;; -- ;\nselect $$;$$; select 'open;");
-        Assert.Equal(["select ';', \"a;\" /* ; */", "select $$;$$"], ended);
+        (List<string> ended, string open) = SqlScript.Split("select ';', \"a;\" /* /**/ ; */;; -- ;\nselect $$;$$; select 'open;");
+        Assert.Equal(["select ';', \"a;\" /* /**/ ; */", "select $$;$$"], ended);
         Assert.Equal("select 'open;", open);
     }
 

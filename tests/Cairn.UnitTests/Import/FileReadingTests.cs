@@ -67,6 +67,8 @@ public sealed class FileReadingTests
     [InlineData("a,b\nx,1\ny\n", "Line 3: it has 1 field", "last_line=2", "{'a':'x','b':1}")]
     [InlineData("a,b\nx,1\nz,2\ny,1,5\n", "Line 4: '5'", "last_line=3", "{'a':'x','b':1} {'a':'z','b':2}")]
     [InlineData("x,1\ny,2\n", "Line 1: this does not look like the header", "header_line=0", "{'c1':'x','c2':1} {'c1':'y','c2':2}")]
+    [InlineData("price\n1.234\n", "Line 2: '1.234'", "decimal=point", "{'price':1.234}")]
+    [InlineData("a\n24-01-18\n", "Line 2: the year", "types=a:string", "{'a':'24-01-18'}")]
     [InlineData("a,b\n\"x,1\ny,2\n", "Line 2: a quote", null, null)]
     [InlineData("timestamp\n1700000000\n", "Line 2: '1700000000'", "timestamp_column=none", "{'timestamp_2':1700000000}")]
     [InlineData("{\"a\":1}\n{\"timestamp\":\"1/2/2024\"}", "Line 2: the timestamp", "dates=mdy", "{'a':1} {}")]
@@ -78,6 +80,14 @@ public sealed class FileReadingTests
         Assert.StartsWith(refusal, Assert.Throws<TableException>(() => Read(bytes)).Message, StringComparison.Ordinal);
         Assert.Equal(rows, option is null ? null : Read(bytes, option).Rows);
     }
+
+    [Theory]
+    [InlineData(Clean, "types=zpi:string")]
+    [InlineData(Clean, "dates=ymd")]
+    [InlineData("{\"sold\":1}", "timestamp_column=sodl")]
+    [InlineData("a\n01.02.2024\n", "dates=mdy")]
+    public void An_option_that_cannot_be_heeded_is_refused(string text, string option) =>
+        Assert.Throws<TableException>(() => Read(Encoding.UTF8.GetBytes(text), option));
 
     [Fact]
     public void Codes_stay_text_and_the_last_cell_has_a_say_about_the_type()
