@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Cairn.Import.Grids;
 using Cairn.Import.Text;
+using Cairn.Tables;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Writing;
 

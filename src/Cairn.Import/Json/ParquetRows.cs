@@ -1,3 +1,4 @@
+using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
 
