@@ -24,6 +24,10 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     private const int GroupCells = 4_000_000;
     private const int VectorRows = 2_048;
 
+    // DuckDB reserves the room for the dictionary of each text column in advance.
+    private const int DictionaryBytes = 1 << 20;
+    private const int AllDictionaryBytes = 32 << 20;
+
     private static readonly Column[] DeleteColumns =
         [new(DataFile.PathFieldId, "file_path", "string"), new(DataFile.PathFieldId - 1, "pos", "long")];
 
@@ -125,7 +129,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     {
         string ids = SqlText.List(columns.Select(column => $"{SqlText.Name(column.Name)}: {column.Id}"));
         int groupRows = Math.Clamp(GroupCells / columns.Count / VectorRows * VectorRows, VectorRows, GroupRows);
-        string format = $"FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}";
+        string format = $"FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}, "
+            + $"STRING_DICTIONARY_PAGE_SIZE_LIMIT {Math.Min(DictionaryBytes, AllDictionaryBytes / columns.Count)}";
         await worker.RunAsync($"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} ({format})", cancellationToken);
         await using FileStream local = File.OpenRead(worker.OutputPath);
         ThriftStruct fields = ParquetFooter.ReadFields(local.SafeFileHandle, local.Length);
