@@ -125,7 +125,14 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     {
         string ids = SqlText.List(columns.Select(column => $"{SqlText.Name(column.Name)}: {column.Id}"));
         int groupRows = Math.Clamp(GroupCells / columns.Count / VectorRows * VectorRows, VectorRows, GroupRows);
-        string format = $"FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}";
+        // Some readers find a renamed column by this schema, and not by the field ids of Parquet.
+        string schema = JsonText.EncodeText(new
+        {
+            Type = "struct",
+            Fields = columns.Select(column => new { column.Id, column.Name, Required = column.IsRequired, column.Type }),
+        });
+        string format = $"FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}, "
+            + $"KV_METADATA {{'iceberg.schema': {SqlText.Text(schema)}}}";
         await worker.RunAsync($"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} ({format})", cancellationToken);
         await using FileStream local = File.OpenRead(worker.OutputPath);
         ThriftStruct fields = ParquetFooter.ReadFields(local.SafeFileHandle, local.Length);
