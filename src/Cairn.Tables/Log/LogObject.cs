@@ -11,6 +11,9 @@ public sealed class LogObject
 {
     private const int MaxContentBytes = 256 << 20;
 
+    // Deflate cannot do better, so a damaged size reserves little memory.
+    private const long MaxGzipRatio = 1032;
+
     private readonly byte[] _content;
     private volatile Tuple<string, bool>? _misfits;
 
@@ -103,7 +106,7 @@ public sealed class LogObject
     {
         // A gzip file ends with the size of what it holds.
         uint size = content.Length > sizeof(uint) ? BinaryPrimitives.ReadUInt32LittleEndian(content.AsSpan(^sizeof(uint))) : 0;
-        byte[] text = size <= MaxContentBytes ? new byte[size] : throw Damaged(key, null);
+        byte[] text = size <= Math.Min(MaxContentBytes, content.Length * MaxGzipRatio) ? new byte[size] : throw Damaged(key, null);
         try
         {
             using GZipStream gzip = new(new MemoryStream(content), CompressionMode.Decompress);
