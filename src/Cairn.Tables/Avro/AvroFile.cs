@@ -34,7 +34,7 @@ internal static class AvroFile
     }
 
     /// <exception cref="InvalidDataException">The file is damaged, or has a codec other than null and deflate.</exception>
-    public static List<AvroRecord> Read(ReadOnlyMemory<byte> content)
+    public static List<AvroRecord> Read(ReadOnlyMemory<byte> content, Dictionary<string, int> usualIds)
     {
         AvroReader file = new(content);
         if (!file.Take(Magic.Length).Span.SequenceEqual(Magic))
@@ -43,7 +43,7 @@ internal static class AvroFile
         }
 
         List<(string Key, ReadOnlyMemory<byte> Value)> header = file.ReadItems(() => (file.ReadString(), file.ReadBytes()));
-        AvroType schema = AvroType.Parse(header.Find(pair => pair.Key == "avro.schema").Value);
+        AvroType schema = AvroType.Parse(header.Find(pair => pair.Key == "avro.schema").Value, usualIds);
         string codec = Encoding.UTF8.GetString(header.Find(pair => pair.Key == "avro.codec").Value.Span);
         if (codec is not ("" or "null" or "deflate"))
         {

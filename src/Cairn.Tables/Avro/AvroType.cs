@@ -8,12 +8,28 @@ namespace Cairn.Tables.Avro;
 /// <param name="Size">For fixed.</param>
 internal sealed record AvroType(string Name, IReadOnlyList<(int Id, AvroType Type)> Parts, int Size = 0)
 {
-    public static AvroType Parse(ReadOnlyMemory<byte> json)
+    /// <summary>The ids of a schema's fields, by the names on the way to each.</summary>
+    public static Dictionary<string, int> IdsOf(string schema)
+    {
+        static IEnumerable<(string, int)> Find(JsonElement part, string path) => part.ValueKind switch
+        {
+            JsonValueKind.Array => part.EnumerateArray().SelectMany(item => Find(item, path)),
+            JsonValueKind.Object when part.TryGetProperty("field-id", out JsonElement id) =>
+                Find(part.GetProperty("type"), PathOf(part, path)).Append((PathOf(part, path), id.GetInt32())),
+            JsonValueKind.Object => part.EnumerateObject().SelectMany(member => Find(member.Value, path)),
+            _ => [],
+        };
+        return Find(JsonElement.Parse(schema), "").ToDictionary();
+    }
+
+    /// <param name="json">The writer's schema.</param>
+    /// <param name="ids">For fields without an id, as ClickHouse writes them: what IdsOf makes of the usual schema.</param>
+    public static AvroType Parse(ReadOnlyMemory<byte> json, Dictionary<string, int> ids)
     {
         try
         {
             using JsonDocument schema = JsonDocument.Parse(json);
-            return Parse(schema.RootElement, []);
+            return Parse(schema.RootElement, "", ids, []);
         }
         catch (Exception failure) when (JsonText.IsMalformed(failure))
         {
@@ -21,11 +37,17 @@ internal sealed record AvroType(string Name, IReadOnlyList<(int Id, AvroType Typ
         }
     }
 
-    private static AvroType Parse(JsonElement schema, Dictionary<string, AvroType> named)
+    private static string PathOf(JsonElement field, string parent) => $"{parent}.{field.GetProperty("name")}";
+
+    private static AvroType Parse(JsonElement schema, string path, Dictionary<string, int> ids, Dictionary<string, AvroType> named)
     {
+        (int, AvroType) Field(JsonElement field, string own) => (
+            field.TryGetProperty("field-id", out JsonElement id) ? id.GetInt32() : ids.GetValueOrDefault(own, -1),
+            Parse(field.GetProperty("type"), own, ids, named));
+
         if (schema.ValueKind == JsonValueKind.Array)
         {
-            return new("union", [.. schema.EnumerateArray().Select(branch => (0, Parse(branch, named)))]);
+            return new("union", [.. schema.EnumerateArray().Select(branch => (0, Parse(branch, path, ids, named)))]);
         }
 
         if (schema.ValueKind == JsonValueKind.String)
@@ -43,13 +65,12 @@ internal sealed record AvroType(string Name, IReadOnlyList<(int Id, AvroType Typ
         JsonElement kind = schema.GetProperty("type");
         AvroType type = kind.ToString() switch
         {
-            "record" => new("record", [.. schema.GetProperty("fields").EnumerateArray().Select(field =>
-                (field.TryGetProperty("field-id", out JsonElement id) ? id.GetInt32() : -1, Parse(field.GetProperty("type"), named)))]),
-            "array" => new("array", [(0, Parse(schema.GetProperty("items"), named))]),
-            "map" => new("map", [(0, Parse(schema.GetProperty("values"), named))]),
+            "record" => new("record", [.. schema.GetProperty("fields").EnumerateArray().Select(field => Field(field, PathOf(field, path)))]),
+            "array" => new("array", [(0, Parse(schema.GetProperty("items"), path, ids, named))]),
+            "map" => new("map", [(0, Parse(schema.GetProperty("values"), path, ids, named))]),
             "fixed" => new("fixed", [], schema.GetProperty("size").GetInt32()),
             "enum" => new("enum", []),
-            _ => Parse(kind, named),
+            _ => Parse(kind, path, ids, named),
         };
         if (schema.TryGetProperty("name", out JsonElement own))
         {

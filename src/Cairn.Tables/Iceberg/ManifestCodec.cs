@@ -23,6 +23,9 @@ internal static class ManifestCodec
         {"name":"timestamp_day","type":["null",{"type":"int","logicalType":"date"}],"default":null,"field-id":1000}]}},
         {"name":"record_count","type":"long","field-id":103},
         {"name":"file_size_in_bytes","type":"long","field-id":104},
+        {"name":"column_sizes","default":null,"field-id":108,"type":["null",{"type":"array","logicalType":"map","items":
+        {"type":"record","name":"k117_v118","fields":[
+        {"name":"key","type":"int","field-id":117},{"name":"value","type":"long","field-id":118}]}}]},
         {"name":"lower_bounds","default":null,"field-id":125,"type":["null",{"type":"array","logicalType":"map","items":
         {"type":"record","name":"k126_v127","fields":[
         {"name":"key","type":"int","field-id":126},{"name":"value","type":"bytes","field-id":127}]}}]},
@@ -32,6 +35,8 @@ internal static class ManifestCodec
         {"name":"referenced_data_file","type":["null","string"],"default":null,"field-id":143}]}}]}
         """.ReplaceLineEndings("");
 
+    private static readonly Dictionary<string, int> Ids = AvroType.IdsOf(Schema);
+
     public static byte[] Encode(TableMetadata table, IReadOnlyList<ManifestEntry> entries)
     {
         AvroWriter records = new();
@@ -39,6 +44,8 @@ internal static class ManifestCodec
         {
             records.Long((int)status).Optional(snapshotId).Optional(number).Optional(fileNumber)
                 .Long(file.IsDeletes ? 1 : 0).String(file.Path).String("PARQUET").Optional(file.Day).Long(file.Rows).Long(file.SizeBytes)
+                // The sizes of columns are an empty map, because PyIceberg cannot show an entry that has none.
+                .Long(1).Long(0)
                 .Long(1).Items(file.LowerBounds, bound => records.Long(bound.Key).Bytes(bound.Value))
                 .Long(1).Items(file.UpperBounds, bound => records.Long(bound.Key).Bytes(bound.Value))
                 .Optional(file.ReferencedPath is null ? null : Encoding.UTF8.GetBytes(file.ReferencedPath));
@@ -58,7 +65,7 @@ internal static class ManifestCodec
 
     /// <summary>Entries that leave out their snapshot or their numbers inherit those of the manifest.</summary>
     public static List<ManifestEntry> Decode(byte[] content, Manifest manifest, bool isPartitionedByDay) =>
-        [.. AvroFile.Read(content).Select(record => new ManifestEntry(
+        [.. AvroFile.Read(content, Ids).Select(record => new ManifestEntry(
             record.GetLong(0) is >= 0 and <= 2 and var status
                 ? (EntryStatus)status
                 : throw new InvalidDataException("A status is unknown."),

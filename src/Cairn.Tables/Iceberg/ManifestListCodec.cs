@@ -3,6 +3,7 @@ using Cairn.Tables.Avro;
 namespace Cairn.Tables.Iceberg;
 
 /// <summary>Manifest lists of Iceberg version 2. The numbers are the field ids of its specification.</summary>
+/// <remarks>The schema has all fields of the specification in their order, because ClickHouse copies entries by position.</remarks>
 internal static class ManifestListCodec
 {
     private static readonly string Schema = """
@@ -22,9 +23,13 @@ internal static class ManifestListCodec
         {"name":"deleted_rows_count","type":"long","field-id":514},
         {"name":"partitions","type":["null",{"type":"array","element-id":508,"items":{"type":"record","name":"r508","fields":[
         {"name":"contains_null","type":"boolean","field-id":509},
+        {"name":"contains_nan","type":["null","boolean"],"default":null,"field-id":518},
         {"name":"lower_bound","type":["null","bytes"],"default":null,"field-id":510},
-        {"name":"upper_bound","type":["null","bytes"],"default":null,"field-id":511}]}}],"default":null,"field-id":507}]}
+        {"name":"upper_bound","type":["null","bytes"],"default":null,"field-id":511}]}}],"default":null,"field-id":507},
+        {"name":"key_metadata","type":["null","bytes"],"default":null,"field-id":519}]}
         """.ReplaceLineEndings("");
+
+    private static readonly Dictionary<string, int> Ids = AvroType.IdsOf(Schema);
 
     public static byte[] Encode(IReadOnlyList<Manifest> manifests, long snapshotId, long sequenceNumber)
     {
@@ -37,11 +42,12 @@ internal static class ManifestListCodec
                 .Long(manifest.Rows[1]).Long(manifest.Rows[0]).Long(manifest.Rows[2]);
             if (manifest.Days is var (first, last))
             {
-                records.Long(1).Long(1).Boolean(false).Optional(BitConverter.GetBytes(first)).Optional(BitConverter.GetBytes(last));
+                records.Long(1).Long(1).Boolean(false).Long(1).Boolean(false)
+                    .Optional(BitConverter.GetBytes(first)).Optional(BitConverter.GetBytes(last));
             }
 
-            // Either the end of the summaries, or the null in their place.
-            records.Long(0);
+            // Either the end of the summaries, or the null in their place. Then the null for key_metadata.
+            records.Long(0).Long(0);
         }
 
         Dictionary<string, string> properties = new()
@@ -53,7 +59,7 @@ internal static class ManifestListCodec
         return AvroFile.Write(Schema, properties, manifests.Count, records);
     }
 
-    public static List<Manifest> Decode(byte[] content) => [.. AvroFile.Read(content).Select(record => new Manifest(
+    public static List<Manifest> Decode(byte[] content) => [.. AvroFile.Read(content, Ids).Select(record => new Manifest(
         record.Get<string>(500), record.GetLong(501), record.GetLong(502), record.FindLong(517) == 1, record.FindLong(515) ?? 0,
         record.GetLong(503))
     {
