@@ -94,13 +94,20 @@ internal static class CatalogUpdates
         }
     }
 
+    /// <summary>A time that is no date could not be shown, and no fold could follow a sequence number at the end of its range.</summary>
+    private static JsonObject CheckSnapshot(JsonObject snapshot) =>
+        (long)snapshot.Field("timestamp-ms") is >= 0 and var timeMs && timeMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
+        && (long)snapshot.Field("sequence-number") < long.MaxValue / 2
+            ? snapshot
+            : throw TableException.Invalid("A snapshot has its time in milliseconds since 1970, and the table's next sequence number.");
+
     private static void Apply(MetadataEdit edit, JsonNode update)
     {
         string action = update.Text("action");
         switch (action)
         {
             case "add-snapshot":
-                edit.AddSnapshot(update.Copy("snapshot"));
+                edit.AddSnapshot(CheckSnapshot(update.Copy("snapshot")));
                 break;
             case "set-snapshot-ref":
                 edit.SetRef(update.Text("ref-name"), new JsonObject(update.AsObject()
