@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs everything CI runs, and ends with "N passed, N failed". Kinds can be named: ./test.sh Cairn.UnitTests, ./test.sh console
-# With --long as the first argument it also runs the tests that keep a cluster under load for minutes.
+# With --long as the first argument it also runs the tests that keep a cluster under load for minutes, and ClickHouse.
 # Needs the .NET SDK. Tests that need root, or clients that only root can install, are skipped for anybody else, and counted.
 set -uo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
@@ -17,11 +17,13 @@ Cairn.SimulationTests   4
 
 # Each of these loads the whole machine. With them, a run on two slow cores takes more than an hour.
 left_out=()
+long=()
 if [ "${1:-}" = --long ]; then
+  long=(--long)
   shift
 else
   for class in Chaos.ChaosTests Clusters.SilenceTests Clusters.WideClusterTests Balancers.BalancerTests Operation.RollingRestartTests \
-    Faults.HangingDriveTests Operation.LifecycleTests; do
+    Faults.HangingDriveTests Operation.LifecycleTests Tables.ClickHouseTests Tables.FreshRowTests; do
     left_out+=(-class- "Cairn.SystemTests.$class")
   done
   left_out+=(-method- '*RollingUpdateTests.Users_of_a_release*')
@@ -77,7 +79,7 @@ if is_asked Cairn.SimulationTests; then
   simulation=$!
 fi
 if is_asked Cairn.SystemTests; then
-  eng/clients/install.sh >"$results/clients.txt" 2>&1 </dev/null &
+  eng/clients/install.sh "${long[@]}" >"$results/clients.txt" 2>&1 </dev/null &
   clients=$!
 fi
 

@@ -8,7 +8,8 @@
 #                   faults of networks and drives: iproute2, e2fsprogs, mount
 #   our own package needs adduser; a page that uploads and reads needs chromium; alerts are checked by prometheus
 #   MinIO's client  conda-forge, by micromamba:  minio-client
-#   JavaScript      npm, by lock file:  @aws-sdk/client-s3 and its companions, minio; oidc-provider
+#   JavaScript      npm, by lock file:  @aws-sdk/client-s3 and its companions, minio; oidc-provider; icebird, iceberg-js
+#   ClickHouse      npm, by lock file, and only with --long, because it takes more than 500 MB:  chdb
 #
 # AWSSDK.S3 for .NET comes with the restore of the test project.
 set -euo pipefail
@@ -40,11 +41,11 @@ install_debian_packages() {
 }
 
 install_npm_packages() {
-  local folder=$root/tests/Cairn.SystemTests/Clients/JavaScript
+  local folder=$root/tests/Cairn.SystemTests/Clients/$1
   # npm writes this file at the end of an installation: newer than the lock file means complete and current.
   [ "$folder/node_modules/.package-lock.json" -nt "$folder/package-lock.json" ] && return
   if ! command -v npm >/dev/null; then
-    echo "npm is not installed: the tests of JavaScript clients cannot run" >&2
+    echo "npm is not installed: the tests of $1 clients cannot run" >&2
     return
   fi
   npm ci --prefix "$folder" --no-audit --no-fund --ignore-scripts
@@ -61,13 +62,16 @@ install_conda_packages() {
     echo "MinIO's client could not be installed: its test is skipped" >&2
 }
 
+if [ "${1:-}" = --long ]; then
+  install_npm_packages ClickHouse
+fi
 if [ "$(id -u)" -ne 0 ]; then
   echo "Only root can install clients; tests of those that are missing are skipped" >&2
-  install_npm_packages
+  install_npm_packages JavaScript
   install_conda_packages
   exit
 fi
 install_debian_packages
 "$here/unpack-unstable.sh" "$root/artifacts/clients/unstable" awscli python3-boto3 rclone
-install_npm_packages
+install_npm_packages JavaScript
 install_conda_packages

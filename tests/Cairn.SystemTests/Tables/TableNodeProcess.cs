@@ -1,0 +1,82 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Cairn.SystemTests.Harness;
+
+namespace Cairn.SystemTests.Tables;
+
+/// <summary>One <c>cairn tables</c> process. It keeps its port and its cache folder over restarts.</summary>
+internal sealed class TableNodeProcess : IAsyncDisposable
+{
+    private readonly ScratchFolder _scratch = new();
+    private readonly ConcurrentQueue<string> _log = new();
+    private readonly ForeignProgram _program;
+    private Process? _process;
+
+    public TableNodeProcess(ProcessNode store)
+    {
+        Client = new TableClient(FreePorts.Pick());
+        _program = new ForeignProgram(CairnExecutable.FilePath, _scratch.Location, new Dictionary<string, string>(Client.NodeEnvironment)
+        {
+            ["CAIRN_TABLES_STORE"] = store.Endpoint.GetLeftPart(UriPartial.Authority),
+            ["CAIRN_TABLES_STORE_ACCESS_KEY"] = store.AccessKey,
+            ["CAIRN_TABLES_STORE_SECRET_KEY"] = store.SecretKey,
+            // Workers run at a low priority, so a crowded machine can starve a statement for longer than the default allows.
+            ["CAIRN_TABLES_QUERY_SECONDS"] = "90",
+            ["TMPDIR"] = _scratch.Location,
+        });
+    }
+
+    public TableClient Client { get; }
+
+    public async Task StartAsync()
+    {
+        _process?.Dispose();
+        _process = _program.Start(["tables"]);
+        _process.OutputDataReceived += (_, line) => _log.Enqueue(line.Data ?? "");
+        _process.ErrorDataReceived += (_, line) => _log.Enqueue(line.Data ?? "");
+        _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
+        await Eventually.HoldsAsync(async () => _process.HasExited || await Client.IsHealthyAsync());
+        Assert.False(_process.HasExited, string.Join('\n', _log.TakeLast(30)));
+    }
+
+    /// <summary>SIGKILL for the node alone. The wait ends when its SQL workers have ended too, because they share its output.</summary>
+    public Task KillAsync()
+    {
+        _process!.Kill();
+        return _process.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(90));
+    }
+
+    /// <returns>Whether the node had a SQL worker to kill.</returns>
+    public bool KillWorker()
+    {
+        try
+        {
+            string? child = Directory.EnumerateDirectories($"/proc/{_process!.Id}/task")
+                .SelectMany(thread => File.ReadAllText($"{thread}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries))
+                .FirstOrDefault();
+            using Process? worker = child is null ? null : Process.GetProcessById(int.Parse(child));
+            worker?.Kill();
+            return worker is not null;
+        }
+        catch (Exception failure) when (failure is IOException or ArgumentException)
+        {
+            // A thread or the worker has just ended.
+            return false;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_process is not null)
+        {
+            _process.Kill(entireProcessTree: true);
+            await _process.WaitForExitAsync();
+            _process.Dispose();
+        }
+
+        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', _log.TakeLast(30)));
+        Client.Dispose();
+        _scratch.Dispose();
+    }
+}
