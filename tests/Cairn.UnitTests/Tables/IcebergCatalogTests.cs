@@ -31,6 +31,8 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
             new(_bucket, new ModelEngine(_bucket, entropy), new() { NodeId = "n" }, TimeProvider.System, entropy, new PoolWork()));
     }
 
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
     private string Location => (string)_last!["metadata"]!["location"]!;
 
     public ValueTask DisposeAsync() => _service.DisposeAsync();
@@ -89,7 +91,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
 
         await ExpectAsync("200", "POST", T, commit);
 
-        Assert.Equal(10, (await _service.Definitions.DescribeAsync("t", default)).Statistics.Rows);
+        Assert.Equal(10, (await _service.Definitions.DescribeAsync("t", Cancellation)).Statistics.Rows);
         await ExpectAsync("409 AlreadyExistsException", "POST", T, commit);
     }
 
@@ -131,7 +133,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
     [InlineData("{'action':'add-spec','spec':{'fields':[]}}", "partitioning by day")]
     public async Task An_engine_cannot_change_what_Cairn_relies_on(string updates, string cause)
     {
-        await _service.Definitions.CreateAsync("t", new(), [], ifNotExists: false, default);
+        await _service.Definitions.CreateAsync("t", new(), [], ifNotExists: false, Cancellation);
         string before = await ExpectAsync("200", "GET", T);
 
         Assert.Contains(cause, await ExpectAsync(Refused, "POST", T, $"{{'updates':[{updates}]}}"));
@@ -163,14 +165,15 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
             await using IcebergCatalogTests copy = new();
             foreach (string key in _bucket.Keys(""))
             {
-                await copy._bucket.PutAsync(key, (await _bucket.ReadAsync(key, default))!.Content, PutCondition.None, default);
+                byte[] content = (await _bucket.ReadAsync(key, Cancellation))!.Content;
+                await copy._bucket.PutAsync(key, content, PutCondition.None, Cancellation);
             }
 
             CatalogAnswer answer = await copy.SendAsync("POST", path, variant);
             Assert.True(answer.Status < 500, $"{variant}: {Encoding.UTF8.GetString(answer.Body)}");
 
             // Whatever was accepted leaves all tables readable.
-            Exception? failure = await Record.ExceptionAsync(() => copy._service.Definitions.ListAsync(null, default));
+            Exception? failure = await Record.ExceptionAsync(() => copy._service.Definitions.ListAsync(null, Cancellation));
             Assert.True(failure is null, $"{variant}: {failure}");
         }
     }
@@ -202,8 +205,9 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
         ManifestEntry entry = new(EntryStatus.Added, number, number, number, new(path ?? $"{location}/data/{number}.parquet", 10, 100));
         string list = $"{location}/metadata/snap-{number}.avro";
         byte[] entries = ManifestCodec.Encode(new(StoredSample.Read(".metadata.json")), [entry]);
-        await _bucket.PutAsync(StoreKeys.KeyOf(manifest.Path), entries, PutCondition.None, default);
-        await _bucket.PutAsync(StoreKeys.KeyOf(list), ManifestListCodec.Encode([manifest], number, number), PutCondition.None, default);
+        await _bucket.PutAsync(StoreKeys.KeyOf(manifest.Path), entries, PutCondition.None, Cancellation);
+        byte[] manifests = ManifestListCodec.Encode([manifest], number, number);
+        await _bucket.PutAsync(StoreKeys.KeyOf(list), manifests, PutCondition.None, Cancellation);
         return $"{{'action':'add-snapshot','snapshot':{{'snapshot-id':{number},'sequence-number':{number},'timestamp-ms':1,'schema-id':0,"
             + $"'manifest-list':'{list}','summary':{{'operation':'append','total-records':'10'}}}}}},"
             + $"{{'action':'set-snapshot-ref','ref-name':'main','type':'branch','snapshot-id':{number}}}";
@@ -216,7 +220,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
             path.Split('?')[1..].Select(pair => pair.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]),
             Encoding.UTF8.GetBytes(body.Replace('\'', '"')),
             null),
-        default);
+        Cancellation);
 
     private async Task<string> ExpectAsync(string outcome, string method, string path, string body = "")
     {
