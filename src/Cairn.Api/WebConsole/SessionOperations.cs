@@ -2,11 +2,14 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Cairn.Api.Admin;
 using Cairn.Api.S3;
+using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Bodies;
+using Cairn.Api.S3.Buckets;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.TableAccess;
 using Cairn.Client.Admin;
 using Cairn.Security.Identities;
+using Cairn.Security.Policies;
 
 namespace Cairn.Api.WebConsole;
 
@@ -18,6 +21,8 @@ internal static class SessionOperations
 
     /// <summary>Asked for where there is no bucket yet.</summary>
     private static readonly string[] ServiceActions = ["s3:ListAllMyBuckets", "s3:CreateBucket"];
+
+    private static readonly string[] ObjectActions = ["s3:PutObject", "s3:PutObjectTagging", "s3:DeleteObject"];
 
     public static async Task<S3Error?> SignInAsync(AdminCall call)
     {
@@ -63,10 +68,10 @@ internal static class SessionOperations
         return Task.FromResult<S3Error?>(null);
     }
 
-    private static Task<S3Error?> AnswerAsync(AdminCall call)
+    private static async Task<S3Error?> AnswerAsync(AdminCall call)
     {
         Identity identity = call.Author.Identity;
-        return call.AnswerAsync(
+        return await call.AnswerAsync(
             new SessionReport
             {
                 User = identity.Name,
@@ -75,15 +80,29 @@ internal static class SessionOperations
                 Endpoint = call.Services.PublicAddress?.GetLeftPart(UriPartial.Authority),
                 Version = call.Services.Cluster.Version,
                 End = identity.Session!.Expires,
-                Actions = FindActions(call.Request, identity.Account, call.Services.Tables is not null),
+                Actions = FindActions(call.Request, identity.Account),
+                Lacks = await FindLacksAsync(call),
             },
             IdentityJson.Default.SessionReport);
     }
 
-    private static string[] FindActions(S3Call request, Account account, bool hasTables) =>
+    private static async Task<string[]> FindLacksAsync(AdminCall call)
+    {
+        string bucket = call.Query("bucket") ?? "";
+        BucketModel model = await BucketLookup.LoadAsync(call.Request, bucket);
+        AccessRequest request = new(call.Author.Identity, "", bucket, call.Query("prefix") ?? "")
+        {
+            Policies = call.Author.Policies,
+            BucketAccess = model.Access,
+        };
+        string[] asked = model.Problem is not null ? [] : bucket.Length == 0 ? ["s3:CreateBucket"] : ObjectActions;
+        return Array.FindAll(asked, action => AccessOutlook.IsHopeless(request with { Action = action }));
+    }
+
+    private static string[] FindActions(S3Call request, Account account) =>
     [
         .. AdminTable.Rows
-            .Concat(hasTables ? TableOperations.Rows : [])
+            .Concat(TableOperations.Rows)
             .Where(row => (account.IsStore || row.IsOfAccount) && !row.IsAuthorizedByObject)
             .Select(row => row.Action)
             .Concat(ServiceActions)

@@ -25,4 +25,9 @@ public sealed record SessionReport
     /// What the caller may do of the admin API, and of the actions of S3 that are about no bucket, so that the page leaves out the rest.
     /// </summary>
     public required IReadOnlyList<string> Actions { get; init; }
+
+    /// <summary>
+    /// Changes that nothing allows the caller: making buckets, or, if a bucket and a prefix are asked about, changing objects there.
+    /// </summary>
+    public IReadOnlyList<string>? Lacks { get; init; }
 }

@@ -64,6 +64,24 @@ public sealed class SessionTests(S3Server server)
     }
 
     [Theory]
+    [InlineData("s3:CreateBucket", "team-*", "", "")]
+    [InlineData("s3:GetObject", "*", "", "s3:CreateBucket")]
+    [InlineData("s3:*", "photos/in/*.jpg", "?bucket=photos", "")]
+    [InlineData("s3:*", "photos/${aws:username}/*", "?bucket=photos&prefix=any/", "")]
+    [InlineData("s3:PutObject", "photos/in/*", "?bucket=photos&prefix=in/day/", "s3:PutObjectTagging s3:DeleteObject")]
+    [InlineData("s3:*", "photos/in/*", "?bucket=photos&prefix=out/", "s3:PutObject s3:PutObjectTagging s3:DeleteObject")]
+    [InlineData("s3:*", "photos", "?bucket=photos", "s3:PutObject s3:PutObjectTagging s3:DeleteObject")]
+    public async Task User_lacks_only_what_no_name_would_allow(string action, string resource, string query, string lacks)
+    {
+        using TestUser user = await TestUser.AddWithAsync(
+            server, $$"""{"Effect":"Allow","Action":"{{action}}","Resource":"arn:aws:s3:::{{resource}}"}""");
+        using Browser browser = await Browser.SignInAsync(await server.StartConsoleAsync(), user.AccessKey, user.SecretKey);
+        using HttpResponseMessage answer = await browser.GetAsync(Browser.SessionPath + query);
+        SessionReport? report = await answer.Content.ReadFromJsonAsync(IdentityJson.Default.SessionReport, Cancellation);
+        Assert.Equal(lacks, string.Join(' ', report!.Lacks!));
+    }
+
+    [Theory]
     [InlineData("disable")]
     [InlineData("remove")]
     [InlineData("revoke")]

@@ -89,7 +89,7 @@ internal static class OperationDocuments
             ["EnableKey"] = (null, null, ["name"]),
             ["DisableKey"] = (null, null, ["name"]),
             ["RevokeSessions"] = (null, null, ["user", "all"]),
-            ["GetSession"] = (null, People.SessionReport, []),
+            ["GetSession"] = (null, People.SessionReport, ["bucket", "prefix"]),
             ["ListProviders"] = (null, People.ProviderReportArray, []),
             ["BeginOpenIdSignIn"] = (null, People.ProviderVisit, ["name"]),
             ["SignInWithOpenId"] = (People.ProviderReturn, People.SessionReport, []),

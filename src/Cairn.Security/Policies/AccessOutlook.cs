@@ -1,0 +1,44 @@
+using Cairn.Security.Identities;
+using Cairn.Security.Policies.Acls;
+using Cairn.Security.Policies.Actions;
+using Cairn.Security.Policies.Documents;
+using Cairn.Security.Policies.Patterns;
+
+namespace Cairn.Security.Policies;
+
+/// <summary>Tells a page what is not worth offering, before the name of the object or bucket is known.</summary>
+/// <remarks>
+/// Invariant: it errs only towards hope. Conditions, variables and denials are left to <see cref="AccessRules"/>, which alone decides.
+/// </remarks>
+public static class AccessOutlook
+{
+    /// <summary>Whether nothing allows the action for any key that begins with that of the request; without a bucket, anywhere.</summary>
+    public static bool IsHopeless(AccessRequest request)
+    {
+        if (!PolicyActions.TryFind(request.Action, out int action))
+        {
+            return true;
+        }
+
+        string start = request.Bucket.Length == 0 ? "" : $"{request.Bucket}/{request.Key}";
+        bool isOwn = (request.Identity.Kind == IdentityKind.Root || request.Policies?.Identity.Any(MayAllow) == true)
+            && (request.Policies?.Session is null || MayAllow(request.Policies.Session));
+        AclPermission listed = AclActions.OnBucket(request.Action);
+        return !isOwn
+            && !MayAllow(request.BucketAccess?.Policy)
+            && (listed == AclPermission.None || !(request.BucketAccess?.Acl?.Match(request.Identity, listed, ignoresPublic: false) > 0));
+
+        bool MayAllow(PolicyDocument? policy) => policy is not null && policy.Statements.Any(statement =>
+            statement.Effect == PolicyEffect.Allow
+            && statement.Actions.Contains(action)
+            && statement.Principals?.Match(request.Identity, request.Owner) != PrincipalReach.None
+            && statement.Resources is { } set && (set.IsNegated || set.Resources.Any(resource => MayBeginWith(resource, start))));
+    }
+
+    private static bool MayBeginWith(PolicyText resource, string start)
+    {
+        string literal = resource.Parts is [{ Kind: PatternPartKind.Literal, Text: { } text }, ..] ? text : "";
+        return literal.StartsWith(start, StringComparison.Ordinal)
+            || (!resource.IsFixed && start.StartsWith(literal, StringComparison.Ordinal));
+    }
+}
