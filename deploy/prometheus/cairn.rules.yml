@@ -84,3 +84,89 @@ groups:
         annotations:
           summary: "The clock of {{ $labels.node }} is {{ $value | printf \"%.0f\" }} s off."
           description: "Set it right. From 15 minutes on, requests are refused."
+
+  # Silent where Prometheus reads no node with tables.
+  - name: tables
+    rules:
+      - alert: TableNodeDown
+        expr: up{job=~"cairn-tables|miniodb"} == 0 or miniodb_health_check_status == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} serves no tables."
+          description: "It is down, or does not reach its store. Its log says which."
+
+      - alert: QueriesSlow
+        expr: histogram_quantile(0.99, sum by (le) (rate(miniodb_query_duration_seconds_bucket[5m]))) > 5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "One in a hundred queries takes more than 5 s."
+          description: "'dry_run' tells how much a statement reads. More workers or nodes help against waiting."
+
+      - alert: QueriesVerySlow
+        expr: histogram_quantile(0.99, sum by (le) (rate(miniodb_query_duration_seconds_bucket[5m]))) > 10
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "One in a hundred queries takes more than 10 s."
+          description: "'dry_run' tells how much a statement reads. More workers or nodes help against waiting."
+
+      - alert: TableWritesSlow
+        expr: histogram_quantile(0.99, sum by (le) (rate(miniodb_write_duration_seconds_bucket[5m]))) > 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "One in a hundred writes to tables takes more than 1 s."
+          description: "A write waits for the store. Look at its drives, and at the way to it."
+
+      - alert: TableWritesVerySlow
+        expr: histogram_quantile(0.99, sum by (le) (rate(miniodb_write_duration_seconds_bucket[5m]))) > 2.5
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "One in a hundred writes to tables takes more than 2.5 s."
+          description: "A write waits for the store. Look at its drives, and at the way to it."
+
+      - alert: ManySlowQueries
+        expr: sum(rate(miniodb_slow_queries_total[5m])) > 10
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "More than ten queries a second take longer than a second."
+          description: "The dashboard names their tables."
+
+      - alert: FoldsSlow
+        expr: histogram_quantile(0.99, sum by (le) (rate(miniodb_flush_duration_seconds_bucket[5m]))) > 5
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "One in a hundred folds takes more than 5 s."
+          description: "The store is slow, or the nodes lack processor time."
+
+      - alert: FoldsFail
+        expr: sum by (table) (increase(miniodb_flushes_total{status="error"}[5m])) > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The log of {{ $labels.table }} cannot be folded into Parquet."
+          description: "No row is lost, but writes are refused once the log is full. The node's log says why."
+
+      - alert: TableLogGrows
+        expr: >-
+          max(min_over_time(miniodb_buffer_size_bytes[10m])) > max(max_over_time(miniodb_buffer_size_bytes[10m] offset 11m))
+          and max(miniodb_buffer_size_bytes) > 16e6
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The logs of the tables have only grown for half an hour."
+          description: "Folds fail or fall behind. Queries get slower, and writes will get 429."

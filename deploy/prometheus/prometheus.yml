@@ -21,3 +21,8 @@ scrape_configs:
           - node2:9000
           - node3:9000
           - node4:9000
+
+  # Where nodes serve tables:
+  # - job_name: cairn-tables
+  #   static_configs:
+  #     - targets: [node1:9090, node2:9090, node3:9090, node4:9090]

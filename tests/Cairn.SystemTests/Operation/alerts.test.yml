@@ -96,3 +96,41 @@ tests:
             exp_annotations:
               summary: "The certificate that node1:9000 shows to nodes ends in 13d 0h 0m 0s."
               description: "Put the renewed files in the place of the old ones. The node takes them without a restart."
+
+  # Tables are well for half an hour, with a log that fills and is folded. Then everything is slow, and folds fail.
+  - interval: 1m
+    input_series:
+      - series: 'miniodb_health_check_status{instance="node1:9090"}'
+        values: "1x30 0x40"
+      - series: 'miniodb_buffer_size_bytes{instance="node1:9090"}'
+        values: "0+9000000x9 0+9000000x9 0+9000000x9 0+9000000x40"
+      - series: 'miniodb_flushes_total{table="t", status="error"}'
+        values: "0x9 1x20 2+1x40"
+      - series: 'miniodb_slow_queries_total{table="t"}'
+        values: "0x30 0+700x40"
+      - series: 'miniodb_query_duration_seconds_bucket{le="0.1"}'
+        values: "0+10x30 300x40"
+      - series: 'miniodb_query_duration_seconds_bucket{le="60"}'
+        values: "0+10x71"
+      - series: 'miniodb_query_duration_seconds_bucket{le="+Inf"}'
+        values: "0+10x71"
+      - series: 'miniodb_write_duration_seconds_bucket{le="0.1"}'
+        values: "0+10x30 300x40"
+      - series: 'miniodb_write_duration_seconds_bucket{le="60"}'
+        values: "0+10x71"
+      - series: 'miniodb_write_duration_seconds_bucket{le="+Inf"}'
+        values: "0+10x71"
+      - series: 'miniodb_flush_duration_seconds_bucket{le="0.1"}'
+        values: "0+10x30 300x40"
+      - series: 'miniodb_flush_duration_seconds_bucket{le="60"}'
+        values: "0+10x71"
+      - series: 'miniodb_flush_duration_seconds_bucket{le="+Inf"}'
+        values: "0+10x71"
+    promql_expr_test:
+      - expr: count(count_over_time(ALERTS{alertstate="firing"}[30m]))
+        eval_time: 30m
+        exp_samples: []
+      - expr: count(ALERTS{alertstate="firing"})
+        eval_time: 65m
+        exp_samples:
+          - value: 9
