@@ -2,11 +2,11 @@
 # Tries out what deploy/ has for containers, without a container engine: eng/kits.sh [ARCHIVE]
 # The tools of compose, Swarm and Helm read their files. Then four nodes run with the command lines of these files, and with
 # others that people bring along: each in the files of the image (by default the one that ./build.sh --image has made), as
-# its user, in a network of its own, and an object goes through HAProxy. Needs root for that; leaves out what a missing
-# program is for, and says so.
+# its user, in a network of its own, and an object and a row go through HAProxy. Needs root for that; leaves out what a
+# missing program is for, and says so.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-archive=${1:-$(ls -t artifacts/packages/cairn-*.oci.tar 2>/dev/null | head -1)}
+archive=${1:-$(ls -t artifacts/packages/cairn-*.oci.tar 2>/dev/null | head -1 || true)}
 left_out=0
 
 has() {
@@ -28,6 +28,7 @@ if has 'compose files' docker-compose; then
 fi
 if has 'stack of Swarm' docker; then
   docker stack config -c deploy/swarm/stack.yml >/dev/null
+  docker stack config -c deploy/swarm/stack.yml -c deploy/swarm/tables.yml >/dev/null
   echo 'passed: stack of Swarm'
 fi
 if has 'chart' helm; then
@@ -100,7 +101,7 @@ run_node() {
   mount --bind "$root" "$root"
   mount --bind /dev "$root/dev"
   mount -t proc proc "$root/proc"
-  for folder in $(jq -r '.config.Volumes | keys[]' "$image") /var/lib/cairn; do
+  for folder in $(jq -r '.config.Volumes | keys[]' "$image") /var/lib/cairn /tmp; do
     mkdir -p "$work/volumes/$node$folder"
     chown "$user" "$work/volumes/$node$folder"
     mount --bind "$work/volumes/$node$folder" "$root$folder"
@@ -116,6 +117,8 @@ s3() {
   get --show-error --aws-sigv4 aws:amz:us-east-1:s3 \
     --user "$CAIRN_ROOT_USER:$CAIRN_ROOT_PASSWORD" --header x-amz-content-sha256:UNSIGNED-PAYLOAD "$@"
 }
+table_key=trial-key-of-tables
+tables() { get --show-error --header "X-API-Key: $table_key" "http://node0:8081/v1/$1" --data "$2"; }
 wait_for() {
   local end=$((SECONDS + 120))
   until "$@" >/dev/null 2>&1; do
@@ -128,12 +131,13 @@ wait_for() {
   done
 }
 
-in_client haproxy -db -f deploy/haproxy/haproxy.cfg >"$work/haproxy.log" 2>&1 &
+in_client env TABLE_NODES=node haproxy -db -f deploy/haproxy/haproxy.cfg >"$work/haproxy.log" 2>&1 &
 try_cluster() {
   local node
   rm -rf "$work/volumes"
   for node in 1 2 3 4; do
     settings=("CAIRN_ROOT_USER=$CAIRN_ROOT_USER" "CAIRN_ROOT_PASSWORD=$CAIRN_ROOT_PASSWORD" "CAIRN_CLUSTER_SECRET=$CAIRN_CLUSTER_SECRET")
+    settings+=(CAIRN_TABLES=on "CAIRN_TABLES_API_KEYS=$table_key")
     # As the chart says it; elsewhere a node knows itself by its name or address.
     [[ $* != *cairn-nodes* ]] || settings+=("CAIRN_NODE=cairn-$((node - 1)).cairn-nodes")
     export -f run_node
@@ -150,6 +154,11 @@ try_cluster() {
     s3 "http://node$node:9000/bucket/key" | cmp - LICENSE
     get "http://node$node:9001/" >"$work/console"
   done
+  wait_for get http://node0:8081/api/v1/health
+  wait_for get http://node0:8080/api/v1/health
+  tables data '{"table": "trial", "payload": {"n": 42}}' >/dev/null
+  tables tables/trial/fold '{}' >/dev/null
+  [ "$(tables query '{"sql": "SELECT n FROM trial", "format": "jsonl"}')" = '{"n":42}' ]
   # What the health check of compose does, and people with "docker exec".
   env -i "${settings[@]}" "$(type -P nsenter)" --target "$(ip netns pids cairn-kit1 | head -1)" --mount --net --root \
     --setuid "${user%:*}" --setgid "${user#*:}" /usr/bin/cairn admin status >"$work/status"

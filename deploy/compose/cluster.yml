@@ -1,4 +1,4 @@
-# Four nodes with four drives each behind HAProxy, which serves the S3 API on port 9000 and the console on port 9001:
+# Four nodes with four drives each behind HAProxy, which serves the S3 API on port 9000, the console on 9001, and tables on 8081 and 8080:
 #   docker compose -f deploy/compose/cluster.yml --env-file cairn.env up -d
 # docs/operating/containers.md says what cairn.env holds. All nodes run on this machine: to try a cluster out, or as a model.
 name: cairn-cluster
@@ -11,6 +11,9 @@ x-node: &node
     CAIRN_ROOT_PASSWORD: ${CAIRN_ROOT_PASSWORD:?is missing, see docs/operating/containers.md}
     CAIRN_CLUSTER_SECRET: ${CAIRN_CLUSTER_SECRET:?is missing, see docs/operating/containers.md}
     CAIRN_MASTER_KEY: ${CAIRN_MASTER_KEY:-}
+    CAIRN_TABLES: "on"
+    # Without it the key is derived from the root password: cairn tables key
+    CAIRN_TABLES_API_KEYS: ${CAIRN_TABLES_API_KEYS:-}
     # Links to shared objects begin with it.
     CAIRN_SERVER_URL: ${CAIRN_SERVER_URL:-http://localhost:9000}
   # For people: HAProxy asks by itself.
@@ -36,6 +39,7 @@ services:
       - node1-data3:/data3
       - node1-data4:/data4
       - node1-state:/var/lib/cairn
+      - node1-cache:/tmp
 
   node2:
     <<: *node
@@ -46,6 +50,7 @@ services:
       - node2-data3:/data3
       - node2-data4:/data4
       - node2-state:/var/lib/cairn
+      - node2-cache:/tmp
 
   node3:
     <<: *node
@@ -56,6 +61,7 @@ services:
       - node3-data3:/data3
       - node3-data4:/data4
       - node3-state:/var/lib/cairn
+      - node3-cache:/tmp
 
   node4:
     <<: *node
@@ -66,15 +72,19 @@ services:
       - node4-data3:/data3
       - node4-data4:/data4
       - node4-state:/var/lib/cairn
+      - node4-cache:/tmp
 
   haproxy:
     image: ${HAPROXY_IMAGE:-haproxy:3.0}
     environment:
       # Docker's own name server: containers change their addresses.
       NODE_DNS: 127.0.0.11:53
+      TABLE_NODES: node
     ports:
       - "9000:80"
       - "9001:9001"
+      - "8081:8081"
+      - "8080:8080"
     volumes:
       - ../haproxy/haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
     restart: always
@@ -85,18 +95,22 @@ volumes:
   node1-data3:
   node1-data4:
   node1-state:
+  node1-cache:
   node2-data1:
   node2-data2:
   node2-data3:
   node2-data4:
   node2-state:
+  node2-cache:
   node3-data1:
   node3-data2:
   node3-data3:
   node3-data4:
   node3-state:
+  node3-cache:
   node4-data1:
   node4-data2:
   node4-data3:
   node4-data4:
   node4-state:
+  node4-cache:

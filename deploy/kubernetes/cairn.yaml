@@ -34,6 +34,12 @@ spec:
     - name: console
       port: 9001
       targetPort: console
+    - name: tables
+      port: 8081
+      targetPort: tables
+    - name: tables-grpc
+      port: 8080
+      targetPort: tables-grpc
 ---
 # For the nodes among themselves: each has a name of its own, before it is ready too, since none is without the others.
 apiVersion: v1
@@ -126,6 +132,8 @@ spec:
                   fieldPath: metadata.name
             - name: CAIRN_NODE
               value: $(POD_NAME).cairn-nodes
+            - name: CAIRN_TABLES
+              value: "on"
           ports:
             - name: s3
               containerPort: 9000
@@ -133,6 +141,12 @@ spec:
               containerPort: 9001
             - name: cluster
               containerPort: 9002
+            - name: tables
+              containerPort: 8081
+            - name: tables-grpc
+              containerPort: 8080
+            - name: tables-metrics
+              containerPort: 9090
           # A node does not listen before it has found enough of the others and of its drives. That may take as long as it takes.
           startupProbe:
             httpGet:
@@ -170,6 +184,12 @@ spec:
               mountPath: /data4
             - name: state
               mountPath: /var/lib/cairn
+            - name: cache
+              mountPath: /tmp
+      volumes:
+        # What queries keep of the files of tables.
+        - name: cache
+          emptyDir: {}
   volumeClaimTemplates:
     - metadata:
         name: data1

@@ -17,6 +17,10 @@ secret: ""
 # Further settings, by the names in docs/reference/configuration.md, such as CAIRN_REGION: eu-west-1
 environment: {}
 
+# SQL tables on ports 8081 (REST) and 8080 (gRPC) of the service. Their key is CAIRN_TABLES_API_KEYS in the secret; without it
+# one is derived from the root password.
+tables: true
+
 # Two nodes on one machine fail together. Allow it only to try the store out on fewer machines.
 shareMachines: false
 

@@ -15,6 +15,14 @@ spec:
     - name: console
       port: 9001
       targetPort: console
+    {{- if .Values.tables }}
+    - name: tables
+      port: 8081
+      targetPort: tables
+    - name: tables-grpc
+      port: 8080
+      targetPort: tables-grpc
+    {{- end }}
 ---
 # For the nodes among themselves: each has a name of its own, before it is ready too, since none is without the others.
 apiVersion: v1

@@ -70,6 +70,8 @@ spec:
                   fieldPath: metadata.name
             - name: CAIRN_NODE
               value: $(POD_NAME).{{ .Release.Name }}-nodes
+            - name: CAIRN_TABLES
+              value: {{ ternary "off" "on" (empty .Values.tables) | quote }}
             {{- range $name, $value := .Values.environment }}
             - name: {{ $name }}
               value: {{ $value | quote }}
@@ -81,6 +83,14 @@ spec:
               containerPort: 9001
             - name: cluster
               containerPort: 9002
+            {{- if .Values.tables }}
+            - name: tables
+              containerPort: 8081
+            - name: tables-grpc
+              containerPort: 8080
+            - name: tables-metrics
+              containerPort: 9090
+            {{- end }}
           # A node does not listen before it has found enough of the others and of its drives. That may take as long as it takes.
           startupProbe:
             httpGet:
@@ -118,6 +128,12 @@ spec:
             {{- end }}
             - name: state
               mountPath: /var/lib/cairn
+            - name: cache
+              mountPath: /tmp
+      volumes:
+        # What queries keep of the files of tables.
+        - name: cache
+          emptyDir: {}
   volumeClaimTemplates:
     {{- range $drive := untilStep 1 (int (add .Values.drivesPerNode 1)) 1 }}
     - metadata:

@@ -1,0 +1,51 @@
+# Adds three nodes for tables to stack.yml. Its HAProxy then serves their REST API on port 8081, and gRPC on 8080:
+#   docker stack deploy -c deploy/swarm/stack.yml -c deploy/swarm/tables.yml cairn
+# docs/operating/containers.md says which secrets it needs. The nodes keep nothing but a cache, and may run on any machine.
+version: "3.8"
+
+x-tables: &tables
+  image: ${CAIRN_IMAGE:-cairn:0.2.0}
+  command: tables
+  environment:
+    CAIRN_TABLES_STORE: http://haproxy:80
+    CAIRN_TABLES_STORE_ACCESS_KEY_FILE: /run/secrets/cairn-tables-access-key
+    CAIRN_TABLES_STORE_SECRET_KEY_FILE: /run/secrets/cairn-tables-secret-key
+    CAIRN_TABLES_API_KEYS_FILE: /run/secrets/cairn-tables-api-keys
+  secrets: [cairn-tables-access-key, cairn-tables-secret-key, cairn-tables-api-keys]
+  networks: [nodes]
+  volumes: ["tables-cache:/tmp"]
+  stop_grace_period: 60s
+  read_only: true
+  cap_drop: [ALL]
+
+# A service each, because the HAProxy file of MinIODB looks for these names, and Swarm gives replicas none.
+services:
+  miniodb-1:
+    <<: *tables
+    hostname: miniodb-1
+
+  miniodb-2:
+    <<: *tables
+    hostname: miniodb-2
+
+  miniodb-3:
+    <<: *tables
+    hostname: miniodb-3
+
+  haproxy:
+    environment:
+      TABLE_NODES: miniodb-
+    ports:
+      - "8081:8081"
+      - "8080:8080"
+
+secrets:
+  cairn-tables-access-key:
+    external: true
+  cairn-tables-secret-key:
+    external: true
+  cairn-tables-api-keys:
+    external: true
+
+volumes:
+  tables-cache:
