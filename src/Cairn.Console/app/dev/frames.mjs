@@ -53,7 +53,7 @@ if (getPriority() < 0) {
 }
 
 /** Scrolls by 120 px a frame for ten seconds, as a wheel that is held down does. */
-const measure = () =>
+const scroll = () =>
   grid.evaluate(async grid => {
     const place = () => Number(grid.querySelector('[aria-rowindex]').ariaRowIndex);
     const first = place();
@@ -63,8 +63,20 @@ const measure = () =>
       await new Promise(requestAnimationFrame);
     }
 
-    return `${frames / 10} frames a second from row ${first} to ${place()} of ${grid.ariaRowCount}`;
+    return { frames, rows: `from row ${first} to ${place()} of ${grid.ariaRowCount}` };
   });
+
+// Processor time depends far less on what else the machine does than frames a second do.
+const tools = await page.context().newCDPSession(page);
+await tools.send('Performance.enable', { timeDomain: 'threadTicks' });
+const readSeconds = async () => (await tools.send('Performance.getMetrics')).metrics.find(m => m.name === 'ThreadTime').value;
+
+async function measure() {
+  const before = await readSeconds();
+  const { frames, rows } = await scroll();
+  const cost = (1000 * ((await readSeconds()) - before)) / frames;
+  return `${frames / 10} frames a second ${rows}, ${cost.toFixed(1)} ms of the main thread for each`;
+}
 
 console.log(`While parts are read: ${await measure()}`);
 await grid.evaluate(async (grid, rows) => {

@@ -90,10 +90,12 @@ it.each([
   ['/', 240_000],
   ['/buckets/any/', 240_000],
   ['/access', 380_000],
+  ['/tables', 380_000],
 ])('loads %s within its budget', async (path, budget) => {
   const { page } = await openPage(browser);
   await signIn(page, store.nodes[0]!.console + path);
   await page.getByRole('navigation', { name: 'Where you are' }).waitFor();
+  if (path === '/tables') await page.getByText('Tables are switched off on this node.').waitFor();
   const size = await page.evaluate(async () => {
     await document.fonts.ready;
     const files = performance.getEntriesByType('resource') as PerformanceResourceTiming[];

@@ -1,9 +1,9 @@
 import { ApiError, query, retryAfter, send } from './request';
 import type * as T from './types';
 
-const Base = '/cairn/admin/v1/';
+export const Base = '/cairn/admin/v1/';
 
-async function readError(response: Response): Promise<ApiError> {
+export async function readError(response: Response): Promise<ApiError> {
   const text = await response.text();
   try {
     const said = JSON.parse(text) as { code?: string; message?: string; requestId?: string };
@@ -54,6 +54,7 @@ function sortDrives(cluster: T.Cluster): T.Cluster {
 /** The admin API of the store, one function for each request. Failures are {@link ApiError}. */
 export const admin = {
   session: () => get<T.Session>('session'),
+  sessionAt: (bucket: string, prefix: string) => get<T.Session>(`session${query({ bucket, prefix })}`),
   store: () => get<{ name?: string }>('session/store'),
   signIn: (user: string, password: string) => post<T.Session>('session', { user, password }),
   providers: () => get<{ name: string; displayName?: string }[]>('session/openid'),

@@ -11,6 +11,8 @@ export interface Session {
   endpoint?: string;
   /** Admin actions that the caller is allowed, such as admin:ServerInfo. */
   actions: string[];
+  /** Changes that nothing allows the caller: s3:CreateBucket, or those of objects at the place that was asked about. */
+  lacks?: string[];
 }
 
 export type VerdictCode = 'well' | 'writesAtRisk' | 'writesFail' | 'readsFail' | 'dataLost';

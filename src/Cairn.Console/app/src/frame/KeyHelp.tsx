@@ -13,6 +13,7 @@ const keys: [string, string][] = [
   ['Esc', 'close, then clear the selection'],
   ['S', 'share'],
   ['U', 'upload'],
+  ['Ctrl Enter', 'run the statement'],
   ['?', 'this list'],
 ];
 

@@ -1,5 +1,5 @@
 import { lazy, type ComponentType, type ReactNode } from 'react';
-import { IconActivity, IconBucket, IconChartLine, IconHome, IconSettings, IconStack2, IconUsers } from '../icons';
+import { IconActivity, IconBucket, IconChartLine, IconHome, IconSettings, IconStack2, IconTable, IconUsers } from '../icons';
 
 export interface Screen {
   /** The first segment of its addresses; empty: the overview. */
@@ -34,6 +34,15 @@ export const screens: Screen[] = [
     icon: <IconBucket size={20} stroke={1.6} />,
     needs: [],
     view: load(() => import('../screens/buckets')),
+  },
+  {
+    path: 'tables',
+    name: 'Tables',
+    isMore: true,
+    group: 'Data',
+    icon: <IconTable size={20} stroke={1.6} />,
+    needs: ['admin:ReadTables'],
+    view: load(() => import('../screens/tables')),
   },
   {
     path: 'access',

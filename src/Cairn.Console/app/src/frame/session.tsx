@@ -24,6 +24,12 @@ export function may(session: Session, action: string): boolean {
   );
 }
 
+/** Whether an action on objects, such as `s3:PutObject`, is worth offering in a folder. While that is not known, it is. */
+export function useMayAt(bucket: string, prefix: string): (action: string) => boolean {
+  const { data } = useQuery({ queryKey: ['rights', bucket, prefix], staleTime: 10_000, queryFn: () => admin.sessionAt(bucket, prefix) });
+  return action => !data?.lacks?.includes(action);
+}
+
 export const sessionKey = ['session'];
 
 /** Asks who is signed in; null: nobody. */

@@ -17,14 +17,23 @@ export function Empty({ title, children, action }: { title: ReactNode; children?
   );
 }
 
-/** A part that failed says so in its own place. */
-export function Failure({ error, retry, title }: { error: unknown; retry?: () => void; title?: string }) {
+/** A part that failed says so in its own place. `needs` is the action that it takes: S3 refuses without naming it. */
+export function Failure({ error, retry, title, needs }: { error: unknown; retry?: () => void; title?: string; needs?: string }) {
+  const isRefused = needs !== undefined && error instanceof ApiError && error.message === 'Access Denied';
   const id = error instanceof ApiError ? error.requestId : null;
   return (
     <div role="alert">
       <Note state="bad" action={retry && <Button onClick={retry}>Try again</Button>}>
         {title && <strong>{title} </strong>}
-        {error instanceof Error ? error.message : String(error)}
+        {isRefused ? (
+          <>
+            You are not allowed to see this. It needs the right <code>{needs}</code>. Somebody who may change policies can give it to you.
+          </>
+        ) : error instanceof Error ? (
+          error.message
+        ) : (
+          String(error)
+        )}
         {id && (
           <span className={css.request}>
             Request <code>{id}</code> <Copy text={id} label="Copy the request's id" />

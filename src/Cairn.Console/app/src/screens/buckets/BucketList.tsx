@@ -4,7 +4,7 @@ import { type Bucket } from '../../api/s3';
 import type { BucketReport } from '../../api/types';
 import { useKeys } from '../../frame/keys';
 import { Page } from '../../frame/Page';
-import { useMay } from '../../frame/session';
+import { useMay, useSession } from '../../frame/session';
 import { bytes, count, counted, day, percent, utc } from '../../format';
 import { IconBucket, IconPlus, IconSearch } from '../../icons';
 import { Empty, Failure, Loading } from '../../parts/Answers';
@@ -38,7 +38,8 @@ export function BucketList() {
   const [values, change] = useValues();
   const search = values.get('search') ?? '';
   const order = Orders.get(values.get('sort') ?? '');
-  const isNew = values.has('new');
+  const mayCreate = !useSession().lacks?.includes('s3:CreateBucket');
+  const isNew = values.has('new') && mayCreate;
   const [active, setActive] = useState(-1);
   const isPhone = useMedia(Phone);
   const field = useRef<HTMLInputElement>(null);
@@ -66,7 +67,7 @@ export function BucketList() {
     [shown, reports, isPhone, changed],
   );
 
-  const create = (
+  const create = mayCreate && (
     <Button kind="main" icon={<IconPlus size={18} />} onClick={() => change({ new: '' })}>
       New bucket
     </Button>
@@ -91,7 +92,7 @@ export function BucketList() {
       </div>
       {buckets.isError && (
         <div className={css.answer}>
-          <Failure error={buckets.error} retry={() => void buckets.refetch()} />
+          <Failure error={buckets.error} needs="s3:ListAllMyBuckets" retry={() => void buckets.refetch()} />
           {isDenied(buckets.error) && <OpenByName />}
         </div>
       )}
@@ -109,6 +110,7 @@ export function BucketList() {
       {buckets.data?.length === 0 && (
         <Empty title="There is no bucket yet." action={create}>
           A bucket holds objects, as a drive holds files, and has settings of its own: who may read it, and how long things stay.
+          {!mayCreate && ' Making one needs the right s3:CreateBucket.'}
         </Empty>
       )}
       {buckets.data !== undefined && buckets.data.length > 0 && shown.length === 0 && (

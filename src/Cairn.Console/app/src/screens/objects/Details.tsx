@@ -32,7 +32,8 @@ export function Details({
   onClose: () => void;
   onChanged: () => void;
   onShare: () => void;
-  onDelete: () => void;
+  /** Null: the user may not. */
+  onDelete: (() => void) | null;
 }) {
   const [tab, setTab] = useState<'versions' | 'about'>('versions');
   const versions = useVersions(bucket, objectKey);
@@ -66,13 +67,15 @@ export function Details({
           <Button icon={<IconShare3 size={18} />} onClick={onShare}>
             Share
           </Button>
-          <IconButton label="Delete" kind="plain" onClick={onDelete}>
-            <IconTrash size={18} />
-          </IconButton>
+          {onDelete && (
+            <IconButton label="Delete" kind="plain" onClick={onDelete}>
+              <IconTrash size={18} />
+            </IconButton>
+          )}
         </div>
       )}
       {versions.isPending && <Loading />}
-      {versions.isError && <Failure error={versions.error} retry={() => void versions.refetch()} />}
+      {versions.isError && <Failure error={versions.error} needs="s3:ListBucketVersions" retry={() => void versions.refetch()} />}
       {versions.data?.length === 0 && <p>There is no such object. It was deleted or moved, or the link is wrong.</p>}
       {versions.data !== undefined && versions.data.length > 0 && (
         <>

@@ -18,7 +18,8 @@ export function RowMenu({
   handle: Ref<MenuHandle>;
   bucket: string;
   onShare: (key: string) => void;
-  onDelete: (row: Row) => void;
+  /** Null: the user may not. */
+  onDelete: ((row: Row) => void) | null;
 }) {
   const [row, setRow] = useState<Row | null>(null);
   const list = useRef<HTMLDivElement>(null);
@@ -72,12 +73,13 @@ export function RowMenu({
           </button>
         </>
       )}
-      {row !== null && !row.isDeleted && (
+      {row !== null && !row.isDeleted && onDelete && (
         <button type="button" role="menuitem" className={css.danger} onClick={item(onDelete)}>
           <IconTrash size={18} />
           Delete
         </button>
       )}
+      {row?.isFolder && !onDelete && <p className="note">Deleting needs the right s3:DeleteObject.</p>}
       {row?.isDeleted && <p className="note">Open it to restore a version.</p>}
     </div>
   );

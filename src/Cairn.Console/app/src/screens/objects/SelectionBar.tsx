@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import { bytes, count } from '../../format';
+import { useMayAt } from '../../frame/session';
 import { IconDownload, IconFolder, IconTag, IconTrash, IconX } from '../../icons';
 import { zip, type Chosen } from './bulk';
 import { BulkDialog } from './BulkDialog';
@@ -16,6 +17,7 @@ interface Props {
 
 export function SelectionBar({ chosen, onClear, onDelete, onChanged }: Props) {
   const { question, rows, selection } = chosen;
+  const may = useMayAt(question.bucket, question.prefix);
   const [deed, ask] = useState<'Move' | 'Tag' | null>(null);
   const objects = selectedRows(rows, selection);
   const hasFolders = selection.isAll || objects.length < selection.keys.size;
@@ -44,18 +46,24 @@ export function SelectionBar({ chosen, onClear, onDelete, onChanged }: Props) {
         <IconDownload size={18} />
         {only ? 'Download' : 'Download as ZIP'}
       </button>
-      <button type="button" onClick={() => ask('Move')}>
-        <IconFolder size={18} />
-        Move
-      </button>
-      <button type="button" onClick={() => ask('Tag')}>
-        <IconTag size={18} />
-        Tag
-      </button>
-      <button type="button" onClick={onDelete}>
-        <IconTrash size={18} />
-        Delete
-      </button>
+      {may('s3:DeleteObject') && (
+        <button type="button" onClick={() => ask('Move')}>
+          <IconFolder size={18} />
+          Move
+        </button>
+      )}
+      {may('s3:PutObjectTagging') && (
+        <button type="button" onClick={() => ask('Tag')}>
+          <IconTag size={18} />
+          Tag
+        </button>
+      )}
+      {may('s3:DeleteObject') && (
+        <button type="button" onClick={onDelete}>
+          <IconTrash size={18} />
+          Delete
+        </button>
+      )}
       <button type="button" aria-label="Clear the selection" onClick={onClear}>
         <IconX size={18} />
       </button>

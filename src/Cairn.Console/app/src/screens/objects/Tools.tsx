@@ -2,6 +2,7 @@ import { useRef, useState } from 'react';
 import { s3 } from '../../api/s3';
 import { bytes, count, counted } from '../../format';
 import { useKeys } from '../../frame/keys';
+import { useMayAt } from '../../frame/session';
 import { IconChevronRight, IconFile, IconFolder, IconFolderPlus, IconFolderSearch, IconSearch, IconUpload } from '../../icons';
 import { Copy, Failure } from '../../parts/Answers';
 import { Button, IconButton, Link } from '../../parts/Button';
@@ -30,11 +31,12 @@ export function Tools({
   const { bucket, prefix, begins, hasDeleted } = question;
   const [, change] = useValues();
   const below = usePrefixUsage(bucket, prefix).data;
+  const mayPut = useMayAt(bucket, prefix)('s3:PutObject');
   const [isNaming, name] = useState(false);
   const files = useRef<HTMLInputElement>(null);
   const folder = useRef<HTMLInputElement>(null);
   const search = useRef<HTMLInputElement>(null);
-  useKeys({ '/': () => search.current?.focus(), u: () => files.current!.click() });
+  useKeys({ '/': () => search.current?.focus(), u: () => mayPut && files.current!.click() });
   const add = (input: HTMLInputElement) => {
     uploads.add(bucket, prefix, pickedOf(input.files ?? []));
     // So that the same files can be chosen again.
@@ -76,19 +78,23 @@ export function Tools({
       <IconButton label="Search all folders below" kind="plain" onClick={() => change({ find: '', key: null, version: null })}>
         <IconFolderSearch size={20} stroke={1.6} />
       </IconButton>
-      <IconButton label="New folder" kind="plain" onClick={() => name(true)}>
-        <IconFolderPlus size={20} stroke={1.6} />
-      </IconButton>
-      <Menu
-        label="Upload"
-        className={css.upload}
-        items={[
-          { text: 'Files', icon: <IconFile size={18} />, onDo: () => files.current!.click() },
-          { text: 'A folder', icon: <IconFolder size={18} />, onDo: () => folder.current!.click() },
-        ]}>
-        <IconUpload size={18} />
-        Upload
-      </Menu>
+      {mayPut && (
+        <IconButton label="New folder" kind="plain" onClick={() => name(true)}>
+          <IconFolderPlus size={20} stroke={1.6} />
+        </IconButton>
+      )}
+      {mayPut && (
+        <Menu
+          label="Upload"
+          className={css.upload}
+          items={[
+            { text: 'Files', icon: <IconFile size={18} />, onDo: () => files.current!.click() },
+            { text: 'A folder', icon: <IconFolder size={18} />, onDo: () => folder.current!.click() },
+          ]}>
+          <IconUpload size={18} />
+          Upload
+        </Menu>
+      )}
       <input ref={files} type="file" multiple hidden data-upload="files" onChange={e => add(e.currentTarget)} />
       <input
         ref={folder}

@@ -3,6 +3,7 @@ import { useCallback, useEffect, useMemo, useRef, useState, type DragEvent, type
 import { count } from '../../format';
 import { useKeys } from '../../frame/keys';
 import { Page } from '../../frame/Page';
+import { useMayAt } from '../../frame/session';
 import { Empty, Failure, Loading } from '../../parts/Answers';
 import { Button, Link } from '../../parts/Button';
 import { toast } from '../../parts/toasts';
@@ -36,6 +37,7 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
   const client = useQueryClient();
   const [values, change] = useValues();
   const versioning = useVersioning(bucket);
+  const may = useMayAt(bucket, prefix);
   const isPhone = useMedia(Phone);
   const [begins, after, hasDeleted] = [values.get('begins') ?? '', values.get('after') ?? '', values.has('deleted')];
   const order = readOrder(values.get('order'));
@@ -144,7 +146,11 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
     [listing, rows, isWhole, error],
   );
 
-  const drop = useDrop(picked => uploads.add(bucket, prefix, picked));
+  const drop = useDrop(picked =>
+    may('s3:PutObject')
+      ? uploads.add(bucket, prefix, picked)
+      : toast('Uploading here needs the right s3:PutObject.', { isBad: true }),
+  );
   const hasRail = !isPhone && shownOrder === undefined && begins === '' && (after !== '' || !isWhole || rows.length > Ahead);
   const isAnySelected = selection.isAll || selection.keys.size > 0;
   return (
@@ -159,7 +165,11 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
           <div className={css.main}>
             {error !== null && (
               <div className={css.answer}>
-                <Failure error={error} retry={() => void listing.more()} />
+                <Failure
+                  error={error}
+                  needs={hasDeleted ? 's3:ListBucketVersions' : 's3:ListBucket'}
+                  retry={() => void listing.more()}
+                />
                 {isDenied(error) && <OpenByName bucket={bucket} />}
               </div>
             )}
@@ -231,12 +241,16 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
               onClose={() => change({ key: null, version: null })}
               onChanged={changed}
               onShare={() => share(selected)}
-              onDelete={() => void remove(question, { isAll: false, keys: new Set([selected]) }, [{ key: selected, size: 0 }])}
+              onDelete={
+                may('s3:DeleteObject')
+                  ? () => void remove(question, { isAll: false, keys: new Set([selected]) }, [{ key: selected, size: 0 }])
+                  : null
+              }
             />
           )}
         </div>
         <UploadPanel />
-        {drop.isOver && (
+        {drop.isOver && may('s3:PutObject') && (
           <div className={css.drop}>
             Drop to upload into{' '}
             <strong className="name">
@@ -249,7 +263,7 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
         handle={menu}
         bucket={bucket}
         onShare={share}
-        onDelete={r => void remove(question, { isAll: false, keys: new Set([r.key]) }, [r])}
+        onDelete={may('s3:DeleteObject') ? r => void remove(question, { isAll: false, keys: new Set([r.key]) }, [r]) : null}
       />
       {shared !== null && <Share bucket={bucket} objectKey={shared} onClose={() => share(null)} />}
       {dialog}
@@ -259,6 +273,7 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
 
 function Nothing({ question }: { question: Question }) {
   const [, change] = useValues();
+  const may = useMayAt(question.bucket, question.prefix);
   if (question.begins !== '') {
     return (
       <Empty
@@ -275,7 +290,7 @@ function Nothing({ question }: { question: Question }) {
 
   return (
     <Empty title={question.prefix === '' ? 'This bucket is empty.' : 'This folder is empty.'}>
-      Drop files or folders here, or use Upload above.
+      {may('s3:PutObject') ? 'Drop files or folders here, or use Upload above.' : 'Uploading here needs the right s3:PutObject.'}
     </Empty>
   );
 }

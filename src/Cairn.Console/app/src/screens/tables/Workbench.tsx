@@ -1,0 +1,142 @@
+import { useQuery, useQueryClient } from '@tanstack/react-query';
+import { useEffect, useMemo, useRef, useState } from 'react';
+import { tables as api, TableError, type Estimate, type Table } from '../../api/tables';
+import { bytes, counted } from '../../format';
+import { useKeys } from '../../frame/keys';
+import { useMay } from '../../frame/session';
+import { IconBookmark, IconHistory, IconPlayerPlay, IconPlayerStop } from '../../icons';
+import { Button } from '../../parts/Button';
+import { Ask } from '../../parts/Dialog';
+import { Menu } from '../../parts/Menu';
+import { toast } from '../../parts/toasts';
+import { useValues } from '../../routes';
+import { Editor, type EditorHandle } from './Editor';
+import { Moment } from './Moment';
+import { Result } from './Result';
+import { Schema } from './Schema';
+import { firstRowsOf, isChange, isEmpty, mentionsOf, placeOf, withMoment } from './statement';
+import { useKept } from './useKept';
+import { useRun } from './useRun';
+import buttons from '../../parts/Button.module.css';
+import css from './Tables.module.css';
+
+/** In milliseconds: how long nobody types before the address and the estimate follow. */
+const Pause = 400;
+/** Servers refuse an address of more than 8 kB. */
+const LongestInAddress = 6000;
+
+/** The statement in the editor, and the same once typing pauses. An address fills the editor and never runs anything. */
+function useStatement(): [string, (sql: string) => void, string] {
+  const [values, change] = useValues();
+  const inAddress = (values.get('query') ?? '').replace(/\r\n?/g, '\n');
+  const [sql, setSql] = useState(inAddress);
+  const [settled, settle] = useState(sql);
+  const written = useRef(inAddress);
+  useEffect(() => {
+    if (inAddress !== written.current) setSql((written.current = inAddress));
+  }, [inAddress]);
+  useEffect(() => {
+    const timer = setTimeout(() => {
+      settle(sql);
+      written.current = String(new URLSearchParams({ sql })).length > LongestInAddress ? '' : sql;
+      change({ query: written.current || null }, { replace: true });
+    }, Pause);
+    return () => clearTimeout(timer);
+  }, [sql]);
+  return [sql, setSql, settled];
+}
+
+export function Workbench({ tables }: { tables: Table[] }) {
+  const client = useQueryClient();
+  const may = useMay();
+  const [sql, setSql, settled] = useStatement();
+  const { run, begin, more, stop } = useRun();
+  const [isAsking, ask] = useState(false);
+  const editor = useRef<EditorHandle>(null);
+  const recent = useKept('sessionStorage', 12);
+  const saved = useKept('localStorage', Infinity);
+  const { data } = useQuery({
+    queryKey: ['estimate', settled],
+    enabled: !isEmpty(settled),
+    queryFn: ({ signal }) => api.estimate(settled, signal),
+  });
+  const estimate = settled === sql ? data : undefined;
+  const mentions = mentionsOf(sql, tables.map(t => t.name));
+  const whole = tables.filter(t => mentions.some(m => m.table === t.name)).reduce((sum, t) => sum + t.stats.size_bytes, 0);
+  const place = useMemo(() => (run?.error instanceof TableError ? placeOf(run.sql, run.error.message, run.error.position) : null), [run]);
+
+  const isRunning = run?.state === 'running';
+  const start = (text: string) => {
+    recent.add(text);
+    void begin(text).then(() => client.invalidateQueries({ queryKey: ['tables'] }));
+  };
+  const onRun = () => {
+    if (isRunning || isEmpty(sql)) return;
+    if (!isChange(sql)) start(sql);
+    else if (may('admin:WriteTables')) ask(true);
+    else toast('Changing rows needs the right admin:WriteTables.', { isBad: true });
+  };
+  useKeys({ 'ctrl enter': onRun });
+
+  const isSaved = saved.all.includes(sql);
+  const kept = [...new Set([...saved.all, ...recent.all])];
+  return (
+    <div className={css.screen}>
+      <Schema
+        tables={tables}
+        inUse={mentions[0]?.table}
+        onInsert={text => editor.current!.insert(text)}
+        onShow={table => {
+          setSql(firstRowsOf(table));
+          start(firstRowsOf(table));
+        }}
+      />
+      <div className={css.work}>
+        <div className={css.bar}>
+          <Button
+            kind={isRunning ? 'plain' : 'main'}
+            icon={isRunning ? <IconPlayerStop size={18} /> : <IconPlayerPlay size={18} />}
+            disabled={!isRunning && isEmpty(sql)}
+            onClick={isRunning ? stop : onRun}>
+            {isRunning ? 'Stop' : 'Run'}
+          </Button>
+          <kbd className={css.wide}>Ctrl Enter</kbd>
+          <span className={css.estimate}>
+            {estimate && `Would read ${bytes(estimate.size_bytes)}${whole > estimate.size_bytes ? ` of ${bytes(whole)}` : ''}`}
+          </span>
+          <div className={css.moment}>
+            <Moment mention={isChange(sql) ? undefined : mentions[0]} onChange={id => setSql(withMoment(sql, mentions[0]!.table, id))} />
+          </div>
+          {kept.length > 0 && (
+            <Menu
+              label="History"
+              className={buttons.button!}
+              items={kept.map(text => ({
+                text: <span className="name mono">{text}</span>,
+                icon: saved.all.includes(text) ? <IconBookmark size={16} aria-label="Saved" /> : <IconHistory size={16} />,
+                onDo: () => setSql(text),
+              }))}>
+              <IconHistory size={18} />
+              <span className={css.wide}>History</span>
+            </Menu>
+          )}
+          <Button title="In the history of this browser" disabled={isEmpty(sql)} onClick={() => (isSaved ? saved.remove : saved.add)(sql)}>
+            {isSaved ? 'Forget' : 'Save'}
+          </Button>
+        </div>
+        <Editor text={sql} tables={tables} mistake={run?.sql === sql ? place : null} onChange={setSql} handle={editor} />
+        <Result
+          run={run}
+          estimate={client.getQueryData<Estimate>(['estimate', run?.sql])}
+          line={place && run!.sql.slice(0, place.from).split('\n').length}
+          onMore={more}
+        />
+      </div>
+      {isAsking && (
+        <Ask title="Change rows?" deed="Change the rows" stay="Keep them" onDo={async () => start(sql)} onClose={() => ask(false)}>
+          This statement changes or deletes {estimate ? `up to ${counted(estimate.rows, 'row')}` : 'rows'}, for everybody and at once.
+        </Ask>
+      )}
+    </div>
+  );
+}
