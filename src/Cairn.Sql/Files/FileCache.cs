@@ -1,4 +1,5 @@
 using Cairn.Sql.Parquet;
+using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
@@ -15,6 +16,9 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     // Bounds the number of files, too, whose footers are in memory.
     private const long LeastBytes = 256 << 10;
 
+    // Compaction needs this much, however small the cache is.
+    private const long LeastLeaseBytes = 1L << 30;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, CachedFile> _files = [];
     private long _clock;
@@ -23,7 +27,8 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     /// <param name="scans">Their data files and delete files.</param>
     /// <param name="names">Of the columns that are read, in lower case; null for all.</param>
     /// <param name="cancellationToken">Stops fetching.</param>
-    public async Task<FileLease> LeaseAsync(IReadOnlyList<TableScan> scans, IReadOnlyList<string>? names, CancellationToken cancellationToken)
+    public async Task<FileLease> LeaseAsync(
+        IReadOnlyList<TableScan> scans, IReadOnlyList<string>? names, CancellationToken cancellationToken)
     {
         FileLease lease = new(this, names);
         try
@@ -33,13 +38,23 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
             {
                 IReadOnlyList<Column>? columns = names is null ? null : lease.ColumnsOf(scan);
                 needs.AddRange(scan.Files.Select(rows => (lease.Take(rows.File), columns)));
-                needs.AddRange(scan.Files.SelectMany(rows => rows.Deletes).Select(file => (lease.Take(file), (IReadOnlyList<Column>?)null)));
+                needs.AddRange(
+                    scan.Files.SelectMany(rows => rows.Deletes).Select(file => (lease.Take(file), (IReadOnlyList<Column>?)null)));
             }
 
+            long leased = 0;
             await Parallel.ForEachAsync(
-                needs,
+                needs.Distinct(),
                 new ParallelOptions { MaxDegreeOfParallelism = FetchesAtOnce, CancellationToken = cancellationToken },
-                async (need, stop) => await need.File.FetchAsync(store, need.Columns, stop));
+                async (need, stop) =>
+                {
+                    await need.File.FetchAsync(store, need.Columns, stop);
+                    if (Interlocked.Add(ref leased, need.File.LocalBytes) > Math.Max(capacityBytes, LeastLeaseBytes))
+                    {
+                        throw new TableException(TableError.Stopped, $"The statement reads more than the {capacityBytes >> 20} MiB of "
+                            + "this node's cache. Name fewer columns or days, or raise the size of the cache.");
+                    }
+                });
             return lease;
         }
         catch

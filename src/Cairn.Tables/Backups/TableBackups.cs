@@ -17,20 +17,24 @@ public sealed class TableBackups
     {
         string name = BackupName.Of(_core.Time.GetUtcNow());
         List<BackupEntry> entries = [];
-        foreach (TableState table in (await _core.Names.ListAsync(null, _ => true, cancellationToken)).Where(t => t.Settings.IsBackupEnabled))
+        foreach (TableState table in (await _core.Names.ListAsync(null, _ => true, cancellationToken))
+            .Where(t => t.Settings.IsBackupEnabled))
         {
             try
             {
-                TableState state = await _folder.FoldAllAsync(table.Name, cancellationToken);
+                TableState state = await FoldAsync(table, cancellationToken);
                 state = await _core.Roots.EditAsync(
                     state.Id,
-                    newest => newest.Metadata.Current is { } current ? _core.Roots.Edit(newest).SetRef(BackupName.TagOf(name), current.Id) : null,
+                    newest => newest.Metadata.Current is { } current
+                        ? _core.Roots.Edit(newest).SetRef(BackupName.TagOf(name), current.Id)
+                        : null,
                     cancellationToken) ?? state;
                 entries.Add(new BackupEntry(
                     state.Id,
                     state.Name.ToString(),
                     state.Root.Metadata,
                     state.Metadata.Refs.TryGetValue(BackupName.TagOf(name), out long snapshot) ? snapshot : null,
+                    state.Metadata.SchemaId,
                     state.Metadata.Properties.GetValueOrDefault(TableProperties.Settings)));
             }
             catch (TableException failure) when (failure.Error == TableError.NotFound)
@@ -58,13 +62,14 @@ public sealed class TableBackups
     {
         List<BackupDescription> all = await ListFilesAsync(cancellationToken);
         DateTimeOffset now = _core.Time.GetUtcNow();
-        if (_core.Parts.Options.BackupInterval is { } interval && (all.Count == 0 || now - all[0].Time >= interval))
+        if (_core.Parts.Options.BackupInterval is { } interval && !all.Any(backup => (now - backup.Time).Duration() < interval))
         {
             _core.Events.OnNoted($"Made the backup {(await BackUpAsync(cancellationToken)).Name}.");
         }
 
         IEnumerable<BackupDescription> kept = all.Where(backup => (now - backup.Time).TotalDays < 1)
-            .Concat(all.DistinctBy(backup => backup.Time.Date).Where(b => (now - b.Time).TotalDays <= _core.Parts.Options.BackupRetentionDays));
+            .Concat(all.DistinctBy(backup => backup.Time.Date)
+                .Where(b => (now - b.Time).TotalDays <= _core.Parts.Options.BackupRetentionDays));
         await _core.Store.DeleteAllAsync(all.Skip(1).Except(kept).Select(backup => StoreKeys.Backups + backup.Name), cancellationToken);
     }
 
@@ -77,6 +82,20 @@ public sealed class TableBackups
             ? (found.Name, BackupFile.Decode(stored.Content, found.Name))
             : throw new TableException(
                 TableError.NotFound, $"There is no backup {wanted}. GET /api/v1/metadata/backups lists them; from_latest needs none.");
+
+    /// <summary>A log that cannot be folded must not keep the other tables out of the backup. Its rows stay in the log.</summary>
+    private async Task<TableState> FoldAsync(TableState table, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _folder.FoldAllAsync(table.Name, cancellationToken);
+        }
+        catch (TableException failure) when (failure.Error is TableError.Invalid or TableError.Stopped or TableError.Damaged)
+        {
+            _core.Events.OnFailed($"Folding the table {table.Name} for a backup", failure);
+            return table;
+        }
+    }
 
     private async Task<string> FindMakerAsync(string name, CancellationToken cancellationToken)
     {

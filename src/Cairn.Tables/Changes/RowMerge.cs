@@ -23,7 +23,7 @@ internal static class RowMerge
             return update with { Timestamp = time };
         }
 
-        OrderedDictionary<string, string> values = new(StringComparer.OrdinalIgnoreCase);
+        OrderedDictionary<string, string> values = [];
         foreach (JsonProperty value in before.RootElement.EnumerateObject().Where(value => !FixedColumns.IsReserved(value.Name)))
         {
             values[value.Name] = value.Value.GetRawText();
@@ -32,7 +32,8 @@ internal static class RowMerge
         if (before.RootElement.TryGetProperty(FixedColumns.Rest, out JsonElement rest) && rest.GetString() is { } text)
         {
             using JsonDocument misfits = JsonDocument.Parse(text);
-            foreach (JsonProperty value in misfits.RootElement.EnumerateObject().Where(v => values.GetValueOrDefault(v.Name, "null") == "null"))
+            foreach (JsonProperty value in misfits.RootElement.EnumerateObject()
+                .Where(v => values.GetValueOrDefault(v.Name, "null") == "null"))
             {
                 values[value.Name] = value.Value.GetRawText();
             }

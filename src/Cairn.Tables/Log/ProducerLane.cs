@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
 
@@ -39,10 +38,12 @@ internal static partial class ProducerLane
 
         if (folded == 0 && entry.Number == 1 && state.Folded.Count >= TableLimits.Lanes)
         {
-            throw new TableException(TableError.Busy, $"The table has had {TableLimits.Lanes} producers within a day. Use their names again.");
+            throw new TableException(
+                TableError.Busy, $"The table has had {TableLimits.Lanes} producers within a day. Use their names again.");
         }
 
-        LogObject item = LogObject.Encode(entry.Key, [batch], TimeText.ToMicroseconds(core.Time.GetUtcNow()));
+        long written = await core.Log.ReadNextTimeAsync(tableId, batch, core.Time.GetUtcNow(), cancellationToken);
+        LogObject item = LogObject.Encode(entry.Key, [batch], written);
         return (state, await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, cancellationToken) is null);
     }
 

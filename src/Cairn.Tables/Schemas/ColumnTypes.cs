@@ -35,7 +35,8 @@ public static partial class ColumnTypes
 
     /// <summary>Whether files of the one type can be read as the other.</summary>
     internal static bool CanWiden(string from, string to) => (from, to) is ("int", "long") or ("float", "double")
-        || (FindDecimal(from) is { } narrow && FindDecimal(to) is { } wide && wide.Scale == narrow.Scale && wide.Precision >= narrow.Precision);
+        || (FindDecimal(from) is { } narrow && FindDecimal(to) is { } wide && wide.Scale == narrow.Scale
+            && wide.Precision >= narrow.Precision);
 
     /// <summary>The type that holds all of these values without loss.</summary>
     internal static string Infer(ValueKinds kinds) =>
@@ -47,7 +48,7 @@ public static partial class ColumnTypes
         "boolean" => ValueKinds.Boolean,
         "double" => ValueKinds.Whole | ValueKinds.Fraction,
         "long" => ValueKinds.Whole | ValueKinds.Long,
-        "string" => ValueKinds.Text | ValueKinds.Nested,
+        "string" => ValueKinds.Text,
         _ => ValueKinds.None,
     })) == 0;
 
@@ -56,13 +57,12 @@ public static partial class ColumnTypes
     {
         JsonTokenType.Null => ValueKinds.None,
         JsonTokenType.True or JsonTokenType.False => ValueKinds.Boolean,
-        JsonTokenType.String => ValueKinds.Text,
         JsonTokenType.Number when value.ValueSpan.IndexOfAny(".eE"u8) >= 0 =>
             value.TryGetDouble(out double number) && double.IsFinite(number) ? ValueKinds.Fraction : ValueKinds.Huge,
         JsonTokenType.Number => !value.TryGetInt64(out long whole) ? ValueKinds.Huge
             : whole is >= -LargestExactDouble and <= LargestExactDouble ? ValueKinds.Whole
             : ValueKinds.Long,
-        _ => ValueKinds.Nested,
+        _ => ValueKinds.Text,
     };
 
     [GeneratedRegex(@"^decimal\( *([0-9]{1,2}) *, *([0-9]{1,2}) *\)\z")]

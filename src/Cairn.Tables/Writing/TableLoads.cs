@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Folding;
@@ -42,7 +43,8 @@ public sealed class TableLoads
             }
 
             count++;
-            if (piece.Lines.Length >= PieceBytes)
+            if (piece.Lines.Length >= PieceBytes
+                || (long)piece.Rows * (state.Metadata.Columns.Count + piece.NewColumns) >= TableLimits.JobCells)
             {
                 state = await WritePieceAsync(planned, state, piece, files, cancellationToken);
                 piece = new RowBatch(state, _ids);
@@ -56,12 +58,14 @@ public sealed class TableLoads
 
         return count == 0 || await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is not null
             ? new LoadReceipt(count, misfitCount, misfits)
-            : throw new TableException(TableError.Conflict, $"Somebody changed the table {table} during the load. No row was loaded; repeat it.");
+            : throw new TableException(
+                TableError.Conflict, $"Somebody changed the table {table} during the load. No row was loaded; repeat it.");
 
         MetadataEdit? Begin(TableState newest) => Folder.KeepsIdsUnique(planned, newest) ? _core.Roots.Edit(newest) : null;
     }
 
-    private async Task<TableState> PrepareAsync(TableName name, IReadOnlyList<ColumnDeclaration> declared, CancellationToken cancellationToken)
+    private async Task<TableState> PrepareAsync(
+        TableName name, IReadOnlyList<ColumnDeclaration> declared, CancellationToken cancellationToken)
     {
         await _core.EnsureTableAsync(name, new TableSettings(), declared, cancellationToken);
         // Rows in the log are older than the load, and have the first say about the types of their columns.
@@ -77,7 +81,7 @@ public sealed class TableLoads
     private async Task<TableState> WritePieceAsync(
         TableState planned, TableState state, RowBatch piece, List<DataFile> files, CancellationToken cancellationToken)
     {
-        LogObject[] rows = [LogObject.Encode(_core.Parts.NewId(), [piece], 0)];
+        LogObject[] rows = [LogObject.Encode(_core.Parts.NewId(), [piece], 0, CompressionLevel.NoCompression)];
         state = await _core.EnsureColumnsAsync(state, rows, cancellationToken);
         ScanFile[] replaced = [];
         if (state.Settings.HasUniqueIds)
