@@ -68,6 +68,8 @@ it('goes from no table to rows, a chart, a mistake, the past and a file', async 
   await page.getByRole('row', { name: '9007199254740993 <b>text</b>' }).waitFor();
   await page.getByLabel('Snapshot of survey.photos').selectOption({ index: 1 });
   expect(await editor.innerText()).toMatch(/survey.photos AT \(VERSION => \d+\)$/);
+  await page.keyboard.press('Control+Enter');
+  await page.getByRole('gridcell', { name: '9007199254740992' }).waitFor();
 
   await run("SELECT 'äö',\n  nope FROM survey.photos");
   await page.getByRole('alert').getByText('Line 2.').waitFor();
@@ -85,10 +87,13 @@ it('goes from no table to rows, a chart, a mistake, the past and a file', async 
   await page.getByRole('button', { name: 'Stop', exact: true }).click();
   await page.getByText('The statement was stopped.').waitFor();
 
-  await run("DELETE FROM survey.photos WHERE camera = 'cam1'");
+  await run('DELETE FROM survey.photos');
   await page.getByRole('button', { name: 'Keep them' }).click();
+  await run('DELETE FROM survey.photos WHERE note IS NULL');
+  await page.getByRole('button', { name: 'Change the rows' }).click();
+  await page.getByRole('gridcell', { name: '1', exact: true }).waitFor();
   await run('SELECT count(*) FROM survey.photos');
-  await page.getByRole('gridcell', { name: '601', exact: true }).waitFor();
+  await page.getByRole('gridcell', { name: '600', exact: true }).waitFor();
   expect(faults).toEqual([]);
 });
 

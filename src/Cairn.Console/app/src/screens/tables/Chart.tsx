@@ -127,7 +127,8 @@ function bottomOf({ kind, labels, isTime }: Drawing, first: number, last: number
   if (kind !== 'bars') {
     const [from, to] = last - first > 5 * 86_400_000 ? [0, 10] : last - first > 600_000 ? [5, 16] : [11, 19];
     const write = (at: number) => (isTime ? new Date(at).toISOString().slice(from, to).replace('T', ' ') : full(at));
-    return [first, (first + last) / 2, last].map(at => ({ at, text: write(at) }));
+    const places = isTime ? [first, (first + last) / 2, last] : ticksOf(first, last).filter(at => at >= first && at <= last);
+    return places.map(at => ({ at, text: write(at) }));
   }
 
   const isMonths = isTime && labels.every(label => /^\d{4}-\d\d-01$/.test(label));

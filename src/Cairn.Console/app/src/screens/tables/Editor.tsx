@@ -2,16 +2,18 @@ import {
   acceptCompletion,
   autocompletion,
   closeBrackets,
+  closeCompletion,
   moveCompletionSelection,
   type Completion,
 } from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { keywordCompletionSource, PostgreSQL, schemaCompletionSource, SQLDialect, type SQLNamespace } from '@codemirror/lang-sql';
 import { HighlightStyle, syntaxHighlighting } from '@codemirror/language';
-import { Compartment, StateEffect, StateField, type Extension } from '@codemirror/state';
+import { Annotation, Compartment, StateEffect, StateField, type Extension } from '@codemirror/state';
 import { Decoration, EditorView, highlightActiveLine, keymap, lineNumbers, placeholder } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { useEffect, useImperativeHandle, useRef, type Ref } from 'react';
+import { flushSync } from 'react-dom';
 import type { Table } from '../../api/tables';
 import { mentionsOf, quoted } from './statement';
 import css from './Tables.module.css';
@@ -64,6 +66,7 @@ const mistakeField = StateField.define({
 
 const complete = (view: EditorView) => acceptCompletion(view) || (moveCompletionSelection(true)(view) && acceptCompletion(view));
 const completion = new Compartment();
+const fromScreen = Annotation.define<true>();
 
 /** Keywords, tables, and the columns of the tables that the statement names; of all while it names none. */
 function completionOf(tables: Table[]): Extension {
@@ -120,9 +123,17 @@ export function Editor({ text, tables, mistake, onChange, handle }: Props) {
         completion.of([]),
         placeholder('SELECT count(*) FROM …'),
         // Ctrl Enter belongs to the screen. Tab leaves the field, unless it takes a completion.
-        keymap.of([{ key: 'Tab', run: complete }, ...defaultKeymap.filter(k => k.key !== 'Mod-Enter'), ...historyKeymap]),
+        keymap.of([
+          { key: 'Tab', run: complete },
+          { key: 'Mod-Enter', run: view => closeCompletion(view) && false },
+          ...defaultKeymap.filter(k => k.key !== 'Mod-Enter'),
+          ...historyKeymap,
+        ]),
         EditorView.contentAttributes.of({ 'aria-label': 'Statement', tabindex: '0' }),
-        EditorView.updateListener.of(update => update.docChanged && onChange(update.state.doc.toString())),
+        // At once: the next key may run the statement, and must not find the text before this change.
+        EditorView.updateListener.of(({ docChanged, transactions, state }) => {
+          if (docChanged && !transactions.some(t => t.annotation(fromScreen))) flushSync(() => onChange(state.doc.toString()));
+        }),
       ],
     }));
     return () => made.destroy();
@@ -130,7 +141,8 @@ export function Editor({ text, tables, mistake, onChange, handle }: Props) {
 
   useEffect(() => {
     const { doc } = view.current!.state;
-    if (doc.toString() !== text) view.current!.dispatch({ changes: { from: 0, to: doc.length, insert: text } });
+    if (doc.toString() === text) return;
+    view.current!.dispatch({ changes: { from: 0, to: doc.length, insert: text }, annotations: fromScreen.of(true) });
   }, [text]);
   useEffect(() => view.current!.dispatch({ effects: completion.reconfigure(completionOf(tables)) }), [tables]);
   useEffect(() => {

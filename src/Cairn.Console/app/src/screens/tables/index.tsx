@@ -32,8 +32,11 @@ export default function Tables() {
 function FirstRow() {
   const nodes = useQuery({ queryKey: ['table nodes'], queryFn: ({ signal }) => tables.nodes(signal) });
   const port = nodes.data?.find(n => n.status === 'running')?.address.match(/:(\d+)$/)?.[1] ?? '8081';
-  const row = '{"table": "weather", "payload": {"city": "Oslo", "celsius": 4.5}}';
-  const line = `curl -H "X-API-Key: $(cairn tables key)" ${location.protocol}//${location.hostname}:${port}/v1/data \\\n  -d '${row}'`;
+  const line = [
+    `curl ${location.protocol}//${location.hostname}:${port}/v1/data`,
+    '-H "X-API-Key: $(cairn tables key)"',
+    `-d '{"table": "weather",\n       "payload": {"city": "Oslo", "celsius": 4.5}}'`,
+  ].join(' \\\n  ');
   return (
     <Empty title="There is no table yet." action={<div className={css.first}>{!nodes.isPending && <Command>{line}</Command>}</div>}>
       The first row makes a table, with a column for each field. Run this where the node runs, with its environment. If the node was
