@@ -71,6 +71,7 @@ internal sealed partial class GridLayout
         GridRow[] rows = [.. sample.SkipWhile((row, index) =>
             (row.Filled * 2 <= width
                 && (row.Filled == 1 || !sample.Skip(index + 1).Take(1).Any(next => next.Filled > row.Filled && HasValues(next))))
+            || (row.Filled == 2 && width > 2 && row.Cells[0].Text.EndsWith(':'))
             || (row.Cells[0].Text.StartsWith("# ", StringComparison.Ordinal) && row.Cells[0].Text.Length > 2))];
         if (rows is not [var header, ..])
         {
@@ -95,7 +96,7 @@ internal sealed partial class GridLayout
         if (_grid.HasFixedWidth && row.Cells.Count <= Columns[^1].Index)
         {
             throw Problem.At(
-                row.Line, $"it has {row.Cells.Count} fields, and the header has {Columns[^1].Index + 1}. Complete or remove it; "
+                row.Line, $"it has {row.Cells.Count} field(s), and the header has {Columns[^1].Index + 1}. Complete or remove it; "
                 + "the option last_line leaves out the end of a file.");
         }
 
