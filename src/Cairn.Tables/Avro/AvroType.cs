@@ -65,7 +65,8 @@ internal sealed record AvroType(string Name, IReadOnlyList<(int Id, AvroType Typ
         JsonElement kind = schema.GetProperty("type");
         AvroType type = kind.ToString() switch
         {
-            "record" => new("record", [.. schema.GetProperty("fields").EnumerateArray().Select(field => Field(field, PathOf(field, path)))]),
+            "record" =>
+                new("record", [.. schema.GetProperty("fields").EnumerateArray().Select(field => Field(field, PathOf(field, path)))]),
             "array" => new("array", [(0, Parse(schema.GetProperty("items"), path, ids, named))]),
             "map" => new("map", [(0, Parse(schema.GetProperty("values"), path, ids, named))]),
             "fixed" => new("fixed", [], schema.GetProperty("size").GetInt32()),
