@@ -54,7 +54,8 @@ public sealed class VerdictTests
         while (true)
         {
             VerdictReport verdict = await client.GetVerdictAsync(limit.Token);
-            if (verdict.Code == code)
+            // A node's drives stop answering a moment before the others find the node itself silent, and know since when.
+            if (verdict.Code == code && (code == "well" || verdict.Since is not null))
             {
                 return verdict;
             }
