@@ -100,4 +100,7 @@ public enum ObjectError
 
     /// <summary>The bucket would hold more than its quota. Nothing happened.</summary>
     QuotaExceeded,
+
+    /// <summary>Too few of the other sites answer for the mode of replication. Nothing happened.</summary>
+    SiteQuorumLost,
 }

@@ -23,6 +23,7 @@ using Cairn.Objects.Passes;
 using Cairn.Objects.Quorum;
 using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
 using Cairn.Objects.Scanning;
 using Cairn.Objects.Scrub;
 using Cairn.Objects.Usage;
@@ -95,15 +96,21 @@ public sealed class ObjectStore : IAsyncDisposable
         _bucketRemoval = new BucketRemoval(
             registers, _catalog, _settings, new BucketGates(engine), new VacancyCheck(engine), uploadRemover);
         _buckets = new BucketWrites(_catalog, _bucketRemoval);
+        SiteRecords site = new(engine, Documents, _catalog, isAlone: parts.Register is null);
+        Replicas = new ReplicaCatalog(engine, Documents, _catalog, _requirement, site)
+        {
+            Buckets = new BucketItems(engine, site, _catalog, _settings, _buckets, _bucketRemoval),
+        };
+        ObjectWrites writes = Replicas.ClientWrites;
 
         _keys = new ObjectKeys(parts.MasterKeys, engine.Environment.Entropy, _requirement);
         _reader = new VersionReader(registers, data, _catalog, _keys);
         KeyVersions versions = new(registers);
-        _origins = new OriginWriter(registers, versions, _buckets, _requirement, engine.Clock, engine.Environment.Time);
-        _writer = new VersionWriter(registers, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock);
-        _remover = new VersionRemover(registers, _buckets, engine.Environment.Time);
-        _copier = new VersionCopier(registers, _buckets, _reader, _writer, _keys, _requirement);
-        _changer = new VersionChanger(registers, _buckets);
+        _origins = new OriginWriter(registers, writes, versions, _buckets, _requirement, engine.Clock, engine.Environment.Time);
+        _writer = new VersionWriter(registers, writes, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock);
+        _remover = new VersionRemover(writes, _buckets, engine.Environment.Time);
+        _copier = new VersionCopier(writes, _buckets, _reader, _writer, _keys, _requirement);
+        _changer = new VersionChanger(writes, _buckets);
         _originChanger = new OriginChanger(_buckets, _changer, engine.Environment.Time);
         _locker = new VersionLocker(_buckets, _changer, engine.Environment.Time);
 
@@ -115,7 +122,7 @@ public sealed class ObjectStore : IAsyncDisposable
         UploadWithdrawal withdrawal = new(registers, versions, _uploads, uploadRemover);
         _uploadReader = new UploadReader(_catalog, _uploads, _keys);
         _parts = new PartWriter(registers, data, _buckets, _uploads, _keys, quotas);
-        _completion = new UploadCompletion(registers, engine.Clock, _origins, _buckets, _uploads, withdrawal, uploadRemover, quotas)
+        _completion = new UploadCompletion(registers, writes, engine.Clock, _origins, _buckets, _uploads, withdrawal, uploadRemover, quotas)
         {
             SmallestPart = parts.SmallestPart,
         };
@@ -164,6 +171,9 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Tells webhooks and listeners of new and removed objects.</summary>
     public EventCatalog Events { get; }
 
+    /// <summary>The store as other sites see it.</summary>
+    public ReplicaCatalog Replicas { get; }
+
     /// <summary>Makes a bucket. BucketAlreadyExists carries the existing one.</summary>
     public ValueTask<ObjectResult<BucketDescription>> CreateBucketAsync(
         string bucket, CancellationToken cancellationToken) =>
@@ -179,7 +189,9 @@ public sealed class ObjectStore : IAsyncDisposable
         ArgumentNullException.ThrowIfNull(bucket);
         bool isKnown = (bucket.Owner.Length == 0 || await AllowOwnersAsync(cancellationToken) is null)
             && (!bucket.HasLock || await AllowLocksAsync(cancellationToken) is null);
-        return isKnown ? await _buckets.CreateAsync(bucket, cancellationToken) : ObjectError.NodesOutdated;
+        return isKnown
+            ? await ChangeBucketAsync(bucket.Name, () => _buckets.CreateAsync(bucket, cancellationToken), cancellationToken)
+            : ObjectError.NodesOutdated;
     }
 
     /// <summary>Has every node agree that buckets can belong to other accounts; there is no way back to programs that know none.</summary>
@@ -203,7 +215,7 @@ public sealed class ObjectStore : IAsyncDisposable
         string bucket,
         Func<BucketDescription, BucketDescription> change,
         CancellationToken cancellationToken) =>
-        _buckets.UpdateAsync(bucket, change, cancellationToken);
+        ChangeBucketAsync(bucket, () => _buckets.UpdateAsync(bucket, change, cancellationToken), cancellationToken);
 
     /// <summary>Lets versions of a bucket be locked from now on, or changes the retention that new ones get.</summary>
     /// <returns>Also VersioningRequired, and NodesOutdated (<see cref="AllowLocksAsync"/> says which node).</returns>
@@ -215,7 +227,7 @@ public sealed class ObjectStore : IAsyncDisposable
         return !found.IsOk ? found
             : found.Value.Versioning != BucketVersioning.Enabled ? ObjectError.VersioningRequired
             : await AllowLocksAsync(cancellationToken) is not null ? ObjectError.NodesOutdated
-            : await _buckets.UpdateAsync(bucket, present => present with { Lock = bucketLock }, cancellationToken);
+            : await UpdateBucketAsync(bucket, present => present with { Lock = bucketLock }, cancellationToken);
     }
 
     /// <summary>As AllowOwnersAsync, for object lock.</summary>
@@ -244,12 +256,17 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <returns>None, NoSuchBucket, NodesOutdated with the problem, or a quorum error.</returns>
     public ValueTask<DocumentResult> UpdateBucketSettingsAsync(
         string bucket, Func<BucketSettings, BucketSettings> change, CancellationToken cancellationToken) =>
-        _settings.UpdateAsync(bucket, change, cancellationToken);
+        Replicas.ClientWrites.ChangeBucketAsync<DocumentResult>(
+            bucket,
+            () => _settings.UpdateAsync(bucket, change, cancellationToken),
+            (result => result.Error, error => new DocumentResult(error)),
+            cancellationToken);
 
     /// <summary>Removes an empty bucket; unfinished uploads do not keep it. No acknowledged object can be lost to it.</summary>
     /// <returns>None, NoSuchBucket, BucketNotEmpty or a quorum error.</returns>
     public ValueTask<ObjectError> DeleteBucketAsync(string bucket, CancellationToken cancellationToken) =>
-        _bucketRemoval.DeleteAsync(bucket, cancellationToken);
+        Replicas.ClientWrites.ChangeBucketAsync<ObjectError>(
+            bucket, () => _bucketRemoval.DeleteAsync(bucket, cancellationToken), (error => error, error => error), cancellationToken);
 
     /// <summary>Puts a new version (or replaces the null version), conditionally if asked.</summary>
     public ValueTask<ObjectResult<PutReceipt>> PutAsync(
@@ -580,7 +597,7 @@ public sealed class ObjectStore : IAsyncDisposable
     public void StartLifecycle(LifecycleParts parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
-        _lifecycle = new LifecycleWork(_engine, parts, _catalog, _settings, _buckets, _abort, AddPass);
+        _lifecycle = new LifecycleWork(_engine, parts, _catalog, _settings, new VersionExpiry(Replicas.OwnWrites, _buckets), _abort, AddPass);
     }
 
     /// <summary>Tells what would go from a bucket at the next midnight, a part of the bucket at a time.</summary>
@@ -598,7 +615,8 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Takes part in rotations of master keys, also in one that goes on, until the store is closed.</summary>
     /// <param name="clockDeviation">As LifecycleParts.ClockDeviation.</param>
     public void StartRotations(Func<TimeSpan?>? clockDeviation = null) =>
-        _rotations = AddPass(new RotationVisitor(_keys, _changer, _uploads, new ClockGuard(_engine, clockDeviation)));
+        _rotations = AddPass(new RotationVisitor(
+            _keys, new VersionChanger(Replicas.OwnWrites, _buckets), _uploads, new ClockGuard(_engine, clockDeviation)));
 
     /// <summary>Has all nodes encrypt data keys with another master key, unless a rotation goes on. It ends whoever is killed.</summary>
     /// <returns>The rotation that there is now; or as a change of a document.</returns>
@@ -659,6 +677,10 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>Ends background work and closes the drives.</summary>
     public ValueTask DisposeAsync() => _engine.DisposeAsync();
+
+    private ValueTask<ObjectResult<BucketDescription>> ChangeBucketAsync(
+        string bucket, Func<ValueTask<ObjectResult<BucketDescription>>> change, CancellationToken cancellationToken) =>
+        Replicas.ClientWrites.ChangeBucketAsync(bucket, change, (result => result.Error, error => error), cancellationToken);
 
     // Followed first: what changes while they are looked at is told as well.
     private void Follow(IReadOnlyList<IDrive> drives)

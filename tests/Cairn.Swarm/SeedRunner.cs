@@ -1,7 +1,8 @@
 using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Drives;
 using Cairn.Testing.Simulation.Clusters;
+using Cairn.Testing.Simulation.Drives;
 using Cairn.Testing.Simulation.Members;
+using Cairn.Testing.Simulation.Sites;
 using Cairn.Testing.Simulation.Stores;
 using Cairn.Testing.Simulation.Tables;
 
@@ -29,6 +30,10 @@ internal static class SeedRunner
         else if (arguments.Workload == "tables")
         {
             TablesRun.Run(world, TableMutation.None);
+        }
+        else if (arguments.Workload == "sites")
+        {
+            SitesRun.Run(world, SiteMutation.None);
         }
         else
         {

@@ -35,7 +35,7 @@ internal sealed record SwarmArguments
                 "--start" when isNumber => arguments with { Start = (ulong)number },
                 "--trace" when isNumber => arguments with { Trace = number },
                 "--workload" when value is "store" or "origins" or "links" or "elastic" or "drive" or "members" or "cluster"
-                    or "elastic-cluster" or "documents" or "tables" => arguments with { Workload = value },
+                    or "elastic-cluster" or "documents" or "tables" or "sites" => arguments with { Workload = value },
                 "--mutation" when StoreMutation.Find(value) is { } mutation => arguments with { Mutation = mutation },
                 _ => null,
             };

@@ -43,8 +43,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes count sizes, enforce quotas and send events. A note can be of an amendment.</summary>
     public const byte WithUsage = 11;
 
+    /// <summary>The first version whose nodes keep what other sites need to know of a write. No other messages.</summary>
+    public const byte WithSites = 12;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithUsage);
+    public static ProtocolRange Current => new(1, WithSites);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)

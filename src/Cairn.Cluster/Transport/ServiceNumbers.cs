@@ -17,4 +17,7 @@ public static class ServiceNumbers
 
     /// <summary>Named questions of upper layers. Nodes of older releases do not have it.</summary>
     public const byte Questions = 5;
+
+    /// <summary>What a site does for other sites. Served on the port for sites alone.</summary>
+    public const byte Sites = 6;
 }

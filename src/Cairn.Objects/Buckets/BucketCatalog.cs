@@ -5,6 +5,7 @@ using Cairn.Objects.Listing;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Quorum;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 
@@ -25,6 +26,12 @@ internal sealed class BucketCatalog(RegisterQuorum registers, StoreEnvironment e
 
     private readonly RecordLister _lister = new(registers, RegisterSpace.Buckets);
     private readonly SharedCache<BucketDescription> _cache = new(environment, peers, "", static _ => DescriptionSize);
+
+    /// <summary>As SharedCache.Changed.</summary>
+    public Action<string> Changed
+    {
+        set => _cache.Changed = value;
+    }
 
     /// <summary>Makes the record of a new bucket.</summary>
     /// <returns>BucketAlreadyExists with the existing one; Conflict with it while that one is being deleted.</returns>
@@ -183,7 +190,7 @@ internal sealed class BucketCatalog(RegisterQuorum registers, StoreEnvironment e
     {
         ObjectResult<(IReadOnlyList<BucketDescription> Buckets, string? Next)> listed = await _lister.ListAsync(
             prefix,
-            after,
+            string.CompareOrdinal(after, SiteRecords.BucketName) < 0 ? SiteRecords.BucketName : after,
             limit,
             static (name, value) => Describe(name, value, BucketRecordCodec.Decode(value.Body.Span)),
             cancellationToken);

@@ -36,6 +36,9 @@ internal sealed class SharedCache<TValue>(
     private long _changes;
     private long _bytes;
 
+    /// <summary>Told of each record that has changed, or may have; must return at once.</summary>
+    public Action<string>? Changed { get; set; }
+
     /// <param name="name">Of the record.</param>
     /// <param name="value">The record.</param>
     /// <param name="isAging">The caller, and nobody else, is to have the record read again: see <see cref="Renew"/>.</param>
@@ -111,6 +114,8 @@ internal sealed class SharedCache<TValue>(
             _changes++;
             Remove(name);
         }
+
+        Changed?.Invoke(name);
     }
 
     /// <summary>Steps (2) and (3): call this for each record that was written, or may have been, before anything is answered.</summary>

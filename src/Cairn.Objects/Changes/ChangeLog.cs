@@ -62,6 +62,12 @@ public sealed class ChangeLog
         Own = new OwnFollowers(engine, this);
     }
 
+    /// <summary>This node is the one that works for the store's own followers. For a while two nodes may say so.</summary>
+    public bool IsWorker => Own.IsFirst();
+
+    /// <summary>Rises when the log has grown. News of another node can get lost.</summary>
+    public long Growth => News.GetMark().Count;
+
     internal ChangeSegments Segments { get; }
 
     internal ChangeNews News { get; }
@@ -182,6 +188,16 @@ public sealed class ChangeLog
             : found.Position > position ? await ReadAsync(follower, found.Position, cancellationToken)
             : read.IsOk ? new ChangePage([.. read.Value.Select(Describe)], position.Value + 1)
             : new ChangePage([], position.Value);
+    }
+
+    /// <summary>The page behind a position, for whoever has seen to it that it is not trimmed. Nobody counts as heard of.</summary>
+    /// <returns>A page, without changes at the end; or ReadQuorumLost.</returns>
+    public async ValueTask<ObjectResult<ChangePage>> PeekAsync(long after, CancellationToken cancellationToken)
+    {
+        ObjectResult<IReadOnlyList<ChangeNote>> read = await Segments.ReadAsync(after + 1, cancellationToken);
+        return read.IsOk ? new ChangePage([.. read.Value.Select(Describe)], after + 1)
+            : read.Error == ObjectError.NoSuchDocument ? new ChangePage([], after)
+            : read.Error;
     }
 
     /// <summary>The follower has dealt with everything up to a position, durably: it may go.</summary>

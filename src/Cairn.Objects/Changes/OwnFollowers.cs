@@ -78,7 +78,8 @@ internal sealed class OwnFollowers(StoreEngine engine, ChangeLog log)
         });
     }
 
-    private bool IsFirst()
+    /// <summary>It is this node's turn.</summary>
+    public bool IsFirst()
     {
         StorePlacement placement = engine.Placement;
         (string? Node, bool IsOwn) first = default;

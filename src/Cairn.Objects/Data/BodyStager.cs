@@ -27,6 +27,9 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
     private DataId _id;
     private PieceCipher? _cipher;
 
+    /// <summary>False: the shards go into files, however small they are.</summary>
+    public bool MayInline { get; init; } = true;
+
     public async ValueTask<ObjectResult<StagedData>> RunAsync(CancellationToken cancellationToken)
     {
         _id = new DataId(engine.Clock.Next().Clock, engine.Environment.Entropy.NextUInt64());
@@ -71,7 +74,7 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
     private bool IsInline(long size)
     {
         StripeGeometry geometry = new(size, code.DataShards);
-        return geometry.StripeCount <= 1 && geometry.ShardLength <= engine.Options.InlineShardLimit;
+        return MayInline && geometry.StripeCount <= 1 && geometry.ShardLength <= engine.Options.InlineShardLimit;
     }
 
     // Not cleared as a whole: payload and parity fill it but for the end of the last data shard.

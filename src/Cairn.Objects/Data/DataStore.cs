@@ -23,8 +23,13 @@ internal sealed class DataStore(StoreEngine engine)
     /// <param name="seal">Encrypts the data; null: it stays as it is.</param>
     /// <param name="body">The bytes.</param>
     /// <param name="cancellationToken">Nothing is left behind.</param>
+    public ValueTask<ObjectResult<StagedData>> StageAsync(
+        RegisterKey key, string storageClass, PieceSeal? seal, IObjectBody body, CancellationToken cancellationToken) =>
+        StageAsync(key, storageClass, seal, body, mayInline: true, cancellationToken);
+
+    /// <summary>The same; without <paramref name="mayInline"/> small data goes to the drives at once, too.</summary>
     public async ValueTask<ObjectResult<StagedData>> StageAsync(
-        RegisterKey key, string storageClass, PieceSeal? seal, IObjectBody body, CancellationToken cancellationToken)
+        RegisterKey key, string storageClass, PieceSeal? seal, IObjectBody body, bool mayInline, CancellationToken cancellationToken)
     {
         if (CodeOf(storageClass) is not { } code)
         {
@@ -39,7 +44,10 @@ internal sealed class DataStore(StoreEngine engine)
             return ObjectError.WriteQuorumLost;
         }
 
-        using BodyStager stager = new(_engine, partition, WithParityFor(code, partition.Width - writable), seal, body);
+        using BodyStager stager = new(_engine, partition, WithParityFor(code, partition.Width - writable), seal, body)
+        {
+            MayInline = mayInline,
+        };
         return await stager.RunAsync(cancellationToken);
     }
 

@@ -6,6 +6,7 @@ using Cairn.Objects.Healing;
 using Cairn.Objects.Partitions;
 using Cairn.Objects.Quorum;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Data;
 
@@ -75,7 +76,7 @@ internal sealed class ObjectDataReader(
             long count = Math.Min(length, ContentOf(index) - within);
             using PieceOpening? opening = encryption is null
                 ? null
-                : new PieceOpening(encryption.Key.CipherOf(pieces[index].Id, PartNumberOf(index)), pieces[index], within, count);
+                : new PieceOpening(encryption.Key.CipherOf(SealedIdOf(index), PartNumberOf(index)), pieces[index], within, count);
             long from = opening?.Offset ?? within;
             long stored = opening?.Length ?? count;
             if (TryCopyInline(destination, index, (int)from, (int)Math.Min(stored, int.MaxValue), opening))
@@ -119,6 +120,8 @@ internal sealed class ObjectDataReader(
     }
 
     private long ContentOf(int index) => encryption is null ? pieces[index].Size : SealedSizes.ContentOf(pieces[index].Size);
+
+    private DataId SealedIdOf(int index) => encryption?.Sealed.Home?.Pieces[index] ?? pieces[index].Id;
 
     private int PartNumberOf(int index)
     {

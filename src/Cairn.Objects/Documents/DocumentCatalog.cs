@@ -54,6 +54,12 @@ public sealed class DocumentCatalog
             engine.Environment, peers, Mark.ToString(), static document => document.Content.Length + Overhead);
     }
 
+    /// <summary>As SharedCache.Changed.</summary>
+    internal Action<string> Changed
+    {
+        set => _cache.Changed = value;
+    }
+
     /// <summary>A document, from memory where it is there: cheap enough for every request.</summary>
     /// <returns>NoSuchDocument, or ReadQuorumLost.</returns>
     public ValueTask<DocumentResult> FindAsync(string name, CancellationToken cancellationToken) =>

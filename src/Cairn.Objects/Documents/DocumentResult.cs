@@ -12,5 +12,5 @@ public readonly record struct DocumentResult(ObjectError Error, Document? Docume
     public bool IsOk => Error == ObjectError.None;
 
     /// <summary>The same for a reader to whom a missing document is no error, but null.</summary>
-    internal ObjectResult<Document?> OrNone() => new(Error == ObjectError.NoSuchDocument ? ObjectError.None : Error, Document);
+    public ObjectResult<Document?> OrNone() => new(Error == ObjectError.NoSuchDocument ? ObjectError.None : Error, Document);
 }

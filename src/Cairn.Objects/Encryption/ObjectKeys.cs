@@ -55,7 +55,7 @@ internal sealed class ObjectKeys(IMasterKeys? masterKeys, IEntropy entropy, Vers
     /// <param name="fields">Of the version or the upload.</param>
     /// <exception cref="RecordFormatException">Malformed.</exception>
     public ObjectEncryption? Find(RegisterKey register, RecordFields fields) => fields.Encryption is { } sealedKey
-        ? new ObjectEncryption(masterKeys, ObjectEncryption.PlaceOf(register, sealedKey.Context), sealedKey)
+        ? new ObjectEncryption(masterKeys, sealedKey.PlaceIn(register), sealedKey)
         : null;
 
     /// <summary>Whether a version that is encrypted in one way already is what a request asks for.</summary>
@@ -77,7 +77,7 @@ internal sealed class ObjectKeys(IMasterKeys? masterKeys, IEntropy entropy, Vers
             return ObjectError.None;
         }
 
-        return masterKeys.Unwrap(key.Wrapped, ObjectEncryption.PlaceOf(register, key.Context)) is null
+        return masterKeys.Unwrap(key.Wrapped, key.PlaceIn(register)) is null
             ? ObjectError.MasterKeyMissing
             : await masterKeys.PrepareAsync(key.Wrapped.MasterKey, CancellationToken.None);
     }
@@ -90,7 +90,7 @@ internal sealed class ObjectKeys(IMasterKeys? masterKeys, IEntropy entropy, Vers
     /// <exception cref="IOException">This node lacks one of the master keys.</exception>
     public SealedKey Rewrap(RegisterKey register, SealedKey present, string masterKey)
     {
-        string place = ObjectEncryption.PlaceOf(register, present.Context);
+        string place = present.PlaceIn(register);
         byte[] dataKey = masterKeys?.Unwrap(present.Wrapped, place)
             ?? throw new IOException($"The master key {present.Wrapped.MasterKey} is missing on this node, or is another one.");
         WrappedKey wrapped = masterKeys.Wrap(masterKey, place, dataKey)

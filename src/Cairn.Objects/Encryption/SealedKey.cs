@@ -1,4 +1,6 @@
+using Cairn.Drives.Registers;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Encryption;
 
@@ -8,6 +10,9 @@ namespace Cairn.Objects.Encryption;
 /// <param name="Context">See EncryptionRequest.Context.</param>
 internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string Context)
 {
+    /// <summary>Null: the data was encrypted for the register that has it.</summary>
+    public SealedHome? Home { get; init; }
+
     /// <exception cref="RecordFormatException">Malformed, or of a kind that this release does not know.</exception>
     public static SealedKey Read(ReadOnlySpan<byte> field)
     {
@@ -20,8 +25,24 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
 
         string masterKey = reader.Text();
         byte[] box = reader.Run().ToArray();
-        return new SealedKey(kind, new WrappedKey(masterKey, box), reader.Text());
+        SealedKey key = new(kind, new WrappedKey(masterKey, box), reader.Text());
+        if (reader.IsAtEnd)
+        {
+            return key;
+        }
+
+        string place = reader.Text();
+        DataId[] pieces = new DataId[reader.Count()];
+        for (int i = 0; i < pieces.Length; i++)
+        {
+            pieces[i] = new DataId(reader.UInt64(), reader.UInt64());
+        }
+
+        return key with { Home = new SealedHome(place, pieces) };
     }
+
+    /// <summary>What the data key is bound to.</summary>
+    public string PlaceIn(RegisterKey register) => Home?.Place ?? ObjectEncryption.PlaceOf(register, Context);
 
     public byte[] Encode()
     {
@@ -30,6 +51,17 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
         writer.Text(Wrapped.MasterKey);
         writer.Run(Wrapped.Box.Span);
         writer.Text(Context);
+        if (Home is not null)
+        {
+            writer.Text(Home.Place);
+            writer.Number(Home.Pieces.Count);
+            foreach (DataId piece in Home.Pieces)
+            {
+                writer.UInt64(piece.Clock);
+                writer.UInt64(piece.Random);
+            }
+        }
+
         return writer.Detach();
     }
 

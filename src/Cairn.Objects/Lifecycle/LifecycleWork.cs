@@ -24,7 +24,7 @@ internal sealed class LifecycleWork
         LifecycleParts parts,
         BucketCatalog catalog,
         BucketSettingsCatalog settings,
-        BucketWrites buckets,
+        VersionExpiry expiry,
         UploadAbort uploads,
         Func<IPassVisitor, VersionPass> addPass)
     {
@@ -34,8 +34,7 @@ internal sealed class LifecycleWork
         _settings = settings;
         RulesCatalog rules = new(parts, settings);
         ClockGuard clock = new(engine, parts.ClockDeviation);
-        _pass = addPass(new LifecycleVisitor(
-            parts.Day, rules, new VersionExpiry(engine.Quorum, buckets), uploads, clock, engine.Environment.Time));
+        _pass = addPass(new LifecycleVisitor(parts.Day, rules, expiry, uploads, clock, engine.Environment.Time));
         _ = new LifecycleCalendar(engine, parts.Day, _pass, catalog, rules, clock);
     }
 

@@ -1,7 +1,7 @@
-using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
 using Cairn.Objects.Versions;
 
 namespace Cairn.Objects.Lifecycle;
@@ -11,9 +11,9 @@ namespace Cairn.Objects.Lifecycle;
 /// Invariants: whether a version goes is decided together with its removal. It stays when it has changed since, as by other tags, when
 /// it has become current again, and while it is locked.
 /// </remarks>
-/// <param name="registers">The versions.</param>
+/// <param name="writes">The versions.</param>
 /// <param name="buckets">Know whether a bucket has versions now.</param>
-internal sealed class VersionExpiry(RegisterQuorum registers, BucketWrites buckets)
+internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
 {
     /// <param name="bucket">The life of the bucket in which the version was judged.</param>
     /// <param name="key">The object.</param>
@@ -30,10 +30,10 @@ internal sealed class VersionExpiry(RegisterQuorum registers, BucketWrites bucke
             return present.Error is ObjectError.None or ObjectError.NoSuchBucket ? false : present.Error;
         }
 
-        RegisterKey register = RegisterNames.OfObject(bucket.Id, key);
         bool isDone = false;
-        ObjectResult<RegisterValue?> written = await registers.MutateAsync(
-            register,
+        ObjectResult<RegisterValue?> written = await writes.MutateAsync(
+            bucket,
+            key,
             verdict.Version.Slot,
             state =>
             {

@@ -1,6 +1,7 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
 using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;
 using Cairn.Primitives;
@@ -39,6 +40,7 @@ namespace Cairn.Objects.Multipart;
 /// </remarks>
 internal sealed class UploadCompletion(
     RegisterQuorum registers,
+    ObjectWrites writes,
     HybridClock clock,
     OriginWriter origins,
     BucketWrites buckets,
@@ -219,8 +221,9 @@ internal sealed class UploadCompletion(
             Data = [.. plan.Pieces.Select(piece => piece.Id)],
             DataShards = VersionDrafts.MostDataShards(plan.Pieces),
         };
-        ObjectResult<RegisterValue?> written = await registers.MutateAsync( // (5)
-            upload.Object,
+        ObjectResult<RegisterValue?> written = await writes.MutateAsync( // (5)
+            bucket,
+            upload.Key,
             upload.Record.Target,
             async (state, token) =>
             {

@@ -1,6 +1,7 @@
 using System.Text;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Locks;
+using Cairn.Objects.Replicas;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 
@@ -19,6 +20,7 @@ internal sealed class RecordFields
 {
     private const int OriginNumber = 2;
     private const int BirthNumber = 4;
+    private const int LineageNumber = 6;
     private const int AclNumber = 32;
     private const int RetentionNumber = 33;
     private const int LegalHoldNumber = 35;
@@ -42,6 +44,10 @@ internal sealed class RecordFields
     /// <summary>Of an upload that is being completed: the birth of the version to be, if another store made it.</summary>
     /// <exception cref="RecordFormatException">Malformed.</exception>
     public Ballot? Birth => TryFind(BirthNumber, out ReadOnlySpan<byte> birth) ? new RecordReader(birth).Ballot() : null;
+
+    /// <summary>What other sites need to know of the version.</summary>
+    /// <exception cref="RecordFormatException">Malformed.</exception>
+    public Lineage Lineage => TryFind(LineageNumber, out ReadOnlySpan<byte> lineage) ? Lineage.Read(lineage) : Lineage.None;
 
     /// <summary>The access control list of an object, which only the edges understand; null: none of its own.</summary>
     public string? Acl => TryFind(AclNumber, out ReadOnlySpan<byte> acl) ? Encoding.UTF8.GetString(acl) : null;
@@ -126,6 +132,8 @@ internal sealed class RecordFields
         known.Write(bytes);
         return With(BirthNumber, bytes);
     }
+
+    public RecordFields WithLineage(Lineage? lineage) => With(LineageNumber, lineage?.Encode());
 
     public RecordFields WithAcl(string? acl) => With(AclNumber, acl is null ? null : Encoding.UTF8.GetBytes(acl));
 

@@ -77,9 +77,12 @@ internal static class VersionRecordCodec
     /// <param name="value">A value of a register of an object.</param>
     /// <param name="withParts">Also the part table.</param>
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
-    public static VersionRecord Decode(RegisterValue value, bool withParts)
+    public static VersionRecord Decode(RegisterValue value, bool withParts) => Decode(value.Body.Span, value.Data, withParts);
+
+    /// <summary>The same from a record's bytes; without the ids of its data where these are null.</summary>
+    public static VersionRecord Decode(ReadOnlySpan<byte> record, IReadOnlyList<DataId>? data, bool withParts)
     {
-        RecordReader reader = new(value.Body.Span);
+        RecordReader reader = new(record);
         VersionHead head = ReadHead(ref reader, out ReadOnlySpan<byte> encoded);
         RecordFields fields = RecordFields.Read(encoded);
         if (head.IsDeleteMarker)
@@ -87,7 +90,7 @@ internal static class VersionRecordCodec
             return fields.IsEmpty ? VersionRecord.DeleteMarker : VersionRecord.DeleteMarker with { Fields = fields };
         }
 
-        DataPiece[] pieces = PieceCodec.ReadAll(ref reader, value.Data);
+        DataPiece[] pieces = PieceCodec.ReadAll(ref reader, data);
         IReadOnlyList<KeyValuePair<string, string>> metadata = reader.Pairs();
         IReadOnlyList<KeyValuePair<string, string>> tags = reader.Pairs();
         int partCount = head.ETag.PartCount;

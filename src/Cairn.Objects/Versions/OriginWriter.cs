@@ -4,6 +4,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 
@@ -19,6 +20,7 @@ namespace Cairn.Objects.Versions;
 /// </remarks>
 internal sealed class OriginWriter(
     RegisterQuorum registers,
+    ObjectWrites writes,
     KeyVersions versions,
     BucketWrites buckets,
     VersionRequirement requirement,
@@ -66,15 +68,18 @@ internal sealed class OriginWriter(
     }
 
     /// <summary>Commits a version that was checked.</summary>
-    /// <param name="register">Of its key.</param>
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="key">The object.</param>
     /// <param name="draft">Record and data; its place is set here.</param>
     /// <param name="origin">What the other store says.</param>
     /// <returns>The value; PreconditionFailed: it is here already; or a quorum error.</returns>
-    public async ValueTask<ObjectResult<RegisterValue>> WriteAsync(RegisterKey register, RegisterDraft draft, VersionOrigin origin)
+    public async ValueTask<ObjectResult<RegisterValue>> WriteAsync(
+        BucketDescription bucket, string key, RegisterDraft draft, VersionOrigin origin)
     {
         draft = draft with { Slot = origin.Slot, OwnBirth = origin.Birth };
-        ObjectResult<RegisterValue?> written = await registers.MutateAsync(
-            register,
+        ObjectResult<RegisterValue?> written = await writes.MutateAsync(
+            bucket,
+            key,
             origin.Slot,
             state => Judge(state.Slot, origin.Slot, origin.Birth) is var error && error != ObjectError.None
                 ? MutationDecision.Stop(error)
@@ -100,7 +105,7 @@ internal sealed class OriginWriter(
         {
             VersionRecord marker = VersionRecord.DeleteMarker with { Fields = RecordFields.None.WithOrigin(origin.Id) };
             ObjectResult<RegisterValue> written = await WriteAsync(
-                register, new RegisterDraft { Body = VersionRecordCodec.Encode(marker) }, origin);
+                bucket.Value, key, new RegisterDraft { Body = VersionRecordCodec.Encode(marker) }, origin);
             error = await buckets.ExplainAsync(bucket.Value, written.Error, cancellationToken);
         }
 

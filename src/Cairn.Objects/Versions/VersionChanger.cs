@@ -1,14 +1,14 @@
-using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Versions;
 
 /// <summary>Changes what the record of a version says beside its data: a new value, under the same birth and over the same data.</summary>
-internal sealed class VersionChanger(RegisterQuorum registers, BucketWrites buckets)
+internal sealed class VersionChanger(ObjectWrites writes, BucketWrites buckets)
 {
     /// <param name="bucketName">The bucket.</param>
     /// <param name="key">The object.</param>
@@ -38,9 +38,9 @@ internal sealed class VersionChanger(RegisterQuorum registers, BucketWrites buck
     {
         ObjectDescription? inTheWay = null;
         bool isVersioned = bucket.ShowsVersions();
-        RegisterKey register = RegisterNames.OfObject(bucket.Id, key);
-        ObjectResult<RegisterValue?> written = await registers.MutateAsync(
-            register,
+        ObjectResult<RegisterValue?> written = await writes.MutateAsync(
+            bucket,
+            key,
             version,
             state =>
             {

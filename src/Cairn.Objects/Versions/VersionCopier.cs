@@ -5,6 +5,7 @@ using Cairn.Objects.Data;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 
@@ -16,7 +17,7 @@ namespace Cairn.Objects.Versions;
 /// data. Every other copy moves bytes: its data is its own, in the layout, storage class and encryption of its new place.
 /// </remarks>
 internal sealed class VersionCopier(
-    RegisterQuorum registers,
+    ObjectWrites writes,
     BucketWrites buckets,
     VersionReader reader,
     VersionWriter writer,
@@ -74,7 +75,7 @@ internal sealed class VersionCopier(
                 return ObjectError.NodesOutdated;
             }
 
-            return await ReplaceRecordAsync(bucket.Value, target, request, cancellationToken);
+            return await ReplaceRecordAsync(bucket.Value, request, cancellationToken);
         }
 
         PutRequest put = request.Destination with
@@ -103,11 +104,12 @@ internal sealed class VersionCopier(
         && (request.Checksum is null || request.Checksum == version.Record.Checksum?.Algorithm);
 
     private async ValueTask<ObjectResult<PutReceipt>> ReplaceRecordAsync(
-        BucketDescription bucket, RegisterKey register, CopyRequest request, CancellationToken cancellationToken)
+        BucketDescription bucket, CopyRequest request, CancellationToken cancellationToken)
     {
         VersionRecord? made = null;
-        ObjectResult<RegisterValue?> written = await registers.MutateAsync(
-            register,
+        ObjectResult<RegisterValue?> written = await writes.MutateAsync(
+            bucket,
+            request.Destination.Key,
             VersionId.Null,
             state =>
             {

@@ -1,7 +1,7 @@
-using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 
@@ -12,7 +12,7 @@ namespace Cairn.Objects.Versions;
 /// Invariant: a locked version is removed nowhere else, and here only after a look at its lock in the same step. The blind removal
 /// of the null version needs none: it is never locked (VersionLocker).
 /// </remarks>
-internal sealed class VersionRemover(RegisterQuorum registers, BucketWrites buckets, TimeProvider time)
+internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, TimeProvider time)
 {
     private static readonly RegisterDraft RemoveNull = new() { Slot = VersionId.Null, IsRemoval = true };
 
@@ -31,17 +31,16 @@ internal sealed class VersionRemover(RegisterQuorum registers, BucketWrites buck
         }
 
         BucketDescription bucket = found.Value;
-        RegisterKey register = RegisterNames.OfObject(bucket.Id, key);
         ObjectResult<DeleteReceipt> deleted = version is { } id
-            ? await RemoveVersionAsync(bucket, register, id, condition, bypassesGovernance, cancellationToken)
-            : await DeleteCurrentAsync(bucket, register, condition, cancellationToken);
+            ? await RemoveVersionAsync(bucket, key, id, condition, bypassesGovernance, cancellationToken)
+            : await DeleteCurrentAsync(bucket, key, condition, cancellationToken);
         return deleted.Error == ObjectError.NoSuchBucket
             ? await buckets.ExplainAsync(bucket, deleted.Error, cancellationToken)
             : deleted;
     }
 
     private async ValueTask<ObjectResult<DeleteReceipt>> DeleteCurrentAsync(
-        BucketDescription bucket, RegisterKey register, WriteCondition? condition, CancellationToken cancellationToken)
+        BucketDescription bucket, string key, WriteCondition? condition, CancellationToken cancellationToken)
     {
         bool isMarker = bucket.Versioning != BucketVersioning.Off;
         RegisterDraft draft = !isMarker
@@ -55,13 +54,15 @@ internal sealed class VersionRemover(RegisterQuorum registers, BucketWrites buck
         RegisterValue? made;
         if (condition is null)
         {
-            ObjectResult<RegisterValue> written = await registers.WriteAsync(register, draft, cancellationToken);
+            ObjectResult<RegisterValue> written = await writes.WriteAsync(
+                bucket, key, RegisterNames.OfObject(bucket.Id, key), draft, cancellationToken);
             (error, made) = (written.Error, written.Value);
         }
         else
         {
-            ObjectResult<RegisterValue?> written = await registers.MutateAsync(
-                register,
+            ObjectResult<RegisterValue?> written = await writes.MutateAsync(
+                bucket,
+                key,
                 slot: null,
                 state => Decide(condition, state.Current, draft),
                 cancellationToken);
@@ -79,7 +80,7 @@ internal sealed class VersionRemover(RegisterQuorum registers, BucketWrites buck
 
     private async ValueTask<ObjectResult<DeleteReceipt>> RemoveVersionAsync(
         BucketDescription bucket,
-        RegisterKey register,
+        string key,
         VersionId version,
         WriteCondition? condition,
         bool bypassesGovernance,
@@ -87,8 +88,9 @@ internal sealed class VersionRemover(RegisterQuorum registers, BucketWrites buck
     {
         RegisterDraft draft = version.IsNull ? RemoveNull : new RegisterDraft { Slot = version, IsRemoval = true };
         bool wasMarker = false;
-        ObjectResult<RegisterValue?> removed = await registers.MutateAsync(
-            register,
+        ObjectResult<RegisterValue?> removed = await writes.MutateAsync(
+            bucket,
+            key,
             version,
             state =>
             {

@@ -5,6 +5,7 @@ using Cairn.Objects.Data;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
 using Cairn.Objects.Usage;
 using Cairn.Primitives;
 using Cairn.Primitives.Clocks;
@@ -21,6 +22,7 @@ namespace Cairn.Objects.Versions;
 /// </remarks>
 internal sealed class VersionWriter(
     RegisterQuorum registers,
+    ObjectWrites writes,
     DataStore data,
     BucketWrites buckets,
     ObjectKeys keys,
@@ -149,12 +151,12 @@ internal sealed class VersionWriter(
             Body = VersionRecordCodec.Encode(record),
             Staged = bytes,
         };
-        ObjectResult<RegisterValue> written = await CommitAsync(register, draft, request);
+        ObjectResult<RegisterValue> written = await CommitAsync(bucket, register, draft, request);
         if (written.Error == ObjectError.NoSuchBucket
             && await buckets.ExplainAsync(bucket, written.Error, CancellationToken.None) == ObjectError.Conflict)
         {
             // A deletion of the bucket was in the way and has given up. The body is staged; one more try is cheap.
-            written = await CommitAsync(register, draft, request);
+            written = await CommitAsync(bucket, register, draft, request);
         }
 
         return written.IsOk
@@ -171,20 +173,21 @@ internal sealed class VersionWriter(
     }
 
     private async ValueTask<ObjectResult<RegisterValue>> CommitAsync(
-        RegisterKey register, RegisterDraft draft, PutRequest request)
+        BucketDescription bucket, RegisterKey register, RegisterDraft draft, PutRequest request)
     {
         if (request.Origin is not null)
         {
-            return await origins.WriteAsync(register, draft, request.Origin);
+            return await origins.WriteAsync(bucket, request.Key, draft, request.Origin);
         }
 
         if (request.Condition is not { } condition)
         {
-            return await registers.WriteAsync(register, draft, CancellationToken.None);
+            return await writes.WriteAsync(bucket, request.Key, register, draft, CancellationToken.None);
         }
 
-        ObjectResult<RegisterValue?> written = await registers.MutateAsync(
-            register,
+        ObjectResult<RegisterValue?> written = await writes.MutateAsync(
+            bucket,
+            request.Key,
             slot: null,
             state => Conditions.Evaluate(condition, state.Current) is var error && error != ObjectError.None
                 ? MutationDecision.Stop(error)

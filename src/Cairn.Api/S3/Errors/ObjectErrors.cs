@@ -37,6 +37,8 @@ internal static class ObjectErrors
             "Read quorum lost: too few drives answer. Nothing happened; try again."),
         ObjectError.WriteQuorumLost => S3Error.ServiceUnavailable.Because(
             "Write quorum lost: too few drives take writes. Nothing happened; try again."),
+        ObjectError.SiteQuorumLost => S3Error.ServiceUnavailable.Because(
+            "Too few sites answer for the mode of replication. Nothing happened; try again, or write at a site of the majority."),
         ObjectError.OutcomeUnknown => S3Error.OutcomeUnknown,
         ObjectError.StorageFull => S3Error.StorageFull,
         ObjectError.QuotaExceeded => S3Error.QuotaExceeded,

@@ -57,6 +57,15 @@ internal sealed class SimDisk
     /// <summary>Somebody has opened it since it was pulled out, or lost its power, last.</summary>
     public bool IsMounted => _mounts.Count > 0;
 
+    /// <summary>Another disk with the same content, as a backup of the whole machine makes it. Call this after LosePower.</summary>
+    public SimDisk Copy()
+    {
+        SimDisk copy = new(World, "copy of " + Name);
+        copy.Names.Take(Names);
+        copy.Tables.Take(Tables);
+        return copy;
+    }
+
     /// <summary>New handles for a process that starts.</summary>
     public SimMount Mount()
     {

@@ -24,6 +24,11 @@ internal sealed class SimInode
 
     public bool HasUnsynced => Length != _durableLength || Array.IndexOf(_isDirty, true) >= 0;
 
+    public SimInode Copy() => new()
+    {
+        _cached = [.. _cached], _durable = [.. _durable], _isDirty = [.. _isDirty], _durableLength = _durableLength, Length = Length,
+    };
+
     public void Write(int offset, ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty)

@@ -33,6 +33,19 @@ internal sealed class SimNames
         }
     }
 
+    /// <summary>Takes a durable copy of all that another tree shows.</summary>
+    public void Take(SimNames other)
+    {
+        foreach ((string directory, SortedDictionary<string, SimInode> names) in other._visible)
+        {
+            EnsureDirectory(directory);
+            foreach ((string name, SimInode inode) in names)
+            {
+                _visible[directory][name] = _durable[directory][name] = inode.Copy();
+            }
+        }
+    }
+
     public void Change(SimNameChange change)
     {
         Apply(change, _visible);

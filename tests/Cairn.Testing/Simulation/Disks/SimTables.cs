@@ -46,6 +46,8 @@ internal sealed class SimTables
     public void Doubt(IndexBatch batch) => _doubtful =
         [.. batch.Changes.Select(c => c with { Key = c.Key.ToArray(), Value = c.Value.ToArray() })];
 
+    public void Take(SimTables other) => (_tables, SizeBytes) = (new(other._tables), other.SizeBytes);
+
     /// <summary>The index is removed.</summary>
     public void Clear()
     {

@@ -5,6 +5,7 @@ using Cairn.Objects.Commit;
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;
@@ -85,7 +86,8 @@ public sealed class VersionExpiryTests
         ObjectResult<BucketDescription> bucket = await catalog.UpdateAsync(
             "bucket", found => found with { Versioning = BucketVersioning.Enabled }, default);
         Assert.True(bucket.IsOk);
-        VersionExpiry expiry = new(store.Quorum, new BucketWrites(catalog, null!));
+        VersionExpiry expiry = new(
+            new ObjectWrites(store.Engine, new SiteRecords(store.Engine, null!, catalog, isAlone: false)), new BucketWrites(catalog, null!));
         await scenario(store, async verdict =>
         {
             ObjectResult<bool> ended = await expiry.EndAsync(

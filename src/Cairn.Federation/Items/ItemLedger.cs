@@ -1,0 +1,205 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Cairn.Objects;
+using Cairn.Objects.Documents;
+using Cairn.Objects.Replicas;
+
+namespace Cairn.Federation.Items;
+
+/// <summary>Gives each change of a shared item a stamp, and makes the later changes of other sites here.</summary>
+/// <remarks>
+/// Purpose: whoever changes a bucket or a user needs to know nothing of sites. An item whose fingerprint differs from its entry in the
+/// ledger was changed here.
+/// Steps for a change of another site: (1) the entry says that it is pending; (2) the item is changed; (3) the entry gets the stamp.
+/// Failure: cut off after (1), a changed item is stamped just above the pending change. So it does not pass for a new one, which
+/// would win against changes that really were later.
+/// Concurrency: any caller, one at a time on a node; between nodes, entries are changed by compare-and-set.
+/// </remarks>
+internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> sources)
+{
+    private const string Folder = ReplicaCatalog.SharedDocumentPrefix + "items/";
+    private const int PageSize = 1000;
+
+    /// <summary>News of a change on another node can get lost.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    private readonly Turns _turn = new(1);
+    private Dictionary<string, Row> _rows = [];
+    private (long Changes, long Time)? _read;
+
+    /// <summary>Changes when an item does, as far as this node has looked.</summary>
+    public string Digest { get; private set; } = "";
+
+    /// <summary>Looks for changes, where there may be some.</summary>
+    public async ValueTask RefreshAsync(CancellationToken cancellationToken)
+    {
+        if (!IsFresh())
+        {
+            await WithRowsAsync(() => ValueTask.FromResult(true), cancellationToken);
+        }
+    }
+
+    /// <summary>All items as they are now, by name.</summary>
+    public ValueTask<IReadOnlyList<ItemChange>> ListAsync(CancellationToken cancellationToken) => WithRowsAsync(
+        () => ValueTask.FromResult<IReadOnlyList<ItemChange>>(
+            [.. _rows.OrderBy(row => row.Key, StringComparer.Ordinal).Select(row => new ItemChange(row.Key, row.Value.Entry.Stamp, row.Value.Content))]),
+        cancellationToken);
+
+    /// <summary>Makes the changes that are later than those here, in the given order.</summary>
+    /// <returns>The names of those that have to wait.</returns>
+    public ValueTask<IReadOnlyList<string>> ApplyAsync(IReadOnlyList<ItemChange> changes, CancellationToken cancellationToken) =>
+        WithRowsAsync<IReadOnlyList<string>>(
+            async () =>
+            {
+                _read = null;
+                List<string> waiting = [];
+                foreach (ItemChange change in changes)
+                {
+                    // Settings stay until it is known whether their bucket does.
+                    bool isBelow = waiting.Exists(name => change.Name.StartsWith(name + "/", StringComparison.Ordinal));
+                    waiting.AddRange(!isBelow && await TryApplyAsync(change, cancellationToken) ? [] : [change.Name]);
+                }
+
+                return waiting;
+            },
+            cancellationToken);
+
+    private bool IsFresh() =>
+        _read is { } read && read.Changes == site.Replicas.ItemChanges && site.Time.GetElapsedTime(read.Time) < Patience;
+
+    private ValueTask<T> WithRowsAsync<T>(Func<ValueTask<T>> work, CancellationToken cancellationToken) => _turn.RunAsync(
+        async () =>
+        {
+            if (!IsFresh())
+            {
+                (long, long) mark = (site.Replicas.ItemChanges, site.Time.GetTimestamp());
+                _read = null;
+                await CaptureAsync(cancellationToken);
+                _read = mark;
+            }
+
+            return await work();
+        },
+        cancellationToken);
+
+    private async ValueTask CaptureAsync(CancellationToken cancellationToken)
+    {
+        // The ledger first: an entry that is still as it was read here says that nobody has put the item meanwhile.
+        _rows = await ReadLedgerAsync(cancellationToken);
+        Dictionary<string, SharedItem> items = [];
+        foreach (ISharedItems source in sources)
+        {
+            foreach ((string name, SharedItem item) in await source.ReadAsync(cancellationToken))
+            {
+                items[name] = item;
+            }
+        }
+
+        // What a store had before it became a site gives way to what the federation has.
+        long now = _rows.Count == 0 ? 1 : site.Time.GetUtcNow().UtcTicks;
+        foreach (string name in items.Keys.Union(_rows.Keys.Where(name => SourceOf(name) is not null)).Order(StringComparer.Ordinal).ToList())
+        {
+            (Row? row, SharedItem? item) = (_rows.GetValueOrDefault(name), items.GetValueOrDefault(name));
+            LedgerEntry? entry = row?.Entry;
+            if (entry is not null && entry.Fingerprint == item?.Fingerprint)
+            {
+                _rows[name] = row! with { Content = item?.Content };
+                continue;
+            }
+
+            long ticks = entry?.Pending is { } pending ? pending.Ticks + 1 : Math.Max(now, (entry?.Stamp.Ticks ?? 0) + 1);
+            await WriteAsync(name, new LedgerEntry(new ItemStamp(ticks, site.Id), item?.Fingerprint, null), item?.Content, cancellationToken);
+        }
+
+        using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach ((string name, Row row) in _rows.OrderBy(row => row.Key, StringComparer.Ordinal))
+        {
+            hash.AppendData(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{name}\0{row.Entry.Stamp.Ticks} {row.Entry.Stamp.Site}\0")));
+        }
+
+        Digest = Convert.ToBase64String(hash.GetHashAndReset()[..12]);
+    }
+
+    private async ValueTask<Dictionary<string, Row>> ReadLedgerAsync(CancellationToken cancellationToken)
+    {
+        Dictionary<string, Row> rows = [];
+        for (string? after = ""; after is not null;)
+        {
+            DocumentPage page = (await site.Store.Documents.ListAsync(Folder, after, PageSize, cancellationToken)).Demand();
+            foreach (Document document in page.Documents.Where(document => SourceOf(document.Name[Folder.Length..]) is not null))
+            {
+                rows[document.Name[Folder.Length..]] = new Row(document, SiteContext.Decode(document, SiteJson.Default.LedgerEntry)!, null);
+            }
+
+            after = page.Next;
+        }
+
+        return rows;
+    }
+
+    private ISharedItems? SourceOf(string name) => sources.FirstOrDefault(source => name.StartsWith(source.Prefix, StringComparison.Ordinal));
+
+    private async ValueTask<bool> TryApplyAsync(ItemChange change, CancellationToken cancellationToken)
+    {
+        Row? row = _rows.GetValueOrDefault(change.Name);
+        LedgerEntry before = row?.Entry ?? new LedgerEntry(default, null, null);
+        if (!change.Stamp.IsAfter(before.Stamp) || SourceOf(change.Name) is not { } source)
+        {
+            return true;
+        }
+
+        if (change.Stamp.Ticks > (site.Time.GetUtcNow() + ReplicaCatalog.MostLead).UtcTicks)
+        {
+            return false;
+        }
+
+        (ItemOutcome outcome, string? fingerprint) = (ItemOutcome.Done, before.Fingerprint);
+        if (row?.Content != change.Content)
+        {
+            await WriteAsync(change.Name, before with { Pending = change.Stamp }, row?.Content, cancellationToken); // (1)
+            (outcome, fingerprint) = await source.PutAsync(change.Name, change.Content, before.Fingerprint, cancellationToken); // (2)
+        }
+
+        await (outcome == ItemOutcome.Done // (3)
+            ? WriteAsync(change.Name, new LedgerEntry(change.Stamp, fingerprint, null), change.Content, cancellationToken)
+            : WriteAsync(change.Name, before with { Pending = null }, row?.Content, cancellationToken));
+        if (outcome == ItemOutcome.Refused)
+        {
+            await RenewAsync(change, cancellationToken);
+        }
+
+        return outcome != ItemOutcome.Postponed;
+    }
+
+    // The item itself comes last: until then, whoever goes on after a crash is refused again.
+    private async ValueTask RenewAsync(ItemChange refused, CancellationToken cancellationToken)
+    {
+        long least = Math.Max(site.Time.GetUtcNow().UtcTicks, refused.Stamp.Ticks + 1);
+        foreach ((string name, Row row) in _rows
+            .Where(row => row.Key == refused.Name || (row.Value.Content is not null && row.Key.StartsWith(refused.Name + "/", StringComparison.Ordinal)))
+            .OrderByDescending(row => row.Key, StringComparer.Ordinal)
+            .ToList())
+        {
+            ItemStamp stamp = new(Math.Max(least, row.Entry.Stamp.Ticks + 1), site.Id);
+            await WriteAsync(name, row.Entry with { Stamp = stamp }, row.Content, cancellationToken);
+        }
+    }
+
+    private async ValueTask WriteAsync(string name, LedgerEntry entry, string? content, CancellationToken cancellationToken)
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(entry, SiteJson.Default.LedgerEntry);
+        DocumentResult written = _rows.TryGetValue(name, out Row? row)
+            ? await site.Store.Documents.ReplaceAsync(row.Document, json, cancellationToken)
+            : await site.Store.Documents.CreateAsync(Folder + name, json, cancellationToken);
+        _rows[name] = written.IsOk ? new Row(written.Document, entry, content)
+            : throw new IOException(written.Error == ObjectError.PreconditionFailed
+                ? $"Another node has noted a change of {name} at the same time."
+                : $"The store answered {written.Error}.");
+    }
+
+    private sealed record Row(Document Document, LedgerEntry Entry, string? Content)
+    {
+        public override string ToString() => Document.Name;
+    }
+}

@@ -1,0 +1,143 @@
+using System.Collections.Concurrent;
+using Cairn.Objects.Replicas;
+
+namespace Cairn.Federation.Members;
+
+/// <summary>Knows the other sites, and decides whose messages count.</summary>
+/// <remarks>
+/// Invariant: a site is in the roster, durably, before it is told anything. So whoever forgets removals finds, through the rosters,
+/// every site that may hold what they removed.
+/// Failure: IOException where too few drives answer. Concurrency: any caller.
+/// </remarks>
+internal sealed class Membership(SiteContext site) : ISharedItems
+{
+    private const string RosterDocument = ReplicaCatalog.SharedDocumentPrefix + "roster";
+    private const string StandingDocument = "sites/standing";
+
+    /// <summary>Every site talks to every other one.</summary>
+    private const int MostMembers = 64;
+
+    private readonly ConcurrentDictionary<ulong, (Greeting Greeting, long Heard, TimeSpan Lead)> _heard = new();
+    private volatile Roster _last = Roster.Empty;
+
+    public string Prefix => "federation/";
+
+    /// <summary>The roster as it was last found, for those who cannot wait.</summary>
+    public Roster Last => _last;
+
+    /// <summary>Set by StartAsync.</summary>
+    public SiteMember Own { get; private set; } = null!;
+
+    public Func<string> Items { get; set; } = static () => "";
+
+    public bool IsLeaving { get; set; }
+
+    public bool IsJoining { get; set; } = true;
+
+    public async ValueTask StartAsync(CancellationToken cancellationToken)
+    {
+        SiteOptions options = site.Options;
+        DateTimeOffset now = site.Time.GetUtcNow();
+        await ChangeAsync(
+            roster =>
+            {
+                DateTimeOffset joined = roster.Known.FirstOrDefault(member => member.Id == site.Id)?.Joined ?? now;
+                string name = options.Name ?? $"site-{Roster.NameOf(site.Id)[..8]}";
+                Own = new SiteMember(site.Id, name, options.Addresses, options.Region, options.Priority, joined);
+                return roster.With(Own);
+            },
+            cancellationToken);
+    }
+
+    public async ValueTask<Roster> FindAsync(CancellationToken cancellationToken) =>
+        _last = await site.FindAsync(RosterDocument, SiteJson.Default.Roster, cancellationToken) ?? Roster.Empty;
+
+    /// <summary>The change is pure, and returns null to leave the roster as it is.</summary>
+    public async ValueTask<Roster> ChangeAsync(Func<Roster, Roster?> change, CancellationToken cancellationToken) =>
+        _last = await site.UpdateAsync(RosterDocument, SiteJson.Default.Roster, roster => change(roster ?? Roster.Empty), cancellationToken)
+            ?? Roster.Empty;
+
+    public async ValueTask<Standing> FindStandingAsync(CancellationToken cancellationToken) =>
+        await site.FindAsync(StandingDocument, SiteJson.Default.Standing, cancellationToken) ?? Standing.First;
+
+    public async ValueTask<Standing> ChangeStandingAsync(Func<Standing, Standing?> change, CancellationToken cancellationToken) =>
+        await site.UpdateAsync(StandingDocument, SiteJson.Default.Standing, known => change(known ?? Standing.First), cancellationToken)
+        ?? Standing.First;
+
+    /// <returns>The last greeting of a site, how long ago it came, and how far that site's clock was ahead; null: none came.</returns>
+    public (Greeting Greeting, TimeSpan Silence, TimeSpan Lead)? FindHeard(ulong other) =>
+        _heard.TryGetValue(other, out (Greeting Greeting, long Heard, TimeSpan Lead) last)
+            ? (last.Greeting, site.Time.GetElapsedTime(last.Heard), last.Lead)
+            : null;
+
+    public async ValueTask<Greeting> GreetAsync(ulong to, CancellationToken cancellationToken) =>
+        new(Own, await FindStandingAsync(cancellationToken), Items(), site.Time.GetUtcNow(), site.Options.Version)
+        {
+            To = to,
+            IsLeaving = IsLeaving,
+            IsJoining = IsJoining,
+            IsOut = _last.IsOut(to),
+        };
+
+    /// <summary>Takes in the greeting of another site.</summary>
+    /// <param name="greeting">Of a request or an answer.</param>
+    /// <param name="allowsRestored">The call is one that a restored site needs in order to catch up.</param>
+    /// <param name="cancellationToken">The site may have become a member.</param>
+    /// <returns>Null: the message counts. Otherwise why not, in a sentence.</returns>
+    public async ValueTask<string?> AdmitAsync(Greeting greeting, bool allowsRestored, CancellationToken cancellationToken)
+    {
+        SiteMember from = greeting.From;
+        if (from.Id == site.Id || (greeting.To != 0 && greeting.To != site.Id))
+        {
+            return from.Id == site.Id
+                ? $"Sites {Own.Name} and {from.Name} are one store, or copies of one. Start a new site with empty drives."
+                : $"Another store answers at this address now: site {Own.Name}.";
+        }
+
+        Roster roster = await FindAsync(cancellationToken);
+        bool isOusted = greeting is { IsOut: true, To: not 0 } && !roster.IsOut(site.Id) && !roster.IsOut(from.Id);
+        if (isOusted || (!roster.Entries.ContainsKey(Roster.EntryOf(from.Id)) && roster.Members.Count < MostMembers))
+        {
+            roster = await ChangeAsync(
+                present => isOusted ? present.With(Roster.RemovalOf(site.Id), "{}")
+                    : present.Entries.ContainsKey(Roster.EntryOf(from.Id)) ? null
+                    : present.With(from),
+                cancellationToken);
+        }
+
+        if (roster.IsOut(site.Id) || roster.Find(from.Id) is null)
+        {
+            string name = roster.IsOut(site.Id) ? Own.Name : from.Name;
+            return roster.IsOut(site.Id) || roster.IsOut(from.Id)
+                ? $"Site {name} was removed from the federation, or replaced. It can join again with empty drives."
+                : $"A federation has at most {MostMembers} sites.";
+        }
+
+        _heard[from.Id] = (greeting, site.Time.GetTimestamp(), greeting.Now - site.Time.GetUtcNow());
+        Standing own = await FindStandingAsync(cancellationToken);
+        own = own.Learn(greeting.Standing) is null ? own : await ChangeStandingAsync(known => known.Learn(greeting.Standing), cancellationToken);
+        string? restored = own.IsBehind(site.Id, own.Burials) ? Own.Name : own.IsBehind(from.Id, greeting.Standing.Burials) ? from.Name : null;
+        return restored is null || allowsRestored ? null : $"Site {restored} was restored from a backup, and is catching up.";
+    }
+
+    public async ValueTask<IReadOnlyDictionary<string, SharedItem>> ReadAsync(CancellationToken cancellationToken) =>
+        (await FindAsync(cancellationToken)).Entries.ToDictionary(entry => Prefix + entry.Key, entry => SharedItem.Of(entry.Value));
+
+    public async ValueTask<(ItemOutcome Outcome, string? Fingerprint)> PutAsync(
+        string name, string? content, string? seen, CancellationToken cancellationToken)
+    {
+        // No entry is ever removed, and only this site knows what it is.
+        string entry = name[Prefix.Length..];
+        if (content is null || (entry == Roster.EntryOf(site.Id) && SharedItem.Of(content).Fingerprint != seen))
+        {
+            return (ItemOutcome.Refused, null);
+        }
+
+        Roster after = await ChangeAsync(
+            roster => SharedItem.Of(roster.Entries.GetValueOrDefault(entry))?.Fingerprint == seen ? roster.With(entry, content) : null,
+            cancellationToken);
+        return after.Entries.GetValueOrDefault(entry) == content
+            ? (ItemOutcome.Done, SharedItem.Of(content).Fingerprint)
+            : (ItemOutcome.Postponed, null);
+    }
+}

@@ -1,0 +1,146 @@
+using System.Collections.Concurrent;
+using Cairn.Federation.Members;
+using Cairn.Federation.Rules;
+using Cairn.Federation.Wire;
+using Cairn.Objects.Replicas;
+
+namespace Cairn.Federation.Streams;
+
+/// <summary>Merges what other sites offer, a bounded number at once.</summary>
+/// <remarks>Each site has turns of its own, so a slow one holds up no other. Concurrency: any caller.</remarks>
+internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks links, RuleBook rules, Traffic traffic)
+{
+    /// <summary>Enough to share the syncs of the drives, and to fill a long line with small objects.</summary>
+    private const int SmallAtOnce = 64;
+
+    /// <summary>Each holds some MiB of memory.</summary>
+    private const int LargeAtOnce = 4;
+
+    /// <summary>A transfer goes on where it was if its link is back within this time.</summary>
+    private static readonly TimeSpan ResumePatience = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<(ulong Site, bool IsLarge), Turns> _turns = new();
+    private readonly ConcurrentDictionary<ConflictStrategy, long> _conflicts = new();
+    private readonly ConcurrentDictionary<string, bool> _otherOwners = new(StringComparer.Ordinal);
+
+    /// <summary>Conflicts that this node has found since it started.</summary>
+    public IReadOnlyDictionary<ConflictStrategy, long> Conflicts => _conflicts;
+
+    /// <summary>Buckets whose objects were left out since this node started, because they have another owner at another site.</summary>
+    public IEnumerable<string> OtherOwners => _otherOwners.Keys;
+
+    public static string WorkOf(SiteMember from) => $"Taking in objects of site {from.Name}";
+
+    /// <summary>One attempt, in its turn.</summary>
+    public ValueTask<MergeOutcome> MergeAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken)
+    {
+        bool isLarge = state.Writes.Any(write => write.Size > PieceRange.MostBytes);
+        return _turns.GetOrAdd((from.Id, isLarge), _ => new Turns(isLarge ? LargeAtOnce : SmallAtOnce))
+            .RunAsync(() => MergeNowAsync(from, state, drops, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>One attempt at once, for a client who waits for it.</summary>
+    public async ValueTask<MergeOutcome> MergeNowAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken)
+    {
+        MergeRequest request = await rules.RequestAsync(state, cancellationToken) with { Source = new Source(this, from), Drops = drops };
+        MergeOutcome outcome = await site.Replicas.MergeAsync(request, cancellationToken);
+        if (outcome == MergeOutcome.Conflict)
+        {
+            ConflictStrategy strategy = (await rules.FindAsync(state.Name.Bucket, cancellationToken)).Strategy ?? default;
+            _conflicts.AddOrUpdate(strategy, 1, (_, count) => count + 1);
+        }
+        else if (outcome == MergeOutcome.OtherOwner)
+        {
+            _otherOwners[state.Name.Bucket] = true;
+        }
+
+        return outcome;
+    }
+
+    /// <summary>Merges states, each again and again until it is done. One that has to wait holds up no other.</summary>
+    /// <returns>How many of them changed this site.</returns>
+    public async Task<int> MergeAllAsync(SiteMember from, IReadOnlyList<SlotState> states, long drops, CancellationToken cancellationToken)
+    {
+        MergeOutcome[] outcomes = await Task.WhenAll(states.Select(state => PersistAsync(from, state, drops, cancellationToken)));
+        int changed = outcomes.Count(outcome => outcome is MergeOutcome.Applied or MergeOutcome.Conflict);
+        traffic.MeterOf(from.Id).NoteReceived(changed);
+        return changed;
+    }
+
+    /// <summary>What another site knows of the same versions, in the same order.</summary>
+    public async ValueTask<IReadOnlyList<SlotState>> LookUpAsync(
+        SiteMember other, SiteCall<SiteCalls.LookupRequest, SiteCalls.Fence> call, IReadOnlyList<SlotState> states, CancellationToken token)
+    {
+        List<SlotState> known = [];
+        while (known.Count < states.Count)
+        {
+            SiteCalls.LookupRequest request = new([.. states.Skip(known.Count).Select(state => state.Name)], WithCurrent: false);
+            IReadOnlyList<SlotState> some = (await links.CallAsync(other, call, request, token)).ReadStates();
+            known.AddRange(some.Count > 0 && some.Select(state => state.Name).SequenceEqual(request.Names.Take(some.Count))
+                ? some
+                : throw new InvalidDataException($"Site {other.Name} answers for other versions than it was asked for."));
+        }
+
+        return known;
+    }
+
+    private async Task<MergeOutcome> PersistAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken)
+    {
+        for (int failures = 0; ; failures++)
+        {
+            try
+            {
+                if (failures > 0)
+                {
+                    await Task.Delay(work.PauseAfter(failures), site.Time, cancellationToken);
+                }
+
+                MergeOutcome outcome = await MergeAsync(from, state, drops, cancellationToken);
+                if (outcome is not (MergeOutcome.BucketMissing or MergeOutcome.DateAhead))
+                {
+                    work.Note(WorkOf(from), null);
+                    return outcome;
+                }
+
+                // What waits may have been removed meanwhile, with its bucket.
+                drops = (await site.Replicas.FindSiteAsync(cancellationToken)).Drops;
+                state = (await LookUpAsync(from, SiteCalls.Lookup, [state], cancellationToken))[0];
+                work.Note(WorkOf(from), failures == 0 ? null : new IOException(outcome == MergeOutcome.DateAhead
+                    ? $"{state.Name} is dated ahead of this site's clock, and waits until that time has come. Set the clocks."
+                    : $"{state.Name} waits for its bucket, or for the bucket's versioning."));
+            }
+            catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
+            {
+                work.Note(WorkOf(from), failure);
+            }
+        }
+    }
+
+    private async ValueTask<ReadOnlyMemory<byte>?> ReadBytesAsync(SiteMember from, SlotName name, PieceRange range, CancellationToken token)
+    {
+        long started = site.Time.GetTimestamp();
+        for (int failures = 1; ; failures++)
+        {
+            try
+            {
+                Parcel<SiteCalls.Nothing> answer = await links.CallAsync(from, SiteCalls.Bytes, new SiteCalls.BytesRequest(name, range), token);
+                return answer.Runs is [var bytes] ? bytes : (ReadOnlyMemory<byte>?)null;
+            }
+            catch (IOException) when (range is not { Piece: 0, Offset: 0 } && site.Time.GetElapsedTime(started) < ResumePatience)
+            {
+                await Task.Delay(work.PauseAfter(failures), site.Time, token);
+            }
+        }
+    }
+
+    private sealed class Source(SlotIntake intake, SiteMember from) : ISlotSource
+    {
+        public ulong Site => from.Id;
+
+        public async ValueTask<SlotState> ReadStateAsync(SlotName name, CancellationToken cancellationToken) =>
+            (await intake.LookUpAsync(from, SiteCalls.Lookup, [new SlotState(name)], cancellationToken))[0];
+
+        public ValueTask<ReadOnlyMemory<byte>?> ReadBytesAsync(SlotName name, PieceRange range, CancellationToken cancellationToken) =>
+            intake.ReadBytesAsync(from, name, range, cancellationToken);
+    }
+}

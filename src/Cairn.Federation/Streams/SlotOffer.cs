@@ -1,0 +1,204 @@
+using Cairn.Federation.Members;
+using Cairn.Federation.Rules;
+using Cairn.Federation.Wire;
+using Cairn.Objects;
+using Cairn.Objects.Changes;
+using Cairn.Objects.Replicas;
+
+namespace Cairn.Federation.Streams;
+
+/// <summary>Hands out what this site holds: what its log names, everything in order, single states, and bytes.</summary>
+/// <remarks>
+/// Invariant: the log only names versions. What is sent is their state as it is now, so a change that is told twice, late or out of
+/// order does no harm. What came from another site is passed on like everything else, without its bytes.
+/// Concurrency: any caller.
+/// </remarks>
+internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook rules, Traffic traffic)
+{
+    /// <summary>Larger objects are fetched, so that a batch stays small.</summary>
+    public const int MostBodyBytes = 64 << 10;
+
+    private const string FollowerPrefix = "site:";
+
+    /// <summary>A batch ends with the group of states that takes it over this size.</summary>
+    private const int BatchBytes = PieceRange.MostBytes;
+
+    private const int ReadAtOnce = 16;
+    private const int WalkedAtOnce = 1000;
+
+    /// <summary>A pull waits so long for the log to grow, and looks into memory so often meanwhile.</summary>
+    private static readonly (TimeSpan Longest, TimeSpan Period) Wait = (TimeSpan.FromSeconds(1), TimeSpan.FromMilliseconds(40));
+
+    private ChangeLog Changes => site.Store.Changes;
+
+    /// <summary>The site that a follower of the log stands for; null: none.</summary>
+    public static string? SiteOf(ChangeFollower follower) =>
+        follower.Name.Split(':') is [_, string id, _] && follower.Name.StartsWith(FollowerPrefix, StringComparison.Ordinal) ? id : null;
+
+    /// <returns>Where the log ends.</returns>
+    public async ValueTask<SiteCalls.Place> FollowAsync(SiteMember from, ulong generation, CancellationToken token)
+    {
+        ChangeFollower[] before =
+            [.. (await Changes.ListFollowersAsync(token)).Demand().Where(follower => SiteOf(follower) == Roster.NameOf(from.Id))];
+        ObjectResult<ChangeFollower> taken = await Changes.FollowAsync(FollowerOf(from, generation), token);
+        if (taken.Error == ObjectError.NodesOutdated)
+        {
+            throw new IOException(await Changes.AllowAsync(token));
+        }
+
+        foreach (ChangeFollower old in before.Where(old => old.Name != taken.Demand().Name))
+        {
+            await Changes.EndAsync(old.Name, token);
+        }
+
+        return new SiteCalls.Place(generation, taken.Demand().Position);
+    }
+
+    public async ValueTask<Parcel<SiteCalls.Nothing>> ConfirmAsync(SiteMember from, Parcel<SiteCalls.Place> request, CancellationToken token)
+    {
+        // Where the follower is not known, its next pull tells it.
+        ObjectError error = await Changes.ConfirmAsync(FollowerOf(from, request.Body.Generation), request.Body.Position, token);
+        return error is ObjectError.None or ObjectError.NoSuchDocument
+            ? new SiteCalls.Nothing()
+            : throw new IOException($"The store answered {error}.");
+    }
+
+    public async ValueTask<Parcel<SiteCalls.PullAnswer>> PullAsync(SiteMember from, Parcel<SiteCalls.PullRequest> request, CancellationToken token)
+    {
+        (SiteCalls.Place after, int skip, long applied) = request.Body;
+        traffic.MeterOf(from.Id).NoteApplied(applied);
+        if (await AwaitPageAsync(from, after, token) is not { } page)
+        {
+            return new SiteCalls.PullAnswer(null, 0);
+        }
+
+        List<ReadOnlyMemory<byte>> runs = [];
+        ObjectChange[] changes = [.. page.Changes.Skip(skip)];
+        int done = 0;
+        for (int size = 0; done < changes.Length && size < BatchBytes;)
+        {
+            byte[]?[] states = await Task.WhenAll(changes.Skip(done).Take(ReadAtOnce).Select(change => ReadAsync(from, change, token)));
+            done += states.Length;
+            size += states.Sum(state => state?.Length ?? 0);
+            runs.AddRange(states.OfType<byte[]>().Select(state => (ReadOnlyMemory<byte>)state));
+        }
+
+        if (runs.Count > 0)
+        {
+            traffic.MeterOf(from.Id).NoteServed(page.Position, changes.Take(done).Min(change => change.Time), runs.Count);
+        }
+
+        return new(done == changes.Length ? new SiteCalls.PullAnswer(page.Position, 0) : new(after.Position, skip + done), runs);
+    }
+
+    public async ValueTask<Parcel<SiteCalls.WalkPlace>> WalkAsync(SiteMember from, Parcel<SiteCalls.WalkPlace> request, CancellationToken token)
+    {
+        // Records of uploads with thousands of parts are large: a page of them is asked for again in smaller pieces.
+        for (int limit = WalkedAtOnce; ; limit = Math.Max(1, limit / 10))
+        {
+            (IReadOnlyList<SlotState> states, WalkCursor? next) =
+                await site.Replicas.WalkAsync(request.Body.Cursor ?? WalkCursor.Start, limit, token);
+            List<ReadOnlyMemory<byte>> runs = [];
+            foreach (SlotState state in states)
+            {
+                SlotState offered = await rules.OfferAsync(state, from, token);
+                runs.AddRange(offered.IsUnknown ? [] : [SlotCodec.Encode(offered)]);
+            }
+
+            if (limit == 1 || runs.Sum(run => (long)run.Length) <= BatchBytes)
+            {
+                return new(new SiteCalls.WalkPlace(next), runs);
+            }
+        }
+    }
+
+    public async ValueTask<Parcel<SiteCalls.Fence>> LookUpAsync(SiteMember from, Parcel<SiteCalls.LookupRequest> request, CancellationToken token)
+    {
+        List<SlotName> names = [.. request.Body.Names];
+        if (request.Body.WithCurrent && names is [var asked]
+            && await site.Replicas.FindCurrentAsync(asked, token) is { } current && current != asked.Slot)
+        {
+            names.Add(asked with { Slot = current });
+        }
+
+        SiteIdentity identity = await site.Replicas.FindSiteAsync(token);
+        List<ReadOnlyMemory<byte>> runs = [];
+        foreach (SlotName name in names.TakeWhile((_, index) => index < 2 || runs.Sum(run => run.Length) < BatchBytes))
+        {
+            SlotState state = identity.Shares(name.Bucket) ? await site.Replicas.ReadAsync(name, -1, token) : new SlotState(name);
+            runs.Add(SlotCodec.Encode(await rules.OfferAsync(state, from, token)));
+        }
+
+        return new(new SiteCalls.Fence(identity.Drops), runs);
+    }
+
+    public async ValueTask<Parcel<SiteCalls.Nothing>> ReadBytesAsync(SiteMember from, Parcel<SiteCalls.BytesRequest> request, CancellationToken token)
+    {
+        (SlotName name, PieceRange range) = request.Body;
+        ReplicationRules ofBucket = await rules.FindAsync(name.Bucket, token);
+        bool isShared = ofBucket.Reaches(from) && (await site.Replicas.FindSiteAsync(token)).Shares(name.Bucket);
+        ReadOnlyMemory<byte>? bytes = isShared ? await site.Replicas.ReadBytesAsync(name, range, token) : null;
+        await traffic.AwaitTurnAsync(name.Bucket, ofBucket, bytes?.Length ?? 0, token);
+        return new(new SiteCalls.Nothing(), bytes is { } run ? [run] : []);
+    }
+
+    private static string FollowerOf(SiteMember other, ulong generation) =>
+        $"{FollowerPrefix}{Roster.NameOf(other.Id)}:{Roster.NameOf(generation)}";
+
+    /// <returns>Null: the follower was given up, or one of the two sites has gone back in time.</returns>
+    private async ValueTask<ChangePage?> AwaitPageAsync(SiteMember from, SiteCalls.Place after, CancellationToken token)
+    {
+        (long started, string items, string follower) = (site.Time.GetTimestamp(), members.Items(), FollowerOf(from, after.Generation));
+        long growth = Changes.Growth;
+        ChangeFollower? known = (await Changes.ListFollowersAsync(token)).Demand().FirstOrDefault(other => other.Name == follower);
+        if (known is null || known.Position > after.Position
+            || (known.Position < after.Position && (await Changes.PeekAsync(after.Position - 1, token)).Demand().Changes.Count == 0))
+        {
+            // A confirmation may have trimmed that segment just now.
+            known = (await Changes.ListFollowersAsync(token)).Demand().FirstOrDefault(other => other.Name == follower);
+            if (known?.Position != after.Position)
+            {
+                return null;
+            }
+        }
+
+        while (true)
+        {
+            ObjectResult<ChangePage> page = await Changes.ReadAsync(follower, after.Position, token);
+            if (page.Error == ObjectError.NoSuchDocument || page.Demand().Position != after.Position + Math.Min(1, page.Value!.Changes.Count))
+            {
+                return null;
+            }
+
+            while (page.Value.Changes.Count == 0 && growth == Changes.Growth && items == members.Items()
+                && site.Time.GetElapsedTime(started) < Wait.Longest)
+            {
+                await Task.Delay(Wait.Period, site.Time, token);
+            }
+
+            if (page.Value.Changes.Count > 0 || growth == Changes.Growth)
+            {
+                return page.Value;
+            }
+
+            growth = Changes.Growth;
+        }
+    }
+
+    private async Task<byte[]?> ReadAsync(SiteMember from, ObjectChange change, CancellationToken token)
+    {
+        if (await site.Replicas.FindSlotAsync(change, token) is not { } name)
+        {
+            return null;
+        }
+
+        SlotState state = await site.Replicas.ReadAsync(name, change.IsAmendment ? -1 : MostBodyBytes, token);
+        if (state.From == from.Id || (state = await rules.OfferAsync(state, from, token)).IsUnknown)
+        {
+            return null;
+        }
+
+        await traffic.AwaitTurnAsync(name.Bucket, await rules.FindAsync(name.Bucket, token), state.Writes.Sum(write => write.Body?.Length ?? 0), token);
+        return SlotCodec.Encode(state);
+    }
+}

@@ -1,0 +1,78 @@
+using Cairn.Federation.Members;
+using Cairn.Federation.Rules;
+using Cairn.Federation.Streams;
+using Cairn.Federation.Wire;
+using Cairn.Objects.Replicas;
+
+namespace Cairn.Federation.Sweeps;
+
+/// <summary>Makes a site that was restored from a backup fit to be heard again.</summary>
+/// <remarks>
+/// Such a site may hold what the others have removed and forgotten since. A write that is older than that forgetting, and that no
+/// other site knows, goes into the conflict log: it does not come back, and is not destroyed on a guess either.
+/// Until that is done, other sites take nothing from this one. Failure: it begins again.
+/// </remarks>
+internal sealed class RestoreSweep(
+    SiteContext site, Membership members, SiteLinks links, RuleBook rules, SlotIntake intake, Comparisons comparisons)
+{
+    private const int PageSize = 500;
+
+    public async ValueTask RunIfNeededAsync(CancellationToken cancellationToken)
+    {
+        Standing standing = await members.FindStandingAsync(cancellationToken);
+        if (!standing.IsBehind(site.Id, standing.Burials))
+        {
+            return;
+        }
+
+        // A site that joined later, or is behind itself, cannot tell what was removed.
+        IReadOnlyList<SiteMember> others = (await members.FindAsync(cancellationToken)).OthersOf(site.Id);
+        SiteMember[] witnesses =
+        [
+            .. others.Where(other => links.IsConnected(other) && standing.Forgotten.ContainsKey(other.Id)
+                && members.FindHeard(other.Id)?.Greeting is { IsJoining: false } heard && !standing.IsBehind(other.Id, heard.Standing.Burials)),
+        ];
+        if (witnesses.Length == 0 && others.Count > 0)
+        {
+            throw new IOException("This site was restored from a backup, and waits for a site that was not. Start one, or remove the others.");
+        }
+
+        Log.Restored(site.Logger);
+        for (WalkCursor? cursor = WalkCursor.Start; cursor is not null;)
+        {
+            (IReadOnlyList<SlotState> page, cursor) = await site.Replicas.WalkAsync(cursor, PageSize, cancellationToken);
+            await SweepAsync([.. page.Where(state => state.Writes.Count > 0)], witnesses, standing.ForgottenAt, cancellationToken);
+        }
+
+        foreach (SiteMember other in others)
+        {
+            await comparisons.WantAsync(other.Id, cancellationToken);
+        }
+
+        await site.Replicas.FenceAsync(cancellationToken);
+        await members.ChangeStandingAsync(
+            known => known with { Burials = Math.Max(known.Burials, standing.Forgotten[site.Id]) }, cancellationToken);
+    }
+
+    private async ValueTask SweepAsync(SlotState[] held, SiteMember[] witnesses, DateTimeOffset forgotten, CancellationToken token)
+    {
+        List<IReadOnlyList<SlotState>> answers = [];
+        foreach (SiteMember witness in witnesses)
+        {
+            answers.Add(await intake.LookUpAsync(witness, SiteCalls.Verify, held, token));
+        }
+
+        foreach ((int index, SlotState state) in held.Index())
+        {
+            // What the rules keep from the other sites, they cannot know.
+            ReplicationRules ofBucket = await rules.FindAsync(state.Name.Bucket, token);
+            WriteId[] doubted = [.. state.Writes.Select(write => write.Id)
+                .Where(write => write.Birth.Time < forgotten && !answers.Exists(known => known[index].Knows(write)))];
+            if (doubted.Length > 0 && witnesses.Any(witness => RuleBook.Offers(ofBucket, state, witness)))
+            {
+                MergeRequest request = await rules.RequestAsync(new SlotState(state.Name), token);
+                await site.Replicas.MergeAsync(request with { IsDoubted = write => doubted.Contains(write.Id) }, token);
+            }
+        }
+    }
+}

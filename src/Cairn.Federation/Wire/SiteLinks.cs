@@ -1,0 +1,120 @@
+using System.Text.Json;
+using Cairn.Cluster.Transport;
+using Cairn.Federation.Members;
+using Cairn.Federation.Streams;
+
+namespace Cairn.Federation.Wire;
+
+/// <summary>Calls other sites, over one link for each of their addresses.</summary>
+/// <remarks>
+/// Failure: IOException, with a sentence for the operator; the call may or may not have happened. Without a connection it comes at
+/// once. Concurrency: any caller.
+/// </remarks>
+internal sealed class SiteLinks(SiteContext site, Membership members, Traffic traffic, Func<NodeAddress, NodeLink> connect) : IAsyncDisposable
+{
+    /// <summary>Only for a site that hangs: a link that is silent ends its calls long before.</summary>
+    private static readonly TimeSpan LongestCall = TimeSpan.FromHours(2);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<NodeAddress, NodeLink> _links = [];
+
+    public bool IsConnected(SiteMember to) => to.Addresses.Any(address => LinkTo(address).IsConnected);
+
+    /// <summary>The site has just been heard of: connect now instead of after the pause.</summary>
+    public void Hurry(SiteMember to)
+    {
+        foreach (NodeLink link in IsConnected(to) ? [] : to.Addresses.Select(LinkTo))
+        {
+            link.Hurry();
+        }
+    }
+
+    public ValueTask<Parcel<TAnswer>> CallAsync<TRequest, TAnswer>(
+        SiteMember to, SiteCall<TRequest, TAnswer> call, Parcel<TRequest> request, CancellationToken cancellationToken)
+    {
+        NodeLink[] links = [.. to.Addresses.Select(LinkTo)];
+        return links.Length == 0
+            ? throw new IOException($"Site {to.Name} has no address.")
+            : CallAsync(Array.Find(links, link => link.IsConnected) ?? links[0], to, call, request, cancellationToken);
+    }
+
+    /// <summary>Greets whoever answers at an address, who is a member afterwards.</summary>
+    public async ValueTask GreetAsync(NodeAddress address, CancellationToken cancellationToken) =>
+        await CallAsync(LinkTo(address), null, SiteCalls.Hello, new SiteCalls.Nothing(), cancellationToken);
+
+    /// <summary>Closes the links to all other addresses.</summary>
+    public async ValueTask KeepOnlyAsync(IEnumerable<NodeAddress> wanted)
+    {
+        NodeLink[] spare;
+        lock (_gate)
+        {
+            spare = [.. _links.Values.ExceptBy(wanted, link => link.Address)];
+            Array.ForEach(spare, link => _links.Remove(link.Address));
+        }
+
+        foreach (NodeLink link in spare)
+        {
+            await link.DisposeAsync();
+        }
+    }
+
+    public ValueTask DisposeAsync() => KeepOnlyAsync([]);
+
+    private NodeLink LinkTo(NodeAddress address)
+    {
+        lock (_gate)
+        {
+            if (!_links.TryGetValue(address, out NodeLink? link))
+            {
+                _links[address] = link = connect(address);
+                link.Start();
+            }
+
+            return link;
+        }
+    }
+
+    private async ValueTask<Parcel<TAnswer>> CallAsync<TRequest, TAnswer>(
+        NodeLink link, SiteMember? to, SiteCall<TRequest, TAnswer> call, Parcel<TRequest> request, CancellationToken cancellationToken)
+    {
+        Envelope sent = new(
+            await members.GreetAsync(to?.Id ?? 0, cancellationToken),
+            JsonSerializer.SerializeToUtf8Bytes(request.Body, call.Request),
+            request.Runs);
+        Frame frame = Frame.To(ServiceNumbers.Sites, call.Operation);
+        int saved = sent.WriteTo(frame, to is not null && traffic.Compresses(to));
+        if (to is not null && request.Runs.Count > 0)
+        {
+            traffic.NoteSent(to, frame.PayloadLength, saved);
+        }
+
+        Envelope answer = await SendAsync(link, frame, cancellationToken);
+        string? refusal = await members.AdmitAsync(answer.Greeting, call.AllowsRestored, cancellationToken);
+        return (answer.Greeting.Refusal ?? refusal) is { } problem
+            ? throw new IOException(problem)
+            : new Parcel<TAnswer>(
+                JsonSerializer.Deserialize(answer.Body.Span, call.Answer) ?? throw new InvalidDataException("An answer is empty."),
+                answer.Runs);
+    }
+
+    private async ValueTask<Envelope> SendAsync(NodeLink link, Frame request, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource deadline = new(LongestCall, site.Time);
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        try
+        {
+            using CallReply reply = await link.CallAsync(request, either.Token);
+            return reply.IsOk ? Envelope.Read(reply.Payload) : throw new IOException(reply.Status switch
+            {
+                CallStatus.Lost => $"{link.Address} cannot be reached: {link.Problem ?? "the connection broke"}",
+                CallStatus.Busy => $"{link.Address} is starting, or has too much to do.",
+                CallStatus.Unknown => $"{link.Address} is not the port of a site, or runs an older release.",
+                _ => $"{link.Address} could not serve a call; its log says why.",
+            });
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new IOException($"{link.Address} did not answer a call.");
+        }
+    }
+}

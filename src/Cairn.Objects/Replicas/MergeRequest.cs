@@ -1,0 +1,19 @@
+namespace Cairn.Objects.Replicas;
+
+/// <summary>A state of another site, to be merged into this one's.</summary>
+/// <param name="State">What the other site knows.</param>
+/// <param name="Choose">Which of several writes is shown. Pure, and the same on all sites.</param>
+public sealed record MergeRequest(SlotState State, Func<IReadOnlyList<SharedWrite>, SharedWrite> Choose)
+{
+    /// <summary>Where the state came from. Null only for a state without writes.</summary>
+    public ISlotSource? Source { get; init; }
+
+    /// <summary>SiteIdentity.Drops of this site, from before the other site read the state.</summary>
+    public long Drops { get; init; }
+
+    /// <summary>Also shuts out merges that are under way on other nodes, even if there seems to be nothing to do.</summary>
+    public bool IsFenced { get; init; }
+
+    /// <summary>Writes of this site that go into the conflict log instead of standing; null: none.</summary>
+    public Predicate<SharedWrite>? IsDoubted { get; init; }
+}

@@ -1,0 +1,37 @@
+using Cairn.Testing.Simulation;
+using Cairn.Testing.Simulation.Sites;
+using Xunit;
+
+namespace Cairn.SimulationTests;
+
+/// <summary>Sites that all take writes, under cuts, kills, wrong clocks and restores.</summary>
+public sealed class SiteSeedTests
+{
+    [Fact]
+    public void Sites_end_up_equal_and_nothing_is_lost_or_comes_back()
+    {
+        var (failures, _) = SeedSweep.Run(0, 24, 1, seed => SitesRun.Run(new World(seed), SiteMutation.None));
+        Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
+    }
+
+    [Theory]
+    [InlineData(nameof(SiteMutation.GracePeriod), "came back|shows again|differ")]
+    [InlineData(nameof(SiteMutation.NoVotes), "outlives a later write|is lost|came back")]
+    [InlineData(nameof(SiteMutation.DroppedLoser), "is lost|has lost|other bytes|differ")]
+    [InlineData(nameof(SiteMutation.TrustedBackup), "came back|shows again|differ")]
+    [InlineData(nameof(SiteMutation.NoComparison), "differ|is lost")]
+    public void A_site_that_breaks_a_rule_is_caught(string mutation, string finding)
+    {
+        var (failures, _) = SeedSweep.Run(0, 100, 1, seed => SitesRun.Run(new World(seed), Enum.Parse<SiteMutation>(mutation)));
+        Assert.Matches(finding, failures.Values.FirstOrDefault()?.Reason);
+    }
+
+    [Fact]
+    public void Sites_replay_a_seed_exactly()
+    {
+        World first = new(3), second = new(3);
+        SitesRun.Run(first, SiteMutation.None);
+        SitesRun.Run(second, SiteMutation.None);
+        Assert.Equal(first.Trace.Hash, second.Trace.Hash);
+    }
+}
