@@ -9,6 +9,7 @@ using Cairn.Api.Requests;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Authentication;
 using Cairn.Api.S3.Routing;
+using Cairn.Api.Sites;
 using Cairn.Api.Sts;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Api.TableAccess;
@@ -38,6 +39,7 @@ public sealed class ApiEndpoint
     private readonly StsEndpoint _sts;
     private readonly MetricsEndpoint _metrics;
     private readonly CatalogEndpoint _catalog;
+    private readonly ClusterRoutes? _sites;
     private readonly ConsoleEndpoint _console;
 
     public ApiEndpoint(ApiParts parts)
@@ -71,6 +73,7 @@ public sealed class ApiEndpoint
         {
             Questions = questions,
             Tables = parts.Tables,
+            Site = parts.Site,
             Identities = parts.Credentials.Identities,
             PublicAddress = parts.PublicAddress,
             SignIn = new ConsoleSignIn(parts.Credentials, parts.Ldap, cookie, parts.Time) { Providers = providers.All },
@@ -79,6 +82,7 @@ public sealed class ApiEndpoint
             Metrics = new MetricSource(services.Meter, parts.Store, jobs, cluster, readiness, parts.Time)
             {
                 Audit = parts.Audit,
+                Site = parts.Site,
                 CertificateEnd = parts.CertificateEnd,
                 ClusterCertificateEnd = parts.Cluster.CertificateEnd,
             },
@@ -88,6 +92,7 @@ public sealed class ApiEndpoint
         _admin = new AdminEndpoint(services.Hosts, administration, AdminTable.Protocol);
         _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
         _catalog = new CatalogEndpoint(services.Hosts, administration);
+        _sites = parts.Site is null ? null : new ClusterRoutes(services.Hosts, administration, parts);
         Telemetry = new NodeTelemetry(parts, administration);
         _sts = new StsEndpoint(services.Hosts, parts.Credentials.Identities is { } identities
             ? new StsServices(identities, providers, parts.Ldap)
@@ -119,7 +124,7 @@ public sealed class ApiEndpoint
             return _health.HandleAsync(context);
         }
 
-        return _requests.HandleAsync(
+        return _sites?.Matches(context) == true ? HandleSitesAsync(_sites, context) : _requests.HandleAsync(
             context,
             _admin.Matches(context) ? _admin
             : _minio.Matches(context) ? _minio
@@ -138,6 +143,9 @@ public sealed class ApiEndpoint
         ArgumentNullException.ThrowIfNull(context);
         return _console.HandleAsync(context);
     }
+
+    private async Task HandleSitesAsync(ClusterRoutes sites, HttpContext context) =>
+        await _requests.HandleAsync(context, await sites.ChooseAsync(context) ?? _s3);
 
     // An empty body with "Expect: 100-continue" gets no 100 here, which RFC 9110 (10.1.1) leaves to the server. botocore 1.29
     // keeps what it got in its place for the next such request of the connection, and hangs there until it gives up.

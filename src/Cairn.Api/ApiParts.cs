@@ -5,6 +5,7 @@ using Cairn.Api.Health;
 using Cairn.Api.S3;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Api.TableAccess;
+using Cairn.Federation;
 using Cairn.Objects;
 using Cairn.Security.Identities;
 using Cairn.Security.Ldap;
@@ -55,6 +56,12 @@ public sealed record ApiParts
 
     /// <summary>Null: this node serves no tables.</summary>
     public TableRoutes? Tables { get; init; }
+
+    /// <summary>Null: the store is no site.</summary>
+    public Site? Site { get; init; }
+
+    /// <summary>As SiteModel.IsStatusOpen.</summary>
+    public bool IsSiteStatusOpen { get; init; }
 
     public required TimeProvider Time { get; init; }
 

@@ -203,7 +203,7 @@ internal sealed class RunningSite : IAsyncDisposable
         // Joined is who has all that one other site held. A site without seeds, or that has left, needs nothing of anybody.
         bool hasSeeds = Context.Options.Seeds.Except(Context.Options.Addresses).Any() && roster.Known.Count == 1;
         Members.IsJoining = others.Count == 0 ? hasSeeds : !_watches.Values.Any(watch => watch.WasCompared);
-        await Links.KeepOnlyAsync([.. others.SelectMany(other => other.Addresses), .. Context.Options.Seeds]);
+        await Links.KeepOnlyAsync([.. others.SelectMany(Members.AddressesOf), .. Context.Options.Seeds]);
         await Backlog.RefreshAsync(roster, stopping);
         return Members.IsJoining;
 

@@ -143,9 +143,16 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
     {
         try
         {
-            return _running is { } running ? await running.Writes.AdmitAsync(name, cancellationToken)
-                : Options.Mode == ReplicationMode.Async && RequestMode.Least == ReplicationMode.Async ? default
-                : new ObjectResult<WriteConfirmation?>(ObjectError.SiteQuorumLost, null);
+            if (_running is { } running)
+            {
+                return await running.Writes.AdmitAsync(name, cancellationToken);
+            }
+
+            SiteContext unstarted = new(_parts, new SiteIdentity(0, Options.LocalBuckets));
+            ReplicationRules rules = await new RuleBook(unstarted, new Membership(unstarted)).FindAsync(name.Bucket, cancellationToken);
+            return QuorumWrites.ModeOf(rules, Options) == ReplicationMode.Async || !unstarted.Shares(name.Bucket)
+                ? ObjectError.None
+                : ObjectError.SiteQuorumLost;
         }
         catch (IOException)
         {
@@ -163,7 +170,7 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
     private async ValueTask OpenAsync(CancellationToken stopping)
     {
         SiteIdentity identity = await _parts.Store.Replicas.EnsureSiteAsync(Options.LocalBuckets, stopping);
-        SiteContext context = new(_parts, identity.Id);
+        SiteContext context = new(_parts, identity);
         Membership members = new(context);
         await members.StartAsync(stopping);
         RunningSite running = new(_parts, context, members, _work);

@@ -9,9 +9,9 @@ namespace Cairn.Federation;
 
 /// <summary>What all parts of a running site need.</summary>
 /// <remarks>Failure: its methods throw IOException where too few drives answer.</remarks>
-internal sealed class SiteContext(SiteParts parts, ulong id)
+internal sealed class SiteContext(SiteParts parts, SiteIdentity identity)
 {
-    public ulong Id => id;
+    public ulong Id => identity.Id;
 
     public SiteOptions Options => parts.Options;
 
@@ -25,6 +25,8 @@ internal sealed class SiteContext(SiteParts parts, ulong id)
 
     /// <summary>It is this node's turn to do what one node does for the site. Two may say so for a while.</summary>
     public bool IsWorker => parts.Store.Changes.IsWorker;
+
+    public bool Shares(string bucket) => identity.Shares(bucket);
 
     /// <summary>A number that nobody has drawn before.</summary>
     public ulong Draw() => parts.Environment.Entropy.NextUInt64();

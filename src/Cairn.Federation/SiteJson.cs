@@ -26,6 +26,7 @@ namespace Cairn.Federation;
 [JsonSerializable(typeof(SiteCalls.WalkPlace))]
 [JsonSerializable(typeof(SiteCalls.LookupRequest))]
 [JsonSerializable(typeof(SiteCalls.Fence))]
+[JsonSerializable(typeof(SiteCalls.PushRequest))]
 [JsonSerializable(typeof(SiteCalls.BytesRequest))]
 [JsonSerializable(typeof(SiteCalls.ItemList))]
 [JsonSerializable(typeof(SiteCalls.Burial))]

@@ -4,6 +4,7 @@ using Cairn.Api.Metrics;
 using Cairn.Api.TableAccess;
 using Cairn.Api.WebConsole;
 using Cairn.Cluster.Questions;
+using Cairn.Federation;
 using Cairn.Objects;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Rebalance;
@@ -50,6 +51,9 @@ internal sealed record AdminServices(
 
     /// <summary>Null: this node serves no tables.</summary>
     public TableRoutes? Tables { get; init; }
+
+    /// <summary>Null: the store is no site.</summary>
+    public Site? Site { get; init; }
 
     /// <summary>Of the store's own account; null where there is only root.</summary>
     public IdentityStore? Identities { private get; init; }

@@ -2,6 +2,7 @@ using Cairn.Api.Admin.Identities;
 using Cairn.Api.Admin.OpenApi;
 using Cairn.Api.Admin.Operations;
 using Cairn.Api.S3.Errors;
+using Cairn.Api.Sites;
 using Cairn.Client.Admin;
 using Microsoft.AspNetCore.Http;
 
@@ -94,7 +95,8 @@ internal static class AdminTable
         new("RevokeSessions", "POST", AdminPaths.KeysRevokeSessions, "admin:RemoveServiceAccount", KeyOperations.RevokeSessionsAsync),
     ];
 
-    public static readonly AdminOperation[] Rows = [.. OfStore, .. OfAccounts.Select(row => row with { IsOfAccount = true })];
+    public static readonly AdminOperation[] Rows =
+        [.. OfStore, .. SiteTable.Rows, .. OfAccounts.Select(row => row with { IsOfAccount = true })];
 
     public static S3Error Unknown { get; } = new("NoSuchOperation", StatusCodes.Status404NotFound, "The admin API has no such operation.");
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cairn.Api.Sites;
 using Cairn.Client.Admin;
 using Cairn.Objects.Usage;
 
@@ -29,6 +30,10 @@ internal static class CairnExposition
         writer.Write(CairnMetrics.MachineIdle, reading.Machine?.IdleSeconds);
         writer.Write(CairnMetrics.MachineMemory, reading.Machine?.MemoryBytes);
         writer.Write(CairnMetrics.MachineAvailable, reading.Machine?.AvailableBytes);
+        if (reading.Site is { } site)
+        {
+            SiteExposition.Write(writer, site);
+        }
     }
 
     private static void WriteRequests(MetricWriter writer, RequestMeter requests)

@@ -167,6 +167,57 @@ internal static class CairnMetrics
     public static readonly MetricFamily Collections = Counter(
         "cairn_garbage_collections_total", "Collections of the runtime, by generation.");
 
+    public static readonly MetricFamily SiteQuorum = Gauge(
+        "cairn_federation_has_quorum", "1 while enough sites are connected for writes in the default mode.");
+
+    public static readonly MetricFamily SiteProblems = Gauge(
+        "cairn_federation_problems", "Things that stand in the way of replication; the status names them.");
+
+    public static readonly MetricFamily SiteUp = Gauge(
+        "cairn_federation_site_up", "0 when another site has been silent for 15 seconds.");
+
+    public static readonly MetricFamily SitePending = Gauge(
+        "cairn_federation_pending_events", "Changes of this site that another one has not taken in.");
+
+    public static readonly MetricFamily SiteBehind = Gauge(
+        "cairn_federation_behind_seconds", "Age of the oldest change that another site has not taken in.");
+
+    public static readonly MetricFamily SiteLag = Gauge(
+        "cairn_federation_lag_p95_seconds", "Time within which 95 % of the changes of the last five minutes were durable at another site.");
+
+    public static readonly MetricFamily SiteClock = Gauge(
+        "cairn_federation_clock_skew_seconds", "How far the clock of another site is ahead.");
+
+    public static readonly MetricFamily SiteEventsSent = Counter(
+        "cairn_federation_sent_events_total", "Changes that another site has taken in through this node.");
+
+    public static readonly MetricFamily SiteEventsReceived = Counter(
+        "cairn_federation_received_events_total", "Changes of another site that this node has made here.");
+
+    public static readonly MetricFamily SiteBytes = Counter(
+        "cairn_federation_sent_bytes_total", "Bytes that this node has sent to another site.");
+
+    public static readonly MetricFamily SiteBytesSaved = Counter(
+        "cairn_federation_saved_bytes_total", "Bytes that compression has saved on the way to another site.");
+
+    public static readonly MetricFamily GatewayNodes = Gauge(
+        "rs3gw_cluster_nodes_total", "Sites, by state.");
+
+    public static readonly MetricFamily GatewayEvents = Counter(
+        "rs3gw_replication_events_total", "Changes that other sites have taken in through this node.");
+
+    public static readonly MetricFamily GatewayLag = Gauge(
+        "rs3gw_replication_lag_seconds", "Average lag of five minutes, or the age of the oldest change that waits, if that is more.");
+
+    public static readonly MetricFamily GatewayBandwidth = Gauge(
+        "rs3gw_replication_bandwidth_bytes_per_sec", "Bytes that this node sent to other sites in the last second.");
+
+    public static readonly MetricFamily GatewayConflicts = Counter(
+        "rs3gw_conflicts_total", "Conflicts that this node has found, by strategy.");
+
+    public static readonly MetricFamily GatewayResolved = Counter(
+        "rs3gw_conflicts_resolved_total", "Conflicts that this node has resolved.");
+
     /// <summary>In the order of the reference page.</summary>
     public static IReadOnlyList<MetricFamily> All => Known;
 

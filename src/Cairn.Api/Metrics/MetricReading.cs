@@ -1,4 +1,5 @@
 using Cairn.Client.Admin;
+using Cairn.Federation.Reporting;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Quorum;
@@ -41,6 +42,9 @@ internal sealed record MetricReading(
 
     /// <summary>Audit records that wait for their receiver, in bytes; null: there is no queue.</summary>
     public long? QueuedAuditBytes { get; init; }
+
+    /// <summary>Null: the store is no site.</summary>
+    public SiteStatus? Site { get; init; }
 
     /// <summary>What the layout calls the node that tells.</summary>
     public string Node => Cluster.AnsweredBy;

@@ -2,6 +2,7 @@ using Cairn.Api.Admin;
 using Cairn.Api.Audit;
 using Cairn.Api.Health;
 using Cairn.Client.Admin;
+using Cairn.Federation;
 using Cairn.Objects;
 using Cairn.Objects.Jobs;
 
@@ -39,6 +40,9 @@ internal sealed class MetricSource(
     /// <summary>Null: requests are not recorded.</summary>
     public AuditLog? Audit { get; init; }
 
+    /// <summary>Null: the store is no site.</summary>
+    public Site? Site { get; init; }
+
     public Task<MetricReading> ReadAsync(CancellationToken cancellationToken)
     {
         lock (_gate)
@@ -67,6 +71,7 @@ internal sealed class MetricSource(
             Buckets = _buckets.Get(),
             CertificateEnd = CertificateEnd?.Invoke(),
             ClusterCertificateEnd = ClusterCertificateEnd?.Invoke(),
+            Site = Site?.GetStatus(),
             QueuedAuditBytes = Audit?.QueuedBytes,
         };
     }

@@ -21,6 +21,9 @@ internal sealed class MetricsEndpoint(HostStyle hosts, AdminServices services, C
 {
     private const string Bearer = "Bearer ";
 
+    /// <summary>The operation of a path.</summary>
+    public Func<ReadOnlySpan<char>, AdminOperation?> Find { get; init; } = MetricsTable.Find;
+
     /// <summary>Only here do bearer tokens count.</summary>
     public bool IsSignedInBody => true;
 
@@ -38,7 +41,7 @@ internal sealed class MetricsEndpoint(HostStyle hosts, AdminServices services, C
 
     public S3Error? Authorize(S3Call call)
     {
-        AdminOperation? operation = MetricsTable.Find(call.Target.Path);
+        AdminOperation? operation = Find(call.Target.Path);
         call.AdminOperation = operation;
         S3Error? denied = isOpen ? null : Authenticate(call) ?? Check(call, operation);
         return denied is not null ? denied

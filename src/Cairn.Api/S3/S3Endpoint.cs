@@ -5,6 +5,7 @@ using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Objects;
 using Cairn.Api.S3.Replication;
 using Cairn.Api.S3.Routing;
+using Cairn.Api.Sites;
 
 namespace Cairn.Api.S3;
 
@@ -46,10 +47,14 @@ internal sealed class S3Endpoint(HostStyle hosts) : IRequestEndpoint
             : null;
 
     // Only a preflight comes this far without an operation.
-    public Task<S3Error?> RunAsync(S3Call call) =>
-        !CorsAnswer.IsPreflight(call) && VersionName.IsOrigin(call.Query.Find("versionId"), out _) && !ReplicationHeaders.MakeVersion(call)
-        ? RunWithVersionAsync(call)
-        : (call.Operation?.Handler ?? CorsAnswer.HandlePreflightAsync)(call);
+    public Task<S3Error?> RunAsync(S3Call call)
+    {
+        ModeHeader.Apply(call);
+        return !CorsAnswer.IsPreflight(call) && VersionName.IsOrigin(call.Query.Find("versionId"), out _)
+            && !ReplicationHeaders.MakeVersion(call)
+            ? RunWithVersionAsync(call)
+            : (call.Operation?.Handler ?? CorsAnswer.HandlePreflightAsync)(call);
+    }
 
     private static async Task<S3Error?> RunWithVersionAsync(S3Call call)
     {

@@ -13,6 +13,7 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
     /// <summary>Characters of content in one answer, beside the first item.</summary>
     private const int MostContent = 1 << 20;
 
+    private const int PageSize = 5000;
     private const int KeysAtOnce = 256;
 
     /// <summary>Items that have to wait are not asked for more often.</summary>
@@ -51,18 +52,30 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
     {
         IReadOnlyList<ItemChange> all = await ledger.ListAsync(cancellationToken);
         HashSet<string> wanted = [.. request.Body.Items.Select(item => item.Name)];
+        if (wanted.Count == 0)
+        {
+            ItemChange[] page = [.. all.Where(item => string.CompareOrdinal(item.Name, request.Body.After) > 0).Take(PageSize)];
+            return new SiteCalls.ItemList([.. page.Select(item => item with { Content = null })], page.Length == PageSize ? page[^1].Name : null);
+        }
+
         long size = 0;
-        return new SiteCalls.ItemList(wanted.Count == 0
-            ? [.. all.Select(item => item with { Content = null })]
-            : [.. all.Where(item => wanted.Contains(item.Name)).TakeWhile((item, index) => (size += item.Content?.Length ?? 0) <= MostContent || index == 0)]);
+        return new SiteCalls.ItemList(
+            [.. all.Where(item => wanted.Contains(item.Name)).TakeWhile((item, index) => (size += item.Content?.Length ?? 0) <= MostContent || index == 0)],
+            null);
     }
 
     private async ValueTask<IReadOnlyList<string>> ExchangeAsync(SiteMember from, CancellationToken cancellationToken)
     {
         Dictionary<string, ItemStamp> own = (await ledger.ListAsync(cancellationToken)).ToDictionary(item => item.Name, item => item.Stamp);
-        List<ItemChange> wanted = [.. (await AskAsync([])).Where(item => item.Stamp.IsAfter(own.GetValueOrDefault(item.Name)))];
+        List<ItemChange> wanted = [];
+        for (string? after = ""; after is not null;)
+        {
+            (IReadOnlyList<ItemChange> page, after) = await AskAsync(new([], after));
+            wanted.AddRange(page.Where(item => item.Stamp.IsAfter(own.GetValueOrDefault(item.Name))));
+        }
+
         List<ItemChange> changes = [];
-        while (wanted.Count > 0 && await AskAsync(wanted) is { Count: > 0 } some)
+        while (wanted.Count > 0 && (await AskAsync(new([.. wanted.Take(PageSize)], null))).Items is { Count: > 0 } some)
         {
             changes.AddRange(some);
             wanted = [.. wanted.ExceptBy(some.Select(item => item.Name), item => item.Name)];
@@ -83,8 +96,8 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
 
         return changes.Count == 0 ? [] : await ledger.ApplyAsync(changes, cancellationToken);
 
-        async ValueTask<IReadOnlyList<ItemChange>> AskAsync(IReadOnlyList<ItemChange> items) =>
-            (await links.CallAsync(from, SiteCalls.Items, new SiteCalls.ItemList(items), cancellationToken)).Body.Items;
+        async ValueTask<SiteCalls.ItemList> AskAsync(SiteCalls.ItemList request) =>
+            (await links.CallAsync(from, SiteCalls.Items, request, cancellationToken)).Body;
     }
 
     /// <summary>Takes in the removals of a bucket that was deleted elsewhere, until something is found that stays.</summary>

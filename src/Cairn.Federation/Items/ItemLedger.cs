@@ -19,6 +19,10 @@ namespace Cairn.Federation.Items;
 internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> sources)
 {
     private const string Folder = ReplicaCatalog.SharedDocumentPrefix + "items/";
+
+    /// <summary>Exists once all items that the store had before it became a site have their entries.</summary>
+    private const string Begun = "sites/ledger";
+
     private const int PageSize = 1000;
 
     /// <summary>News of a change on another node can get lost.</summary>
@@ -30,6 +34,9 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
 
     /// <summary>Changes when an item does, as far as this node has looked.</summary>
     public string Digest { get; private set; } = "";
+
+    /// <summary>Why an item could not be put, the last time that happened.</summary>
+    public string? LastFailure { get; private set; }
 
     /// <summary>Looks for changes, where there may be some.</summary>
     public async ValueTask RefreshAsync(CancellationToken cancellationToken)
@@ -97,8 +104,9 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
         }
 
         // What a store had before it became a site gives way to what the federation has.
-        long now = _rows.Count == 0 ? 1 : site.Time.GetUtcNow().UtcTicks;
-        foreach (string name in items.Keys.Union(_rows.Keys.Where(name => SourceOf(name) is not null)).Order(StringComparer.Ordinal).ToList())
+        bool isFirst = (await site.Store.Documents.FindAsync(Begun, cancellationToken)).OrNone().Demand() is null;
+        long now = isFirst ? 1 : site.Time.GetUtcNow().UtcTicks;
+        foreach (string name in items.Keys.Union(_rows.Keys).Order(StringComparer.Ordinal).ToList())
         {
             (Row? row, SharedItem? item) = (_rows.GetValueOrDefault(name), items.GetValueOrDefault(name));
             LedgerEntry? entry = row?.Entry;
@@ -110,6 +118,11 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
 
             long ticks = entry?.Pending is { } pending ? pending.Ticks + 1 : Math.Max(now, (entry?.Stamp.Ticks ?? 0) + 1);
             await WriteAsync(name, new LedgerEntry(new ItemStamp(ticks, site.Id), item?.Fingerprint, null), item?.Content, cancellationToken);
+        }
+
+        if (isFirst)
+        {
+            (await site.Store.Documents.UpdateAsync(Begun, present => present is null ? [.. "{}"u8] : null, cancellationToken)).OrNone().Demand();
         }
 
         using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -138,7 +151,12 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
         return rows;
     }
 
-    private ISharedItems? SourceOf(string name) => sources.FirstOrDefault(source => name.StartsWith(source.Prefix, StringComparison.Ordinal));
+    // Null: the item is none of this site's business, and is neither taken in nor passed on.
+    private ISharedItems? SourceOf(string name) =>
+        name.StartsWith(ReplicaCatalog.BucketItemPrefix, StringComparison.Ordinal)
+        && !site.Shares(name[ReplicaCatalog.BucketItemPrefix.Length..].Split('@')[0])
+            ? null
+            : sources.FirstOrDefault(source => name.StartsWith(source.Prefix, StringComparison.Ordinal));
 
     private async ValueTask<bool> TryApplyAsync(ItemChange change, CancellationToken cancellationToken)
     {
@@ -158,7 +176,16 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
         if (row?.Content != change.Content)
         {
             await WriteAsync(change.Name, before with { Pending = change.Stamp }, row?.Content, cancellationToken); // (1)
-            (outcome, fingerprint) = await source.PutAsync(change.Name, change.Content, before.Fingerprint, cancellationToken); // (2)
+            try
+            {
+                (outcome, fingerprint) = await source.PutAsync(change.Name, change.Content, before.Fingerprint, cancellationToken); // (2)
+            }
+            catch (Exception failure) when (SiteWork.IsExpected(failure))
+            {
+                // It stays pending, and holds up no other item and no object.
+                LastFailure = $"{change.Name}: {failure.Message}";
+                return false;
+            }
         }
 
         await (outcome == ItemOutcome.Done // (3)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Cairn.Cluster.Transport;
 using Cairn.Objects.Replicas;
 
 namespace Cairn.Federation.Members;
@@ -70,6 +71,10 @@ internal sealed class Membership(SiteContext site) : ISharedItems
             ? (last.Greeting, site.Time.GetElapsedTime(last.Heard), last.Lead)
             : null;
 
+    /// <summary>Where a site may be reached. One that has moved says so before its new entry can be fetched from it.</summary>
+    public IEnumerable<NodeAddress> AddressesOf(SiteMember other) =>
+        (FindHeard(other.Id)?.Greeting.From.Addresses ?? []).Union(other.Addresses);
+
     public async ValueTask<Greeting> GreetAsync(ulong to, CancellationToken cancellationToken) =>
         new(Own, await FindStandingAsync(cancellationToken), Items(), site.Time.GetUtcNow(), site.Options.Version)
         {
@@ -82,9 +87,10 @@ internal sealed class Membership(SiteContext site) : ISharedItems
     /// <summary>Takes in the greeting of another site.</summary>
     /// <param name="greeting">Of a request or an answer.</param>
     /// <param name="allowsRestored">The call is one that a restored site needs in order to catch up.</param>
+    /// <param name="asked">For an answer, which may have been long on its way: this site's standing when it asked.</param>
     /// <param name="cancellationToken">The site may have become a member.</param>
     /// <returns>Null: the message counts. Otherwise why not, in a sentence.</returns>
-    public async ValueTask<string?> AdmitAsync(Greeting greeting, bool allowsRestored, CancellationToken cancellationToken)
+    public async ValueTask<string?> AdmitAsync(Greeting greeting, bool allowsRestored, Standing? asked, CancellationToken cancellationToken)
     {
         SiteMember from = greeting.From;
         if (from.Id == site.Id || (greeting.To != 0 && greeting.To != site.Id))
@@ -116,7 +122,9 @@ internal sealed class Membership(SiteContext site) : ISharedItems
         _heard[from.Id] = (greeting, site.Time.GetTimestamp(), greeting.Now - site.Time.GetUtcNow());
         Standing own = await FindStandingAsync(cancellationToken);
         own = own.Learn(greeting.Standing) is null ? own : await ChangeStandingAsync(known => known.Learn(greeting.Standing), cancellationToken);
-        string? restored = own.IsBehind(site.Id, own.Burials) ? Own.Name : own.IsBehind(from.Id, greeting.Standing.Burials) ? from.Name : null;
+        string? restored = own.IsBehind(site.Id, own.Burials) ? Own.Name
+            : (asked ?? own).IsBehind(from.Id, greeting.Standing.Burials) ? from.Name
+            : null;
         return restored is null || allowsRestored ? null : $"Site {restored} was restored from a backup, and is catching up.";
     }
 

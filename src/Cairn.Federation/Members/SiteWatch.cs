@@ -83,7 +83,8 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
             ClockLead = heard?.Lead,
             Breaker = !running.Links.IsConnected(other) ? BreakerState.Open : failure is null ? BreakerState.Closed : BreakerState.HalfOpen,
             Problem = failure ?? running.Work.FindProblem(SlotIntake.WorkOf(other)) ?? (items.Count == 0 ? null
-                : $"{items[0]} waits: it is dated ahead, or its name is taken here by a bucket of another account, or by one that is not shared."),
+                : running.Ledger.LastFailure is { } last && items.Any(item => last.StartsWith(item + ": ", StringComparison.Ordinal)) ? last
+                : $"{items[0]} waits: it is dated ahead, lacks its user, or its name is taken here by a bucket of another account."),
             Pending = waiting?.Changes,
             Behind = now - waiting?.Oldest is { Ticks: > 0 } age ? age : TimeSpan.Zero,
             Lag = ReplicationLag.Of(meter.GetLags()),

@@ -27,10 +27,16 @@ internal sealed class QuorumWrites(
     /// <summary>For (3), and for merging in (1), beside the time that the bytes take at the least rate that a limit may have.</summary>
     private static readonly TimeSpan MergePatience = TimeSpan.FromSeconds(15);
 
+    /// <summary>Sites that were not needed get so much longer. What takes more is left to the log.</summary>
+    private static readonly TimeSpan StragglerPatience = TimeSpan.FromSeconds(2);
+
+    public static ReplicationMode ModeOf(ReplicationRules rules, SiteOptions options) =>
+        (ReplicationMode)Math.Max((int)(rules.Mode ?? options.Mode), (int)RequestMode.Least);
+
     public async ValueTask<ObjectResult<WriteConfirmation?>> AdmitAsync(SlotName name, CancellationToken cancellationToken)
     {
         ReplicationRules ofBucket = await rules.FindAsync(name.Bucket, cancellationToken);
-        ReplicationMode mode = (ReplicationMode)Math.Max((int)(ofBucket.Mode ?? site.Options.Mode), (int)RequestMode.Least);
+        ReplicationMode mode = ModeOf(ofBucket, site.Options);
         if (mode == ReplicationMode.Async)
         {
             return default;
@@ -49,13 +55,14 @@ internal sealed class QuorumWrites(
             : ObjectError.SiteQuorumLost;
     }
 
-    public async ValueTask<Parcel<SiteCalls.Verdict>> TakeAsync(SiteMember from, Parcel<SiteCalls.Fence> request, CancellationToken token)
+    public async ValueTask<Parcel<SiteCalls.Verdict>> TakeAsync(SiteMember from, Parcel<SiteCalls.PushRequest> request, CancellationToken token)
     {
         IReadOnlyList<string> waiting = await shared.Items.FetchAsync(from, token);
-        bool isDurable = request.Runs.Count > 0 || !waiting.Any(name => name.StartsWith(ReplicaCatalog.BucketItemPrefix, StringComparison.Ordinal));
+        string bucket = $"{ReplicaCatalog.BucketItemPrefix}{request.Body.Bucket}@";
+        bool isDurable = request.Runs.Count > 0 || !waiting.Any(name => name.StartsWith(bucket, StringComparison.Ordinal));
         foreach (SlotState state in request.ReadStates())
         {
-            isDurable &= await intake.MergeNowAsync(from, state, request.Body.Drops, token) <= MergeOutcome.Conflict;
+            isDurable &= await intake.MergeForClientAsync(from, state, request.Body.Drops, token) <= MergeOutcome.Conflict;
         }
 
         return new SiteCalls.Verdict(isDurable);
@@ -79,7 +86,7 @@ internal sealed class QuorumWrites(
                 bool isKnown = true;
                 foreach (SlotState state in states)
                 {
-                    isKnown &= await intake.MergeNowAsync(other, state, ownDrops, token) <= MergeOutcome.Conflict;
+                    isKnown &= await intake.MergeForClientAsync(other, state, ownDrops, token) <= MergeOutcome.Conflict;
                 }
 
                 return isKnown;
@@ -99,7 +106,8 @@ internal sealed class QuorumWrites(
             return await GatherAsync(voters, async (other, stopping) =>
             {
                 SlotState offered = await rules.OfferAsync(state, other, stopping);
-                Parcel<SiteCalls.Fence> request = new(new(drops.GetValueOrDefault(other.Id, -1)), offered.IsUnknown ? [] : [SlotCodec.Encode(offered)]);
+                Parcel<SiteCalls.PushRequest> request = new(
+                    new(name.Bucket, drops.GetValueOrDefault(other.Id, -1)), offered.IsUnknown ? [] : [SlotCodec.Encode(offered)]);
                 return (offered.IsUnknown && name.Key.Length > 0)
                     || (await WithinAsync(PatienceFor([state]), token => links.CallAsync(other, SiteCalls.Push, request, token), stopping)).Body.IsDurable;
             });
@@ -117,7 +125,7 @@ internal sealed class QuorumWrites(
         return await call(either.Token);
     }
 
-    /// <summary>Asks all at once, and ends as soon as enough have said yes, or too many have not. The others go on.</summary>
+    /// <summary>Asks all at once, and ends as soon as enough have said yes, or too many have not.</summary>
     private async ValueTask<bool> GatherAsync(Electorate voters, Func<SiteMember, CancellationToken, Task<bool>> ask)
     {
         SiteMember[] connected = [.. voters.Others.Where(links.IsConnected)];
@@ -129,30 +137,40 @@ internal sealed class QuorumWrites(
         TaskCompletionSource<bool> outcome = new(TaskCreationOptions.RunContinuationsAsynchronously);
         using CancellationTokenRegistration stop = work.Stopping.Register(() => outcome.TrySetResult(false));
         (int yes, int no) = (0, 0);
-        foreach (SiteMember other in connected)
+        work.Start(async stopping =>
         {
-            work.Start(async stopping =>
+            using CancellationTokenSource late = new(Timeout.InfiniteTimeSpan, site.Time);
+            using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, stopping);
+            await Task.WhenAll(connected.Select(async other =>
             {
-                bool agrees = false;
-                try
+                bool agrees = await TryAskAsync(other, either.Token);
+                if (agrees ? Interlocked.Increment(ref yes) == voters.Needed : Interlocked.Increment(ref no) > connected.Length - voters.Needed)
                 {
-                    agrees = await ask(other, stopping);
+                    outcome.TrySetResult(agrees);
+                    late.CancelAfter(StragglerPatience);
                 }
-                catch (Exception failure) when (failure is OperationCanceledException || SiteWork.IsExpected(failure))
-                {
-                    // The loops that talk to this site meet the same problem, and report it.
-                    agrees = false;
-                }
-                finally
-                {
-                    if (agrees ? Interlocked.Increment(ref yes) == voters.Needed : Interlocked.Increment(ref no) > connected.Length - voters.Needed)
-                    {
-                        outcome.TrySetResult(agrees);
-                    }
-                }
-            });
-        }
-
+            }));
+        });
         return await outcome.Task;
+
+        async Task<bool> TryAskAsync(SiteMember other, CancellationToken cancellationToken)
+        {
+            try
+            {
+                return await ask(other, cancellationToken);
+            }
+            catch (Exception failure) when (failure is OperationCanceledException || SiteWork.IsExpected(failure))
+            {
+                // The loops that talk to this site meet the same problem, and report it.
+                return false;
+            }
+#pragma warning disable CA1031 // A defect must not leave the client waiting.
+            catch (Exception failure)
+#pragma warning restore CA1031
+            {
+                Log.WorkBroke(site.Logger, failure, $"A write that waits for site {other.Name}");
+                return false;
+            }
+        }
     }
 }

@@ -17,16 +17,18 @@ namespace Cairn.Federation.Streams;
 internal sealed class SiteStream(SiteContext site, SiteLinks links, ItemExchange items, SlotIntake intake, Comparisons comparisons)
     : IAsyncDisposable
 {
-    /// <summary>Batches that may wait behind a large or blocked object: about 64 MiB at most.</summary>
+    /// <summary>Batches with large or blocked objects that may be open at once: about 64 MiB at most.</summary>
     private const int MostOpen = 64;
 
     /// <summary>How long a batch is waited for before the next is pulled beside it.</summary>
     private static readonly TimeSpan BatchPatience = TimeSpan.FromMilliseconds(500);
 
-    private readonly Queue<(Task Merged, long Position)> _open = [];
+    private readonly List<(Task Merged, long Position)> _open = [];
     private CancellationTokenSource _abandoned = new();
     private SiteCalls.Place? _next;
     private int _skip;
+    private Task _previous = Task.CompletedTask;
+    private Task _latest = Task.CompletedTask;
     private volatile StreamCheckpoint? _applied;
     private StreamCheckpoint? _confirmed;
 
@@ -42,14 +44,23 @@ internal sealed class SiteStream(SiteContext site, SiteLinks links, ItemExchange
         }
 
         // One batch is merged while the next is fetched. At the end of the log none is, so that the other site learns of it at once.
-        Task awaited = _open.Count == 0 ? Task.CompletedTask
-            : _open.Count >= MostOpen ? _open.Peek().Merged
-            : _open.ElementAt(Math.Max(0, _open.Count - (_skip > 0 ? 2 : 1))).Merged;
-        await awaited.EndsWithinAsync(_skip > 0 && _open.Count == 1 ? TimeSpan.Zero : BatchPatience, site.Time);
-        while (_open.TryPeek(out (Task Merged, long Position) first) && first.Merged.IsCompleted)
+        await (_open.Count >= MostOpen ? _open[0].Merged : _skip > 0 ? _previous : _latest).EndsWithinAsync(BatchPatience, site.Time);
+        for (int index = 0; index < _open.Count; index++)
         {
-            await _open.Dequeue().Merged;
-            _applied = _applied! with { Position = first.Position };
+            if (_open[index] is ({ IsCompleted: true } merged, long position))
+            {
+                // It counts as soon as all before it do, and takes no room meanwhile.
+                await merged;
+                _open.RemoveAt(index--);
+                if (index < 0)
+                {
+                    _applied = _applied! with { Position = position };
+                }
+                else
+                {
+                    _open[index] = (_open[index].Merged, position);
+                }
+            }
         }
 
         if (_open.Count < MostOpen)
@@ -77,11 +88,11 @@ internal sealed class SiteStream(SiteContext site, SiteLinks links, ItemExchange
     {
         (_next, _applied) = (null, null);
         _abandoned.Cancel();
-        while (_open.TryDequeue(out (Task Merged, long) batch))
+        foreach ((Task merged, _) in _open)
         {
             try
             {
-                await batch.Merged;
+                await merged;
             }
             catch (Exception failure) when (failure is OperationCanceledException || SiteWork.IsExpected(failure))
             {
@@ -90,6 +101,8 @@ internal sealed class SiteStream(SiteContext site, SiteLinks links, ItemExchange
             }
         }
 
+        _open.Clear();
+        _previous = _latest = Task.CompletedTask;
         _abandoned.Dispose();
         _abandoned = new CancellationTokenSource();
     }
@@ -115,10 +128,8 @@ internal sealed class SiteStream(SiteContext site, SiteLinks links, ItemExchange
 
         IReadOnlyList<SlotState> states = batch.ReadStates();
         await items.FetchAsync(from, cancellationToken); // (3)
-        if (states.Count > 0 || position > asked.Position)
-        {
-            _open.Enqueue((intake.MergeAllAsync(from, states, drops, _abandoned.Token), position)); // (4)
-        }
+        (_previous, _latest) = (_latest, intake.MergeAllAsync(from, states, drops, _abandoned.Token)); // (4)
+        _open.Add((_latest, position));
 
         (_next, _skip) = (asked with { Position = position }, batch.Body.Skip);
     }

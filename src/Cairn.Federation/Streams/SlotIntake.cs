@@ -14,12 +14,12 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
     private const int SmallAtOnce = 64;
 
     /// <summary>Each holds some MiB of memory.</summary>
-    private const int LargeAtOnce = 4;
+    private const int LargeAtOnce = 8;
 
     /// <summary>A transfer goes on where it was if its link is back within this time.</summary>
     private static readonly TimeSpan ResumePatience = TimeSpan.FromMinutes(1);
 
-    private readonly ConcurrentDictionary<(ulong Site, bool IsLarge), Turns> _turns = new();
+    private readonly ConcurrentDictionary<(ulong Site, bool IsLarge, bool IsForClient), Turns> _turns = new();
     private readonly ConcurrentDictionary<ConflictStrategy, long> _conflicts = new();
     private readonly ConcurrentDictionary<string, bool> _otherOwners = new(StringComparer.Ordinal);
 
@@ -32,15 +32,18 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
     public static string WorkOf(SiteMember from) => $"Taking in objects of site {from.Name}";
 
     /// <summary>One attempt, in its turn.</summary>
-    public ValueTask<MergeOutcome> MergeAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken)
-    {
-        bool isLarge = state.Writes.Any(write => write.Size > PieceRange.MostBytes);
-        return _turns.GetOrAdd((from.Id, isLarge), _ => new Turns(isLarge ? LargeAtOnce : SmallAtOnce))
-            .RunAsync(() => MergeNowAsync(from, state, drops, cancellationToken), cancellationToken);
-    }
+    public ValueTask<MergeOutcome> MergeAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken) =>
+        TurnsOf(from, state, isForClient: false).RunAsync(() => MergeNowAsync(from, state, drops, cancellationToken), cancellationToken);
 
-    /// <summary>One attempt at once, for a client who waits for it.</summary>
-    public async ValueTask<MergeOutcome> MergeNowAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken)
+    /// <summary>The same for a client who waits, and so does not queue behind a backlog.</summary>
+    public ValueTask<MergeOutcome> MergeForClientAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken) =>
+        TurnsOf(from, state, isForClient: true).RunAsync(() => MergeNowAsync(from, state, drops, cancellationToken), cancellationToken);
+
+    private Turns TurnsOf(SiteMember from, SlotState state, bool isForClient) => _turns.GetOrAdd(
+        (from.Id, state.Writes.Any(write => write.Size > PieceRange.MostBytes), isForClient),
+        static kind => new Turns(kind.IsLarge ? LargeAtOnce : SmallAtOnce));
+
+    private async ValueTask<MergeOutcome> MergeNowAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken)
     {
         MergeRequest request = await rules.RequestAsync(state, cancellationToken) with { Source = new Source(this, from), Drops = drops };
         MergeOutcome outcome = await site.Replicas.MergeAsync(request, cancellationToken);

@@ -34,9 +34,9 @@ internal static class SiteCalls
     public static SiteCall<BytesRequest, Nothing> Bytes { get; } = new(8, Json.BytesRequest, Json.Nothing) { IsBulk = true };
 
     /// <summary>The site takes in the caller's shared items and the states that come along, durably.</summary>
-    public static SiteCall<Fence, Verdict> Push { get; } = new(9, Json.Fence, Json.Verdict);
+    public static SiteCall<PushRequest, Verdict> Push { get; } = new(9, Json.PushRequest, Json.Verdict);
 
-    /// <summary>Without items in the request: all items, without contents. Otherwise those, with contents, as far as they fit.</summary>
+    /// <summary>Without items in the request: a page of all, without contents. Otherwise those, with contents, as far as they fit.</summary>
     public static SiteCall<ItemList, ItemList> Items { get; } = new(10, Json.ItemList, Json.ItemList);
 
     /// <summary>The site takes in the removals that come along, which are about to be forgotten.</summary>
@@ -76,9 +76,15 @@ internal static class SiteCalls
     /// <param name="Drops">Of the site that merges: see MergeRequest.Drops.</param>
     internal sealed record Fence(long Drops);
 
+    /// <param name="Bucket">What was changed, or holds what was.</param>
+    /// <param name="Drops">As in Fence.</param>
+    internal sealed record PushRequest(string Bucket, long Drops);
+
     internal sealed record BytesRequest(SlotName Name, PieceRange Range);
 
-    internal sealed record ItemList(IReadOnlyList<ItemChange> Items);
+    /// <param name="Items">In the order of their names.</param>
+    /// <param name="After">The list of all items goes on behind this name; null in an answer: it has ended.</param>
+    internal sealed record ItemList(IReadOnlyList<ItemChange> Items, string? After);
 
     /// <param name="Burials">See Standing.</param>
     /// <param name="Members">The ids in the site's roster afterwards.</param>

@@ -18,12 +18,12 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
     private readonly Lock _gate = new();
     private readonly Dictionary<NodeAddress, NodeLink> _links = [];
 
-    public bool IsConnected(SiteMember to) => to.Addresses.Any(address => LinkTo(address).IsConnected);
+    public bool IsConnected(SiteMember to) => members.AddressesOf(to).Any(address => LinkTo(address).IsConnected);
 
     /// <summary>The site has just been heard of: connect now instead of after the pause.</summary>
     public void Hurry(SiteMember to)
     {
-        foreach (NodeLink link in IsConnected(to) ? [] : to.Addresses.Select(LinkTo))
+        foreach (NodeLink link in IsConnected(to) ? [] : members.AddressesOf(to).Select(LinkTo))
         {
             link.Hurry();
         }
@@ -32,7 +32,7 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
     public ValueTask<Parcel<TAnswer>> CallAsync<TRequest, TAnswer>(
         SiteMember to, SiteCall<TRequest, TAnswer> call, Parcel<TRequest> request, CancellationToken cancellationToken)
     {
-        NodeLink[] links = [.. to.Addresses.Select(LinkTo)];
+        NodeLink[] links = [.. members.AddressesOf(to).Select(LinkTo)];
         return links.Length == 0
             ? throw new IOException($"Site {to.Name} has no address.")
             : CallAsync(Array.Find(links, link => link.IsConnected) ?? links[0], to, call, request, cancellationToken);
@@ -89,7 +89,7 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
         }
 
         Envelope answer = await SendAsync(link, frame, cancellationToken);
-        string? refusal = await members.AdmitAsync(answer.Greeting, call.AllowsRestored, cancellationToken);
+        string? refusal = await members.AdmitAsync(answer.Greeting, call.AllowsRestored, sent.Greeting.Standing, cancellationToken);
         return (answer.Greeting.Refusal ?? refusal) is { } problem
             ? throw new IOException(problem)
             : new Parcel<TAnswer>(

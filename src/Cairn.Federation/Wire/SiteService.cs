@@ -22,7 +22,7 @@ internal sealed class SiteService(Membership members, Traffic traffic, SiteLinks
             string? refusal;
             try
             {
-                refusal = await members.AdmitAsync(request.Greeting, call.AllowsRestored, cancellationToken);
+                refusal = await members.AdmitAsync(request.Greeting, call.AllowsRestored, asked: null, cancellationToken);
                 if (refusal is null)
                 {
                     links.Hurry(from);

@@ -75,7 +75,7 @@ internal sealed class UploadCompletion(
                 bucket.Value.Id, request.Key, request.UploadId, cancellationToken);
             if (upload.Error == ObjectError.NoSuchUpload)
             {
-                return await withdrawal.FindFinishedAsync(bucket.Value, request, cancellationToken);
+                return await RepeatAsync(request, await withdrawal.FindFinishedAsync(bucket.Value, request, cancellationToken));
             }
 
             if (!upload.IsOk)
@@ -276,6 +276,12 @@ internal sealed class UploadCompletion(
         ObjectResult<RegisterValue?> found = await withdrawal.WithdrawAsync(upload);
         return found.Error != ObjectError.None ? found.Error
             : found.Value is null ? ObjectError.Conflict
-            : UploadWithdrawal.Answer(bucket, found.Value, request);
+            : await RepeatAsync(request, UploadWithdrawal.Answer(bucket, found.Value, request));
     }
+
+    // The first answer may have been that other sites did not confirm the version.
+    private async ValueTask<ObjectResult<PutReceipt>> RepeatAsync(CompleteRequest request, ObjectResult<PutReceipt> done) =>
+        !done.IsOk || await writes.TryConfirmAsync(new SlotName(request.Bucket, request.Key, done.Value.Version), CancellationToken.None)
+            ? done
+            : ObjectError.OutcomeUnknown;
 }

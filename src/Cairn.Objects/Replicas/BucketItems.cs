@@ -69,11 +69,6 @@ internal sealed class BucketItems(
             throw new InvalidDataException($"Another site has named a bucket {name}.");
         }
 
-        if (!(await records.DemandAsync(cancellationToken)).Shares(bucket))
-        {
-            return (ItemOutcome.Postponed, null);
-        }
-
         ObjectResult<BucketDescription> found = await catalog.FindAsync(bucket, cancellationToken);
         bool isThere = found.Error != ObjectError.NoSuchBucket && found.Demand().Owner == owner;
         ObjectError error = (isThere, parts.Length, content) switch

@@ -63,6 +63,13 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records)
             async (state, token) =>
             {
                 MutationDecision decision = await decide(state, token);
+                if (decision.Draft?.OwnBirth is { } birth
+                    && (await records.ReadRemovalAsync(name, token)).Knows(new WriteId(site.Value.Id, birth)))
+                {
+                    // A version of another store that is older than its own removal would not stand.
+                    return MutationDecision.Stop(ObjectError.PreconditionFailed);
+                }
+
                 if (decision.Draft is not { Slot: { } target } draft
                     || (state.Slot?.Slot == target ? state.Slot : state.Current?.Slot == target ? state.Current : null) is not { } present)
                 {
@@ -83,6 +90,12 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records)
             : admitted.Value is null || await admitted.Value(written.Value?.Slot ?? name.Slot) ? written
             : ObjectError.OutcomeUnknown;
     }
+
+    /// <summary>For a write that was made before, and is answered now: has other sites hold it as for a new one.</summary>
+    /// <returns>False: too few of them are known to have it.</returns>
+    public async ValueTask<bool> TryConfirmAsync(SlotName name, CancellationToken cancellationToken) =>
+        await AdmitAsync(name, cancellationToken) is { Error: ObjectError.None, Value: var confirm }
+        && (confirm is null || await confirm(name.Slot));
 
     /// <summary>Changes a bucket or its settings, together with other sites where the mode asks for that.</summary>
     /// <param name="bucket">Its name.</param>

@@ -214,13 +214,20 @@ public sealed class ReplicaCatalog
         string prefix, WalkCursor from, int limit, CancellationToken cancellationToken) =>
         _walk.ListConflictsAsync(prefix, from, limit, cancellationToken);
 
-    /// <summary>Removes an entry of the conflict log, unless its write still stands: then it may yet be shown.</summary>
+    /// <returns>Null: the conflict log has no write of that birth for the key.</returns>
+    public async ValueTask<ConflictEntry?> FindConflictAsync(string bucket, string key, Ballot birth, CancellationToken cancellationToken) =>
+        await _reader.FindConflictAsync(new SlotName(bucket, key, VersionId.Null), birth, cancellationToken) is { } held
+            ? new ConflictEntry(bucket, key, held.Write, held.Lineage.Reason, held.Value.Ballot.Time)
+            : null;
+
+    /// <summary>Removes an entry of the conflict log, unless its write still stands and so may yet be shown, or is under retention.</summary>
     /// <returns>Whether it is gone.</returns>
     public async ValueTask<bool> ExpireAsync(ConflictEntry entry, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(entry);
         SlotName name = new(entry.Bucket, entry.Key, VersionId.Null);
-        if ((await ReadAsync(name, -1, cancellationToken)).Find(entry.Write.Id.Birth) is not null)
+        if (entry.Write.Record.Fields.Retention?.AllowsRemoval(_engine.Environment.Time.GetUtcNow(), bypassesGovernance: true) == false
+            || (await ReadAsync(name, -1, cancellationToken)).Find(entry.Write.Id.Birth) is not null)
         {
             return false;
         }

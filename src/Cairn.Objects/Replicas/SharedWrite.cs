@@ -25,6 +25,8 @@ public sealed record SharedWrite
 
     public IReadOnlyList<KeyValuePair<string, string>> Tags => Record.Tags;
 
+    public bool HasLegalHold => Record.Fields.LegalHold == true;
+
     /// <summary>The stored bytes of a small object, where they ride along.</summary>
     public ReadOnlyMemory<byte>? Body { get; init; }
 

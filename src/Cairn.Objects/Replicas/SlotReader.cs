@@ -13,6 +13,9 @@ namespace Cairn.Objects.Replicas;
 /// <remarks>Failure: IOException where too few drives answer.</remarks>
 internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, SiteRecords records)
 {
+    /// <summary>Uploads that are being fetched. The record of 10,000 parts is as large as the run of bytes that one call gets.</summary>
+    private readonly HeldWrite?[] _recent = new HeldWrite?[31];
+
     /// <returns>Null: there is none of that name.</returns>
     public async ValueTask<BucketDescription?> FindBucketAsync(string name, CancellationToken cancellationToken)
     {
@@ -69,11 +72,23 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
     /// <returns>Null: it holds it no longer.</returns>
     public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(SlotName name, PieceRange range, CancellationToken cancellationToken)
     {
+        // A write never changes its bytes; where its data has gone meanwhile, it is looked for again.
+        if (Array.Find(_recent, known => known?.Value.Birth == range.Birth) is { } recent
+            && await ReadAsync(recent, range, cancellationToken) is { } bytes)
+        {
+            return bytes;
+        }
+
         BucketDescription? bucket = await FindBucketAsync(name.Bucket, cancellationToken);
         RegisterValue? value = await ReadValueAsync(bucket, name, withInline: true, cancellationToken);
         HeldWrite? held = value?.Birth == range.Birth
             ? new HeldWrite((await records.DemandAsync(cancellationToken)).Id, RegisterNames.OfObject(bucket!.Id, name.Key), value)
             : await FindConflictAsync(name, range.Birth, cancellationToken);
+        if (held?.Record.Pieces.Count > 1)
+        {
+            _recent[(int)(range.Birth.Clock >> 16 & 0xFFFF) % _recent.Length] = held;
+        }
+
         return held is null ? null : await ReadAsync(held, range, cancellationToken);
     }
 

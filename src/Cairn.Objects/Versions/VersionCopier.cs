@@ -134,12 +134,14 @@ internal sealed class VersionCopier(
                     return MutationDecision.Stop(error);
                 }
 
-                // Its fields are those of a new version, but for the one without which the data cannot be read.
+                // Its fields are those of a new version, but for the one without which the data cannot be read, and the one that
+                // says that another store gave the ETag.
+                RecordFields fields = RecordFields.Of(request.Destination).WithEncryption(source.Fields.Encryption);
                 made = source with
                 {
                     Metadata = MetadataOf(request, source),
                     Tags = request.ReplaceTags ? request.Destination.Tags : source.Tags,
-                    Fields = RecordFields.Of(request.Destination).WithEncryption(source.Fields.Encryption),
+                    Fields = source.Fields.Origin is { } origin ? fields.WithOrigin(origin) : fields,
                 };
                 return MutationDecision.Accept(VersionDrafts.Change(version, made) with { KeepsBirth = false });
             },

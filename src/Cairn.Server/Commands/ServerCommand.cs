@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Cairn.Api.Sites;
 using Cairn.Cli;
 using Cairn.Cli.Input;
 using Cairn.Server.Lifecycle;
@@ -83,6 +84,10 @@ internal static class ServerCommand
         }
 
         model = model with { Tables = tables.IsEnabled ?? !model.Topology.IsDistributed ? tables : null };
-        return await NodeProcess.RunAsync(model with { Ignored = unknown.Ignored, Settings = options.Reports });
+
+        // Tables have one writer for each file, which two sites cannot promise.
+        SiteModel? site = model.Site is { } given ? given with { Options = given.Options with { LocalBuckets = [tables.Bucket] } } : null;
+        string[] told = [.. unknown.Ignored, .. site is null ? [] : SiteSettings.Warn(site, model.RootCredential is not null)];
+        return await NodeProcess.RunAsync(model with { Site = site, Ignored = told, Settings = options.Reports });
     }
 }

@@ -7,9 +7,11 @@ using Cairn.Api.Health;
 using Cairn.Api.Metrics;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Lifecycle;
+using Cairn.Api.Sites;
 using Cairn.Cluster.Topology;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Os;
+using Cairn.Federation;
 using Cairn.Objects;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
@@ -66,6 +68,9 @@ internal sealed class Node : IAsyncDisposable
     /// <summary>Null: this node serves none.</summary>
     public TableHost? Tables { get; private init; }
 
+    /// <summary>Null: the store is no site.</summary>
+    public Site? Site { get; private init; }
+
     private AuditLog? Audit { get; init; }
 
     public required NodeTelemetry Telemetry { private get; init; }
@@ -117,7 +122,9 @@ internal sealed class Node : IAsyncDisposable
 
             IdentityStore identities = new(
                 store.Documents, environment, new StoreKeyring(root.Password, model.OldRootPassword, environment), root.User);
-            CredentialDirectory credentials = new(new Credential(root.User, root.Password), identities);
+            Credential ofRoot = new(root.User, root.Password);
+            CredentialDirectory credentials = new(ofRoot, identities);
+            Site? site = model.Site is null ? null : await SiteOpening.StartAsync(model.Site, ofRoot, store, identities, environment, logs);
             RootPasswordRenewal.Start(model, root, credentials, logger, stop);
             ServingState serving = new();
             TableHost? tables = TablesOf(model, root, addresses, own, (store, environment), logs);
@@ -131,6 +138,8 @@ internal sealed class Node : IAsyncDisposable
                 Ldap = LdapOf(model, environment.Time, logger),
                 Audit = audit,
                 Tables = tables?.Routes,
+                Site = site,
+                IsSiteStatusOpen = model.Site?.IsStatusOpen == true,
                 OpenId = model.OpenId,
                 StoreName = model.StoreName,
                 Setup = new NodeSetup(NodeLog.Recent, model.Settings, model.Ignored, FindMount),
@@ -149,7 +158,7 @@ internal sealed class Node : IAsyncDisposable
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
             return new Node(drives, formation, endpoints, serving, driveLog, logger)
             {
-                Audit = audit, Telemetry = api.Telemetry, Tables = tables,
+                Audit = audit, Telemetry = api.Telemetry, Tables = tables, Site = site,
             };
         }
         catch
@@ -180,6 +189,7 @@ internal sealed class Node : IAsyncDisposable
         await delay;
         Log.Draining(_logger, model.DrainTimeout.TotalSeconds);
         await Task.WhenAll(_endpoints.DrainAsync(model.DrainTimeout), Tables?.DrainAsync(model.DrainTimeout) ?? Task.CompletedTask);
+        await (Site?.DrainAsync(model.DrainTimeout) ?? Task.CompletedTask);
     }
 
     /// <summary>Closes everything; what was acknowledged is durable in any case.</summary>
@@ -189,6 +199,7 @@ internal sealed class Node : IAsyncDisposable
         await _endpoints.DisposeAsync();
         await (Tables?.DisposeAsync() ?? ValueTask.CompletedTask);
         await Telemetry.DisposeAsync();
+        await (Site?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (Audit?.DisposeAsync() ?? ValueTask.CompletedTask);
         await _formation.DisposeAsync();
         await Drives.DisposeAsync();

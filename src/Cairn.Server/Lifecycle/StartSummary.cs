@@ -25,6 +25,12 @@ internal static class StartSummary
         output.WriteLine($"Cairn {ProgramVersion.Text}");
         output.WriteLine($"  S3 API        {Join(node.Addresses)}");
         output.WriteLine($"  Console       {(node.ConsoleAddresses.Count == 0 ? "none" : Join(node.ConsoleAddresses))}");
+        if (node.Site?.GetStatus().Own.Member is { } site)
+        {
+            string moved = model.Site!.Listen.Port == SiteSettings.DefaultPort ? "; sites have port 9001, so the console is elsewhere" : "";
+            output.WriteLine($"  Site          {site.Name} at {string.Join(", ", site.Addresses)}{moved}");
+        }
+
         node.Tables?.WriteSummary(output, root.IsNew, model.RootCredential is null ? model.CredentialsFile : null);
         WriteDrives(node, output);
         string? shared = SharedDevices.Describe([.. node.Drives.Bays.Where(bay => bay.Drive is not null).Select(bay => bay.Name)]);

@@ -2,6 +2,7 @@ using Cairn.Api.Audit;
 using Cairn.Api.Events;
 using Cairn.Api.Http;
 using Cairn.Api.Metrics.Otlp;
+using Cairn.Api.Sites;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Membership;
@@ -40,6 +41,9 @@ internal sealed record ServerModel
 
     /// <summary>Where people reach the S3 API; null: by the name of the node.</summary>
     public Uri? ServerUrl { get; init; }
+
+    /// <summary>Null: the store is no site.</summary>
+    public SiteModel? Site { get; init; }
 
     /// <summary>Null: there is no web console.</summary>
     public required ListenAddress? ConsoleAddress { get; init; }

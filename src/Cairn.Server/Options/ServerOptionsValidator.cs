@@ -2,6 +2,7 @@ using System.Globalization;
 using Cairn.Api.Audit;
 using Cairn.Api.Http;
 using Cairn.Api.Metrics.Otlp;
+using Cairn.Api.Sites;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
@@ -20,6 +21,7 @@ namespace Cairn.Server.Options;
 internal sealed class ServerOptionsValidator
 {
     private const int ConsolePort = 9001;
+    private const int ConsolePortOfSite = 9003;
 
     private readonly ServerOptions _options;
     private readonly List<string> _problems = [];
@@ -48,6 +50,7 @@ internal sealed class ServerOptionsValidator
         RefuseUnprotected(topology);
         (int? standard, int? reduced) = ReadParities(drives.Length);
         string credentials = ReadCredentialsFile(drives);
+        SiteModel? site = SiteSettings.Read(_options, address, Refuse);
         return new ServerModel
         {
             // A model with problems is never given out.
@@ -59,7 +62,8 @@ internal sealed class ServerOptionsValidator
             Membership = ReadMembership(),
             Address = address,
             ServerUrl = ReadServerUrl(),
-            ConsoleAddress = ReadConsoleAddress(address),
+            Site = site,
+            ConsoleAddress = ReadConsoleAddress(address, site?.Listen.Port == ConsolePort ? ConsolePortOfSite : ConsolePort),
             MetricsAddress = _options[ServerSettings.MetricsAddress] is null ? null : ReadAddress(ServerSettings.MetricsAddress),
             AreMetricsOpen = ReadChoice(ServerSettings.MetricsAccess, "token", "jwt", "public") == "public",
             Otlp = ReadOtlp(),
@@ -184,10 +188,10 @@ internal sealed class ServerOptionsValidator
     }
 
     // Whoever has the S3 API on one address alone does not expect that the console opens the store on others.
-    private ListenAddress? ReadConsoleAddress(ListenAddress api) =>
+    private ListenAddress? ReadConsoleAddress(ListenAddress api, int port) =>
         ReadChoice(ServerSettings.ConsoleEnable, "on", "off", "true", "false") is "off" or "false"
             || _options[ServerSettings.ConsoleAddress] is "" or "off" ? null
-        : _options[ServerSettings.ConsoleAddress] is null ? new ListenAddress(api.Host, ConsolePort)
+        : _options[ServerSettings.ConsoleAddress] is null ? new ListenAddress(api.Host, port)
         : ReadAddress(ServerSettings.ConsoleAddress);
 
     private Uri? ReadServerUrl()

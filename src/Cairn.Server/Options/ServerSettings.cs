@@ -437,7 +437,8 @@ internal static class ServerSettings
         MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         ScrubSeconds, ScrubRate, LifecycleDay, AuditFile, AuditRotation, AuditWebhook, AuditWebhookEnable, AuditWebhookToken,
-        AuditWebhookBatch, AuditQueue, .. OpenId, .. LdapSettings.All, .. WebhookSettings.All, LogFormat, LogLevel,
+        AuditWebhookBatch, AuditQueue, .. OpenId, .. LdapSettings.All, .. WebhookSettings.All, .. SiteSettings.All,
+        LogFormat, LogLevel,
     ];
 
     /// <summary>Every variable that is read, and whether it decides how well data is protected.</summary>

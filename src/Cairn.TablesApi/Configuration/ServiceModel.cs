@@ -40,7 +40,7 @@ public sealed record ServiceModel
     /// <summary>The node needs a certificate, and takes that of the S3 API if tables have none.</summary>
     internal bool NeedsTls { get; init; }
 
-    internal string Bucket { get; init; } = "";
+    public string Bucket { get; init; } = "";
 
     /// <summary>Empty: one key is derived from the secret, unless the tables are open.</summary>
     internal IReadOnlyList<ApiKey> Keys { get; init; } = [];

@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization.Metadata;
 using Cairn.Api.Live;
 using Cairn.Client.Admin;
+using Cairn.Client.Admin.Sites;
 
 namespace Cairn.Api.Admin.OpenApi;
 
@@ -9,6 +10,7 @@ internal static class OperationDocuments
 {
     private static readonly AdminJson Cluster = AdminJson.Default;
     private static readonly IdentityJson People = IdentityJson.Default;
+    private static readonly SiteReportJson Sites = SiteReportJson.Default;
     private static readonly DiagnosticJson Diagnostics = DiagnosticJson.Default;
 
     /// <summary>The media types of operations that answer with server-sent events; each event holds the answer's document.</summary>
@@ -39,6 +41,16 @@ internal static class OperationDocuments
             ["GetKeyUsage"] = (null, Diagnostics.KeyUsageReport, []),
             ["GetStore"] = (null, Diagnostics.StoreReport, []),
             ["GetDoctor"] = (null, Diagnostics.DoctorReport, []),
+            ["GetFederation"] = (null, Sites.FederationStatus, []),
+            ["ListSites"] = (null, Sites.SiteList, []),
+            ["GetReplication"] = (null, Sites.ReplicationReport, []),
+            ["RemoveSite"] = (null, null, ["site"]),
+            ["RepairSites"] = (null, Sites.RepairReceipt, []),
+            ["GetSiteRules"] = (null, Sites.JsonElement, ["bucket"]),
+            ["SetSiteRules"] = (Sites.JsonElement, null, ["bucket"]),
+            ["ListConflicts"] = (null, Sites.ConflictList, ["bucket", "prefix", "from"]),
+            ["DropConflict"] = (null, null, ["bucket", "key", "id"]),
+            ["RestoreConflict"] = (null, null, ["bucket", "key", "id", "as"]),
             ["GetLayout"] = (null, Cluster.LayoutReport, []),
             ["PlanLayout"] = (Cluster.LayoutChangeRequest, Cluster.LayoutPlanReport, []),
             ["ApplyLayout"] = (Cluster.LayoutChangeRequest, Cluster.LayoutPlanReport, []),

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cairn.Api.S3;
 using Cairn.Api.S3.Errors;
 using Cairn.Client.Admin;
 using Cairn.Objects;
@@ -109,7 +110,9 @@ internal static class ChangeOperations
     }
 
     private static ValueTask<ObjectResult<BucketDescription>> FindBucketAsync(AdminCall call) =>
-        call.Services.Store.GetBucketAsync(call.Query("bucket") ?? "", call.Cancellation);
+        call.Query("bucket") is { } name && BucketName.IsPossible(name)
+            ? call.Services.Store.GetBucketAsync(name, call.Cancellation)
+            : ValueTask.FromResult<ObjectResult<BucketDescription>>(ObjectError.NoSuchBucket);
 
     private static S3Error? Answer(AdminCall call, ObjectError error)
     {

@@ -1,0 +1,124 @@
+using System.Buffers.Text;
+using System.Text;
+using Cairn.Api.Admin;
+using Cairn.Api.Admin.Operations;
+using Cairn.Api.S3;
+using Cairn.Api.S3.Buckets;
+using Cairn.Api.S3.Errors;
+using Cairn.Client.Admin.Sites;
+using Cairn.Federation;
+using Cairn.Objects;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Replicas;
+using Cairn.Objects.Versions;
+using Cairn.Primitives.Ids;
+using Cairn.Security.Identities;
+using Microsoft.AspNetCore.Http;
+
+namespace Cairn.Api.Sites;
+
+/// <summary>The conflict log of this site. Each account sees the entries of its own buckets.</summary>
+internal static class ConflictOperations
+{
+    private const int PageSize = 200;
+
+    private static readonly S3Error NoEntry = new("NoSuchConflict", StatusCodes.Status404NotFound, "The conflict log has no such entry.");
+
+    private static readonly S3Error StillOpen = new(
+        "ConflictOpen",
+        StatusCodes.Status409Conflict,
+        "The entry is under retention, or may yet be shown, since nobody has written its key since. Write or delete the object first.");
+
+    public static async Task<S3Error?> ListAsync(AdminCall call, Site site)
+    {
+        ObjectStore store = call.Services.Store;
+        string prefix = call.Query("bucket") is { } only ? $"{only}/{call.Query("prefix")}" : "";
+        (IReadOnlyList<ConflictEntry> entries, WalkCursor? next) =
+            await store.Replicas.ListConflictsAsync(prefix, ReadCursor(call.Query("from")), PageSize, call.Cancellation);
+        List<ConflictReport> reports = [];
+        foreach (ConflictEntry entry in entries)
+        {
+            // Whose a deleted bucket was is not known; its entries are seen again when a bucket of that name is made.
+            if (IsOwn(call, (await store.GetBucketAsync(entry.Bucket, call.Cancellation)).Value))
+            {
+                SlotName name = new(entry.Bucket, entry.Key, VersionId.Null);
+                SlotState state = await store.Replicas.ReadAsync(name, -1, call.Cancellation);
+                SharedWrite? shown = state.Writes.Count == 0 ? null : state.Writes[0];
+                reports.Add(new ConflictReport(
+                    entry.Bucket, entry.Key, SiteReports.NameOf(entry.Reason), Describe(entry.Write)!, Describe(shown), entry.Logged)
+                {
+                    IsOpen = state.Find(entry.Write.Id.Birth) is not null,
+                });
+            }
+        }
+
+        string? cursor = next is null ? null : Base64Url.EncodeToString(Encoding.UTF8.GetBytes($"{next.OlderThan} {next.Key}"));
+        return await call.AnswerAsync(new ConflictList(reports, cursor), SiteReportJson.Default.ConflictList);
+
+        WriteReport? Describe(SharedWrite? write) => write is null
+            ? null
+            : new(write.Id.Birth.ToString(), site.NameOf(write.Id.Site), write.Id.Birth.Time, write.Size, write.ETag);
+    }
+
+    public static async Task<S3Error?> RestoreAsync(AdminCall call, Site _)
+    {
+        (BucketDescription bucket, ConflictEntry entry) = await FindAsync(call);
+        string target = call.Query("as") ?? entry.Key;
+        if (ObjectKey.Check(target) is { } wrong)
+        {
+            return wrong;
+        }
+
+        await call.DemandAsync(bucket.Name, entry.Key, version: null, "s3:GetObject");
+        await call.DemandAsync(bucket.Name, target, version: null, "s3:PutObject");
+        ObjectStore store = call.Services.Store;
+        ObjectResult<PutReceipt> copied = await store.CopyAsync(
+            new CopyRequest
+            {
+                SourceBucket = ReplicaCatalog.ConflictBucket,
+                SourceKey = ReplicaCatalog.ConflictKeyOf(entry.Bucket, entry.Key),
+                SourceVersion = new VersionId(entry.Write.Id.Birth),
+                Destination = new PutRequest
+                {
+                    Bucket = bucket.Name,
+                    Key = target,
+                    StorageClass = entry.Write.StorageClass,
+                    Quota = BucketQuota.Read((await store.GetBucketSettingsAsync(bucket, call.Cancellation)).OrThrow()),
+                },
+            },
+            call.Cancellation);
+        call.AnswerNothing();
+        return copied.IsOk ? null : copied.Error.ToS3();
+    }
+
+    public static async Task<S3Error?> DropAsync(AdminCall call, Site _)
+    {
+        (BucketDescription bucket, ConflictEntry entry) = await FindAsync(call);
+        await call.DemandAsync(bucket.Name, entry.Key, version: null, "s3:DeleteObject");
+        call.AnswerNothing();
+        return await call.Services.Store.Replicas.ExpireAsync(entry, call.Cancellation) ? null : StillOpen;
+    }
+
+    private static bool IsOwn(AdminCall call, BucketDescription? bucket) =>
+        bucket is not null && Account.Of(bucket.Owner) == call.Author.Identity.Account;
+
+    private static WalkCursor ReadCursor(string? text)
+    {
+        VersionId older = default;
+        return text is null ? WalkCursor.Start
+            : Base64Url.IsValid(text) && Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text)).Split(' ', 2) is [string birth, string key]
+                && (birth.Length == 0 || VersionId.TryParse(birth, out older))
+            ? new WalkCursor("", key, older.IsNull ? null : older.Birth)
+            : throw new S3Exception(S3Error.InvalidArgument.Because("from: accepted: the field next of the page before."));
+    }
+
+    private static async Task<(BucketDescription Bucket, ConflictEntry Entry)> FindAsync(AdminCall call)
+    {
+        BucketDescription bucket = await UsageOperations.FindBucketAsync(call);
+        return IsOwn(call, bucket) && call.Query("key") is { } key && ObjectKey.Check(key) is null
+            && VersionId.TryParse(call.Query("id"), out VersionId id) && !id.IsNull
+            && await call.Services.Store.Replicas.FindConflictAsync(bucket.Name, key, id.Birth, call.Cancellation) is { } entry
+            ? (bucket, entry)
+            : throw new S3Exception(NoEntry);
+    }
+}

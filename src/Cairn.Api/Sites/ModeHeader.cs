@@ -1,0 +1,33 @@
+using Cairn.Api.S3;
+using Cairn.Api.S3.Errors;
+using Cairn.Federation.Quorum;
+using Cairn.Federation.Rules;
+using Microsoft.AspNetCore.Http;
+
+namespace Cairn.Api.Sites;
+
+/// <summary>The header with which a request asks to wait for other sites.</summary>
+internal static class ModeHeader
+{
+    /// <summary>Has the writes of this request wait as it asks. Not async, so that the mode holds in the caller.</summary>
+    /// <exception cref="S3Exception">It asks for what cannot be had.</exception>
+    public static void Apply(S3Call call)
+    {
+        if (HttpMethods.IsGet(call.Request.Method)
+            || (call.Header("x-cairn-replication") ?? call.Header("x-rs3gw-consistency")) is not { } mode)
+        {
+            return;
+        }
+
+        RequestMode.Least = mode switch
+        {
+            "async" => ReplicationMode.Async,
+            not ("quorum" or "sync") => throw new S3Exception(
+                S3Error.InvalidArgument.Because("x-cairn-replication: accepted: async, quorum, sync.")),
+            _ when call.Store.Replicas.Guard is null => throw new S3Exception(
+                S3Error.InvalidRequest.Because("This store is no site, so a write cannot wait for other sites. Leave the header out.")),
+            "quorum" => ReplicationMode.Quorum,
+            _ => ReplicationMode.Sync,
+        };
+    }
+}

@@ -1,0 +1,60 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+using Cairn.Cluster.Security;
+using Cairn.Cluster.Transport;
+using Cairn.Cluster.Transport.Sockets;
+using Cairn.Federation;
+using Cairn.Objects;
+using Cairn.Objects.Quorum;
+using Cairn.Security.Identities;
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.Api.Sites;
+
+/// <summary>Starts a site on TCP, with what proves that other sites belong to the federation.</summary>
+public static class SiteOpening
+{
+    /// <summary>As for the store key: whoever records a handshake can try root passwords against it, and each try costs so much.</summary>
+    private const int Iterations = 210_000;
+
+    /// <exception cref="IOException">The port is taken.</exception>
+    /// <exception cref="CertificateException">The certificates are not usable.</exception>
+    public static Task<Site> StartAsync(
+        SiteModel model, Credential root, ObjectStore store, IdentityStore identities, StoreEnvironment environment, ILoggerFactory logs)
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        ArgumentNullException.ThrowIfNull(environment);
+        ArgumentNullException.ThrowIfNull(logs);
+        ILogger logger = logs.CreateLogger("Cairn.Sites");
+
+        // Marked, so that the secret of a cluster's nodes never lets a site in, nor the reverse.
+        string? secret = model.Certificates is null ? "sites " + (model.Secret?.Trim() ?? Derive(root)) : null;
+        ClusterSecurity security = ClusterSecurity.From(secret, model.Certificates, environment.Time, logger);
+        RefusalLog refusals = new(environment.Time, logger);
+        TcpOptions tcp = new();
+        IPAddress host = model.Listen.Host ?? (Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any);
+        try
+        {
+            return Site.StartAsync(new SiteParts
+            {
+                Options = model.Options,
+                Store = store,
+                Environment = environment,
+                Listener = TcpNodeListener.Listen(new IPEndPoint(host, model.Listen.Port), security, refusals, tcp),
+                Transport = new TcpTransport(security, tcp),
+                Refusals = refusals,
+                Logger = logger,
+                Items = [new IdentityItems(store, identities)],
+            });
+        }
+        catch (SocketException taken)
+        {
+            throw new IOException($"--site-port (CAIRN_SITE_PORT): {model.Listen} cannot be listened on: {taken.Message}", taken);
+        }
+    }
+
+    private static string Derive(Credential root) => Convert.ToHexString(Rfc2898DeriveBytes.Pbkdf2(
+        root.SecretKey, Encoding.UTF8.GetBytes("cairn sites 1 " + root.AccessKey), Iterations, HashAlgorithmName.SHA512, 32));
+}

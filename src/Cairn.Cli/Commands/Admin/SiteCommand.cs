@@ -1,0 +1,153 @@
+using System.CommandLine;
+using System.Text.Json;
+using Cairn.Cli.Commands.Admin.Identities;
+using Cairn.Cli.Output;
+using Cairn.Client.Admin;
+using Cairn.Client.Admin.Sites;
+
+namespace Cairn.Cli.Commands.Admin;
+
+/// <summary><c>cairn admin site</c>: the sites of a federation, their rules and their conflicts.</summary>
+internal static class SiteCommand
+{
+    private static readonly SiteReportJson Json = SiteReportJson.Default;
+
+    public static Command Build() => new("site", "Shows and manages the sites that this store replicates with.")
+    {
+        BuildStatus(),
+        BuildRules(),
+        BuildConflicts(),
+        BuildEntry("restore", "Writes an entry of the conflict log as its object, or under another key."),
+        BuildEntry("drop", "Removes an entry from the conflict log of this site."),
+        Build("repair", "Has this site and the others compare all that they hold, and fetch what they lack.", "", async (_, client, token) =>
+        {
+            RepairReceipt receipt = await client.RepairSitesAsync(token);
+            Console.WriteLine("Comparing; 'cairn admin site status' shows how far it is.");
+            receipt.Unreached.ToList().ForEach(site => Console.WriteLine($"{SafeText.Of(site)} did not answer: repeat this when it is back."));
+            return receipt.Unreached.Count == 0 ? ExitCodes.Success : ExitCodes.Failure;
+        }),
+        NamedCommand.Build(
+            "site remove",
+            "Removes another site for good. What only that site holds is lost to the others.",
+            "berlin",
+            "Removed the site",
+            static (client, site, token) => client.RemoveSiteAsync(site, token),
+            "SITE"),
+        Build("leave", "Takes this site out for good, once another one has all that it holds. It keeps its objects.", "", async (_, client, token) =>
+        {
+            await client.LeaveFederationAsync(token);
+            Console.WriteLine("This site has left, and serves alone.");
+            return ExitCodes.Success;
+        }),
+    };
+
+    private static CommandWithExamples Build(
+        string name, string description, string example, Func<ParseResult, AdminClient, CancellationToken, Task<int>> run)
+    {
+        CommandWithExamples command = new(
+            name, description, [new("Through any node", $"cairn admin site {name}{example} --endpoint http://node1:9000")]);
+        AdminAction.Set(command, $"admin site {name}", async (parsed, endpoint, cancellationToken) =>
+        {
+            using var client = new AdminClient(endpoint);
+            return await run(parsed, client, cancellationToken);
+        });
+        return command;
+    }
+
+    private static CommandWithExamples BuildStatus()
+    {
+        Option<bool> json = NamedCommand.Json();
+        CommandWithExamples command = Build("status", "Shows all sites, and how far each is behind this one.", "", async (parsed, client, token) =>
+        {
+            SiteList sites = await client.ListSitesAsync(token);
+            ReplicationReport replication = await client.GetReplicationAsync(token);
+            FederationStatus status = await client.GetFederationAsync(token);
+            if (parsed.GetValue(json))
+            {
+                Console.WriteLine(
+                    $"{{\"status\": {JsonSerializer.Serialize(status, Json.FederationStatus)}, "
+                    + $"\"sites\": {JsonSerializer.Serialize(sites, Json.SiteList)}, "
+                    + $"\"replication\": {JsonSerializer.Serialize(replication, Json.ReplicationReport)}}}");
+            }
+            else
+            {
+                SiteText.Write(status, sites, replication, Console.Out);
+            }
+
+            return ExitCodes.Success;
+        });
+        command.Add(json);
+        return command;
+    }
+
+    private static CommandWithExamples BuildRules()
+    {
+        Option<string?> bucket = NamedCommand.Text("--bucket", "name", "The rules of this bucket, instead of those of the federation.");
+        Option<string?> set = NamedCommand.Text("--set", "json", "Replaces the rules; {} takes them away.");
+        CommandWithExamples command = Build(
+            "rules",
+            "Shows or replaces the rules of replication: mode, strategy, filter, destinations and limits.",
+            """ --bucket ledger --set '{"mode": "quorum"}'""",
+            async (parsed, client, token) =>
+            {
+                string name = parsed.GetValue(bucket) ?? "";
+                await (parsed.GetValue(set) is { } rules ? client.SetSiteRulesAsync(name, rules, token) : Task.CompletedTask);
+                Console.WriteLine(JsonSerializer.Serialize(await client.GetSiteRulesAsync(name, token), Json.JsonElement));
+                return ExitCodes.Success;
+            });
+        command.Add(bucket);
+        command.Add(set);
+        return command;
+    }
+
+    private static CommandWithExamples BuildConflicts()
+    {
+        Option<string?> bucket = NamedCommand.Text("--bucket", "name", "Only those of this bucket.");
+        Option<bool> json = NamedCommand.Json();
+        CommandWithExamples command = Build("conflicts", "Lists the writes that are kept beside their objects.", "", async (parsed, client, token) =>
+        {
+            List<ConflictReport> all = [];
+            for (string? from = ""; from is not null;)
+            {
+                (IReadOnlyList<ConflictReport> page, from) = await client.ListConflictsAsync(parsed.GetValue(bucket) ?? "", from, token);
+                all.AddRange(page);
+            }
+
+            IdentityOutput.Write(new ConflictList(all, null), Json.ConflictList, parsed.GetValue(json), SiteText.Write);
+            return ExitCodes.Success;
+        });
+        command.Add(bucket);
+        command.Add(json);
+        return command;
+    }
+
+    private static CommandWithExamples BuildEntry(string name, string description)
+    {
+        bool restores = name == "restore";
+        Argument<string> path = new("BUCKET/KEY") { Description = "The object." };
+        Argument<string> id = new("ID") { Description = "As 'cairn admin site conflicts' shows it." };
+        Option<string?> target = NamedCommand.Text("--as", "key", "Writes it under this key of the same bucket, to look at it.");
+        CommandWithExamples command = Build(name, description, " photos/a.jpg 019b57d2c1f00000a3c1e07b5d92f468", async (parsed, client, token) =>
+        {
+            if (parsed.GetRequiredValue(path).Split('/', 2) is not [string bucket, { Length: > 0 } key])
+            {
+                await Console.Error.WriteLineAsync($"cairn admin site {name}: BUCKET/KEY: accepted: a bucket, a slash and a key");
+                return ExitCodes.Usage;
+            }
+
+            await (restores
+                ? client.RestoreConflictAsync(bucket, key, parsed.GetRequiredValue(id), parsed.GetValue(target) ?? "", token)
+                : client.DropConflictAsync(bucket, key, parsed.GetRequiredValue(id), token));
+            Console.WriteLine(restores ? $"Wrote {SafeText.Of($"{bucket}/{parsed.GetValue(target) ?? key}")}" : "Dropped the entry");
+            return ExitCodes.Success;
+        });
+        command.Add(path);
+        command.Add(id);
+        if (restores)
+        {
+            command.Add(target);
+        }
+
+        return command;
+    }
+}

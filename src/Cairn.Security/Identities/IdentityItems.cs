@@ -1,0 +1,162 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Cairn.Objects;
+using Cairn.Objects.Replicas;
+using Cairn.Security.Identities.Changes;
+using Cairn.Security.Identities.Records;
+
+namespace Cairn.Security.Identities;
+
+/// <summary>Accounts, policies, users, groups and access keys as items that sites share.</summary>
+/// <remarks>
+/// Each site keeps secrets under its own store key, so a secret travels open inside the encrypted link, and is encrypted again here.
+/// Sessions belong to the site that began them.
+/// Invariants: a key or a group waits for its users, and a user takes its keys and memberships along when it goes. So no key is left
+/// for a later user of the same name.
+/// </remarks>
+/// <param name="store">Has the buckets, which keep an account from being removed.</param>
+/// <param name="identities">Of the store's own account.</param>
+public sealed class IdentityItems(ObjectStore store, IdentityStore identities) : ISharedItems
+{
+    // Numbered, since items are put in the order of their names.
+    private const string Policies = "1-policies";
+    private const string Users = "2-users";
+    private const string Groups = "3-groups";
+    private const string Keys = "4-keys";
+
+    private static readonly IdentityStateJson Json = IdentityStateJson.Default;
+    private static readonly IdentityProblem Wait = new(IdentityError.Conflict, "It has to wait.");
+
+    public string Prefix => "identities/";
+
+    public async ValueTask<IReadOnlyDictionary<string, SharedItem>> ReadAsync(CancellationToken cancellationToken)
+    {
+        List<Account> accounts = [Account.Store];
+        for (string? after = ""; after is not null;)
+        {
+            (var page, after) = await identities.Accounts.ListAsync(after, cancellationToken)
+                ?? throw new IOException("Too few drives answer to list the accounts.");
+            accounts.AddRange(page.Select(one => one.Account));
+        }
+
+        Dictionary<string, SharedItem> items = new(StringComparer.Ordinal);
+        foreach (Account account in accounts)
+        {
+            (IdentityDirectory? directory, IdentityProblem? problem) = await identities.Of(account).LoadAsync(cancellationToken);
+            IdentityState state = directory?.State ?? throw new IOException(problem!.Message);
+            IEnumerable<(string Kind, string Name)> all =
+            [
+                ("", ""), .. state.Policies.Keys.Select(name => (Policies, name)), .. state.Users.Keys.Select(name => (Users, name)),
+                .. state.Groups.Keys.Select(name => (Groups, name)), .. state.AccessKeys.Keys.Select(name => (Keys, name)),
+            ];
+            foreach ((string kind, string name) in all)
+            {
+                if (Find(directory, kind, name) is { } item)
+                {
+                    items[kind.Length == 0 ? Prefix + account.Id : $"{Prefix}{account.Id}/{kind}/{name}"] = item;
+                }
+            }
+        }
+
+        return items;
+    }
+
+    public async ValueTask<(ItemOutcome Outcome, string? Fingerprint)> PutAsync(
+        string name, string? content, string? seen, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        string[] parts = name[Prefix.Length..].Split('/', 3);
+        Account account = Account.IsId(parts[0]) && parts.Length != 2
+            ? Account.Of(parts[0])
+            : throw new InvalidDataException($"Another site has named an item {name}.");
+        (string kind, string own) = parts.Length == 1 ? ("", "") : (parts[1], parts[2]);
+        string? fingerprint = null;
+        IdentityProblem? problem = kind.Length == 0 && content is null
+            ? await new AccountAdministration(store, identities.Accounts).RemoveAsync(account, cancellationToken)
+            : await identities.Of(account).AdministerAsync(Change, isNew: kind.Length == 0 && seen is null, cancellationToken);
+        return problem?.Error switch
+        {
+            null => (ItemOutcome.Done, fingerprint),
+            IdentityError.NoSuchAccount => (content is null ? ItemOutcome.Done : ItemOutcome.Postponed, null),
+            IdentityError.AccountInUse => (ItemOutcome.Refused, null),
+            IdentityError.Conflict or IdentityError.TooMany => (ItemOutcome.Postponed, null),
+            _ => throw new IOException(problem.Message),
+        };
+
+        IdentityProblem? Change(IdentityEdit edit)
+        {
+            SharedItem? present = Find(edit.ToDirectory(), kind, own);
+            if (present?.Content != content && (present?.Fingerprint != seen || !TryPut(edit, kind, own, content)))
+            {
+                return Wait;
+            }
+
+            fingerprint = Find(edit.ToDirectory(), kind, own)?.Fingerprint;
+            return null;
+        }
+    }
+
+    private static SharedItem? Find(IdentityDirectory directory, string kind, string name)
+    {
+        IdentityState state = directory.State;
+        if (kind == Keys && state.AccessKeys.TryGetValue(name, out AccessKeyRecord? key))
+        {
+            // The fingerprint is of the encrypted form, from which nobody can guess the secret.
+            byte[] secret = directory.StoreKey?.TryOpen(IdentityDirectory.SecretKind, name, key.Secret)
+                ?? throw new IOException($"The secret of the access key {name} cannot be decrypted.");
+            return Of(key, Json.AccessKeyRecord)! with { Content = JsonSerializer.Serialize(key with { Secret = secret }, Json.AccessKeyRecord) };
+        }
+
+        return kind switch
+        {
+            "" => Of(state.Account is { } account ? account with { IsLeaving = false } : null, Json.AccountRecord),
+            Policies => Of(state.Policies.GetValueOrDefault(name), Json.PolicyRecord),
+            Users => Of(state.Users.GetValueOrDefault(name), Json.UserRecord),
+            Groups => Of(state.Groups.GetValueOrDefault(name), Json.GroupRecord),
+            _ => null,
+        };
+    }
+
+    private static SharedItem? Of<T>(T? record, JsonTypeInfo<T> type)
+        where T : class => SharedItem.Of(record is null ? null : JsonSerializer.Serialize(record, type));
+
+    private static bool TryPut(IdentityEdit edit, string kind, string name, string? content)
+    {
+        IdentityState state = edit.State;
+        switch (kind)
+        {
+            case "" when !edit.Account.IsStore:
+                state.Account = JsonSerializer.Deserialize(content!, Json.AccountRecord);
+                return true;
+            case Policies:
+                Set(state.Policies, Json.PolicyRecord);
+                return true;
+            case Users when content is null:
+                return UserChanges.Remove(edit, name) is null;
+            case Users:
+                Set(state.Users, Json.UserRecord);
+                return true;
+            case Groups:
+                return Set(state.Groups, Json.GroupRecord)?.Members?.All(state.Users.ContainsKey) != false;
+            case Keys:
+                if (Set(state.AccessKeys, Json.AccessKeyRecord) is not { } key)
+                {
+                    return true;
+                }
+
+                byte[]? box = edit.Seal(name, Encoding.UTF8.GetString(key.Secret));
+                state.AccessKeys[name] = key with { Secret = box ?? [] };
+                return box is not null && (string.IsNullOrEmpty(key.Owner) || state.Users.ContainsKey(key.Owner));
+            default:
+                return false;
+        }
+
+        T? Set<T>(Dictionary<string, T> records, JsonTypeInfo<T> type)
+            where T : class
+        {
+            records.Remove(name);
+            return content is null ? null : records[name] = JsonSerializer.Deserialize(content, type)!;
+        }
+    }
+}

@@ -1,0 +1,172 @@
+using System.Globalization;
+using Cairn.Api.Http;
+using Cairn.Api.Sites;
+using Cairn.Cluster.Transport;
+using Cairn.Federation;
+using Cairn.Federation.Rules;
+using Cairn.Server.Diagnostics;
+
+namespace Cairn.Server.Options;
+
+/// <summary>The settings that make a store one site of several.</summary>
+internal static class SiteSettings
+{
+    public const int DefaultPort = 9001;
+
+    private const string Names = "1 to 64 letters, digits, dots, dashes and underscores";
+    private const string Addresses = "host:port, with commas between several";
+    private const int LeastSecret = 16;
+
+    private static readonly Setting Enable = new(
+        "FEDERATION", "on|off", "Makes this store a site: it takes writes, and exchanges them with the other sites.", "on, off, true, false")
+    {
+        Default = "off", Aliases = ["RS3GW_CLUSTER_ENABLED"], IsProtection = true,
+    };
+
+    private static readonly Setting Name = new("SITE", "name", "What this site is called. By default a name is made once, and kept.", Names)
+    {
+        Aliases = ["RS3GW_CLUSTER_NODE_ID"],
+    };
+
+    private static readonly Setting Address = new(
+        "SITE_ADDRESS",
+        "host:port",
+        "Where other sites reach this one. Of a cluster, name several nodes, and the same ones on each. By default 127.0.0.1 and the port.",
+        Addresses)
+    {
+        Aliases = ["RS3GW_CLUSTER_ADVERTISE_ADDR"],
+    };
+
+    private static readonly Setting Port = new(
+        "SITE_PORT",
+        "port",
+        "Where this node listens for other sites. By default the port in --site-address, or 9001; the console then moves to 9003.",
+        "1 to 65535")
+    {
+        Aliases = ["RS3GW_CLUSTER_PORT"],
+    };
+
+    private static readonly Setting Seeds = new("SITE_SEEDS", "host:port", "Other sites to begin with; they tell of all the rest.", Addresses)
+    {
+        Aliases = ["RS3GW_CLUSTER_SEED_NODES"],
+    };
+
+    private static readonly Setting Region = new("SITE_REGION", "name", "Writes wait only for sites of the same region.", Names);
+
+    private static readonly Setting Priority = new(
+        "SITE_PRIORITY", "number", "In a conflict under the strategy site-priority, the site with the lowest number wins.", "0 to 65535")
+    {
+        Default = "100",
+    };
+
+    private static readonly Setting Secret = new(
+        "SITE_SECRET",
+        "secret",
+        "What all sites know and nobody else. Without it, and without certificates, all sites need the same root credential.",
+        $"at least {LeastSecret} characters, the same on all sites; take random ones")
+    {
+        IsSecret = true,
+    };
+
+    private static readonly Setting Certificates = new(
+        "SITE_CERTS_DIR", "directory", "Holds ca.crt, node.crt and node.key for mutual TLS between sites, instead of a secret.", "a directory");
+
+    private static readonly Setting Mode = new(
+        "REPLICATION_MODE",
+        "mode",
+        "When a write is answered, unless a rule says it: once this site has it, a majority of the region's sites, or all of them.",
+        "async, quorum, sync")
+    {
+        Default = "async", Aliases = ["RS3GW_REPLICATION_MODE"], IsProtection = true,
+    };
+
+    private static readonly Setting Factor = new(
+        "REPLICATION_FACTOR",
+        "number",
+        "Every site holds everything. Until so many have met, seeds that never answered count as sites in a quorum.",
+        "1 to 64")
+    {
+        Default = "2", Aliases = ["RS3GW_REPLICATION_FACTOR"],
+    };
+
+    public static IReadOnlyList<Setting> All { get; } = [Enable, Name, Address, Port, Seeds, Region, Priority, Secret, Certificates, Mode, Factor];
+
+    /// <returns>Null: the store is no site.</returns>
+    public static SiteModel? Read(ServerOptions options, ListenAddress api, Action<Setting, string, string?> refuse)
+    {
+        string enable = options[Enable]!.ToUpperInvariant();
+        if (enable is not ("ON" or "TRUE"))
+        {
+            Demand(Enable, enable is "OFF" or "FALSE");
+            return null;
+        }
+
+        NodeAddress[] own = ReadAddresses(Address);
+        int port = options[Port] is not null ? ReadNumber(Port, 1, ushort.MaxValue) : own is [var only] ? only.Port : DefaultPort;
+        Demand(Secret, options[Secret] is not { } secret || secret.Trim().Length >= LeastSecret);
+        Demand(Mode, Enum.TryParse(options[Mode], ignoreCase: true, out ReplicationMode mode) && options[Mode]!.All(char.IsAsciiLetter));
+        SiteOptions site = new()
+        {
+            Name = ReadName(Name),
+            Addresses = own.Length > 0 ? own : [new NodeAddress("127.0.0.1", port)],
+            Seeds = ReadAddresses(Seeds),
+            Region = ReadName(Region) ?? "",
+            Priority = ReadNumber(Priority, 0, ushort.MaxValue),
+            Mode = mode,
+            Factor = ReadNumber(Factor, 1, 64),
+            Version = ProgramVersion.Text,
+        };
+        return new SiteModel(site, new ListenAddress(site.Addresses.All(address => address.Host == $"{api.Host}") ? api.Host : null, port))
+        {
+            Secret = options[Secret],
+            Certificates = options[Certificates],
+            IsStatusOpen = options.Reports.Exists(report => report.Source == Enable.Aliases[0]),
+        };
+
+        void Demand(Setting setting, bool holds)
+        {
+            if (!holds)
+            {
+                refuse(setting, setting.IsSecret ? "it is too short" : $"'{options[setting]}' is not usable", setting.Accepted);
+            }
+        }
+
+        int ReadNumber(Setting setting, int least, int most)
+        {
+            Demand(setting, int.TryParse(options[setting], CultureInfo.InvariantCulture, out int number) && number >= least && number <= most);
+            return number;
+        }
+
+        string? ReadName(Setting setting)
+        {
+            Demand(setting, options[setting] is not { } name || (name.Length is > 0 and <= 64 && name.All(IsOfName)));
+            return options[setting];
+        }
+
+        NodeAddress[] ReadAddresses(Setting setting)
+        {
+            NodeAddress?[] read = [.. (options[setting] ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(ParseAddress)];
+            Demand(setting, !read.Contains(null));
+            return [.. read.OfType<NodeAddress>().Distinct()];
+        }
+    }
+
+    /// <summary>What a person has to know at the start, in sentences.</summary>
+    public static IEnumerable<string> Warn(SiteModel site, bool isRootGiven) =>
+    [
+        .. site is { Secret: null, Certificates: null } && !isRootGiven
+            ? [$"No other site will trust this one: its root credential was generated. Give all sites the same {Secret.EnvironmentName}"]
+            : (string[])[],
+        .. site.IsStatusOpen
+            ? [$"Everybody can read /api/cluster/status, nodes and replication. Write {Enable.EnvironmentName}=on to ask for a signature"]
+            : (string[])[],
+    ];
+
+    private static bool IsOfName(char character) => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_';
+
+    private static NodeAddress? ParseAddress(string text) =>
+        Uri.TryCreate("site://" + text.Trim(), UriKind.Absolute, out Uri? url) && url is { Port: > 0, PathAndQuery: "/", UserInfo: "" }
+            && url.Host is not ("" or "0.0.0.0" or "[::]")
+            ? new NodeAddress(url.DnsSafeHost, url.Port)
+            : null;
+}
