@@ -1,3 +1,4 @@
+using Cairn.Client.Sql;
 using PrettyPrompt;
 using PrettyPrompt.Completion;
 using PrettyPrompt.Consoles;

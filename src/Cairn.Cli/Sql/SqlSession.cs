@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using Cairn.Cli.Output;
+using Cairn.Client.Sql;
 using PrettyPrompt;
 using PrettyPrompt.Consoles;
 

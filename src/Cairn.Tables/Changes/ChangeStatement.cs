@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Cairn.Primitives.Codecs;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 
@@ -12,7 +13,7 @@ namespace Cairn.Tables.Changes;
 /// <param name="Table">The table to change.</param>
 /// <param name="Select">Selects the rows, with their new values in an update.</param>
 /// <param name="Assigned">The columns that an update sets, in lower case; empty for a delete.</param>
-internal sealed partial record ChangeStatement(TableName Table, string Select, IReadOnlyList<string> Assigned)
+internal sealed record ChangeStatement(TableName Table, string Select, IReadOnlyList<string> Assigned)
 {
     /// <summary>All that a delete has to select.</summary>
     public const string Places = $"{ChangeJob.FileColumn}, {ChangeJob.PositionColumn}";
@@ -22,7 +23,8 @@ internal sealed partial record ChangeStatement(TableName Table, string Select, I
     /// <summary>Null for any other statement.</summary>
     public static ChangeStatement? Parse(string sql)
     {
-        if (sql.Length > TableLimits.StatementLength || !Beginning().IsMatch(sql))
+        if (sql.Length > TableLimits.StatementLength
+            || SqlTokens.Split(sql).FirstOrDefault()?.Value is not { } first || !(Is(first, "update") || Is(first, "delete")))
         {
             return null;
         }
@@ -71,17 +73,17 @@ internal sealed partial record ChangeStatement(TableName Table, string Select, I
     {
         List<string> words = [];
         int depth = 0, opened = 0;
-        foreach (Match token in Token().Matches(sql.TrimEnd().TrimEnd(';')))
+        foreach (Match token in SqlTokens.Split(SqlTokens.TrimEnd(sql)))
         {
             int step = token.Value is "(" or "[" or "{" ? 1 : token.Value is ")" or "]" or "}" ? -1 : 0;
             opened = depth == 0 ? token.Index : opened;
             depth += step;
-            if (depth < 0 || token.Value is ";" or "'" or "\"" or "/*")
+            if (depth < 0 || token.Value is ";" || SqlTokens.IsOpen(token))
             {
                 throw Malformed();
             }
 
-            if (depth == 0 && !token.Groups["comment"].Success)
+            if (depth == 0)
             {
                 words.Add(sql[opened..(token.Index + token.Length)]);
             }
@@ -97,16 +99,4 @@ internal sealed partial record ChangeStatement(TableName Table, string Select, I
 
     private static TableException Malformed() => TableException.Invalid(
         "Write DELETE FROM table WHERE condition, or UPDATE table SET column = value, ... WHERE condition; one statement at a time.");
-
-    [GeneratedRegex(@"^(?>\s+|--[^\n]*|/\*.*?\*/)*(update|delete)\s", RegexOptions.IgnoreCase | RegexOptions.Singleline)]
-    private static partial Regex Beginning();
-
-    [GeneratedRegex(
-        """
-        (?<comment>--[^\n\r]*|/\*(?>(?!/\*).)*?\*/) | /\* | [eE]'(?>[^'\\]|\\.|'')*' | [xXbB]?'(?>[^']|'')*' | "(?>[^"]|"")*"
-        | \$(?<tag>[A-Za-z_]*)\$.*?(\$\k<tag>\$|\z) | (?>[0-9][0-9_]*\.?|\.[0-9])[0-9_]*([eE][-+]?[0-9]+)?\w* | [\w$]+
-        | (?>(?!--|/\*)[-+*/<>=~!@\#%^&|:])+ | \S
-        """,
-        RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline)]
-    private static partial Regex Token();
 }

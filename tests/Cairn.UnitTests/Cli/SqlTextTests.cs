@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Cairn.Cli.Sql;
+using Cairn.Client.Sql;
 using Xunit;
 
 namespace Cairn.UnitTests.Cli;

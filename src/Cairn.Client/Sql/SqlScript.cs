@@ -1,16 +1,17 @@
 using System.Text.RegularExpressions;
+using Cairn.Primitives.Codecs;
 
-namespace Cairn.Cli.Sql;
+namespace Cairn.Client.Sql;
 
 /// <summary>Splits text into statements at semicolons that are not in a text, a name or a comment.</summary>
-internal static partial class SqlScript
+public static class SqlScript
 {
     /// <returns>The statements that a semicolon ends, and what follows the last; that is empty if it has only comments.</returns>
     public static (List<string> Ended, string Open) Split(string text)
     {
         List<string> ended = [];
         int? start = null;
-        foreach (Match token in Token().Matches(text).Where(token => !token.Groups["comment"].Success))
+        foreach (Match token in SqlTokens.Split(text))
         {
             if (token.Value == ";")
             {
@@ -22,12 +23,4 @@ internal static partial class SqlScript
 
         return (ended, start is { } open ? text[open..] : "");
     }
-
-    [GeneratedRegex(
-        """
-        (?<comment>--[^\n]*|/\*(?>/\*(?<inner>)|\*/(?<-inner>)|(?!\*/).)*\*/) | /\*.* | [eE]'(?>[^'\\]|\\.)*'? | '[^']*'? | "[^"]*"?
-        | \$(?<tag>[A-Za-z_]*)\$.*?(\$\k<tag>\$|\z) | \w+ | \S
-        """,
-        RegexOptions.IgnorePatternWhitespace | RegexOptions.Singleline)]
-    private static partial Regex Token();
 }
