@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Cairn.Sql.Files;
 using Cairn.Sql.Safety;
 using Cairn.Sql.Scans;
@@ -49,22 +50,24 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         _readers.RunAsync(
             _options.QueryTimeout, (worker, stop) => Inspection.RunAsync(sql, worker.ReadTextAsync, stop), cancellationToken));
 
-    public Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
-    {
-        using FileLease files = await _cache.LeaseAsync(job.Scans, job.Statement.Columns, cancellationToken);
-        return await _readers.RunAsync(_options.QueryTimeout, async (worker, stop) =>
+    public Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken) =>
+        FetchAndRunAsync(job, _options.QueryTimeout, async (worker, files, stop) =>
         {
             await worker.Views.DefineAsync(job, files, hasPositions: false, stop);
+            bool isPlain = !job.Statement.IsExplain && job.Parameters.Count == 0;
             WorkerRequest request = new(job.Statement.IsExplain ? WorkerAction.Explain : WorkerAction.Query, job.Statement.Sql)
             {
+                Columns = isPlain && worker.Views.Described is var (sql, columns) && sql == job.Statement.Sql ? columns : null,
                 Parameters = job.Parameters,
                 Format = job.Format,
+                IsSorted = job.Statement.IsSorted,
                 MaxRows = job.MaxRows,
                 MaxBytes = job.MaxBytes,
             };
-            return await worker.ReadResultAsync(request, stop);
+            QueryOutput output = await worker.ReadResultAsync(request, stop);
+            worker.Views.Described = isPlain ? (job.Statement.Sql, output.Columns) : null;
+            return output;
         }, cancellationToken);
-    });
 
     public Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
@@ -77,14 +80,11 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             cancellationToken);
     });
 
-    public Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
-    {
-        using FileLease files = await _cache.LeaseAsync(job.Query.Scans, job.Query.Statement.Columns, cancellationToken);
-        return await _readers.RunAsync(
-            _options.QueryTimeout * ChangeTimeouts,
-            (worker, stop) => new FileWriter(worker, _cache, _store, job.Target).ChangeAsync(job, files, stop),
-            cancellationToken);
-    });
+    public Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => FetchAndRunAsync(
+        job.Query,
+        _options.QueryTimeout * ChangeTimeouts,
+        (worker, files, stop) => new FileWriter(worker, _cache, _store, job.Target).ChangeAsync(job, files, stop),
+        cancellationToken);
 
     public async Task<QueryOutput> ReadParquetAsync(Stream file, CancellationToken cancellationToken)
     {
@@ -115,6 +115,32 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or System.ComponentModel.Win32Exception)
         {
             throw new TableException(TableError.Unavailable, $"SQL cannot use its folder or start a worker: {failure.Message}", failure);
+        }
+    }
+
+    /// <summary>The limit is for both together. No worker is taken while files are fetched.</summary>
+    private Task<T> FetchAndRunAsync<T>(
+        QueryJob job, TimeSpan limit, Func<WorkerProcess, FileLease, CancellationToken, Task<T>> work,
+        CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
+    {
+        long began = Stopwatch.GetTimestamp();
+        using FileLease files = await FetchAsync(job, limit, cancellationToken);
+        return await _readers.RunAsync(
+            limit, Stopwatch.GetElapsedTime(began), (worker, stop) => work(worker, files, stop), cancellationToken);
+    });
+
+    private async Task<FileLease> FetchAsync(QueryJob job, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        stop.CancelAfter(limit);
+        try
+        {
+            return await _cache.LeaseAsync(job.Scans, job.Statement.Columns, stop.Token);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            throw new TableException(TableError.Stopped, $"The statement was stopped after {limit.TotalSeconds:0.#} s, while its files "
+                + "were fetched. Those that have come are kept: send it again, narrow it down, or raise the node's query timeout.");
         }
     }
 }

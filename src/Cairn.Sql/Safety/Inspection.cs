@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using Cairn.Primitives.Codecs;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 
@@ -25,7 +26,7 @@ internal static partial class Inspection
 
         // Spaces take the place of EXPLAIN, so that positions in messages stay right. The worker puts the rest in brackets.
         int explain = Explain().Match(text).Length;
-        string sql = new string(' ', explain) + Ending().Replace(text[explain..], "");
+        string sql = new string(' ', explain) + SqlTokens.TrimEnd(text[explain..]);
         JsonNode tree = Parse((await ask($"SELECT json_serialize_sql({SqlText.Text(sql)})::VARCHAR", cancellationToken))[0], sql);
         SyntaxWalk walk = new(tree["statements"]![0]!);
         if (walk.HasChangedTree)
@@ -34,7 +35,11 @@ internal static partial class Inspection
                 $"SELECT json_deserialize_sql({SqlText.Text(tree.ToJsonString(new() { MaxDepth = MaxDepth }))})", cancellationToken))[0];
         }
 
-        return new Statement(sql, walk.Tables, walk.Columns, walk.IsRepeatable && explain == 0) { IsExplain = explain > 0 };
+        return new Statement(sql, walk.Tables, walk.Columns, walk.IsRepeatable && explain == 0)
+        {
+            IsExplain = explain > 0,
+            IsSorted = walk.IsSorted,
+        };
     }
 
     private static JsonNode Parse(string json, string sql)
@@ -67,7 +72,4 @@ internal static partial class Inspection
 
     [GeneratedRegex(@"^\s*explain\s", RegexOptions.IgnoreCase)]
     private static partial Regex Explain();
-
-    [GeneratedRegex(@";(?:[\s;]|--[^\n']*)*\z", RegexOptions.NonBacktracking)]
-    private static partial Regex Ending();
 }

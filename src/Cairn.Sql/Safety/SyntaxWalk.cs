@@ -30,6 +30,8 @@ internal sealed partial class SyntaxWalk
 
     public bool IsRepeatable { get; private set; } = true;
 
+    public bool IsSorted { get; private set; }
+
     /// <summary>Tables with an AT clause have been given other names in the tree.</summary>
     public bool HasChangedTree { get; private set; }
 
@@ -65,6 +67,7 @@ internal sealed partial class SyntaxWalk
 
         Check(item, scope, conditions);
         string type = TextOf(item, "type");
+        IsSorted |= type == "ORDER_MODIFIER" && item["orders"] is JsonArray { Count: > 0 };
         foreach ((string name, JsonNode? child) in item.Where(pair => pair.Key != "cte_map"))
         {
             Visit(

@@ -23,6 +23,9 @@ internal sealed class WorkerViews(WorkerProcess worker)
     private readonly OrderedDictionary<string, string?> _views = [];
     private readonly OrderedDictionary<string, (string Shape, Dictionary<string, int> Objects)?> _logs = [];
 
+    /// <summary>The last statement without parameters, and its columns. They hold while no view changes.</summary>
+    public (string Sql, IReadOnlyList<ResultColumn> Columns)? Described { get; set; }
+
     /// <param name="job">The statement with its tables.</param>
     /// <param name="files">Their local files.</param>
     /// <param name="hasPositions">The first table also shows where its rows lie.</param>
@@ -38,6 +41,7 @@ internal sealed class WorkerViews(WorkerProcess worker)
             _views[view] = null;
             if (known != select)
             {
+                Described = null;
                 await worker.RunAsync(
                     $"CREATE SCHEMA IF NOT EXISTS {name[0]}; CREATE OR REPLACE VIEW {view} AS {select}", cancellationToken);
             }
@@ -73,6 +77,7 @@ internal sealed class WorkerViews(WorkerProcess worker)
         HashSet<string> wanted = [.. scan.Log.Select(rows => rows.Identity)];
         int[] hidden = [.. known?.Objects.Where(pair => !wanted.Contains(pair.Key)).Select(pair => pair.Value) ?? []];
         bool isKept = known?.Shape == shape && hidden.Length <= MaxHidden && hidden.Length < known.Value.Objects.Count;
+        Described = isKept ? Described : null;
         Dictionary<string, int> objects = isKept ? known!.Value.Objects : [];
         LogObject[] missing = [.. scan.Log.Where(rows => objects.TryAdd(rows.Identity, objects.Count))];
         if (missing.Length > 0)

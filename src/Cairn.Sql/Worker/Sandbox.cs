@@ -9,7 +9,6 @@ namespace Cairn.Sql.Worker;
 /// </remarks>
 internal static unsafe partial class Sandbox
 {
-    private const int Niceness = 5;
     private const ulong MaxFileBytes = 16UL << 30;
 
     // From linux/landlock.h, version 1: all 13 rights, those to read, and those of a file.
@@ -27,8 +26,7 @@ internal static unsafe partial class Sandbox
     public static void Enter(string readable, string writable)
     {
         const int FileSizeLimit = 1, CoreLimit = 4, NoNewPrivileges = 38;
-        // Requests for objects go first, and the kernel ends this process first when memory runs out.
-        _ = nice(Niceness);
+        // The kernel ends this process first when memory runs out.
         TryWrite("/proc/self/oom_score_adj", "1000");
         ulong* limit = stackalloc ulong[] { MaxFileBytes, MaxFileBytes, 0, 0 };
         _ = setrlimit(FileSizeLimit, limit);
@@ -112,9 +110,6 @@ internal static unsafe partial class Sandbox
 
     [LibraryImport("libc")]
     private static partial int setrlimit(int resource, ulong* limits);
-
-    [LibraryImport("libc")]
-    private static partial int nice(int increment);
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int open(string path, int flags);

@@ -36,7 +36,8 @@ public static class WorkerProgram
         using Stream input = Console.OpenStandardInput(), output = Console.OpenStandardOutput();
         Sandbox.Enter(cache, folder);
         using DuckDBConnection connection = new("DataSource=:memory:");
-        connection.Open();
+        // DuckDB starts its threads here.
+        SessionThread.RunLowered(connection.Open);
         WorkerSession session = new(connection, Path.Combine(folder, OutputName));
         // The order matters: after the last two, no statement can change any of the others.
         if (session.Answer(new WorkerRequest(WorkerAction.Run, $"""
@@ -54,14 +55,13 @@ public static class WorkerProgram
         }
 
         using BlockingCollection<WorkerRequest> requests = [];
-        new Thread(() => Listen(input, requests, connection)) { IsBackground = true }.Start();
-        while (true)
-        {
-            output.Write([.. JsonText.Encode(session.Answer(requests.Take())), (byte)'\n']);
-        }
+        SessionThread thread = new();
+        new Thread(() => Listen(input, requests, connection, thread)) { IsBackground = true }.Start();
+        thread.Repeat(() => output.Write([.. JsonText.Encode(session.Answer(requests.Take())), (byte)'\n']));
+        return 0;
     }
 
-    private static void Listen(Stream input, BlockingCollection<WorkerRequest> requests, DuckDBConnection connection)
+    private static void Listen(Stream input, BlockingCollection<WorkerRequest> requests, DuckDBConnection connection, SessionThread thread)
     {
         using StreamReader lines = new(input, Encoding.UTF8, false, 64 << 10);
         while (lines.ReadLine() is { } line)
@@ -69,6 +69,10 @@ public static class WorkerProgram
             if (line.Length == 0)
             {
                 connection.NativeConnection.Interrupt();
+            }
+            else if (line is [WorkerRequest.Yield])
+            {
+                thread.Lower();
             }
             else
             {

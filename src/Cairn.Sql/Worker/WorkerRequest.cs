@@ -6,9 +6,17 @@ namespace Cairn.Sql.Worker;
 /// <summary>One line of JSON on a worker's standard input. An empty line interrupts the request that is running.</summary>
 internal sealed record WorkerRequest(WorkerAction Action, string Sql)
 {
+    /// <summary>A line of only this lowers the priority of the request that is running.</summary>
+    public const char Yield = '-';
+
+    /// <summary>Those of the result, if they are known. The statement is then bound once, and not twice.</summary>
+    public IReadOnlyList<ResultColumn>? Columns { get; init; }
+
     public IReadOnlyList<JsonElement> Parameters { get; init; } = [];
 
     public ResultFormat Format { get; init; }
+
+    public bool IsSorted { get; init; }
 
     public long MaxRows { get; init; } = long.MaxValue;
 

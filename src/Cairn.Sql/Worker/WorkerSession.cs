@@ -25,8 +25,8 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
             // The line break ends a comment at the end of the statement.
             string select = $"{request.Sql}\n";
             isDescribing = true;
-            List<ResultColumn> columns =
-                Read($"{DescribePrefix}{select})", request, row => new ResultColumn(row.GetString(0), row.GetString(1)));
+            IReadOnlyList<ResultColumn> columns = request.Columns
+                ?? Read($"{DescribePrefix}{select})", request, row => new ResultColumn(row.GetString(0), row.GetString(1)));
             isDescribing = false;
             if (request.Action == WorkerAction.Explain)
             {
@@ -36,13 +36,20 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
                 request = request with { Parameters = [] };
             }
 
-            return new WorkerAnswer { Columns = columns, IsCut = Write(select, columns, request) };
+            bool isCut = Write(select, columns, request);
+            if (isCut)
+            {
+                // The rest of a stream is worked on, and keeps its memory, until the next statement.
+                Read("SELECT 1", request with { Parameters = [] }, _ => 0);
+            }
+
+            return new WorkerAnswer { Columns = columns, IsCut = isCut };
         }
         catch (DuckDBException failure)
         {
             WorkerAnswer answer = Describe(failure.Message);
-            int? position = answer.Position - DescribePrefix.Length;
-            return answer with { Position = isDescribing && position >= 0 ? position : null };
+            int? bytes = isDescribing ? answer.Position - DescribePrefix.Length : null;
+            return answer with { Position = bytes >= 0 ? CountCharacters(request.Sql, bytes.Value) : null };
         }
         catch (Exception failure) when (failure is OperationCanceledException or InvalidOperationException or IOException or FormatException
             or ArgumentException or InvalidCastException or OverflowException)
@@ -72,6 +79,10 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         }
     }
 
+    /// <summary>DuckDB's parser counts characters, and its later steps count bytes.</summary>
+    private static int CountCharacters(string sql, int bytes) =>
+        sql.EnumerateRunes().TakeWhile(letter => (bytes -= letter.Utf8SequenceLength) >= 0).Count();
+
     private static object ValueOf(JsonElement parameter) => parameter.ValueKind switch
     {
         JsonValueKind.Null => DBNull.Value,
@@ -81,7 +92,7 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
     };
 
     /// <returns>Whether the result was cut.</returns>
-    private bool Write(string select, List<ResultColumn> columns, WorkerRequest request)
+    private bool Write(string select, IReadOnlyList<ResultColumn> columns, WorkerRequest request)
     {
         if (request.Format == ResultFormat.Parquet)
         {
@@ -91,8 +102,10 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
 
         using FileStream file = new(outputPath, FileMode.Create, FileAccess.Write, FileShare.Read, 64 << 10);
         ResultWriter writer = new(file, columns, request.Format);
-        string limit = request.MaxRows < long.MaxValue ? $" LIMIT {request.MaxRows + 1}" : "";
+        // A limit spares a sort most of its work, but DuckDB would run a scan below it on one thread. A stream ends that early too.
+        string limit = request.IsSorted && request.MaxRows < long.MaxValue ? $" LIMIT {request.MaxRows + 1}" : "";
         using DuckDBCommand command = Prepare($"SELECT {writer.Expressions} FROM ({select}){limit}", request);
+        command.UseStreamingMode = true;
         using DuckDBDataReader rows = command.ExecuteReader();
         for (long count = 0; rows.Read(); count++)
         {
@@ -123,7 +136,6 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         return read;
     }
 
-    /// <summary>Results are not streamed: a stream that fails halfway looks like one that has ended.</summary>
     private DuckDBCommand Prepare(string sql, WorkerRequest request)
     {
         DuckDBCommand command = connection.CreateCommand();

@@ -26,16 +26,20 @@ internal sealed class WorkerPool : IAsyncDisposable
         _reaper = new Timer(_ => EndIdle(IdleLimit), null, IdleLimit, IdleLimit);
     }
 
+    public Task<T> RunAsync<T>(TimeSpan limit, Func<WorkerProcess, CancellationToken, Task<T>> work, CancellationToken cancellationToken) =>
+        RunAsync(limit, TimeSpan.Zero, work, cancellationToken);
+
     /// <summary>Runs work on a free worker, and once more on a new one if that is lost.</summary>
     /// <param name="limit">For the wait, and again for the work.</param>
+    /// <param name="spent">What the caller has used of the time for the work.</param>
     /// <param name="work">Can be repeated.</param>
     /// <param name="cancellationToken">Interrupts the worker, and ends it if that does not help.</param>
     public async Task<T> RunAsync<T>(
-        TimeSpan limit, Func<WorkerProcess, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
+        TimeSpan limit, TimeSpan spent, Func<WorkerProcess, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
     {
         await EnterAsync(limit, cancellationToken);
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
-        stop.CancelAfter(limit);
+        stop.CancelAfter(spent < limit ? limit - spent : TimeSpan.Zero);
         try
         {
             try

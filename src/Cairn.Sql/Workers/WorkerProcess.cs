@@ -47,6 +47,8 @@ internal sealed class WorkerProcess : IDisposable
         start.Environment["TZ"] = "UTC";
         start.Environment["HOME"] = _folder;
         start.Environment["DOTNET_gcServer"] = "0";
+        // The work is DuckDB's. To compile the rest twice more would only slow the first statements down.
+        start.Environment["DOTNET_TieredPGO"] = "0";
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
         _process = Process.Start(start)!;
         Views = new WorkerViews(this);
@@ -89,6 +91,7 @@ internal sealed class WorkerProcess : IDisposable
         Task<string?> reading = _process.StandardOutput.ReadLineAsync(CancellationToken.None).AsTask();
         for (long? interrupted = null; !await reading.EndsWithinAsync(WatchInterval, TimeProvider.System);)
         {
+            await SendAsync([(byte)WorkerRequest.Yield, (byte)'\n']);
             if (ReadSize() > RuntimeBytes + (_memoryBytes * 3 / 2))
             {
                 throw OutOfMemory();

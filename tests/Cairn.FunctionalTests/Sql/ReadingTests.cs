@@ -1,8 +1,13 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Cairn.Sql;
 using Cairn.Tables;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Queries;
+using Cairn.Tables.Schemas;
 using Cairn.Tables.Writing;
+using Cairn.Testing.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;
@@ -82,11 +87,49 @@ public sealed class ReadingTests(SqlTables tables) : IClassFixture<SqlTables>
     }
 
     [Fact]
+    public async Task A_result_that_fails_after_many_rows_is_an_error_and_not_a_shorter_result()
+    {
+        QueryRequest request = new("SELECT (CASE WHEN i < 500000 THEN '1' ELSE 'late' END)::INT FROM range(600000) t(i)");
+        TableException failure = await Assert.ThrowsAsync<TableException>(
+            () => tables.Service.Queries.ExportAsync(request, ResultFormat.Csv, default));
+        Assert.Equal(TableError.Invalid, failure.Error);
+        Assert.StartsWith("Conversion error: Could not convert string 'late'", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_repeated_statement_follows_the_columns_of_its_table()
+    {
+        const string Sql = "select * exclude (id, timestamp) from growing order by id";
+        await tables.WriteAsync("growing", "a - {'n':1}");
+        Assert.Equal("{'n':1}", await tables.AskAsync(Sql));
+        await tables.WriteAsync("growing", "b - {'m':'x'}");
+        Assert.Equal("{'n':1,'m':null} {'n':null,'m':'x'}", await tables.AskAsync(Sql));
+    }
+
+    [Fact]
+    public async Task A_page_does_not_wait_for_the_end_of_its_result() =>
+        Assert.StartsWith("{'i':0} {'i':1}", await tables.AskAsync("FROM range(1000000000000) t(i); /* a /* b */ ; */ -- c's"));
+
+    [Fact]
+    public async Task The_time_limit_holds_while_files_are_fetched()
+    {
+        await using SqlEngine engine = new(new() { QueryTimeout = TimeSpan.FromMilliseconds(10) }, new MemoryBucket(TimeProvider.System)
+        {
+            HoldsCopies = true,
+        });
+        DataFile file = new("s3://tables/tables/t/data/a.parquet", 1, 100);
+        QueryJob job = new(new("FROM t", [], null, true), [new TableScan("t", [FixedColumns.Id], [new(file, [])], [], false)], []);
+        TableException failure = await Assert.ThrowsAsync<TableException>(() => engine.QueryAsync(job, default));
+        Assert.Equal((TableError.Stopped, true), (failure.Error, failure.Message.Contains("fetched", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public async Task An_error_names_its_place_and_explain_shows_the_plan()
     {
         await tables.WriteAsync("placed", "a - {'n':1}");
         Assert.Equal(12, (await Assert.ThrowsAsync<TableException>(() => tables.AskAsync("select from from"))).Position);
         Assert.Equal(10, (await Assert.ThrowsAsync<TableException>(() => tables.AskAsync("select n, m from placed"))).Position);
+        Assert.Equal(13, (await Assert.ThrowsAsync<TableException>(() => tables.AskAsync("select 'ä😀', m from placed"))).Position);
         Assert.Equal(TableError.NotFound, (await Assert.ThrowsAsync<TableException>(() => tables.AskAsync("from absent"))).Error);
         Assert.Contains("AGGREGATE", await tables.AskAsync("explain select sum(n) from placed"), StringComparison.Ordinal);
         Assert.Contains("'column_name':'n'", await tables.AskAsync("describe placed; -- all"), StringComparison.Ordinal);

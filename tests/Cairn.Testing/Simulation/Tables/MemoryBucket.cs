@@ -14,6 +14,9 @@ internal sealed class MemoryBucket(TimeProvider time, int pageSize = 1000) : ITa
     /// <summary>Bytes that were read in ranges, as data files are.</summary>
     public long CopiedBytes { get; private set; }
 
+    /// <summary>Reads of ranges get no answer.</summary>
+    public bool HoldsCopies { get; init; }
+
     public string[] Keys(string prefix)
     {
         lock (_gate)
@@ -35,6 +38,7 @@ internal sealed class MemoryBucket(TimeProvider time, int pageSize = 1000) : ITa
 
     public async Task<bool> CopyToAsync(string key, long offset, long length, Stream destination, CancellationToken cancellationToken)
     {
+        await (HoldsCopies ? new TaskCompletionSource().Task.WaitAsync(cancellationToken) : Task.CompletedTask);
         StoredObject? stored = await ReadAsync(key, cancellationToken);
         lock (_gate)
         {
