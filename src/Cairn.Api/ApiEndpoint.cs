@@ -57,6 +57,11 @@ public sealed class ApiEndpoint
                 ? null
                 : new AuditTrail(parts.Audit, parts.Cluster.Deployment, parts.Cluster.OwnNode, parts.Time),
         };
+        if (services.Audit is { } audit)
+        {
+            parts.Tables?.UseAudit(audit.End);
+        }
+
         ReadinessCheck readiness = new(parts.Store, parts.Cluster, parts.Serving, parts.Time);
         _health = new HealthEndpoint(parts.Store, parts.Cluster, parts.Serving, services.Hosts, readiness);
         _requests = new RequestPipeline(services, parts.Logs.CreateLogger<RequestPipeline>());

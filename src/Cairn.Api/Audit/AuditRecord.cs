@@ -6,8 +6,10 @@ using System.Text.Json;
 using System.Text.Unicode;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Errors;
+using Cairn.Api.TableAccess;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Documents;
+using Microsoft.AspNetCore.Http;
 
 namespace Cairn.Api.Audit;
 
@@ -33,32 +35,28 @@ internal static class AuditRecord
 
     public static void Write(AuditTrail trail, S3Call call, AuditEntry entry)
     {
-        ArrayBufferWriter<byte> buffer = t_buffer ??= new ArrayBufferWriter<byte>(1024);
-        buffer.ResetWrittenCount();
-        using (var json = new Utf8JsonWriter(buffer, Options))
-        {
-            json.WriteStartObject();
-            json.WriteString("version"u8, "1"u8);
-            json.WriteString("deploymentid"u8, trail.Deployment);
-            json.WriteString("node"u8, trail.Node);
-            json.WriteString("time"u8, trail.Time.GetUtcNow().UtcDateTime);
-            json.WriteString("requestID"u8, call.RequestId);
-            json.WriteStartObject("api"u8);
-            WriteOperation(json, call, entry);
-            WriteAnswer(json, call, entry);
-            json.WriteEndObject();
-            WriteOrigin(json, call);
-            WriteCaller(json, call);
-            WriteDecision(json, call);
-            json.WriteEndObject();
-        }
+        using Utf8JsonWriter json = Begin(trail, call.RequestId);
+        WriteOperation(json, call, entry);
+        WriteAnswer(json, call.Error?.Code, call.Error?.Status ?? call.Response.StatusCode, call.ReceivedBytes, entry.Sent, entry.Elapsed);
+        WriteOrigin(json, call.Http);
+        WriteCaller(json, call);
+        WriteDecision(json, call);
+        End(trail, json);
+    }
 
-        buffer.Write("\n"u8);
-        trail.Log.Append(buffer.WrittenSpan);
-        if (buffer.Capacity > KeptBytes)
-        {
-            t_buffer = null;
-        }
+    public static void Write(AuditTrail trail, TableCallRecord call, string requestId)
+    {
+        HttpRequest request = call.Http.Request;
+        using Utf8JsonWriter json = Begin(trail, requestId);
+        WriteText(json, "name"u8, call.Operation);
+        WriteText(json, "method"u8, request.Method);
+        WriteText(json, "path"u8, request.Path.Value);
+        AuditedParameters.Write(json, [.. request.Query.Select(pair => KeyValuePair.Create(pair.Key, $"{pair.Value}"))], call.Document);
+        string? error = call.Status < StatusCodes.Status400BadRequest ? null : $"{(HttpStatusCode)call.Status}";
+        WriteAnswer(json, error, call.Status, request.ContentLength ?? 0, call.Http.Response.ContentLength ?? 0, call.Elapsed);
+        WriteOrigin(json, call.Http);
+        WriteText(json, "accessKey"u8, call.Caller);
+        End(trail, json);
     }
 
     /// <summary>Says in the log itself that records are missing.</summary>
@@ -76,6 +74,35 @@ internal static class AuditRecord
         buffer.Write("\n"u8);
     }
 
+    /// <summary>Writes a record up to the inside of its object "api".</summary>
+    private static Utf8JsonWriter Begin(AuditTrail trail, string requestId)
+    {
+        ArrayBufferWriter<byte> buffer = t_buffer ??= new ArrayBufferWriter<byte>(1024);
+        buffer.ResetWrittenCount();
+        var json = new Utf8JsonWriter(buffer, Options);
+        json.WriteStartObject();
+        json.WriteString("version"u8, "1"u8);
+        json.WriteString("deploymentid"u8, trail.Deployment);
+        json.WriteString("node"u8, trail.Node);
+        json.WriteString("time"u8, trail.Time.GetUtcNow().UtcDateTime);
+        json.WriteString("requestID"u8, requestId);
+        json.WriteStartObject("api"u8);
+        return json;
+    }
+
+    private static void End(AuditTrail trail, Utf8JsonWriter json)
+    {
+        ArrayBufferWriter<byte> buffer = t_buffer!;
+        json.WriteEndObject();
+        json.Flush();
+        buffer.Write("\n"u8);
+        trail.Log.Append(buffer.WrittenSpan);
+        if (buffer.Capacity > KeptBytes)
+        {
+            t_buffer = null;
+        }
+    }
+
     private static void WriteOperation(Utf8JsonWriter json, S3Call call, AuditEntry entry)
     {
         WriteText(json, "name"u8, call.OperationName);
@@ -87,7 +114,7 @@ internal static class AuditRecord
 
         if (call.AdminOperation is not null)
         {
-            AuditedParameters.Write(json, call, entry.Document);
+            AuditedParameters.Write(json, call.Query.Parameters, entry.Document);
         }
 
         WriteText(json, "issuedAccessKey"u8, entry.IssuedKey);
@@ -111,23 +138,24 @@ internal static class AuditRecord
         }
     }
 
-    private static void WriteAnswer(Utf8JsonWriter json, S3Call call, AuditEntry entry)
+    /// <summary>Ends the object "api".</summary>
+    private static void WriteAnswer(Utf8JsonWriter json, string? error, int status, long received, long sent, TimeSpan elapsed)
     {
-        json.WriteString("status"u8, call.Error?.Code ?? "OK");
-        json.WriteNumber("statusCode"u8, call.Error?.Status ?? call.Response.StatusCode);
-        json.WriteNumber("rx"u8, call.ReceivedBytes);
-        json.WriteNumber("tx"u8, entry.Sent);
+        json.WriteString("status"u8, error ?? "OK");
+        json.WriteNumber("statusCode"u8, status);
+        json.WriteNumber("rx"u8, received);
+        json.WriteNumber("tx"u8, sent);
         // A string of digits, as MinIO has it.
-        json.WriteString(
-            "timeToResponseInNS"u8, ((long)entry.Elapsed.TotalNanoseconds).ToString(CultureInfo.InvariantCulture));
+        json.WriteString("timeToResponseInNS"u8, ((long)elapsed.TotalNanoseconds).ToString(CultureInfo.InvariantCulture));
+        json.WriteEndObject();
     }
 
-    private static void WriteOrigin(Utf8JsonWriter json, S3Call call)
+    private static void WriteOrigin(Utf8JsonWriter json, HttpContext http)
     {
-        IPAddress? address = call.Http.Connection.RemoteIpAddress;
+        IPAddress? address = http.Connection.RemoteIpAddress;
         WriteText(json, "remotehost"u8, (address is { IsIPv4MappedToIPv6: true } ? address.MapToIPv4() : address)?.ToString());
-        WriteText(json, "forwardedFor"u8, call.Request.Headers["X-Forwarded-For"].ToString());
-        WriteText(json, "userAgent"u8, call.Request.Headers.UserAgent.ToString());
+        WriteText(json, "forwardedFor"u8, http.Request.Headers["X-Forwarded-For"].ToString());
+        WriteText(json, "userAgent"u8, http.Request.Headers.UserAgent.ToString());
     }
 
     private static void WriteCaller(Utf8JsonWriter json, S3Call call)

@@ -1,4 +1,6 @@
+using Cairn.Api.Requests;
 using Cairn.Api.S3;
+using Cairn.Api.TableAccess;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.Api.Audit;
@@ -10,9 +12,13 @@ namespace Cairn.Api.Audit;
 /// <param name="Time">Dates and measures requests.</param>
 internal sealed record AuditTrail(AuditLog Log, string Deployment, string Node, TimeProvider Time)
 {
+    private readonly RequestIds _ids = new();
+
     /// <summary>To be called before anything of a request was answered.</summary>
     public AuditEntry Begin(HttpContext http) => new(this, http);
 
     /// <summary>Writes down how a request ended.</summary>
     public void End(S3Call call, AuditEntry entry) => AuditRecord.Write(this, call, entry);
+
+    public void End(TableCallRecord call) => AuditRecord.Write(this, call, _ids.Next());
 }

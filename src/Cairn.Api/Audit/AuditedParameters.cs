@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using System.Text.Json;
-using Cairn.Api.S3;
 using Cairn.Security.Policies.Documents;
 
 namespace Cairn.Api.Audit;
@@ -32,10 +31,10 @@ internal static class AuditedParameters
         "sql", "table", "table_name", "cascade", "backup_file", "overwrite", "dry_run",
     }.ToFrozenSet(StringComparer.Ordinal);
 
-    public static void Write(Utf8JsonWriter json, S3Call call, ReadOnlyMemory<byte> document)
+    public static void Write(Utf8JsonWriter json, ReadOnlySpan<KeyValuePair<string, string>> query, ReadOnlyMemory<byte> document)
     {
         json.WriteStartObject("parameters"u8);
-        foreach (KeyValuePair<string, string> parameter in call.Query.Parameters)
+        foreach (KeyValuePair<string, string> parameter in query)
         {
             if (Names.Contains(parameter.Key) && parameter.Value.Length <= MaxValue)
             {

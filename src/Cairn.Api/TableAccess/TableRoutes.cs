@@ -5,4 +5,7 @@ namespace Cairn.Api.TableAccess;
 /// <summary>The routes of a node's tables, as far as the store's own ports need to know them.</summary>
 /// <param name="FindRight">Takes method, path and whether it is for the catalog. Null: there is no such route.</param>
 /// <param name="HandleAsync">Answers a request, its errors too.</param>
-public sealed record TableRoutes(Func<string, string, bool, TableRight?> FindRight, Func<HttpContext, TableRequest, Task> HandleAsync);
+/// <param name="UseAudit">Is told what records the calls to the tables' own ports, if the node has an audit log.</param>
+public sealed record TableRoutes(
+    Func<string, string, bool, TableRight?> FindRight, Func<HttpContext, TableRequest, Task> HandleAsync,
+    Action<Action<TableCallRecord>> UseAudit);

@@ -1,3 +1,4 @@
+using Cairn.Api.TableAccess;
 using Cairn.Tables;
 using Cairn.Tables.Storage;
 using Cairn.TablesApi.Access;
@@ -46,6 +47,9 @@ internal sealed class TableCalls
     public required Gate Gate { get; init; }
 
     public required ILogger Logger { get; init; }
+
+    /// <summary>Takes the calls to the ports of tables; null where the node has no audit log.</summary>
+    public Action<TableCallRecord>? Audit { get; set; }
 
     /// <summary>Where other engines reach the store by S3.</summary>
     public required Uri? StoreAddress { get; init; }

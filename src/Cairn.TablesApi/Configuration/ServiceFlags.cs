@@ -7,13 +7,14 @@ public sealed class ServiceFlags
 {
     private readonly Dictionary<ServiceSetting, Option<string?>> _flags = [];
     private readonly bool _isOwnProcess;
+    private readonly bool _onlyForKey;
 
     /// <param name="command">Gets the flags.</param>
     /// <param name="isOwnProcess">True for cairn tables, false for cairn server.</param>
     /// <param name="onlyForKey">Only the flags on which the derived key depends.</param>
     public ServiceFlags(Command command, bool isOwnProcess, bool onlyForKey = false)
     {
-        _isOwnProcess = isOwnProcess;
+        (_isOwnProcess, _onlyForKey) = (isOwnProcess, onlyForKey);
         foreach (ServiceSetting setting in onlyForKey
             ? [ServiceSettings.File, ServiceSettings.Endpoint]
             : ServiceSettings.Of(isOwnProcess).Where(setting => setting.Flag is not null))
@@ -34,8 +35,17 @@ public sealed class ServiceFlags
         select (name, setting.IsProtection);
 
     /// <summary>Reads the settings. The model must not be used if there are problems.</summary>
-    public ServiceModel Read(ParseResult parsed, IReadOnlyDictionary<string, string> variables, out IReadOnlyList<string> problems) =>
-        Read(setting => _flags.TryGetValue(setting, out var flag) ? parsed.GetValue(flag) : null, variables, _isOwnProcess, out problems);
+    public ServiceModel Read(ParseResult parsed, IReadOnlyDictionary<string, string> variables, out IReadOnlyList<string> problems)
+    {
+        string? Given(ServiceSetting setting) => _flags.TryGetValue(setting, out var flag) ? parsed.GetValue(flag) : null;
+
+        // The key is that of cairn tables, which reads names without a prefix too, if that has a store and nothing speaks of a server.
+        bool isOwn = _isOwnProcess || (_onlyForKey
+            && parsed.GetResult("--credentials-file") is null
+            && !variables.Keys.Any(name => name.StartsWith("CAIRN_ROOT_PASSWORD", StringComparison.Ordinal))
+            && Read(Given, variables, isOwn: true, out _).Store is { SecretKey.Length: > 0 });
+        return Read(Given, variables, isOwn, out problems);
+    }
 
     /// <summary>The same for a command that has no flags for tables.</summary>
     public static ServiceModel Read(IReadOnlyDictionary<string, string> variables, bool isOwnProcess, out IReadOnlyList<string> problems) =>

@@ -40,6 +40,9 @@ public sealed record ServiceModel
     /// <summary>The node needs a certificate, and takes that of the S3 API if tables have none.</summary>
     internal bool NeedsTls { get; init; }
 
+    /// <summary>The YAML file that was read.</summary>
+    internal string? File { get; init; }
+
     internal string Bucket { get; init; } = "";
 
     /// <summary>Empty: one key is derived from the secret, unless the tables are open.</summary>

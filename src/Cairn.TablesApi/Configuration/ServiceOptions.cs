@@ -41,7 +41,10 @@ internal sealed partial class ServiceOptions
             || ServiceSettings.All.Any(setting => foreign.Contains(setting.ForeignVariable) && IsSet(setting.ForeignVariable!));
         MentionsKeys = foreign.Concat(keys).Concat(variables.Keys.Where(name => name.StartsWith("CAIRN_TABLES_", StringComparison.Ordinal)))
             .Any(name => AboutKeys().IsMatch(name) && name is not ("server.auth_enabled" or "MINIODB_SERVER_AUTH_ENABLED"))
-            || this[ServiceSettings.TokenSecret] is not null;
+            || this[ServiceSettings.TokenSecret] is not null
+            // Beside a store the name may be somebody else's. So any value is taken, and it can only close the tables.
+            || variables.GetValueOrDefault(ServiceSettings.Authentication.PlainVariable!)?.ToUpperInvariant()
+                is not (null or "" or "DISABLED" or "OFF" or "FALSE" or "NO" or "0");
         if (foreign.Concat(keys).Any(name => Needless().IsMatch(name)))
         {
             Notes.Add("The settings for Redis and the coordinator are not needed: nodes on one bucket agree through the store.");

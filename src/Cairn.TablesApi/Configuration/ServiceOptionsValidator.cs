@@ -39,6 +39,7 @@ internal sealed class ServiceOptionsValidator(ServiceOptions options)
             Grpc = ReadAddress(ServiceSettings.Grpc),
             Metrics = ReadAddress(ServiceSettings.Metrics),
             Store = ReadStore(),
+            File = options[ServiceSettings.File] is { Length: > 0 } file ? Path.GetFullPath(file) : null,
             Bucket = ReadText(ServiceSettings.Bucket, BucketName.IsValid)!,
             Keys = keys,
             IsOpen = isOpen,

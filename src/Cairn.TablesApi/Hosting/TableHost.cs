@@ -74,7 +74,8 @@ public sealed class TableHost : IAsyncDisposable
     /// <summary>The routes for the store's own ports, where its users sign.</summary>
     public TableRoutes Routes => new(
         RestEndpoint.FindRight,
-        (context, request) => _rest.HandleAsync(context, _client is null ? request : request with { StoreAddress = null }));
+        (context, request) => _rest.HandleAsync(context, _client is null ? request : request with { StoreAddress = null }),
+        audit => _calls.Audit = audit);
 
     /// <summary>True once requests are served; false if the store is not fit for tables, or the host was disposed first.</summary>
     public Task<bool> Started { get; private set; } = Task.FromResult(false);
@@ -105,6 +106,7 @@ public sealed class TableHost : IAsyncDisposable
         string keyArguments = _model.Store is { } store ? $" --tables-store {store.Endpoint}"
             : credentialsFile is null ? ""
             : $" --credentials-file '{credentialsFile}'";
+        keyArguments += _model.File is { } file ? $" --tables-config '{file.Replace("'", "'\\''", StringComparison.Ordinal)}'" : "";
         string key = _model.IsOpen ? ""
             : _model.Keys.Count > 0 ? " -H \"X-API-Key: $API_KEY\""
             : isSecretShown || !Console.IsOutputRedirected ? $" -H 'X-API-Key: {_secret.ApiKey}'"

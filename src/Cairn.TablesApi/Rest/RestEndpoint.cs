@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Cairn.Api.TableAccess;
 using Cairn.Tables;
 using Cairn.TablesApi.Access;
@@ -80,9 +81,14 @@ internal sealed class RestEndpoint(TableCalls tables)
     {
         long start = Stopwatch.GetTimestamp();
         (Route? route, string[] values) = Find(routes, context.Request.Method, path);
+        Caller caller = Caller.Nobody;
+        // The store records the requests of its users itself.
+        StrongBox<ReadOnlyMemory<byte>>? audited =
+            user is null && tables.Audit is not null && route?.Operation != Operation.HealthCheck ? new() : null;
+        int status;
         try
         {
-            Caller caller = route is null ? throw Unknown(context, routes, path)
+            caller = route is null ? throw Unknown(context, routes, path)
                 : user is null ? await tables.Gate.AdmitAsync(context.Request, route.Operation)
                 : new Caller("user " + user.User, user.May);
             tables.Health.DemandStarted(route.Operation);
@@ -94,23 +100,30 @@ internal sealed class RestEndpoint(TableCalls tables)
 
             await route.Handler(new RestCall(context, tables, caller, values)
             {
-                Budget = _bodies, Record = user?.Record, StoreAddress = user?.StoreAddress ?? tables.StoreAddress,
+                Budget = _bodies,
+                Record = audited is null ? user?.Record : document => audited.Value = document,
+                StoreAddress = user?.StoreAddress ?? tables.StoreAddress,
             });
+            status = context.Response.StatusCode;
         }
         catch (Exception failure) when (context.RequestAborted.IsCancellationRequested || failure is ConnectionResetException)
         {
             // The client went away: there is nobody to tell, and what failed because of it is no failure.
             context.Abort();
-            tables.Metrics.CountRequest(route?.Method ?? "", route?.Label ?? "", 499, Stopwatch.GetElapsedTime(start));
-            return;
+            status = StatusCodes.Status499ClientClosedRequest;
         }
         catch (Exception failure)
         {
             await RefuseAsync(context, Refusal.Of(failure, route?.Operation, tables.Logger), routes == RouteTable.Catalog);
+            status = context.Response.StatusCode;
         }
 
         string label = routes == RouteTable.Catalog ? "/iceberg" : route?.Label ?? "";
-        tables.Metrics.CountRequest(route?.Method ?? "", label, context.Response.StatusCode, Stopwatch.GetElapsedTime(start));
+        tables.Metrics.CountRequest(route?.Method ?? "", label, status, Stopwatch.GetElapsedTime(start));
+        if (audited is not null)
+        {
+            tables.Audit!(new(context, route?.Operation.ToString(), caller.Name, status, audited.Value, Stopwatch.GetElapsedTime(start)));
+        }
     }
 
     private Task RefuseAsync(HttpContext context, Refusal refusal, bool isCatalog)

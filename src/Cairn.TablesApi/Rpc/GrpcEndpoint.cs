@@ -29,12 +29,16 @@ internal sealed class GrpcEndpoint(TableCalls calls, ILoggerFactory logs) : IAsy
             .AddSingleton(calls).AddSingleton<CallGuard>()
             .AddSingleton<TableMethods>().AddSingleton<TokenMethods>().AddSingleton<HealthMethods>()
             .AddGrpcReflection();
-        services.AddGrpc(options => options.MaxReceiveMessageSize = MaxMessageBytes)
-            .AddServiceOptions<TableMethods>(options => options.Interceptors.Add<CallGuard>())
+        services.AddGrpc(options => options.MaxReceiveMessageSize = CallGuard.MaxOpenMessageBytes)
+            .AddServiceOptions<TableMethods>(options =>
+            {
+                options.MaxReceiveMessageSize = MaxMessageBytes;
+                options.Interceptors.Add<CallGuard>();
+            })
             .AddServiceOptions<TokenMethods>(options => options.Interceptors.Add<CallGuard>());
         ServiceProvider provider = services.BuildServiceProvider();
         ApplicationBuilder application = new(provider);
-        application.UseRouting().UseEndpoints(routes =>
+        application.UseRouting().Use(provider.GetRequiredService<CallGuard>().AdmitAsync).UseEndpoints(routes =>
         {
             routes.MapGrpcService<TableMethods>();
             routes.MapGrpcService<TokenMethods>();

@@ -67,6 +67,29 @@ public sealed class GrpcContractTests(S3Server server)
         Assert.Equal("0A0B" + Convert.ToHexString("""[{"s":"x"}]"""u8), Convert.ToHexString(rows));
     }
 
+    [Theory]
+    [InlineData("a-wrong-key", StatusCode.Unauthenticated)]
+    [InlineData(TestTables.ReadKey, StatusCode.PermissionDenied)]
+    public async Task A_message_is_not_read_before_its_caller_is_admitted(string key, StatusCode code)
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        Marshaller<byte[]> plain = new(bytes => bytes, bytes => bytes);
+        Method<byte[], byte[]> method = new(MethodType.Unary, "miniodb.v1.MinIODBService", "WriteData", plain, plain);
+        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+            () => As(node, key).AsyncUnaryCall(method, null, default, [0xFF]).ResponseAsync);
+        Assert.Equal(code, refusal.StatusCode);
+        Assert.Contains(" key ", refusal.Status.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Calls_without_a_key_take_only_small_messages()
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+            () => new AuthService.AuthServiceClient(node.Channel).GetTokenAsync(new() { ApiKey = new('k', 20_000) }).ResponseAsync);
+        Assert.Equal(StatusCode.ResourceExhausted, refusal.StatusCode);
+    }
+
     [Fact]
     public async Task Unary_calls_do_what_their_routes_do()
     {

@@ -8,6 +8,8 @@ using Cairn.FunctionalTests.WebConsole;
 using Cairn.Primitives.SigV4;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Rest;
+using Cairn.TablesApi.Rpc.Contract;
+using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -145,6 +147,36 @@ public sealed class TableAccessTests(S3Server server)
         Assert.Contains("DELETE FROM t WHERE true", records);
         Assert.Contains("WriteTables", records);
         Assert.DoesNotContain("card", records);
+    }
+
+    [Fact]
+    public async Task Calls_by_REST_and_gRPC_are_audited_without_their_keys_and_rows()
+    {
+        string file = Path.GetTempFileName();
+        await using (AuditLog audit = AuditLog.Open(new AuditOptions { File = file }, TimeProvider.System, NullLogger.Instance)!)
+        {
+            await using TestTables node = await TestTables.StartAsync(server);
+            await server.StartConsoleAsync(audit: audit, change: parts => parts with { Tables = node.Host.Routes });
+            await node.CallAsync("GET /v1/health");
+            await node.CallAsync($"POST /v1/data?api_key={TestTables.AdminKey}", "{'table': 't', 'payload': {'card': 1}}");
+            await node.ExpectAsync(403, "POST /v1/query", "{'sql': 'DELETE FROM t'}", Bearer(TestTables.ReadKey));
+            await new AuthService.AuthServiceClient(node.Channel).GetTokenAsync(new() { ApiKey = TestTables.AdminKey });
+            MinIODBService.MinIODBServiceClient client = new(node.Channel);
+            await client.GetTableAsync(new() { TableName = "t" }, [new("x-api-key", TestTables.ReadKey)]);
+            await Assert.ThrowsAsync<RpcException>(() => client.DeleteTableAsync(new() { TableName = "t" }).ResponseAsync);
+            await node.Host.DrainAsync(TimeSpan.FromMinutes(1));
+        }
+
+        string[] lines = await File.ReadAllLinesAsync(file);
+        File.Delete(file);
+        Assert.Equal(
+            [
+                "DeleteTable 401 {} False", "GetTable 200 {'table_name':'t'} True", "GetToken 200 {} False",
+                "QueryData 403 {'sql':'DELETE FROM t'} True", "WriteData 200 {'table':'t'} True",
+            ],
+            lines.Select(line => JsonNode.Parse(line)!).Select(record => $"{record["api"]!["name"]} {record["api"]!["statusCode"]} "
+                + $"{record["api"]!["parameters"]!.ToJsonString().Replace('"', '\'')} {record["accessKey"] is not null}").Order());
+        Assert.DoesNotMatch("card|key-of", string.Concat(lines));
     }
 
     [Theory]

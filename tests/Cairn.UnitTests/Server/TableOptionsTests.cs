@@ -39,6 +39,8 @@ public sealed class TableOptionsTests : IDisposable
     [InlineData("MINIODB_BUFFER_SIZE=5", null, true)]
     [InlineData("MINIODB_BUFFER_SIZE=5 MINIODB_SERVER_API_KEYS=", null, false)]
     [InlineData("MINIODB_BUFFER_SIZE=5 CAIRN_TABLES_API_KEY=production-key-1", null, false)]
+    [InlineData("MINIODB_BUFFER_SIZE=5 AUTH_MODE=api_key", null, false)]
+    [InlineData("MINIODB_BUFFER_SIZE=5 AUTH_MODE=disabled", null, true)]
     [InlineData("", "buffer: {size: 5}", true)]
     [InlineData("", "server: {auth_enabled: false}", true)]
     [InlineData("", "server: {auth_enabled: true}", false)]
@@ -48,6 +50,19 @@ public sealed class TableOptionsTests : IDisposable
     {
         Assert.Equal(isOpen, Read(variables, yaml).IsOpen);
         Assert.Empty(_problems);
+    }
+
+    [Theory]
+    [InlineData("", "", true)]
+    [InlineData("CAIRN_ROOT_PASSWORD=x", "", false)]
+    [InlineData("", "--credentials-file x", false)]
+    public void The_printed_key_is_that_of_the_node_which_the_environment_describes(string variables, string flags, bool isOwnProcess)
+    {
+        Command command = new("key") { new Option<string?>("--credentials-file") };
+        ServiceFlags options = new(command, isOwnProcess: false, onlyForKey: true);
+        Assert.Equal(
+            Read(Store, isOwnProcess: isOwnProcess).FindDerivedKey(() => "root"),
+            options.Read(command.Parse(flags), Parse($"{Store} {variables}"), out _).FindDerivedKey(() => "root"));
     }
 
     [Fact]
