@@ -59,9 +59,12 @@ internal sealed class MinIODBDeployment(ProcessNode store) : IAsyncDisposable
         ["TMPDIR"] = _scratch.CreateFolder($"node{number}"),
     });
 
-    public void StartBalancer()
+    public static string ReadGuideFile() =>
+        File.ReadAllText(Path.Combine(RepositoryFolder.Root, "tests/Cairn.SystemTests/Tables/miniodb-haproxy.cfg"));
+
+    /// <param name="text">HAProxy's file, with the names and ports of the guide.</param>
+    public void StartBalancer(string text)
     {
-        string text = File.ReadAllText(Path.Combine(RepositoryFolder.Root, "tests/Cairn.SystemTests/Tables/miniodb-haproxy.cfg"));
         File.WriteAllText(_scratch.Combine("haproxy.cfg"), Regex.Replace(
             text, @"(?:\*|miniodb-(\d)):(\d+)", match => AddressOf(int.Parse("0" + match.Groups[1].Value), match.Groups[2].Value)));
         Start(0, "/usr/sbin/haproxy", ["-db", "-f", "haproxy.cfg"], []);

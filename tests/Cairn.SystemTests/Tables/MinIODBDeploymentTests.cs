@@ -35,7 +35,7 @@ public sealed class MinIODBDeploymentTests : IDisposable
         // HAProxy takes a server out for one slow first check, and the first answer of a process is its slowest.
         await Task.WhenAll(
             Enumerable.Range(1, 3).Select(node => _http.GetStringAsync($"http://{nodes.AddressOf(node, "8081")}/v1/health", Cancellation)));
-        nodes.StartBalancer();
+        nodes.StartBalancer(MinIODBDeployment.ReadGuideFile());
         _balancer = $"http://{nodes.AddressOf(0, "8081")}/api/v1/";
         await Eventually.HoldsAsync(async () => await TryAsync("tables", """{"table_name": "t", "if_not_exists": true}""") is not null);
         Assert.Contains("healthy", await nodes.RunAsync("curl -f http://localhost:8081/api/v1/health"));

@@ -13,6 +13,9 @@ internal sealed class TableClient(int port) : IDisposable
 
     public string Address => $"http://127.0.0.1:{port}";
 
+    /// <summary>A backup folds every log, and a node makes one soon after its start.</summary>
+    public bool HasBackups { get; init; } = true;
+
     /// <summary>Makes a node serve tables to this client, on no other port.</summary>
     public Dictionary<string, string> NodeEnvironment => new()
     {
@@ -20,6 +23,7 @@ internal sealed class TableClient(int port) : IDisposable
         ["CAIRN_TABLES_ADDRESS"] = $"127.0.0.1:{port}",
         ["CAIRN_TABLES_GRPC_ADDRESS"] = "off",
         ["CAIRN_TABLES_METRICS_ADDRESS"] = "off",
+        ["CAIRN_TABLES_BACKUP"] = HasBackups ? "on" : "off",
         ["CAIRN_TABLES_API_KEYS"] = Key,
     };
 

@@ -12,9 +12,9 @@ internal sealed class TableNodeProcess : IAsyncDisposable
     private readonly ForeignProgram _program;
     private Process? _process;
 
-    public TableNodeProcess(ProcessNode store)
+    public TableNodeProcess(ProcessNode store, bool hasBackups = true)
     {
-        Client = new TableClient(FreePorts.Pick());
+        Client = new TableClient(FreePorts.Pick()) { HasBackups = hasBackups };
         _program = new ForeignProgram(CairnExecutable.FilePath, _scratch.Location, new Dictionary<string, string>(Client.NodeEnvironment)
         {
             ["CAIRN_TABLES_STORE"] = store.Endpoint.GetLeftPart(UriPartial.Authority),
