@@ -1,6 +1,6 @@
 #!/bin/bash
 # Builds and runs the benchmarks: ./bench.sh small-put, ./bench.sh (all rows), ./bench.sh kernels --quick, ./bench.sh policy,
-# ./bench.sh tables.
+# ./bench.sh tables, ./bench.sh tables queries clickhouse postgresql.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 . eng/prerequisites.sh

@@ -5,14 +5,20 @@ namespace Cairn.Benchmarks.Tables;
 /// <summary>Events with 20 columns, and the DuckDB in this process that makes them and is the limit.</summary>
 internal sealed class EventRows : IDisposable
 {
-    public static readonly (string Name, string Sql)[] Queries =
+    /// <summary>In SQL that all compared databases take. Needed selects the column chunks without which there is no answer.</summary>
+    public static readonly (string Name, string Sql, string Needed)[] Queries =
     [
-        ("scan and filter", "SELECT count(*), sum(bytes_out) FROM events WHERE status = 500 AND latency_ms > 100"),
-        ("group by two texts", "SELECT event_type, country, count(*) c, avg(latency_ms) FROM events GROUP BY ALL ORDER BY c DESC LIMIT 5"),
-        ("group by tenant", "SELECT tenant_id, count(*) c, sum(amount) FROM events GROUP BY ALL ORDER BY c DESC LIMIT 10"),
+        ("scan and filter", "SELECT count(*), sum(bytes_out) FROM events WHERE status = 500 AND latency_ms > 100",
+            "path_in_schema IN ('bytes_out', 'status', 'latency_ms')"),
+        ("group by two texts", "SELECT event_type, country, count(*) c, avg(latency_ms) FROM events GROUP BY 1, 2 ORDER BY c DESC LIMIT 5",
+            "path_in_schema IN ('event_type', 'country', 'latency_ms')"),
+        ("group by tenant", "SELECT tenant_id, count(*) c, sum(amount) FROM events GROUP BY 1 ORDER BY c DESC LIMIT 10",
+            "path_in_schema IN ('tenant_id', 'amount')"),
         ("an hour of a tenant",
-            "SELECT * FROM events WHERE \"timestamp\" BETWEEN '2026-11-02 10:00:00' AND '2026-11-02 11:00:00' AND tenant_id = 77"),
-        ("one id", "SELECT * FROM events WHERE id = 'c4ca4238a0b923820dcc'"),
+            "SELECT * FROM events WHERE \"timestamp\" BETWEEN '2026-11-02 10:00:00' AND '2026-11-02 11:00:00' AND tenant_id = 77",
+            GroupsBetween("2026-11-02 10:00:00", "2026-11-02 11:00:01")),
+        ("one id", "SELECT * FROM events WHERE id = 'c4ca4238a0b923820dcc'",
+            $"path_in_schema = 'id' OR {GroupsBetween("2026-11-01 00:00:00", "2026-11-01 00:00:01")}"),
     ];
 
     private readonly DuckDBConnection _connection = new("DataSource=:memory:");
@@ -49,4 +55,7 @@ internal sealed class EventRows : IDisposable
     }
 
     public void Dispose() => _connection.Dispose();
+
+    private static string GroupsBetween(string first, string last) => "(file_name, row_group_id) IN (SELECT (file_name, row_group_id) "
+        + $"FROM chunks WHERE path_in_schema = 'timestamp' AND stats_max_value >= '{first}' AND stats_min_value <= '{last}')";
 }

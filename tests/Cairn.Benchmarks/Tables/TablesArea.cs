@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Cairn.Benchmarks.Http;
-using Cairn.Client.S3;
 
 namespace Cairn.Benchmarks.Tables;
 
@@ -11,14 +10,15 @@ internal sealed class TablesArea(string folder, EventRows duck)
 {
     private const int DayRows = 1_000_000;
     private const int FoldRows = 100_000;
-    private const int Runs = 9;
-    private const string Bucket = "cairn-tables";
 
     private string Lines => Path.Combine(folder, "rows.json");
 
     private string Packed => Path.Combine(folder, "limit.parquet");
 
-    /// <param name="args">Any of queries, rows, folds and many (default: all), and the millions of rows to query (default: 20).</param>
+    /// <param name="args">
+    /// Any of queries, rows, folds and many (default: all), and the millions of rows to query (default: 20). With clickhouse or
+    /// postgresql the queries run there too.
+    /// </param>
     public static int Run(string[] args)
     {
         string folder = Directory.CreateDirectory(ServerProcess.PickFolder(Path.GetTempPath())).FullName;
@@ -26,7 +26,10 @@ internal sealed class TablesArea(string folder, EventRows duck)
         TablesArea area = new(folder, duck);
         int days = args.Select(text => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : (int?)null).Max() ?? 20;
         (string Name, Func<TablesNode, Task> Measure)[] parts =
-            [("queries", node => area.QueryAsync(node, days)), ("rows", WriteAsync), ("folds", area.FoldAsync), ("many", WriteManyAsync)];
+        [
+            ("queries", node => area.QueryAsync(node, days, args)), ("rows", WriteAsync), ("folds", area.FoldAsync),
+            ("many", WriteManyAsync),
+        ];
         try
         {
             foreach (var part in parts.Where(part => args.Contains(part.Name) || !parts.Any(any => args.Contains(any.Name))))
@@ -42,16 +45,16 @@ internal sealed class TablesArea(string folder, EventRows duck)
         }
     }
 
-    private static async Task<double> TimeAsync(Func<Task> work)
+    public static async Task<double> TimeAsync(Func<Task> work)
     {
         long began = Stopwatch.GetTimestamp();
         await work();
         return Stopwatch.GetElapsedTime(began).TotalMilliseconds;
     }
 
-    private static Task<double> TimeAsync(Action work) => TimeAsync(() => Task.Run(work));
+    public static Task<double> TimeAsync(Action work) => TimeAsync(() => Task.Run(work));
 
-    private static void Report(string what, string unit, List<(double Ours, double Limit)> pairs)
+    public static void Report(string what, string unit, List<(double Ours, double Limit)> pairs)
     {
         Spread ratio = Spread.Of(pairs.Select(pair => pair.Ours / pair.Limit));
         Console.WriteLine($"{what}: {Spread.Of(pairs.Select(pair => pair.Ours)).Median:N0} {unit}, limit "
@@ -105,7 +108,7 @@ internal sealed class TablesArea(string folder, EventRows duck)
         Directory.Delete(Path.Combine(folder, "node"), recursive: true);
     }
 
-    private async Task QueryAsync(TablesNode node, int days)
+    private async Task QueryAsync(TablesNode node, int days, string[] rivals)
     {
         List<(double, double)> loads = [];
         for (int day = 0; day < days; day++)
@@ -116,63 +119,7 @@ internal sealed class TablesArea(string folder, EventRows duck)
         }
 
         Report("a million JSON lines", "ms", loads);
-        await node.PostAsync("tables/events/compact", new { });
-        (string files, double bytesPerMs) = await FetchAsync(node);
-        duck.Run($"CREATE VIEW events AS FROM read_parquet({files})");
-        foreach ((string name, string sql) in EventRows.Queries)
-        {
-            List<(double, double)> pairs = [];
-            for (int run = 0; run < Runs + 2; run++)
-            {
-                pairs.Add((await TimeAsync(() => node.PostAsync("query", new { sql })), await TimeAsync(() => duck.Run(sql))));
-            }
-
-            Report($"{name}, {days} million rows, warm", "ms", pairs[2..]);
-        }
-
-        await node.Process.StopAsync();
-        await QueryColdAsync(files, bytesPerMs);
-    }
-
-    /// <summary>A new process has an empty cache. Its worker is started by another table's query first.</summary>
-    private async Task QueryColdAsync(string files, double bytesPerMs)
-    {
-        string sql = EventRows.Queries[0].Sql;
-        double bytes = (double)duck.Run($"SELECT sum(total_compressed_size)::DOUBLE FROM parquet_metadata({files}) "
-            + "WHERE path_in_schema IN ('bytes_out', 'status', 'latency_ms')")!;
-        List<(double, double)> pairs = [];
-        for (int run = 0; run < 3; run++)
-        {
-            await using TablesNode node = await TablesNode.StartAsync(Path.Combine(folder, "node"));
-            await node.PostAsync("data", new { table = "other", payload = new { run } });
-            await node.PostAsync("query", new { sql = "FROM other" });
-            pairs.Add((await TimeAsync(() => node.PostAsync("query", new { sql })),
-                (bytes / bytesPerMs) + await TimeAsync(() => duck.Run(sql))));
-        }
-
-        Report($"{EventRows.Queries[0].Name}, cold, against fetching {bytes / 1e6:N0} MB and the warm limit", "ms", pairs);
-    }
-
-    /// <summary>Copies the table's current files out of the store: for each day the newest, which compaction has written.</summary>
-    private async Task<(string Files, double BytesPerMs)> FetchAsync(TablesNode node)
-    {
-        using S3Client store = new(new S3ClientOptions
-        {
-            Endpoint = new Uri(node.Process.Endpoint), AccessKey = ServerProcess.AccessKey, SecretKey = ServerProcess.SecretKey,
-        });
-        string local = Directory.CreateDirectory(Path.Combine(folder, "files")).FullName;
-        S3ListedObject[] files = [.. (await store.ListObjectsAsync(Bucket, new S3ListQuery { Prefix = "tables/" }, default)).Objects
-            .Where(item => item.Key.EndsWith(".parquet", StringComparison.Ordinal))
-            .GroupBy(item => Path.GetDirectoryName(item.Key)).SelectMany(day => day.Count() > 8 ? day.TakeLast(1) : day)];
-        double time = await TimeAsync(() => Parallel.ForEachAsync(files, async (item, stop) =>
-        {
-            using S3Object read = await store.GetObjectAsync(Bucket, item.Key, null, stop);
-            await using FileStream copy = File.Create(Path.Combine(local, Path.GetFileName(item.Key)));
-            await read.Content.CopyToAsync(copy, stop);
-        }));
-        Console.WriteLine($"{duck.Run($"SELECT count(*) FROM '{local}/*.parquet'"):N0} rows in {files.Length} files of "
-            + $"{files.Sum(item => item.Size) / 1e6:N0} MB, below {local}");
-        return ($"'{local}/*.parquet'", files.Sum(item => item.Size) / time);
+        await new QueryRows(folder, duck, rivals).MeasureAsync(node);
     }
 
     private async Task FoldAsync(TablesNode node)
