@@ -21,7 +21,7 @@ internal sealed class Rival(Process process, string folder, string ending) : IAs
     private const string PostgresScript = """
         set -e
         PATH=$PATH:$(ls -d /usr/lib/postgresql/*/bin | tail -1)
-        initdb --no-sync --locale C --encoding UTF8 data >/dev/null
+        initdb --auth trust --no-sync --locale C --encoding UTF8 data >/dev/null
         pg_ctl -D data -l log -s -o "-h '' -k $PWD -c shared_buffers=1GB -c work_mem=256MB -c fsync=off -c timezone=UTC" start
         trap 'pg_ctl -D data -s -m immediate stop' EXIT
         psql -h "$PWD" -X -q -A -t -v ON_ERROR_STOP=1 postgres
@@ -62,8 +62,8 @@ internal sealed class Rival(Process process, string folder, string ending) : IAs
 
         IEnumerable<string> Statements()
         {
-            object? columns = duck.Run(
-                "SELECT string_agg(format('\"{}\" {}', column_name, replace(column_type, 'DOUBLE', 'float8')), ',') FROM (DESCRIBE events)");
+            object? columns = duck.Run("SELECT string_agg(format('\"{}\" {}', column_name, replace(column_type, 'DOUBLE', 'float8')), ',') "
+                + "FROM (DESCRIBE events)");
             yield return $"CREATE UNLOGGED TABLE events ({columns})";
             foreach (string file in Directory.GetFiles(files))
             {
