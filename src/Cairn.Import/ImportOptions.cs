@@ -8,13 +8,6 @@ namespace Cairn.Import;
 /// <summary>What a user says about a file. Whatever is null is found out from the file, or asked for if that leaves a doubt.</summary>
 public sealed record ImportOptions
 {
-    /// <summary>The names of the options, as the API and messages have them.</summary>
-    public static readonly string[] Names =
-    [
-        "encoding", "separator", "decimal", "dates", "time_zone", "header_line", "last_line", "sheet", "id_column", "timestamp_column",
-            "types",
-    ];
-
     static ImportOptions() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
 
     public Encoding? Encoding { get; init; }

@@ -123,6 +123,62 @@ public sealed class TableScenarioTests
         Assert.Empty(_bucket.Keys(""));
     });
 
+    [Fact]
+    public void Rows_that_are_acknowledged_before_a_rename_takes_effect_follow_their_column() => _world.Run(async () =>
+    {
+        (SimTableNode writer, SimTableNode other) = (Start("writer"), Start("other"));
+        Task WriteOldAsync(int row) => writer.RunAsync(tables =>
+            tables.Writes.WriteAsync("t", [new($"r{row}", null, "{\"old\":1}"u8.ToArray())], null, default));
+
+        await WriteOldAsync(0);
+        Task renaming = other.RunAsync(tables => tables.Definitions.AlterAsync("t", [new("rename", "old", NewName: "value")], default));
+        int count = 1;
+        for (; _bucket.Keys(StoreKeys.Tables).All(key => !key.EndsWith(".avro", StringComparison.Ordinal)); count++)
+        {
+            await WriteOldAsync(count);
+        }
+
+        await renaming;
+        Assert.NotEmpty(_bucket.Keys(StoreKeys.Log));
+        Assert.Equal(count, (await writer.ReadAllAsync()).Sum(row => row.Value));
+        await writer.RunAsync(tables => tables.FoldAsync("t", default));
+        Assert.Equal(count, (await other.ReadAllAsync()).Sum(row => row.Value));
+        Assert.Equal(["id", "timestamp", "value"], (await ReadStateAsync()).Metadata.Columns.Select(column => column.Name));
+
+        // Afterwards the old name is free.
+        await WriteOldAsync(count);
+        await writer.RunAsync(tables => tables.FoldAsync("t", default));
+        Assert.Equal("old", (await ReadStateAsync()).Metadata.Columns[^1].Name);
+    });
+
+    [Fact]
+    public void Writers_that_wait_for_their_answers_share_one_put() => _world.Run(async () =>
+    {
+        const int Writers = 16, Rounds = 20;
+        SimTableNode node = Start("node");
+        await Task.WhenAll(Enumerable.Range(0, Writers).Select(async writer =>
+        {
+            for (int round = 0; round < Rounds; round++)
+            {
+                await WriteAsync(node, $"{writer}-{round}");
+                await _world.DelayAsync(TimeSpan.FromMilliseconds(1));
+            }
+        }));
+        Assert.InRange(_bucket.Keys(StoreKeys.Log).Count(), Rounds, Rounds + 2);
+    });
+
+    [Fact]
+    public void Many_tables_are_folded_side_by_side() => _world.Run(async () =>
+    {
+        SimTableNode node = Start("node");
+        await Task.WhenAll(Enumerable.Range(0, 300).Select(table => node.RunAsync(tables =>
+            tables.Writes.WriteAsync($"t{table}", [new(null, null, "{\"value\":1}"u8.ToArray())], null, default))));
+
+        // One after the other, these folds take more than half a minute.
+        await _world.DelayAsync(TimeSpan.FromSeconds(75));
+        Assert.Empty(_bucket.Keys(StoreKeys.Log));
+    });
+
     private SimTableNode Start(string id) => new(_world, _store, new TableOptions { NodeId = id, BackupInterval = null });
 
     private int CountFiles() => _bucket.Keys(StoreKeys.Tables).Count(key => key.EndsWith(".parquet", StringComparison.Ordinal));

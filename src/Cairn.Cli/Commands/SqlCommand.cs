@@ -12,21 +12,6 @@ internal sealed class SqlCommand
     private const string EndpointVariable = "TABLES_ENDPOINT";
     private const string DefaultEndpoint = "http://127.0.0.1:8081";
 
-    private static readonly (string Name, string Value, string Help)[] ImportOptions =
-    [
-        ("separator", "char", "Between the fields of a text file; tab for a tabulator."),
-        ("decimal", "comma|point", "The sign before the fraction of a number."),
-        ("dates", "dmy|mdy", "Whether 01/02/2024 is in February or in January."),
-        ("time-zone", "zone", "Of times that name none, such as Europe/Berlin (default: UTC)."),
-        ("encoding", "name", "Such as windows-1250 or shift_jis."),
-        ("header-line", "number", "The line with the names of the columns; 0 if there is none."),
-        ("last-line", "number", "Lines behind it, such as totals, are left out."),
-        ("sheet", "name", "Of a workbook that has several."),
-        ("id-column", "name", "The column that becomes the id of a row (default: id)."),
-        ("timestamp-column", "name", "The column that becomes the timestamp of a row; none for the time of the load (default: timestamp)."),
-        ("types", "list", "Of new columns, such as 'zip:string;price:decimal(10,2)'."),
-    ];
-
     private readonly Option<string?> _endpoint = new("--endpoint")
     {
         Description = $"The REST address of the tables; also from {EndpointVariable} (default: {DefaultEndpoint}).",
@@ -91,8 +76,8 @@ internal sealed class SqlCommand
             catch (TablesException refusal)
             {
                 // The server names its options as the API has them.
-                string message = ImportOptions.Aggregate(refusal.Message, (text, option) =>
-                    text.Replace($"the option {option.Name.Replace('-', '_')}", $"--{option.Name}", StringComparison.OrdinalIgnoreCase));
+                string message = ImportFlags.All.Aggregate(refusal.Message, (text, option) => text.Replace(
+                    $"the option {ImportFlags.ToParameter(option.Name)}", $"--{option.Name}", StringComparison.OrdinalIgnoreCase));
                 throw new TablesException($"{path}: {message}{(path == files[^1] ? "" : " The files behind it were not tried.")}");
             }
         }
@@ -105,7 +90,7 @@ internal sealed class SqlCommand
         Argument<string[]> files = new("FILE") { Description = "Each is loaded whole or not at all.", Arity = ArgumentArity.OneOrMore };
         Option<string> table = new("--table") { Description = "It is made if it does not exist.", HelpName = "name", Required = true };
         Option<string?>[] options =
-            [.. ImportOptions.Select(
+            [.. ImportFlags.All.Select(
                 option => new Option<string?>($"--{option.Name}") { Description = option.Help, HelpName = option.Value })];
         CommandWithExamples command = new(
             "import",
@@ -123,7 +108,7 @@ internal sealed class SqlCommand
             parsed.GetRequiredValue(table),
             parsed.GetRequiredValue(files),
             string.Join('&', options.Where(option => parsed.GetValue(option) is not null)
-                .Select(option => $"{option.Name[2..].Replace('-', '_')}={Uri.EscapeDataString(parsed.GetValue(option)!)}")))));
+                .Select(option => $"{ImportFlags.ToParameter(option.Name[2..])}={Uri.EscapeDataString(parsed.GetValue(option)!)}")))));
         return command;
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Cairn.Tables.Writing;
 
 namespace Cairn.Import.Json;
 
@@ -19,6 +20,9 @@ internal sealed class JsonObjects(Stream input)
 
     /// <summary>Whether the last object stood alone, and not in an array.</summary>
     public bool IsTopLevel { get; private set; }
+
+    /// <summary>Those of the last object.</summary>
+    public JsonMembers Members { get; } = new();
 
     /// <summary>The next object, which is valid until the next call; null at the end.</summary>
     public (long Line, ReadOnlyMemory<byte> Json)? Read()
@@ -61,7 +65,7 @@ internal sealed class JsonObjects(Stream input)
             }
 
             IsTopLevel = reader.CurrentDepth == 0;
-            if (isObject && !reader.TrySkip())
+            if (isObject && !Members.TryRead(ref reader))
             {
                 return null;
             }

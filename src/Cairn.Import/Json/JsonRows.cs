@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -15,10 +14,17 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
 {
     private const int MaxNames = 10_000;
 
-    private readonly ArrayBufferWriter<byte> _payload = new();
     private readonly Dictionary<string, string> _cleaned = [];
-    private readonly (byte[]? Raw, string Name)[] _lastKeys = new (byte[]?, string)[TableLimits.Columns];
+    private readonly (byte[]? Raw, Role Role)[] _lastKeys = new (byte[]?, Role)[TableLimits.Columns];
     private bool _hasNotedZone;
+
+    private enum Role
+    {
+        Column,
+        Id,
+        Timestamp,
+        Payload,
+    }
 
     public static bool IsJson(TextFile file)
     {
@@ -53,6 +59,31 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
         return lists is [var only] ? only : null;
     }
 
+    private static JsonMembers ReadMembers(ReadOnlySpan<byte> json)
+    {
+        Utf8JsonReader reader = new(json, JsonObjects.Lenient);
+        JsonMembers members = new();
+        reader.Read();
+        members.TryRead(ref reader);
+        return members;
+    }
+
+    private static string? ReadText(ReadOnlySpan<byte> value)
+    {
+        Utf8JsonReader reader = new(value);
+        return value[0] is (byte)'"' or (byte)'n' && reader.Read() ? reader.GetString() : Encoding.UTF8.GetString(value);
+    }
+
+    /// <summary>The most common form, 2024-01-18T10:30:00Z with or without a fraction, needs no string.</summary>
+    private static DateTimeOffset? FindUtc(ReadOnlySpan<byte> value)
+    {
+        Utf8JsonReader reader = new(value);
+        return value is [.., >= (byte)'0' and <= (byte)'9', (byte)'Z', (byte)'"'] && reader.Read()
+            && reader.TryGetDateTimeOffset(out DateTimeOffset time)
+                ? time
+                : null;
+    }
+
     private IEnumerable<(long Line, RowInput Row)> ReadRows(Stream json, bool mayBeWrapped, long linesBefore)
     {
         JsonObjects objects = new(json);
@@ -65,7 +96,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
                 next is null ? [$"The rows are those of the list {Problem.Show(name)}; what stands beside it was left out."] : []);
             foreach ((long, RowInput) row in next is null
                 ? ReadRows(new MemoryStream(first[place]), false, line - 1 + first.AsSpan(..place.Start).Count((byte)'\n'))
-                : [(line, Convert(first, line))])
+                : [(line, Convert(first, ReadMembers(first), line))])
             {
                 yield return row;
             }
@@ -73,7 +104,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
 
         for (; next is var (number, text); next = objects.Read())
         {
-            yield return (linesBefore + number, Convert(text.Span, linesBefore + number));
+            yield return (linesBefore + number, Convert(text, objects.Members, linesBefore + number));
         }
 
         // Rows in the form of the API have their columns one level down.
@@ -82,33 +113,30 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
     }
 
     /// <summary>Takes the id and the timestamp out of an object. One in the form of the API has the rest in its member payload.</summary>
-    private RowInput Convert(ReadOnlySpan<byte> json, long line)
+    private RowInput Convert(ReadOnlyMemory<byte> text, JsonMembers members, long line)
     {
-        (RowInput row, Range? inner, int members, int keys) = (default, null, 0, 0);
-        _payload.ResetWrittenCount();
-        _payload.Write("{"u8);
-        Utf8JsonReader reader = new(json, JsonObjects.Lenient);
+        (string? id, DateTimeOffset? time, bool hasPayload) = (null, null, false);
+        ReadOnlySpan<byte> json = text.Span;
         try
         {
-            for (reader.Read(); reader.Read() && reader.TokenType == JsonTokenType.PropertyName;)
+            for ((int index, int place) = (0, 0); index < members.Items.Length; place++)
             {
-                (int start, string name) = ((int)reader.TokenStartIndex, ReadName(ref reader, keys++));
-                reader.Read();
-                (int valueStart, JsonTokenType kind) = ((int)reader.TokenStartIndex, reader.TokenType);
-                reader.Skip();
-                Range value = valueStart..(int)reader.BytesConsumed;
-                if ((name == options.IdColumn && row.Id is null) || (name == options.TimestampColumn && row.Timestamp is null))
+                ref readonly JsonMember member = ref members.Items[index];
+                switch (ReadRole(json, member, place))
                 {
-                    string? text = kind is JsonTokenType.String or JsonTokenType.Null
-                        ? reader.GetString()
-                        : Encoding.UTF8.GetString(json[value]);
-                    row = name == options.IdColumn ? row with { Id = text } : row with { Timestamp = ReadTime(text, line) };
-                    continue;
+                    case Role.Id when id is null:
+                        id = ReadText(member.ValueIn(json));
+                        members.RemoveAt(index);
+                        break;
+                    case Role.Timestamp when time is null:
+                        time = FindUtc(member.ValueIn(json)) ?? ReadTime(ReadText(member.ValueIn(json)), line);
+                        members.RemoveAt(index);
+                        break;
+                    case var other:
+                        hasPayload |= other == Role.Payload;
+                        index++;
+                        break;
                 }
-
-                inner = name == "payload" && kind == JsonTokenType.StartObject ? value : inner;
-                _payload.Write(members++ == 0 ? [] : ","u8);
-                _payload.Write(json[start..value.End]);
             }
         }
         catch (InvalidOperationException failure)
@@ -116,20 +144,25 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
             throw Problem.At(line, $"a text is not valid. {failure.Message}");
         }
 
-        _payload.Write("}"u8);
-        return row with { Payload = members == 1 && inner is { } payload ? json[payload].ToArray() : _payload.WrittenMemory };
+        return hasPayload && !members.IsCut && members.Items is [var only] && only.ValueIn(json) is [(byte)'{', ..] payload
+            ? new RowInput(id, time, payload.ToArray())
+            : new RowInput(id, time, text) { Members = members };
     }
 
     /// <summary>Most rows have the keys of the row before, in the same order.</summary>
-    private string ReadName(ref Utf8JsonReader key, int place)
+    private Role ReadRole(ReadOnlySpan<byte> json, in JsonMember member, int place)
     {
-        place %= _lastKeys.Length;
-        if (_lastKeys[place].Raw is not { } raw || !key.ValueSpan.SequenceEqual(raw))
+        ref (byte[]? Raw, Role Role) last = ref _lastKeys[place % TableLimits.Columns];
+        if (!member.KeyIn(json).SequenceEqual(last.Raw))
         {
-            _lastKeys[place] = (key.ValueSpan.ToArray(), Clean(key.GetString()!));
+            string name = Clean(member.DecodeKey(json));
+            last = (member.KeyIn(json).ToArray(), name == options.IdColumn ? Role.Id
+                : name == options.TimestampColumn ? Role.Timestamp
+                : name == "payload" ? Role.Payload
+                : Role.Column);
         }
 
-        return _lastKeys[place].Name;
+        return last.Role;
     }
 
     private string Clean(string key) =>

@@ -9,6 +9,7 @@ using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
+using static System.TimeSpan;
 
 namespace Cairn.Sql.Scans;
 
@@ -17,7 +18,6 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
 {
     private const string Rows = $"{WorkerProgram.OwnSchema}.rows";
     private const string Hits = $"{WorkerProgram.OwnSchema}.hits";
-    private const long MicrosecondsPerDay = 86_400_000_000;
 
     // A row group is held in memory until it is full, so wide tables get shorter ones.
     private const int GroupRows = 122_880;
@@ -32,22 +32,30 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         [new(DataFile.PathFieldId, "file_path", "string"), new(DataFile.PathFieldId - 1, "pos", "long")];
 
     private readonly List<DataFile> _written = [];
+    private bool _hasTables;
 
     public async Task<IReadOnlyList<DataFile>> WriteAsync(
         TableScan rows, FileLease files, TableScan replaced, FileLease ids, CancellationToken cancellationToken)
     {
-        if (rows.Log.Count > 0)
+        int? day = rows.Log.Select(item => item.Day).Concat(rows.Files.Select(scan => scan.File.Day)).Distinct().ToArray() is [var only]
+            ? only
+            : null;
+        string? log = rows.Log.Count > 0 ? $"({LogSql.Write(worker.InputPath, rows)})" : null;
+        if (log is not null && (day is null || replaced.Files.Count > 0))
         {
-            string log = LogSql.Write(worker.InputPath, rows, rows.Log.Select(item => (item, 0)));
-            await worker.RunAsync($"CREATE OR REPLACE TABLE {Rows} AS {log}", cancellationToken);
+            // These rows are read more than once.
+            await MakeTableAsync(Rows, $"FROM {log}", cancellationToken);
+            log = Rows;
         }
 
-        string select = $"({ScanSql.Select(rows, files, rows.Log.Count > 0 ? Rows : null, hasPositions: false)})";
-        await WriteDaysAsync(select, rows.Columns, cancellationToken);
+        string select = $"({ScanSql.Select(rows, files, log, hasPositions: false)})";
+        bool isSorted = rows is { Log: [{ IsInTimeOrder: true }], Files: [], HasUniqueIds: false } && target.SortBy.Count == 0;
+        await WriteDaysAsync(select, rows.Columns, day, isSorted, cancellationToken);
         if (replaced.Files.Count > 0)
         {
-            await worker.RunAsync(
-                $"CREATE OR REPLACE TABLE {Hits} AS SELECT {ScanSql.File}, {ScanSql.Position} "
+            await MakeTableAsync(
+                Hits,
+                $"SELECT {ScanSql.File}, {ScanSql.Position} "
                 + $"FROM ({ScanSql.Select(replaced, ids, null, hasPositions: true)}) WHERE id IN (SELECT id FROM {select})",
                 cancellationToken);
             await WriteDeletesAsync(replaced.Files, cancellationToken);
@@ -61,6 +69,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         TableScan table = job.Query.Scans[0];
         await worker.Views.DefineAsync(job.Query, files, hasPositions: true, cancellationToken);
         IEnumerable<string> values = job.IsUpdate ? table.Columns.Select(Checked) : [];
+        _hasTables = true;
         await worker.CallAsync(
             new WorkerRequest(
                 WorkerAction.Run,
@@ -69,7 +78,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             cancellationToken);
         if (job.IsUpdate)
         {
-            await WriteDaysAsync(Hits, table.Columns, cancellationToken);
+            await WriteDaysAsync(Hits, table.Columns, null, isSorted: false, cancellationToken);
         }
 
         await WriteDeletesAsync(table.Files, cancellationToken);
@@ -86,25 +95,35 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         return $"CASE WHEN {condition} THEN {value} ELSE error({SqlText.Text(problem)}) END AS {name}";
     }
 
-    private async Task WriteDaysAsync(string rows, IReadOnlyList<Column> columns, CancellationToken cancellationToken)
+    private Task MakeTableAsync(string name, string select, CancellationToken cancellationToken)
+    {
+        _hasTables = true;
+        return worker.RunAsync($"CREATE OR REPLACE TABLE {name} AS {select}", cancellationToken);
+    }
+
+    private async Task<int[]> ReadDaysAsync(string rows, CancellationToken cancellationToken)
     {
         const string Time = "epoch_us(\"timestamp\")";
-        string names = SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
-        string order = SqlText.List(target.SortBy.Append(FixedColumns.Timestamp.Name).Select(SqlText.Name));
         IReadOnlyList<string> days = await worker.ReadTextAsync(
             $"SELECT DISTINCT (({Time} - ({Time} % {MicrosecondsPerDay} + {MicrosecondsPerDay}) % {MicrosecondsPerDay}) "
             + $"// {MicrosecondsPerDay})::VARCHAR FROM {rows}",
             cancellationToken);
-        if (days.Count > TableLimits.JobDays)
-        {
-            throw TableException.Invalid($"The rows lie on {days.Count} different days, and each day is a file. Check the timestamps.");
-        }
+        return days.Count <= TableLimits.JobDays
+            ? [.. days.Select(text => int.Parse(text, CultureInfo.InvariantCulture))]
+            : throw TableException.Invalid($"The rows lie on {days.Count} different days, and each day is a file. Check the timestamps.");
+    }
 
-        foreach (int day in days.Select(text => int.Parse(text, CultureInfo.InvariantCulture)))
+    private async Task WriteDaysAsync(
+        string rows, IReadOnlyList<Column> columns, int? onlyDay, bool isSorted, CancellationToken cancellationToken)
+    {
+        string names = SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
+        string order = isSorted ? "" : $"ORDER BY {SqlText.List(target.SortBy.Append(FixedColumns.Timestamp.Name).Select(SqlText.Name))}";
+        int[] days = onlyDay is { } known ? [known] : await ReadDaysAsync(rows, cancellationToken);
+        foreach (int day in days)
         {
-            string where = days.Count == 1 ? "" : $"WHERE \"timestamp\" >= make_timestamptz({day * MicrosecondsPerDay}) "
+            string where = days.Length == 1 ? "" : $"WHERE \"timestamp\" >= make_timestamptz({day * MicrosecondsPerDay}) "
                 + $"AND \"timestamp\" < make_timestamptz({(day + 1) * MicrosecondsPerDay})";
-            await WriteFileAsync($"SELECT {names} FROM {rows} {where} ORDER BY {order}", columns, day, null, cancellationToken);
+            await WriteFileAsync($"SELECT {names} FROM {rows} {where} {order}", columns, day, null, cancellationToken);
         }
     }
 
@@ -142,6 +161,12 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         await using FileStream local = File.OpenRead(worker.OutputPath);
         ThriftStruct fields = ParquetFooter.ReadFields(local.SafeFileHandle, local.Length);
         ParquetFooter footer = ParquetFooter.From(fields, local.Length);
+        if (footer.Rows == 0)
+        {
+            // All rows of the compacted files were deleted.
+            return;
+        }
+
         (Dictionary<int, byte[]> lower, Dictionary<int, byte[]> upper) = ParquetBounds.Read(fields, columns);
         if (deletesOf is not null)
         {
@@ -166,7 +191,11 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
 
     private async Task<IReadOnlyList<DataFile>> FinishAsync(CancellationToken cancellationToken)
     {
-        await worker.RunAsync($"DROP TABLE IF EXISTS {Rows}; DROP TABLE IF EXISTS {Hits}", cancellationToken);
+        if (_hasTables)
+        {
+            await worker.RunAsync($"DROP TABLE IF EXISTS {Rows}; DROP TABLE IF EXISTS {Hits}", cancellationToken);
+        }
+
         File.Delete(worker.InputPath);
         return _written;
     }

@@ -16,10 +16,28 @@ internal static class LogSql
 
     public const string Line = "\"cairn.line\"";
 
+    /// <summary>For rows that are read once, and need no number of their object.</summary>
+    public static string Write(string path, TableScan scan)
+    {
+        if (scan.HasUniqueIds)
+        {
+            return Write(path, scan, scan.Log.Select(rows => (rows, 0)));
+        }
+
+        RowShape shape = new(scan.Columns);
+        using FileStream file = Create(path);
+        foreach (LogObject rows in scan.Log)
+        {
+            rows.WriteTo(file, shape);
+        }
+
+        return Select(path, scan, []);
+    }
+
     public static string Write(string path, TableScan scan, IEnumerable<(LogObject Rows, int Number)> objects)
     {
         RowShape shape = new(scan.Columns);
-        using (FileStream file = new(path, FileMode.Create, FileAccess.Write, FileShare.Read, 256 << 10))
+        using (FileStream file = Create(path))
         {
             foreach ((LogObject rows, int number) in objects)
             {
@@ -35,11 +53,15 @@ internal static class LogSql
             }
         }
 
+        return Select(path, scan, scan.HasUniqueIds ? [Object, Written, Line] : [Object]);
+    }
+
+    private static FileStream Create(string path) => new(path, FileMode.Create, FileAccess.Write, FileShare.Read, 256 << 10);
+
+    private static string Select(string path, TableScan scan, string[] numbers)
+    {
         (string Name, string Read, string Value)[] columns =
-        [
-            .. scan.Columns.Select(Convert),
-            .. (scan.HasUniqueIds ? [Object, Written, Line] : new[] { Object }).Select(name => (name, "BIGINT", name)),
-        ];
+            [.. scan.Columns.Select(Convert), .. numbers.Select(name => (name, "BIGINT", name))];
         return $"SELECT {SqlText.List(columns.Select(column => $"{column.Value} AS {column.Name}"))} FROM read_json({SqlText.Text(path)}, "
             + "format = 'newline_delimited', records = true, auto_detect = false, hive_partitioning = false, "
             + $"columns = {{{SqlText.List(columns.Select(column => $"{column.Name}: '{column.Read}'"))}}})";

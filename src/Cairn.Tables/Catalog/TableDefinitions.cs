@@ -77,7 +77,7 @@ public sealed class TableDefinitions
     /// <summary>Changes columns, all or nothing. No file is rewritten.</summary>
     public async Task AlterAsync(string name, IReadOnlyList<SchemaChange> changes, CancellationToken cancellationToken)
     {
-        // The log names columns and not their ids, so its rows have to be in files before a name changes.
+        // Rows in the log may bring columns that the changes name, and would bring back one that is dropped.
         TableState table = await _folder.FoldAllAsync(TableName.Parse(name), cancellationToken);
         await _core.Roots.EditAsync(
             table.RequireManaged().Id,

@@ -47,7 +47,7 @@ public sealed class TableChanges
                 ?? throw new TableException(TableError.NotFound, $"The table {table} has no row with this id. Write it instead.");
             RowBatch batch = new(state, _ids);
             batch.Add(RowMerge.Apply(old, row, isPartial), _core.Time.GetUtcNow());
-            LogObject[] rows = [LogObject.Encode(_core.Parts.NewId(), [batch], 0)];
+            LogObject[] rows = [LogObject.Hold(_core.Parts.NewId(), batch, state.Metadata.SchemaId)];
             IReadOnlyList<ScanFile> files = FileFilter.Apply(
                 (await _core.ReadFilesAsync(state, cancellationToken)).Scans, state.Metadata.Columns, [new("id", "=", "text", id)]);
             return await _folder.WriteAsync(await _core.EnsureColumnsAsync(state, rows, cancellationToken), rows, files, cancellationToken);

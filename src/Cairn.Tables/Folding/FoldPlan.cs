@@ -1,4 +1,5 @@
 using Cairn.Tables.Log;
+using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Folding;
 
@@ -6,7 +7,6 @@ namespace Cairn.Tables.Folding;
 internal static class FoldPlan
 {
     private const long FoldBytes = 128 << 20;
-    private const long MicrosecondsPerDay = 86_400_000_000;
 
     /// <summary>The oldest objects that one job of a worker can take, but at least one, and of each lane an unbroken run.</summary>
     /// <param name="view">The table.</param>
@@ -28,7 +28,7 @@ internal static class FoldPlan
             LogHeader header = rows.Header;
             columns.UnionWith(header.Kinds.Keys);
             (size, count) = (size + header.SizeBytes, count + header.Rows);
-            days += Math.Min(header.Rows, ((header.Newest - header.Oldest) / MicrosecondsPerDay) + 2);
+            days += Math.Min(header.Rows, TimeText.ToDay(header.Newest) - (long)TimeText.ToDay(header.Oldest) + 1);
             if (chosen.Count > 0 && (size > FoldBytes || count * columns.Count > TableLimits.JobCells || days > TableLimits.JobDays))
             {
                 break;

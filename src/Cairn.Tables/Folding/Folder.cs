@@ -90,10 +90,12 @@ internal sealed class Folder(TableCore core)
 
     /// <summary>Writes rows as files of a table that has their columns, and deletes for the rows with their ids in other files.</summary>
     public Task<IReadOnlyList<DataFile>> WriteAsync(
-        TableState state, IReadOnlyList<LogObject> rows, IReadOnlyList<ScanFile> replaced, CancellationToken cancellationToken) =>
-        core.Parts.Engine.WriteAsync(
-            new WriteJob(new TableScan(state.Id, state.Metadata.Columns, [], rows, state.Settings.HasUniqueIds), state.Target, replaced),
-            cancellationToken);
+        TableState state, IReadOnlyList<LogObject> rows, IReadOnlyList<ScanFile> replaced, CancellationToken cancellationToken)
+    {
+        TableScan scan = new(
+            state.Id, state.Metadata.Columns, [], [.. rows.Select(item => item.NamedAsIn(state.Metadata))], state.Settings.HasUniqueIds);
+        return core.Parts.Engine.WriteAsync(new WriteJob(scan, state.Target, replaced), cancellationToken);
+    }
 
     private async Task<(TableView View, List<(LogEntry Entry, LogObject Rows)> Chosen)?> ChooseAsync(
         string id, CancellationToken cancellationToken)

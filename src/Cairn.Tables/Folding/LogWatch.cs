@@ -18,6 +18,9 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
     private const int FoldObjects = 2_000;
     private const int PausePerListing = 10;
 
+    // A small fold mostly waits for the store. One at a time, a node could not fold a thousand tables in a minute.
+    private const int FoldsAtOnce = 8;
+
     private static readonly TimeSpan BusyPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan IdlePause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(10);
@@ -68,26 +71,19 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         long began = core.Time.GetTimestamp();
         ILookup<string, LogEntry> listed =
             LogEntry.Parse(await core.Store.ListAllAsync(StoreKeys.Log, cancellationToken)).ToLookup(entry => entry.TableId);
-        TimeSpan listing = core.Time.GetElapsedTime(began);
+        TimeSpan rest = core.Time.GetElapsedTime(began) * PausePerListing;
         (List<(string Id, LogLevelState Log)> logs, TaskCompletionSource wake) = Note(listed);
-        foreach ((string id, LogLevelState log) in logs.Where(pair => pair.Log.RestsUntil <= began))
+        int taken = -1;
+        await Task.WhenAll(Enumerable.Range(0, FoldsAtOnce).Select(async _ =>
         {
-            try
+            for (int next; (next = Interlocked.Increment(ref taken)) < logs.Count;)
             {
-                await LookAtAsync(id, log, [.. listed[id]], cancellationToken);
+                (string id, LogLevelState log) = logs[next];
+                await (log.RestsUntil <= began ? TryLookAtAsync(id, log, [.. listed[id]], rest, cancellationToken) : Task.CompletedTask);
             }
-            catch (FileGoneException)
-            {
-                // Another node has just folded this log.
-            }
-            catch (Exception failure) when (failure is not OperationCanceledException)
-            {
-                log.RestsUntil = core.Time.GetTimestamp() + (long)(FailurePause.TotalSeconds * core.Time.TimestampFrequency);
-                core.Events.OnFailed($"Folding the log of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
-            }
-        }
+        }));
 
-        TimeSpan pause = (Backlog.Tables == 0 ? IdlePause : BusyPause) + (listing * PausePerListing);
+        TimeSpan pause = (Backlog.Tables == 0 ? IdlePause : BusyPause) + rest;
         using ITimer timer = core.Time.CreateTimer(_ => wake.TrySetResult(), null, pause, Timeout.InfiniteTimeSpan);
         using CancellationTokenRegistration stop = cancellationToken.Register(() => wake.TrySetResult());
         await wake.Task;
@@ -113,7 +109,24 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         }
     }
 
-    private async Task LookAtAsync(string id, LogLevelState log, LogEntry[] listed, CancellationToken cancellationToken)
+    private async Task TryLookAtAsync(string id, LogLevelState log, LogEntry[] listed, TimeSpan rest, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await LookAtAsync(id, log, listed, rest, cancellationToken);
+        }
+        catch (FileGoneException)
+        {
+            // Another node has just folded this log.
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            log.RestsUntil = core.Time.GetTimestamp() + (long)(FailurePause.TotalSeconds * core.Time.TimestampFrequency);
+            core.Events.OnFailed($"Folding the log of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
+        }
+    }
+
+    private async Task LookAtAsync(string id, LogLevelState log, LogEntry[] listed, TimeSpan rest, CancellationToken cancellationToken)
     {
         // An old state at worst makes a fold look due that then finds little to do.
         if ((core.Roots.FindCached(id) ?? await core.Roots.ReadAsync(id, cancellationToken)) is not { } state)
@@ -138,7 +151,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         }
 
         // The pause between two rounds counts towards the interval.
-        string? trigger = age >= (isOwner ? interval - (2 * BusyPause) : interval + TakeOver) ? "time"
+        string? trigger = age >= (isOwner ? interval - (2 * BusyPause) - rest : interval + TakeOver) ? "time"
             : log.Rows >= RowsOf(state) ? "rows"
             : log.SizeBytes >= FoldBytes * (isOwner ? 1 : 2) || log.Objects >= FoldObjects * (isOwner ? 1 : 4) ? "size"
             : null;

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
@@ -16,10 +17,15 @@ internal sealed class Lane(TableCore core, string tableId)
     // Every object costs a put, a delete, and a read on each node that answers queries. This bounds their number under load.
     private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(3);
 
+    // A synced put costs as much processor time as a hundred requests. Writers that have just been answered are therefore given this
+    // long to come back. Otherwise they would settle into two halves that take turns, each waiting for the other's put.
+    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(3);
+
     private readonly Lock _gate = new();
     private readonly Queue<(RowBatch Batch, TaskCompletionSource<TableState?> Done)> _waiting = new();
     private LogEntry? _last;
     private bool _isWriting;
+    private (int Count, TaskCompletionSource? HasCome) _expected;
 
     /// <summary>Completes when the rows are durable.</summary>
     /// <returns>The table as it was at some moment during the call; null if it has no root.</returns>
@@ -31,6 +37,10 @@ internal sealed class Lane(TableCore core, string tableId)
         {
             _waiting.Enqueue((batch, done));
             (starts, _isWriting) = (!_isWriting, true);
+            if (_waiting.Count == _expected.Count)
+            {
+                _expected.HasCome?.TrySetResult();
+            }
         }
 
         if (starts)
@@ -48,11 +58,12 @@ internal sealed class Lane(TableCore core, string tableId)
             long began = core.Time.GetTimestamp();
             try
             {
-                // The root is read beside the put, to notice that another node has dropped the table.
-                Task<TableState?> state = core.Roots.ReadAsync(tableId, CancellationToken.None);
-                await Task.WhenAll(PutAsync([.. group.Select(waiter => waiter.Batch)]), state);
-                TableState? seen = await state;
+                // The root tells what the names of columns mean now, and whether another node has dropped the table.
+                TableState? seen = await core.Roots.ReadAsync(tableId, CancellationToken.None);
+                await PutAsync([.. group.Select(waiter => waiter.Batch)], seen?.Metadata.SchemaId);
+                Task gathered = Expect(group.Count);
                 group.ForEach(waiter => waiter.Done.SetResult(seen));
+                await gathered.EndsWithinAsync(Gathering, core.Time);
             }
             catch (Exception failure)
             {
@@ -63,6 +74,17 @@ internal sealed class Lane(TableCore core, string tableId)
             {
                 await Task.Delay(rest, core.Time);
             }
+        }
+    }
+
+    /// <summary>Completes when as many more writers have come. Nobody waits for a lone one.</summary>
+    private Task Expect(int answered)
+    {
+        lock (_gate)
+        {
+            int count = _waiting.Count + answered;
+            _expected = (count, count > 1 ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null);
+            return _expected.HasCome?.Task ?? Task.CompletedTask;
         }
     }
 
@@ -84,13 +106,13 @@ internal sealed class Lane(TableCore core, string tableId)
         return group;
     }
 
-    private async Task PutAsync(RowBatch[] batches)
+    private async Task PutAsync(RowBatch[] batches, int? schema)
     {
         LogEntry entry = _last is { } last
             ? last with { Number = last.Number + 1 }
             : new(tableId, LogEntry.NodePrefix + core.Parts.NewId(), 1);
         long written = await core.Log.ReadNextTimeAsync(tableId, batches[0], core.Time.GetUtcNow(), CancellationToken.None);
-        LogObject item = LogObject.Encode(entry.Key, batches, written);
+        LogObject item = LogObject.Encode(entry.Key, batches, written, schema);
         _last = null;
         // Nobody else writes to this lane, so an object that exists is from an earlier try.
         await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, CancellationToken.None);

@@ -10,8 +10,10 @@ namespace Cairn.Tables.Log;
 /// <param name="Oldest">The least timestamp of a row.</param>
 /// <param name="Newest">The greatest.</param>
 /// <param name="Kinds">The columns that the rows have, beside id and timestamp, in the order of their first appearance.</param>
+/// <param name="Schema">The table's schema just before the object was written, which says what the names meant.</param>
 internal sealed record LogHeader(
-    int Format, int Rows, int SizeBytes, long Written, long Oldest, long Newest, IReadOnlyDictionary<string, ValueKinds> Kinds)
+    int Format, int Rows, int SizeBytes, long Written, long Oldest, long Newest, IReadOnlyDictionary<string, ValueKinds> Kinds,
+    int? Schema = null)
 {
     public const int CurrentFormat = 1;
 }

@@ -1,6 +1,5 @@
 using System.Buffers;
-using System.Buffers.Binary;
-using System.IO.Compression;
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Writing;
 
@@ -9,15 +8,13 @@ namespace Cairn.Tables.Log;
 /// <summary>The rows of one group commit: a header and JSON lines, compressed with gzip. See docs/formats/tables.md.</summary>
 public sealed class LogObject
 {
-    private const int MaxContentBytes = 256 << 20;
-
-    // Deflate cannot do better, so a damaged size reserves little memory.
-    private const long MaxGzipRatio = 1032;
-
-    private readonly byte[] _content;
+    private readonly byte[]? _content;
+    private readonly ReadOnlyMemory<byte> _held;
     private volatile Tuple<string, bool>? _misfits;
+    private volatile Tuple<int, LogObject>? _renamed;
 
-    private LogObject(string key, LogHeader header, byte[] content) => (Identity, Header, _content) = (key, header, content);
+    private LogObject(string key, LogHeader header, byte[]? content, ReadOnlyMemory<byte> held = default) =>
+        (Identity, Header, _content, _held) = (key, header, content, held);
 
     /// <summary>No other rows ever have it.</summary>
     public string Identity { get; }
@@ -25,16 +22,22 @@ public sealed class LogObject
     /// <summary>Microseconds since 1970.</summary>
     public long Written => Header.Written;
 
+    /// <summary>The day of all rows, counted from 1970; null if they lie on several.</summary>
+    public int? Day => TimeText.ToDay(Header.Oldest) is var day && day == TimeText.ToDay(Header.Newest) ? day : null;
+
+    /// <summary>True if it is known that the rows are sorted by their timestamps.</summary>
+    public bool IsInTimeOrder { get; private init; }
+
     internal LogHeader Header { get; }
 
-    internal byte[] Content => _content;
+    internal byte[] Content => _content ?? throw new InvalidOperationException("These rows are not meant for the store.");
 
     /// <summary>Passes each row to the callback as a JSON object in the shape of the columns.</summary>
     public void ForEachRow(RowShape shape, Action<ReadOnlyMemory<byte>> take)
     {
         bool fits = shape.FitsAsItIs(Header.Kinds);
         ArrayBufferWriter<byte> shaped = new();
-        foreach (ReadOnlyMemory<byte> line in ReadLines())
+        foreach (ReadOnlyMemory<byte> line in GzipLines.Split(ReadLines()))
         {
             if (!fits)
             {
@@ -46,41 +49,64 @@ public sealed class LogObject
         }
     }
 
-    internal static LogObject Encode(
-        string key, IReadOnlyList<RowBatch> batches, long written, CompressionLevel level = CompressionLevel.Fastest)
+    /// <summary>Writes the rows as JSON lines in the shape of the columns.</summary>
+    public void WriteTo(Stream output, RowShape shape)
     {
-        Dictionary<string, ValueKinds> kinds = [];
-        foreach ((string name, ValueKinds seen) in batches.SelectMany(batch => batch.Kinds))
+        if (shape.FitsAsItIs(Header.Kinds))
         {
-            kinds[name] = kinds.GetValueOrDefault(name) | seen;
+            output.Write(ReadLines().Span);
+            return;
         }
 
-        LogHeader header = new(
-            LogHeader.CurrentFormat, batches.Sum(batch => batch.Rows), batches.Sum(batch => batch.Lines.Length), written,
-            batches.Min(batch => batch.Oldest), batches.Max(batch => batch.Newest), kinds);
-        using MemoryStream content = new();
-        using (BufferedStream gzip = new(new GZipStream(content, level, leaveOpen: true), 16 << 10))
+        ForEachRow(shape, row =>
         {
-            gzip.Write(JsonText.Encode(header));
-            gzip.WriteByte((byte)'\n');
-            foreach (RowBatch batch in batches)
-            {
-                gzip.Write(batch.Lines.Span);
-            }
-        }
-
-        return new LogObject(key, header, content.ToArray());
+            output.Write(row.Span);
+            output.WriteByte((byte)'\n');
+        });
     }
+
+    internal static LogObject Encode(string key, IReadOnlyList<RowBatch> batches, long written, int? schema)
+    {
+        LogHeader header = Describe(batches, written, schema);
+        return new LogObject(key, header, GzipLines.Pack(JsonText.Encode(header), batches.Select(batch => batch.Lines)));
+    }
+
+    /// <summary>For rows that go straight to a worker. They stay in the batch's buffer.</summary>
+    internal static LogObject Hold(string key, RowBatch batch, int schema) =>
+        new(key, Describe([batch], 0, schema), null, batch.Lines) { IsInTimeOrder = batch.IsInTimeOrder };
 
     /// <exception cref="TableException">Damaged.</exception>
     internal static LogObject Decode(string key, byte[] content)
     {
-        byte[] text = Inflate(key, content);
-        int end = Math.Max(0, Array.IndexOf(text, (byte)'\n'));
-        LogHeader header = JsonText.Decode<LogHeader>(text.AsSpan(0, end), $"The log object {key}");
+        (ReadOnlyMemory<byte> first, ReadOnlyMemory<byte> lines) = GzipLines.Unpack(content, Name(key));
+        LogHeader header = JsonText.Decode<LogHeader>(first.Span, Name(key));
         return header.Format != LogHeader.CurrentFormat
             ? throw new TableException(TableError.Damaged, $"A newer version of Cairn wrote {key}. Update this node.")
-            : header.SizeBytes == text.Length - end - 1 ? new LogObject(key, header, content) : throw Damaged(key, null);
+            : header.SizeBytes == lines.Length ? new LogObject(key, header, content) : throw GzipLines.Damaged(Name(key));
+    }
+
+    /// <summary>The same rows under the names that their columns have in this version of the table.</summary>
+    internal LogObject NamedAsIn(TableMetadata table)
+    {
+        if (Header.Schema is not { } schema || schema == table.SchemaId)
+        {
+            return this;
+        }
+
+        if (_renamed is not { } known || known.Item1 != table.SchemaId)
+        {
+            Dictionary<string, string> renames = ColumnRenames.Since(schema, table);
+            _renamed = known = Tuple.Create(table.SchemaId, Header.Kinds.Keys.Any(renames.ContainsKey) ? Rename() : this);
+
+            LogObject Rename()
+            {
+                (ReadOnlyMemory<byte> lines, var kinds) = ColumnRenames.Apply(renames, ReadLines(), Header.Kinds);
+                LogHeader header = Header with { SizeBytes = lines.Length, Kinds = kinds, Schema = table.SchemaId };
+                return new LogObject(Identity, header, GzipLines.Pack(JsonText.Encode(header), [lines]));
+            }
+        }
+
+        return known.Item2;
     }
 
     /// <summary>Whether a value would go to the column _rest. The answer for the last shape is remembered.</summary>
@@ -89,7 +115,7 @@ public sealed class LogObject
         if (_misfits is not { } known || known.Item1 != shape.Signature)
         {
             ArrayBufferWriter<byte> unused = new();
-            _misfits = known = Tuple.Create(shape.Signature, !shape.FitsAsItIs(Header.Kinds) && ReadLines().Any(line =>
+            _misfits = known = Tuple.Create(shape.Signature, !shape.FitsAsItIs(Header.Kinds) && GzipLines.Split(ReadLines()).Any(line =>
             {
                 unused.ResetWrittenCount();
                 return shape.Write(line.Span, unused);
@@ -99,32 +125,20 @@ public sealed class LogObject
         return known.Item2;
     }
 
-    private static TableException Damaged(string key, Exception? cause) =>
-        new(TableError.Damaged, $"The log object {key} is damaged. Put it back from a copy.", cause);
-
-    private static byte[] Inflate(string key, byte[] content)
+    private static LogHeader Describe(IReadOnlyList<RowBatch> batches, long written, int? schema)
     {
-        // A gzip file ends with the size of what it holds.
-        uint size = content.Length > sizeof(uint) ? BinaryPrimitives.ReadUInt32LittleEndian(content.AsSpan(^sizeof(uint))) : 0;
-        byte[] text = size <= Math.Min(MaxContentBytes, content.Length * MaxGzipRatio) ? new byte[size] : throw Damaged(key, null);
-        try
+        Dictionary<string, ValueKinds> kinds = [];
+        foreach ((string name, ValueKinds seen) in batches.SelectMany(batch => batch.Kinds))
         {
-            using GZipStream gzip = new(new MemoryStream(content), CompressionMode.Decompress);
-            gzip.ReadExactly(text);
-            return gzip.ReadByte() < 0 ? text : throw Damaged(key, null);
+            kinds[name] = kinds.GetValueOrDefault(name) | seen;
         }
-        catch (Exception failure) when (failure is InvalidDataException or EndOfStreamException)
-        {
-            throw Damaged(key, failure);
-        }
+
+        return new LogHeader(
+            LogHeader.CurrentFormat, batches.Sum(batch => batch.Rows), batches.Sum(batch => batch.Lines.Length), written,
+            batches.Min(batch => batch.Oldest), batches.Max(batch => batch.Newest), kinds, schema);
     }
 
-    private IEnumerable<ReadOnlyMemory<byte>> ReadLines()
-    {
-        ReadOnlyMemory<byte> rest = Inflate(Identity, _content).AsMemory()[^Header.SizeBytes..];
-        for (int end; (end = rest.Span.IndexOf((byte)'\n')) >= 0; rest = rest[(end + 1)..])
-        {
-            yield return rest[..end];
-        }
-    }
+    private static string Name(string key) => $"The log object {key}";
+
+    private ReadOnlyMemory<byte> ReadLines() => _content is null ? _held : GzipLines.Unpack(_content, Name(Identity)).Lines;
 }

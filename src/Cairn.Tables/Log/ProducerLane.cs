@@ -43,7 +43,7 @@ internal static partial class ProducerLane
         }
 
         long written = await core.Log.ReadNextTimeAsync(tableId, batch, core.Time.GetUtcNow(), cancellationToken);
-        LogObject item = LogObject.Encode(entry.Key, [batch], written);
+        LogObject item = LogObject.Encode(entry.Key, [batch], written, state.Metadata.SchemaId);
         return (state, await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, cancellationToken) is null);
     }
 

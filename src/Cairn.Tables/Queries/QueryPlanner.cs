@@ -46,7 +46,8 @@ internal sealed class QueryPlanner(TableCore core)
                 : SchemaPlan.Extend(metadata, [.. log.OrderBy(item => item.Written)]);
             SnapshotFiles files = await core.Snapshots.ReadAsync(metadata, past ?? metadata.Current, cancellationToken);
             IReadOnlyList<ScanFile> chosen = FileFilter.Apply(files.Scans, columns, FileFilter.Bind(table.Conditions, parameters));
-            return new TableScan(view.State.Id, columns, chosen, log, view.State.Settings.HasUniqueIds);
+            return new TableScan(
+                view.State.Id, columns, chosen, log.ConvertAll(item => item.NamedAsIn(metadata)), view.State.Settings.HasUniqueIds);
         }), parameters);
 
     private static Snapshot? FindPast(TableReference table, TableMetadata metadata) => table is { Snapshot: null, Time: null }

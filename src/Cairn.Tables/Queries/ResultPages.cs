@@ -18,7 +18,7 @@ internal sealed partial class ResultPages(TableServiceParts parts)
     {
         byte[] text = new byte[output.Content.Length];
         await output.Content.ReadExactlyAsync(text, cancellationToken);
-        List<ReadOnlyMemory<byte>> rows = ResultPiece.SplitLines(text);
+        List<ReadOnlyMemory<byte>> rows = [.. GzipLines.Split(text)];
         List<ResultPiece> pieces = [];
         string id = parts.NewId();
         for (int start = 0; start < rows.Count || pieces.Count == 0;)

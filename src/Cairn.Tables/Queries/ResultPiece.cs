@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Text.Json.Serialization;
 using Cairn.Tables.Engine;
 
@@ -13,41 +12,11 @@ internal sealed record ResultPiece(IReadOnlyList<ResultColumn> Columns, string? 
     [JsonIgnore]
     public IReadOnlyList<ReadOnlyMemory<byte>> Rows { get; init; } = [];
 
-    public static List<ReadOnlyMemory<byte>> SplitLines(ReadOnlyMemory<byte> text)
-    {
-        List<ReadOnlyMemory<byte>> lines = [];
-        for (int end; (end = text.Span.IndexOf((byte)'\n')) >= 0; text = text[(end + 1)..])
-        {
-            lines.Add(text[..end]);
-        }
-
-        return lines;
-    }
-
     public static ResultPiece Decode(byte[] content)
     {
-        using MemoryStream text = new();
-        using (GZipStream gzip = new(new MemoryStream(content), CompressionMode.Decompress))
-        {
-            gzip.CopyTo(text);
-        }
-
-        List<ReadOnlyMemory<byte>> lines = SplitLines(text.ToArray());
-        return JsonText.Decode<ResultPiece>(lines[0].Span, "A stored result") with { Rows = lines[1..] };
+        (ReadOnlyMemory<byte> header, ReadOnlyMemory<byte> lines) = GzipLines.Unpack(content, "A stored result");
+        return JsonText.Decode<ResultPiece>(header.Span, "A stored result") with { Rows = [.. GzipLines.Split(lines)] };
     }
 
-    public byte[] Encode()
-    {
-        using MemoryStream content = new();
-        using (BufferedStream gzip = new(new GZipStream(content, CompressionLevel.Fastest, leaveOpen: true), 16 << 10))
-        {
-            foreach (ReadOnlyMemory<byte> line in Rows.Prepend(JsonText.Encode(this)))
-            {
-                gzip.Write(line.Span);
-                gzip.WriteByte((byte)'\n');
-            }
-        }
-
-        return content.ToArray();
-    }
+    public byte[] Encode() => GzipLines.Pack(JsonText.Encode(this), Rows);
 }

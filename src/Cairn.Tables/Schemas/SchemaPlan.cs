@@ -9,6 +9,7 @@ internal static class SchemaPlan
     /// <summary>Adds a column for each new key, with a type that holds all its values. Returns the same list if none is new.</summary>
     public static IReadOnlyList<Column> Extend(TableMetadata table, IReadOnlyList<LogObject> log)
     {
+        log = [.. log.Select(item => item.NamedAsIn(table))];
         HashSet<string> known = [.. table.Columns.Select(column => column.Name)];
         OrderedDictionary<string, ValueKinds> fresh = [];
         foreach ((string name, ValueKinds kinds) in log.SelectMany(item => item.Header.Kinds).Where(pair => !known.Contains(pair.Key)))

@@ -37,6 +37,8 @@ public static class TimeText
             : null;
 
     /// <summary>Days since 1970, in UTC.</summary>
-    public static int ToDay(DateTimeOffset time) =>
-        DateOnly.FromDateTime(time.UtcDateTime).DayNumber - DateOnly.FromDateTime(DateTime.UnixEpoch).DayNumber;
+    public static int ToDay(DateTimeOffset time) => ToDay(ToMicroseconds(time));
+
+    public static int ToDay(long microseconds) =>
+        (int)(Math.DivRem(microseconds, TimeSpan.MicrosecondsPerDay, out long rest) - (rest < 0 ? 1 : 0));
 }

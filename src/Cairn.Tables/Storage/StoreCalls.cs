@@ -8,6 +8,9 @@ internal static class StoreCalls
     private const int CallsAtOnce = 16;
     private const int PutTries = 4;
 
+    // Deletes that come together share the syncs of the drives, and hold no content.
+    private const int DeletesAtOnce = 64;
+
     public static async Task<List<ListedObject>> ListAllAsync(this ITableStore store, string prefix, CancellationToken cancellationToken)
     {
         List<ListedObject> all = [];
@@ -26,13 +29,14 @@ internal static class StoreCalls
         {
             await store.DeleteAsync(key, cancellationToken);
             return key;
-        });
+        }, DeletesAtOnce);
 
     /// <summary>Makes a call for each item, a bounded number at once, and keeps their order.</summary>
-    public static async Task<List<TResult>> MapAsync<TItem, TResult>(IEnumerable<TItem> items, Func<TItem, Task<TResult>> call)
+    public static async Task<List<TResult>> MapAsync<TItem, TResult>(
+        IEnumerable<TItem> items, Func<TItem, Task<TResult>> call, int atOnce = CallsAtOnce)
     {
         List<TResult> results = [];
-        foreach (TItem[] chunk in items.Chunk(CallsAtOnce))
+        foreach (TItem[] chunk in items.Chunk(atOnce))
         {
             results.AddRange(await Task.WhenAll(chunk.Select(call)));
         }

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Globalization;
 using System.Runtime.InteropServices;
-using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using Cairn.Tables.Catalog;
@@ -11,14 +10,17 @@ namespace Cairn.Tables.Writing;
 
 /// <summary>Checks rows and collects them as lines of the log.</summary>
 /// <remarks>Invariant: every line is valid JSON in valid UTF-8. The worker could not read any other, and the log would be stuck.</remarks>
-internal sealed class RowBatch(TableState table, RowIds ids)
+internal sealed class RowBatch(TableState table, RowIds ids, ArrayBufferWriter<byte>? buffer = null)
 {
-    private readonly ArrayBufferWriter<byte> _lines = new();
-    private readonly ArrayBufferWriter<byte> _line = new();
+    // The id's key, the timestamp with its key, and the end of the line.
+    private const int FrameBytes = 48;
+
+    private readonly ArrayBufferWriter<byte> _lines = buffer ?? new();
     private readonly Dictionary<string, string> _cleaned = [];
     private readonly HashSet<string> _taken = [];
     private readonly List<PayloadKey> _keys = [];
     private readonly List<(PayloadKey Key, ValueKinds Kind)> _newKinds = [];
+    private JsonMembers? _members;
 
     public ReadOnlyMemory<byte> Lines => _lines.WrittenMemory;
 
@@ -35,6 +37,9 @@ internal sealed class RowBatch(TableState table, RowIds ids)
 
     public long Newest { get; private set; } = long.MinValue;
 
+    /// <summary>No row has an earlier timestamp than the row before.</summary>
+    public bool IsInTimeOrder { get; private set; } = true;
+
     /// <summary>Adds a row, or nothing if it is refused.</summary>
     /// <returns>The row's id, and a sentence if one of its values goes to the column _rest.</returns>
     /// <exception cref="TableException">Invalid: the row is refused.</exception>
@@ -43,19 +48,14 @@ internal sealed class RowBatch(TableState table, RowIds ids)
         CheckSize(row.Payload.Length);
         string id = ids.Take(row.Id, table.Settings, now);
         long time = TimeText.ToMicroseconds(row.Timestamp ?? now);
-        _line.ResetWrittenCount();
-        _line.Write("{\"id\":\""u8);
-        _line.Write(JsonEncodedText.Encode(id).EncodedUtf8Bytes);
-        Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\",\"timestamp\":{time}"), _line);
-        string? misfit = WritePayload(row.Payload.Span);
-        CheckSize(_line.WrittenCount);
+        (int length, string? misfit) = WriteLine(row, id, time);
+        CheckSize(length);
         if (misfit is not null && table.Settings.RejectsMisfits)
         {
             throw TableException.Invalid($"{misfit}. Send a value of that type.");
         }
 
-        _lines.Write(_line.WrittenSpan);
-        _lines.Write("}\n"u8);
+        _lines.Advance(length);
         foreach ((PayloadKey key, ValueKinds kind) in _newKinds)
         {
             key.Kinds |= kind;
@@ -63,6 +63,7 @@ internal sealed class RowBatch(TableState table, RowIds ids)
             NewColumns += isKnown || key.Column is not null ? 0 : 1;
         }
 
+        IsInTimeOrder &= time >= Newest;
         (Rows, Oldest, Newest) = (Rows + 1, Math.Min(Oldest, time), Math.Max(Newest, time));
         return (id, misfit is null ? null : $"{misfit}, so it is kept in the column {FixedColumns.Rest}.");
     }
@@ -75,72 +76,33 @@ internal sealed class RowBatch(TableState table, RowIds ids)
         }
     }
 
-    /// <summary>Moves to the end of the value. Decoding its escapes finds halves of surrogate pairs, which are no text.</summary>
-    private static void CheckValue(ref Utf8JsonReader reader)
+    private static int Put(ReadOnlySpan<byte> text, Span<byte> line)
     {
-        int depth = reader.CurrentDepth;
-        do
+        text.CopyTo(line);
+        return text.Length;
+    }
+
+    /// <summary>Reads a value strictly. Decoding its escapes finds halves of surrogate pairs, which are no text.</summary>
+    private static void CheckValue(ReadOnlySpan<byte> value)
+    {
+        for (Utf8JsonReader reader = new(value); reader.Read();)
         {
             if (reader.ValueIsEscaped)
             {
                 reader.GetString();
             }
         }
-        while ((reader.CurrentDepth > depth || reader.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray) && reader.Read());
-    }
-
-    private string? WritePayload(ReadOnlySpan<byte> payload)
-    {
-        _newKinds.Clear();
-        string? misfit = null;
-        try
-        {
-            Utf8JsonReader reader = new(payload);
-            if (!Utf8.IsValid(payload) || !reader.Read() || reader.TokenType != JsonTokenType.StartObject)
-            {
-                throw TableException.Invalid("The payload must be a JSON object in UTF-8, such as {\"temperature\": 21.5}.");
-            }
-
-            for (int place = 0; reader.Read() && reader.TokenType == JsonTokenType.PropertyName; place++)
-            {
-                PayloadKey key = ReadKey(ref reader, place);
-                reader.Read();
-                (int start, ValueKinds kind) = ((int)reader.TokenStartIndex, ColumnTypes.KindOf(ref reader));
-                CheckValue(ref reader);
-                if (kind != ValueKinds.None)
-                {
-                    ReadOnlySpan<byte> value = payload[start..(int)reader.BytesConsumed];
-                    _line.Write(key.Start);
-                    int written = _line.WrittenCount;
-                    WriteValue(value);
-                    misfit ??= key.FindMisfit(kind, _line.WrittenSpan[written..]);
-                    if ((key.Kinds & kind) == 0)
-                    {
-                        _newKinds.Add((key, kind));
-                    }
-                }
-            }
-
-            // This throws if anything follows the object.
-            reader.Read();
-            return misfit;
-        }
-        catch (Exception failure) when (failure is JsonException or InvalidOperationException)
-        {
-            throw TableException.Invalid($"The payload is not valid JSON: {failure.Message}");
-        }
     }
 
     /// <summary>An object or a list becomes a text without white space. Its numbers keep every digit, as no parser sees them.</summary>
-    private void WriteValue(ReadOnlySpan<byte> value)
+    private static int PutChecked(ReadOnlySpan<byte> value, Span<byte> text)
     {
-        if (value[0] is not ((byte)'{' or (byte)'['))
+        CheckValue(value);
+        if (value[0] == '"')
         {
-            _line.Write(value);
-            return;
+            return Put(value, text);
         }
 
-        Span<byte> text = _line.GetSpan((2 * value.Length) + 2);
         (int length, bool isQuoted, bool isEscaped) = (1, false, false);
         foreach (byte next in value)
         {
@@ -158,28 +120,91 @@ internal sealed class RowBatch(TableState table, RowIds ids)
         }
 
         text[0] = text[length++] = (byte)'"';
-        _line.Advance(length);
+        return length;
+    }
+
+    private static TableException NoObject() =>
+        TableException.Invalid("The payload must be a JSON object in UTF-8, such as {\"temperature\": 21.5}.");
+
+    /// <summary>Writes a line behind the others. It does not count before the buffer is advanced.</summary>
+    private (int Length, string? Misfit) WriteLine(RowInput row, string id, long time)
+    {
+        _newKinds.Clear();
+        string? misfit = null;
+        ReadOnlySpan<byte> payload = row.Payload.Span, idText = JsonEncodedText.Encode(id).EncodedUtf8Bytes;
+        try
+        {
+            JsonMembers members = !Utf8.IsValid(payload) ? throw NoObject() : row.Members ?? ReadMembers(payload);
+            Span<byte> line = _lines.GetSpan(FrameBytes + idText.Length + ReadKeys(payload, members) + (2 * payload.Length));
+            int length = Put("{\"id\":\""u8, line);
+            length += Put(idText, line[length..]);
+            length += Put("\",\"timestamp\":"u8, line[length..]);
+            time.TryFormat(line[length..], out int digits, provider: CultureInfo.InvariantCulture);
+            length += digits;
+            int place = 0;
+            foreach (ref readonly JsonMember member in members.Items)
+            {
+                PayloadKey key = _keys[place++];
+                if (member.Kind != ValueKinds.None)
+                {
+                    int start = length + Put(key.Start, line[length..]);
+                    ReadOnlySpan<byte> value = member.ValueIn(payload);
+                    length = start + (member.IsPlain ? Put(value, line[start..]) : PutChecked(value, line[start..]));
+                    misfit ??= key.FindMisfit(member.Kind, line[start..length]);
+                    if ((key.Kinds & member.Kind) == 0)
+                    {
+                        _newKinds.Add((key, member.Kind));
+                    }
+                }
+            }
+
+            return (length + Put("}\n"u8, line[length..]), misfit);
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException)
+        {
+            throw TableException.Invalid($"The payload is not valid JSON: {failure.Message}");
+        }
+    }
+
+    private JsonMembers ReadMembers(ReadOnlySpan<byte> payload)
+    {
+        Utf8JsonReader reader = new(payload);
+        _members ??= new();
+        // The last Read throws if anything follows the object.
+        return reader.Read() && reader.TokenType == JsonTokenType.StartObject && _members.TryRead(ref reader) && !reader.Read()
+            ? _members
+            : throw NoObject();
     }
 
     /// <summary>Most rows have the keys of the row before, in the same order. A key's name depends only on the keys before it.</summary>
-    private PayloadKey ReadKey(ref Utf8JsonReader reader, int place)
+    /// <returns>The bytes that the keys take in a line.</returns>
+    private int ReadKeys(ReadOnlySpan<byte> payload, JsonMembers members)
     {
-        if (place < _keys.Count && reader.ValueSpan.SequenceEqual(_keys[place].Raw))
-        {
-            return _keys[place];
-        }
-
-        if (place == TableLimits.Columns)
+        if (members.IsCut || members.Items.Length > TableLimits.Columns)
         {
             throw TableException.Invalid($"A row has at most {TableLimits.Columns} keys. Keep rare values in one JSON object.");
         }
 
-        string key = reader.GetString()!;
+        (int place, int sizeBytes) = (0, 0);
+        foreach (ref readonly JsonMember member in members.Items)
+        {
+            if (place == _keys.Count || !member.KeyIn(payload).SequenceEqual(_keys[place].Raw))
+            {
+                SetKey(place, member.KeyIn(payload), member.DecodeKey(payload));
+            }
+
+            sizeBytes += _keys[place++].Start.Length;
+        }
+
+        return sizeBytes;
+    }
+
+    private void SetKey(int place, ReadOnlySpan<byte> raw, string key)
+    {
         _keys[place..].ForEach(former => _taken.Remove(former.Name));
         _keys.RemoveRange(place, _keys.Count - place);
         string name =
             ColumnName.Claim(_cleaned.TryGetValue(key, out string? known) ? known : _cleaned[key] = ColumnName.Clean(key), _taken);
-        _keys.Add(new PayloadKey(reader.ValueSpan.ToArray(), name, table.Shape.Find(name)));
-        return _keys[place];
+        _keys.Add(new PayloadKey(raw.ToArray(), name, table.Shape.Find(name)));
     }
 }

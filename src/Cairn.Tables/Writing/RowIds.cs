@@ -51,7 +51,8 @@ internal sealed class RowIds(TableServiceParts parts)
         int maxLength = settings.IdMaxLength > 0 ? settings.IdMaxLength : TableLimits.IdLength;
         string pattern = settings.IdPattern;
         return given.Length > maxLength ? throw TableException.Invalid($"An id has at most {maxLength} characters.")
-            : given.EnumerateRunes().Any(rune => Rune.IsControl(rune) || rune == Rune.ReplacementChar)
+            : given.AsSpan().ContainsAnyExceptInRange(' ', '~')
+                && given.EnumerateRunes().Any(rune => Rune.IsControl(rune) || rune == Rune.ReplacementChar)
                 ? throw TableException.Invalid("An id must be text without control characters.")
             : settings.IdAllowedCharacters.Length > 0 && given.AsSpan().ContainsAnyExcept(settings.IdAllowedCharacters)
                 ? throw TableException.Invalid($"Ids of this table have only these characters: {settings.IdAllowedCharacters}")

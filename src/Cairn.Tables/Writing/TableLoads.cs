@@ -1,4 +1,4 @@
-using System.IO.Compression;
+using System.Buffers;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Folding;
@@ -34,7 +34,8 @@ public sealed class TableLoads
         List<DataFile> files = [];
         List<RowProblem> misfits = [];
         (long count, long misfitCount, DateTimeOffset now) = (0, 0, _core.Time.GetUtcNow());
-        RowBatch piece = new(state, _ids);
+        (ArrayBufferWriter<byte> filling, ArrayBufferWriter<byte>? spare) = (new(), null);
+        RowBatch piece = new(state, _ids, filling);
         Task writing = Task.CompletedTask;
         await foreach (RowInput row in rows.WithCancellation(cancellationToken))
         {
@@ -65,10 +66,13 @@ public sealed class TableLoads
         // A worker writes one piece while the next is read.
         async Task PassOnAsync()
         {
-            LogObject[] full = [LogObject.Encode(_core.Parts.NewId(), [piece], 0, CompressionLevel.NoCompression)];
+            LogObject[] full = [LogObject.Hold(_core.Parts.NewId(), piece, planned.Metadata.SchemaId)];
             state = await _core.EnsureColumnsAsync(state, full, cancellationToken);
             await writing;
-            (writing, piece) = (WritePieceAsync(planned, state, full, files, cancellationToken), new RowBatch(state, _ids));
+            writing = WritePieceAsync(planned, state, full, files, cancellationToken);
+            (filling, spare) = (spare ?? new(filling.Capacity), filling);
+            filling.ResetWrittenCount();
+            piece = new RowBatch(state, _ids, filling);
         }
 
         MetadataEdit? Begin(TableState newest) => Folder.KeepsIdsUnique(planned, newest) ? _core.Roots.Edit(newest) : null;

@@ -1,3 +1,4 @@
+using Cairn.Cli.Commands;
 using Cairn.Import;
 using Cairn.Tables;
 using Cairn.TablesApi.Access;
@@ -52,7 +53,7 @@ internal static class RouteTable
             (call, request) => call.Tables.Definitions.ConfigureAsync(call.Values[0], request, call.Cancellation)),
         Plain("POST", "tables/{table}/load", Operation.LoadFile, "Loads the body: CSV, TSV, JSON, JSON lines, Excel or Parquet.",
             call => call.Tables.Loads.LoadAsync(call.Values[0], call.Http.Request, ImportOptions.Parse(call.Query), call.Cancellation))
-            with { Parameters = ImportOptions.Names },
+            with { Parameters = ImportFlags.Parameters },
         Plain("POST", "tables/{table}/compact", Operation.FoldTable, "Merges small files now.",
             call => call.Tables.Definitions.CompactAsync(call.Values[0], call.Cancellation)),
         Plain("POST", "tables/{table}/fold", Operation.FoldTable, "Folds the log into Parquet now.",

@@ -1,6 +1,8 @@
+using System.Globalization;
 using Cairn.Tables;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Rpc.Contract;
+using Google.Protobuf;
 using Grpc.Core;
 
 namespace Cairn.TablesApi.Rpc;
@@ -11,8 +13,11 @@ namespace Cairn.TablesApi.Rpc;
 /// batch is full, and while the table's log is: HTTP/2 then slows the client down.
 /// Invariant: records are written in the order of the stream, so after a failure the client knows where to go on.
 /// </remarks>
-internal sealed class IncomingStream(RowCalls rows, CancellationToken cancellation)
+internal sealed class IncomingStream(RowCalls rows, Metadata trailers, CancellationToken cancellation)
 {
+    private const string HandledTrailer = "cairn-handled";
+    private const string UncertainTrailer = "cairn-uncertain";
+
     /// <summary>The answer names this many refused records and counts the rest.</summary>
     private const int MaxErrors = 100;
 
@@ -23,6 +28,9 @@ internal sealed class IncomingStream(RowCalls rows, CancellationToken cancellati
 
     private readonly StreamWriteResponse _answer = new();
     private long _handled;
+
+    // The records of a batch whose put has failed. All of them may be written.
+    private int _uncertain;
 
     public async Task<StreamWriteResponse> WriteAsync(IAsyncStreamReader<StreamWriteRequest> messages)
     {
@@ -60,10 +68,18 @@ internal sealed class IncomingStream(RowCalls rows, CancellationToken cancellati
             await FlushAsync();
             await writing;
         }
-        catch (TableException failure)
+        catch (Exception failure) when (!cancellation.IsCancellationRequested)
         {
-            throw new TableException(
-                failure.Error, $"The first {_handled} records of the stream were handled. Then: {failure.Message}", failure);
+            // If reading has failed, a write may still be under way, and the count is not final before it ends.
+            await writing.ContinueWith(ended => ended.Exception, TaskScheduler.Default);
+            trailers.Add(HandledTrailer, _handled.ToString(CultureInfo.InvariantCulture));
+            trailers.Add(UncertainTrailer, _uncertain.ToString(CultureInfo.InvariantCulture));
+            if (Explain(failure) is { } explained)
+            {
+                throw explained;
+            }
+
+            throw;
         }
 
         long untold = _handled - _answer.RecordsCount - _answer.Errors.Count;
@@ -76,6 +92,20 @@ internal sealed class IncomingStream(RowCalls rows, CancellationToken cancellati
             await writing;
             (writing, waiting, sizeBytes) = (WriteAsync(table, waiting), [], 0);
         }
+    }
+
+    /// <returns>Null for a surprise, whose text is not for clients.</returns>
+    private Exception? Explain(Exception failure)
+    {
+        string progress = $"The first {_handled} records of the stream were handled"
+            + (_uncertain > 0 ? $", and the next {_uncertain} may be written. Then:" : ". Then:");
+        return failure switch
+        {
+            TableException known => new TableException(known.Error, $"{progress} {known.Message}", known),
+            RpcException refused => new RpcException(new Status(refused.StatusCode, $"{progress} {refused.Status.Detail}")),
+            InvalidProtocolBufferException => TableException.Invalid($"{progress} A message is no StreamWriteRequest. {failure.Message}"),
+            _ => null,
+        };
     }
 
     private async Task WriteAsync(string table, List<DataRecord> records)
@@ -100,6 +130,11 @@ internal sealed class IncomingStream(RowCalls rows, CancellationToken cancellati
             catch (TableException failure) when (failure.Error == TableError.Busy && waits < MaxWaits)
             {
                 await Task.Delay(BusyPause, cancellation);
+            }
+            catch (Exception failure) when (failure is not TableException { Error: not (TableError.Unavailable or TableError.Damaged) })
+            {
+                _uncertain = batch.Length;
+                throw;
             }
         }
     }

@@ -42,7 +42,7 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
     public override Task<StreamWriteResponse> StreamWrite(
         IAsyncStreamReader<StreamWriteRequest> requestStream, ServerCallContext context) =>
         RowCalls.ReadProducer(context.GetHttpContext().Request.Headers) is null
-            ? new IncomingStream(calls.Rows, context.CancellationToken).WriteAsync(requestStream)
+            ? new IncomingStream(calls.Rows, context.ResponseTrailers, context.CancellationToken).WriteAsync(requestStream)
             : throw TableException.Invalid("A stream has no numbered batches. Use WriteData, or the batch route of REST.");
 
     public override Task StreamQuery(

@@ -18,7 +18,7 @@ internal sealed class TablesArea(string folder, EventRows duck)
 
     private string Packed => Path.Combine(folder, "limit.parquet");
 
-    /// <param name="args">Any of queries, rows, folds and many (default: all), and the millions of rows to query (default: 20).</param>
+    /// <param name="args">Any of queries, load, rows, folds, many (default: all), and the millions of rows to query (default: 20).</param>
     public static int Run(string[] args)
     {
         string folder = Directory.CreateDirectory(ServerProcess.PickFolder(Path.GetTempPath())).FullName;
@@ -26,7 +26,10 @@ internal sealed class TablesArea(string folder, EventRows duck)
         TablesArea area = new(folder, duck);
         int days = args.Select(text => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : (int?)null).Max() ?? 20;
         (string Name, Func<TablesNode, Task> Measure)[] parts =
-            [("queries", node => area.QueryAsync(node, days)), ("rows", WriteAsync), ("folds", area.FoldAsync), ("many", WriteManyAsync)];
+        [
+            ("queries", node => area.QueryAsync(node, days)), ("load", area.LoadAsync), ("rows", WriteAsync), ("folds", area.FoldAsync),
+            ("many", WriteManyAsync),
+        ];
         try
         {
             foreach (var part in parts.Where(part => args.Contains(part.Name) || !parts.Any(any => args.Contains(any.Name))))
@@ -60,22 +63,32 @@ internal sealed class TablesArea(string folder, EventRows duck)
 
     private static async Task WriteAsync(TablesNode node)
     {
-        List<(double, double)> pairs = [];
-        for (int run = 0; run < 5; run++)
+        TimeSpan duration = TimeSpan.FromSeconds(4);
+        await using ServerProcess bare = await ServerProcess.StartBareAsync(0);
+        List<(double, double)> rows = [], empty = [], costs = [];
+        for (int run = 0; run < 6; run++)
         {
-            string puts = $"--op put --size 4096 --clients 64 --objects 1000000 --warmup 0s --duration 5s --keep --prefix run{run}/";
-            pairs.Add((SingleRows.Measure(node.Port, 64, TimeSpan.FromSeconds(5)),
-                (await LoadGenerator.RunAsync(node.Process, puts)).OperationsPerSecond));
+            TimeSpan before = node.Process.ReadProcessorTime(), bareBefore = bare.ReadProcessorTime();
+            double written = SingleRows.Measure(node.Port, SingleRows.Row, 64, duration);
+            double cost = (node.Process.ReadProcessorTime() - before) / duration * 1e6 / written;
+            double answered = SingleRows.Measure(new Uri(bare.Endpoint).Port, SingleRows.Empty, 64, duration);
+            costs.Add((cost, (bare.ReadProcessorTime() - bareBefore) / duration * 1e6 / answered));
+            string flags = $"--op put --size 4096 --clients 64 --objects 1000000 --warmup 0s --duration 4s --keep --prefix run{run}/";
+            double puts = (await LoadGenerator.RunAsync(node.Process, flags)).OperationsPerSecond;
+            rows.Add((written, puts));
+            empty.Add((answered, puts));
         }
 
-        Report("single rows from 64 clients against small puts", "a second", pairs[2..]);
+        Report("single rows from 64 clients against small puts", "a second", rows[3..]);
+        Report("empty requests to a bare web server against small puts", "a second", empty[3..]);
+        Report("processor time of the node for a row against that of the bare server", "us", costs[3..]);
     }
 
     private static async Task WriteManyAsync(TablesNode node)
     {
         const int Tables = 1_000, Seconds = 30;
         Console.WriteLine($"without tables: {node.Process.ReadResidentMiB():N0} MiB");
-        for (int round = 1; round <= 6; round++)
+        for (int round = 1; round <= 12; round++)
         {
             (double puts, int rows, long began) = (await node.ReadPutsAsync(), 0, Stopwatch.GetTimestamp());
             await Task.WhenAll(Enumerable.Range(0, Tables).Select(async table =>
@@ -91,7 +104,8 @@ internal sealed class TablesArea(string folder, EventRows duck)
             }));
             double elapsed = Stopwatch.GetElapsedTime(began).TotalSeconds;
             Console.WriteLine($"{Tables} tables, {round * Seconds} s: {rows / elapsed:N0} rows and "
-                + $"{(await node.ReadPutsAsync() - puts) / elapsed:N0} puts a second, {node.Process.ReadResidentMiB():N0} MiB");
+                + $"{(await node.ReadPutsAsync() - puts) / elapsed:N0} puts a second, {node.Process.ReadResidentMiB():N0} MiB, "
+                + $"{await node.ReadMetricAsync("miniodb_buffer_size "):N0} rows in the logs");
         }
     }
 
@@ -105,17 +119,28 @@ internal sealed class TablesArea(string folder, EventRows duck)
         Directory.Delete(Path.Combine(folder, "node"), recursive: true);
     }
 
+    private Task SendLinesAsync(TablesNode node) => node.SendAsync("tables/events/load", new StreamContent(File.OpenRead(Lines), 1 << 20));
+
+    private async Task LoadAsync(TablesNode node)
+    {
+        duck.Write(Lines, 0, DayRows);
+        List<(double, double)> pairs = [];
+        for (int run = 0; run < 6; run++)
+        {
+            pairs.Add((await TimeAsync(() => SendLinesAsync(node)), await TimeAsync(() => duck.Copy($"read_json('{Lines}')", Packed))));
+        }
+
+        Report("a million JSON lines", "ms", pairs[1..]);
+    }
+
     private async Task QueryAsync(TablesNode node, int days)
     {
-        List<(double, double)> loads = [];
         for (int day = 0; day < days; day++)
         {
             duck.Write(Lines, day, DayRows);
-            double load = await TimeAsync(() => node.SendAsync("tables/events/load", new StreamContent(File.OpenRead(Lines), 1 << 20)));
-            loads.AddRange(day is > 0 and < 6 ? [(load, await TimeAsync(() => duck.Copy($"read_json('{Lines}')", Packed)))] : []);
+            await SendLinesAsync(node);
         }
 
-        Report("a million JSON lines", "ms", loads);
         await node.PostAsync("tables/events/compact", new { });
         (string files, double bytesPerMs) = await FetchAsync(node);
         duck.Run($"CREATE VIEW events AS FROM read_parquet({files})");

@@ -44,8 +44,10 @@ internal sealed class TablesNode(ServerProcess process, int port, int metricsPor
         }
     }
 
-    public async Task<double> ReadPutsAsync() => (await _http.GetStringAsync($"http://127.0.0.1:{metricsPort}/metrics")).Split('\n')
-        .Where(line => line.StartsWith("miniodb_minio_operations_total{operation=\"put\"", StringComparison.Ordinal))
+    public Task<double> ReadPutsAsync() => ReadMetricAsync("miniodb_minio_operations_total{operation=\"put\"");
+
+    public async Task<double> ReadMetricAsync(string start) => (await _http.GetStringAsync($"http://127.0.0.1:{metricsPort}/metrics"))
+        .Split('\n').Where(line => line.StartsWith(start, StringComparison.Ordinal))
         .Sum(line => double.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
 
     public async ValueTask DisposeAsync()

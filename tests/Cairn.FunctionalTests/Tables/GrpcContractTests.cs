@@ -1,5 +1,6 @@
 using Cairn.FunctionalTests.Hosting;
 using Cairn.TablesApi.Rpc.Contract;
+using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
@@ -131,6 +132,33 @@ public sealed class GrpcContractTests(S3Server server)
         Assert.Equal(messages[1], Assert.Single(await ReadAsync("SELECT * FROM t ORDER BY n", messages[0].Cursor)));
         DataRecord sum = Assert.Single(Assert.Single(await ReadAsync("SELECT count(*) AS n, 9007199254740993 AS big FROM u")).Records);
         Assert.Equal(("", 1, "9007199254740993"), (sum.Id, sum.Payload.Fields["n"].NumberValue, sum.Payload.Fields["big"].StringValue));
+    }
+
+    [Theory]
+    [InlineData("large", StatusCode.ResourceExhausted)]
+    [InlineData("garbled", StatusCode.InvalidArgument)]
+    [InlineData("misnamed", StatusCode.InvalidArgument)]
+    public async Task A_stream_that_fails_says_how_far_it_came(string fault, StatusCode code)
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        Marshaller<byte[]> plain = new(bytes => bytes, bytes => bytes);
+        Method<byte[], byte[]> method = new(MethodType.ClientStreaming, MinIODBService.Descriptor.FullName, "StreamWrite", plain, plain);
+        using var writing = As(node, TestTables.AdminKey).AsyncClientStreamingCall(method, null, default);
+        await writing.RequestStream.WriteAsync(
+            new StreamWriteRequest { Table = "t", Records = { Record("a", 1), Record("b", 2) } }.ToByteArray());
+        byte[] last = fault == "misnamed" ? new StreamWriteRequest { Table = "no name", Records = { Record("c", 3) } }.ToByteArray()
+            : fault == "large" ? new byte[5 << 20]
+            : [0x0A, 0x7F];
+
+        // The node may end the call before the client has sent all of it.
+        await Xunit.Record.ExceptionAsync(() => writing.RequestStream.WriteAsync(last));
+        RpcException failure = await Assert.ThrowsAsync<RpcException>(() => writing.ResponseAsync);
+        Assert.Equal(
+            (code, "2", "0"),
+            (failure.StatusCode, failure.Trailers.GetValue("cairn-handled"), failure.Trailers.GetValue("cairn-uncertain")));
+        Assert.StartsWith("The first 2 records", failure.Status.Detail);
+        MinIODBService.MinIODBServiceClient client = new(As(node, TestTables.AdminKey));
+        Assert.Equal(2, (await client.GetTableAsync(new() { TableName = "t" })).TableInfo.Stats.RecordCount);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using System.Text;
+using Cairn.Cli.Commands;
 using Cairn.Import;
 using Cairn.Tables;
 using Cairn.Tables.Schemas;
@@ -106,6 +107,32 @@ public sealed class FileReadingTests
         Assert.Equal(("7", new DateTimeOffset(2024, 1, 17, 22, 30, 0, TimeSpan.Zero)), (row.Id, row.Timestamp));
     }
 
+    [Theory]
+    [InlineData("2024-01-18T10:30:00Z")]
+    [InlineData("2024-01-18T10:30Z")]
+    [InlineData("2024-01-18 10:30:00.5Z")]
+    [InlineData("1969-12-31T23:59:59.999999999Z")]
+    public void A_timestamp_in_JSON_is_read_as_in_a_request(string text)
+    {
+        MemoryStream file = new(Encoding.UTF8.GetBytes($$"""{"a":1,"timestamp":"{{text}}","id":7,"id":8}"""));
+        RowInput row = FileImport.Read(file, new(), [], CancellationToken.None).Rows.Single().Row;
+        Assert.True(TimeText.TryParse(text, out DateTimeOffset time));
+        Assert.Equal(
+            ("7", TimeText.ToMicroseconds(time), """{"a":1,"id":8}"""), (row.Id, TimeText.ToMicroseconds(row.Timestamp!.Value), Show(row)));
+    }
+
+    [Fact]
+    public void The_options_that_are_read_are_those_that_are_offered()
+    {
+        List<string> asked = [];
+        ImportOptions.Parse(name =>
+        {
+            asked.Add(name);
+            return null;
+        });
+        Assert.Equal(ImportFlags.Parameters.Order(), asked.Order());
+    }
+
     [Fact]
     public void A_workbook_gives_the_same_rows()
     {
@@ -134,12 +161,21 @@ public sealed class FileReadingTests
         }
     }
 
+    private static string Show(RowInput row)
+    {
+        string Text(JsonMember member) =>
+            Encoding.UTF8.GetString([.. member.KeyIn(row.Payload.Span), (byte)':', .. member.ValueIn(row.Payload.Span)]);
+        return row.Members is { } members
+            ? $"{{{string.Join(',', members.Items.ToArray().Select(Text))}}}"
+            : Encoding.UTF8.GetString(row.Payload.Span);
+    }
+
     private static (string Rows, List<string> Notes) Read(byte[] file, string option = "=")
     {
         List<string> notes = [];
         ImportOptions options = ImportOptions.Parse(name => option.Split('=') is [var given, var value] && given == name ? value : null);
         IEnumerable<string> rows = FileImport.Read(new MemoryStream(file), options, notes, CancellationToken.None).Rows
-            .Select(row => Encoding.UTF8.GetString(row.Row.Payload.Span).Replace('"', '\''));
+            .Select(row => Show(row.Row).Replace('"', '\''));
         return (string.Join(' ', rows), notes);
     }
 }

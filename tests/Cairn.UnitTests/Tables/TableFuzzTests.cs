@@ -129,7 +129,7 @@ public sealed class TableFuzzTests
             {
                 RowBatch batch = new(table, ids);
                 batch.Add(new RowInput("id", null, payload), DateTimeOffset.UnixEpoch);
-                LogObject log = LogObject.Decode("key", LogObject.Encode("key", [batch], 0).Content);
+                LogObject log = LogObject.Decode("key", LogObject.Encode("key", [batch], 0, null).Content);
                 int rows = 0;
                 Array.ForEach(shapes, shape => log.ForEachRow(shape, row => rows += IsRow(row) ? 1 : 0));
                 Assert.Equal(shapes.Length, rows);
