@@ -164,7 +164,7 @@ public sealed class TableScenarioTests
                 await _world.DelayAsync(TimeSpan.FromMilliseconds(1));
             }
         }));
-        Assert.InRange(_bucket.Keys(StoreKeys.Log).Count(), Rounds, Rounds + 2);
+        Assert.InRange(_bucket.Keys(StoreKeys.Log).Length, Rounds, Rounds + 2);
     });
 
     [Fact]

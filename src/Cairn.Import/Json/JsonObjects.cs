@@ -14,6 +14,10 @@ internal sealed class JsonObjects(Stream input)
     private int _end;
     private long _line = 1;
     private bool _isAtEnd;
+    private bool _isStrict = true;
+
+    // The lines that the lenient reader has not seen.
+    private long _strictLines;
 
     /// <summary>Files that people have edited have comments and commas at the end of lists.</summary>
     public static JsonReaderOptions Lenient => new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
@@ -31,7 +35,7 @@ internal sealed class JsonObjects(Stream input)
         {
             while (true)
             {
-                if (TryRead() is { } found)
+                if (((IsTopLevel && _isStrict ? TryReadStrictly() : null) ?? TryRead()) is { } found)
                 {
                     return found;
                 }
@@ -46,8 +50,38 @@ internal sealed class JsonObjects(Stream input)
         }
         catch (JsonException failure)
         {
-            throw Problem.At((failure.LineNumber ?? 0) + 1, $"this is not valid JSON. {failure.Message.Split(" LineNumber:")[0]}");
+            throw Problem.At(
+                _strictLines + (failure.LineNumber ?? 0) + 1, $"this is not valid JSON. {failure.Message.Split(" LineNumber:")[0]}");
         }
+    }
+
+    /// <summary>Looking for comments takes a quarter of the time. Whatever is not simply the next object is left to TryRead.</summary>
+    private (long Line, ReadOnlyMemory<byte> Json)? TryReadStrictly()
+    {
+        int first = _start + _buffer.AsSpan(_start.._end).IndexOfAnyExcept(" \r\n"u8);
+        if (first < _start || _buffer[first] != '{')
+        {
+            return null;
+        }
+
+        Utf8JsonReader reader = new(_buffer.AsSpan(first.._end), isFinalBlock: false, default);
+        try
+        {
+            if (!reader.Read() || !Members.TryRead(ref reader))
+            {
+                return null;
+            }
+        }
+        catch (JsonException)
+        {
+            _isStrict = false;
+            return null;
+        }
+
+        int end = first + (int)reader.BytesConsumed, lines = _buffer.AsSpan(_start..end).Count((byte)'\n');
+        long line = _line + _buffer.AsSpan(_start..first).Count((byte)'\n');
+        (_start, _line, _strictLines) = (end, _line + lines, _strictLines + lines);
+        return (line, _buffer.AsMemory(first..end));
     }
 
     private (long Line, ReadOnlyMemory<byte> Json)? TryRead()
@@ -64,7 +98,7 @@ internal sealed class JsonObjects(Stream input)
                 throw Problem.At(line, "each row must be a JSON object, such as {\"city\": \"Oslo\"}.");
             }
 
-            IsTopLevel = reader.CurrentDepth == 0;
+            IsTopLevel = isObject && reader.CurrentDepth == 0;
             if (isObject && !Members.TryRead(ref reader))
             {
                 return null;

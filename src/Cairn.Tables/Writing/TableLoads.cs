@@ -14,6 +14,9 @@ public sealed class TableLoads
 {
     // The types of new columns are chosen over the first piece, and a piece is held in memory.
     private const int PieceBytes = 48 << 20;
+
+    // A worker writes a piece mostly with one thread.
+    private const int PiecesAtOnce = 2;
     private const int MisfitsNamed = 20;
 
     private readonly TableCore _core;
@@ -34,9 +37,9 @@ public sealed class TableLoads
         List<DataFile> files = [];
         List<RowProblem> misfits = [];
         (long count, long misfitCount, DateTimeOffset now) = (0, 0, _core.Time.GetUtcNow());
-        (ArrayBufferWriter<byte> filling, ArrayBufferWriter<byte>? spare) = (new(), null);
+        ArrayBufferWriter<byte> filling = new();
         RowBatch piece = new(state, _ids, filling);
-        Task writing = Task.CompletedTask;
+        Queue<(Task<IReadOnlyList<DataFile>> Files, ArrayBufferWriter<byte> Buffer)> writing = [];
         await foreach (RowInput row in rows.WithCancellation(cancellationToken))
         {
             if (piece.Add(row, now).Misfit is { } misfit && ++misfitCount <= MisfitsNamed)
@@ -57,21 +60,31 @@ public sealed class TableLoads
             await PassOnAsync();
         }
 
-        await writing;
+        while (writing.TryDequeue(out var last))
+        {
+            files.AddRange(await last.Files);
+        }
+
         return count == 0 || await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is not null
             ? new LoadReceipt(count, misfitCount, misfits)
             : throw new TableException(
                 TableError.Conflict, $"Somebody changed the table {table} during the load. No row was loaded; repeat it.");
 
-        // A worker writes one piece while the next is read.
+        // Workers write pieces while the next is read. With unique ids, a piece needs the files of all before it.
         async Task PassOnAsync()
         {
             LogObject[] full = [LogObject.Hold(_core.Parts.NewId(), piece, planned.Metadata.SchemaId)];
             state = await _core.EnsureColumnsAsync(state, full, cancellationToken);
-            await writing;
-            writing = WritePieceAsync(planned, state, full, files, cancellationToken);
-            (filling, spare) = (spare ?? new(filling.Capacity), filling);
-            filling.ResetWrittenCount();
+            ArrayBufferWriter<byte>? free = null;
+            if (writing.Count == (state.Settings.HasUniqueIds ? 1 : PiecesAtOnce))
+            {
+                (Task<IReadOnlyList<DataFile>> oldest, free) = writing.Dequeue();
+                files.AddRange(await oldest);
+                free.ResetWrittenCount();
+            }
+
+            writing.Enqueue((WritePieceAsync(planned, state, full, files, cancellationToken), filling));
+            filling = free ?? new(filling.Capacity);
             piece = new RowBatch(state, _ids, filling);
         }
 
@@ -92,7 +105,7 @@ public sealed class TableLoads
         return await _core.Roots.EditAsync(state.Id, Declare, cancellationToken) ?? state;
     }
 
-    private async Task WritePieceAsync(
+    private async Task<IReadOnlyList<DataFile>> WritePieceAsync(
         TableState planned, TableState state, LogObject[] rows, List<DataFile> files, CancellationToken cancellationToken)
     {
         ScanFile[] replaced = [];
@@ -104,6 +117,6 @@ public sealed class TableLoads
                 .Select(scan => scan with { Deletes = [.. scan.Deletes, .. deletes[scan.File.Path]] })];
         }
 
-        files.AddRange(await _folder.WriteAsync(state, rows, replaced, cancellationToken));
+        return await _folder.WriteAsync(state, rows, replaced, cancellationToken);
     }
 }

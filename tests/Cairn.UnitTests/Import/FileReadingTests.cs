@@ -74,6 +74,9 @@ public sealed class FileReadingTests
     [InlineData("timestamp\n1700000000\n", "Line 2: '1700000000'", "timestamp_column=none", "{'timestamp_2':1700000000}")]
     [InlineData("{\"a\":1}\n{\"timestamp\":\"1/2/2024\"}", "Line 2: the timestamp", "dates=mdy", "{'a':1} {}")]
     [InlineData("{\"a\":1}\n\n{\"a\":", "Line 3: this is not valid JSON", null, null)]
+    [InlineData("{\"a\":1}\n{\"a\":\n2}\n{\"a\":3,}\n{\"a\":4}\n{a:5}", "Line 6: this is not valid JSON", null, null)]
+    [InlineData("{\"a\":1}\r\n{\"a\":2}\r\n\r\n{\"timestamp\":\"2024-02-30T00:00:00Z\"}", "Line 4: the timestamp", null, null)]
+    [InlineData("{\"a\":1}\n{\"a\":2}\n[{\"a\":3}\n{\"a\":4}]", "Line 4: this is not valid JSON", null, null)]
     [InlineData("[{\"a\":1},\n2]", "Line 2: each row", null, null)]
     public void A_doubt_is_refused_with_its_line_until_an_option_decides(string text, string refusal, string? option, string? rows)
     {
