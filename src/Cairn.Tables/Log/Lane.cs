@@ -1,4 +1,3 @@
-using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
@@ -61,9 +60,13 @@ internal sealed class Lane(TableCore core, string tableId)
                 // The root tells what the names of columns mean now, and whether another node has dropped the table.
                 TableState? seen = await core.Roots.ReadAsync(tableId, CancellationToken.None);
                 await PutAsync([.. group.Select(waiter => waiter.Batch)], seen?.Metadata.SchemaId);
-                Task gathered = Expect(group.Count);
+                TaskCompletionSource? gathered = Expect(group.Count);
                 group.ForEach(waiter => waiter.Done.SetResult(seen));
-                await gathered.EndsWithinAsync(Gathering, core.Time);
+                if (gathered is not null)
+                {
+                    using ITimer limit = core.Time.CreateTimer(_ => gathered.TrySetResult(), null, Gathering, Timeout.InfiniteTimeSpan);
+                    await gathered.Task;
+                }
             }
             catch (Exception failure)
             {
@@ -77,14 +80,14 @@ internal sealed class Lane(TableCore core, string tableId)
         }
     }
 
-    /// <summary>Completes when as many more writers have come. Nobody waits for a lone one.</summary>
-    private Task Expect(int answered)
+    /// <summary>Is set when as many more writers have come. Null for a lone one, whom nobody needs to wait for.</summary>
+    private TaskCompletionSource? Expect(int answered)
     {
         lock (_gate)
         {
             int count = _waiting.Count + answered;
             _expected = (count, count > 1 ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null);
-            return _expected.HasCome?.Task ?? Task.CompletedTask;
+            return _expected.HasCome;
         }
     }
 

@@ -84,5 +84,9 @@ public sealed class ChangeTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Equal(before, await tables.AskAsync("from small order by id"));
         TableStatistics after = (await tables.Service.Definitions.DescribeAsync("small", default)).Statistics;
         Assert.Equal((13, 1), (after.Rows, after.Files));
+
+        await tables.AskAsync("delete from small");
+        Assert.Equal(1, await tables.Service.CompactAsync("small", default));
+        Assert.Equal(0, (await tables.Service.Definitions.DescribeAsync("small", default)).Statistics.Files);
     }
 }

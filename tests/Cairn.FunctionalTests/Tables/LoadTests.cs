@@ -7,6 +7,22 @@ namespace Cairn.FunctionalTests.Tables;
 /// <summary>Files go in and results come out through the real command line.</summary>
 public sealed class LoadTests(S3Server server)
 {
+    [Theory]
+    [InlineData("{\"a\":[1,2,]}", "not valid JSON")]
+    [InlineData("{\"a\":{\"b\":1 /* one */}}", "not valid JSON")]
+    [InlineData("{\"a\":\"\\ud800\"}", "not valid JSON")]
+    [InlineData("{\"\\ud800\":1}", "not valid")]
+    [InlineData(null, "at most 1000 keys")]
+    public async Task A_line_of_a_file_is_checked_as_strictly_as_a_row_of_a_request(string? line, string cause)
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        line ??= $"{{{string.Concat(Enumerable.Repeat("\"id\":null,", 1002))}\"a\":1}}";
+        using HttpRequestMessage request = new(HttpMethod.Post, "/v1/tables/t/load") { Content = new StringContent($"{{}}\n{line}") };
+        request.Headers.Add("X-API-Key", TestTables.WriteKey);
+        using HttpResponseMessage answer = await node.Http.SendAsync(request);
+        Assert.Matches($"Line 2: .*{cause}", await answer.Content.ReadAsStringAsync());
+    }
+
     [Fact]
     public async Task A_file_is_loaded_whole_or_not_at_all_and_comes_back_through_parquet()
     {
