@@ -1,4 +1,4 @@
-using System.IO.Compression;
+using System.Buffers;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Folding;
@@ -14,6 +14,9 @@ public sealed class TableLoads
 {
     // The types of new columns are chosen over the first piece, and a piece is held in memory.
     private const int PieceBytes = 48 << 20;
+
+    // A worker writes a piece mostly with one thread.
+    private const int PiecesAtOnce = 2;
     private const int MisfitsNamed = 20;
 
     private readonly TableCore _core;
@@ -34,8 +37,9 @@ public sealed class TableLoads
         List<DataFile> files = [];
         List<RowProblem> misfits = [];
         (long count, long misfitCount, DateTimeOffset now) = (0, 0, _core.Time.GetUtcNow());
-        RowBatch piece = new(state, _ids);
-        Task writing = Task.CompletedTask;
+        ArrayBufferWriter<byte> filling = new();
+        RowBatch piece = new(state, _ids, filling);
+        Queue<(Task<IReadOnlyList<DataFile>> Files, ArrayBufferWriter<byte> Buffer)> writing = [];
         await foreach (RowInput row in rows.WithCancellation(cancellationToken))
         {
             if (piece.Add(row, now).Misfit is { } misfit && ++misfitCount <= MisfitsNamed)
@@ -56,19 +60,32 @@ public sealed class TableLoads
             await PassOnAsync();
         }
 
-        await writing;
+        while (writing.TryDequeue(out var last))
+        {
+            files.AddRange(await last.Files);
+        }
+
         return count == 0 || await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is not null
             ? new LoadReceipt(count, misfitCount, misfits)
             : throw new TableException(
                 TableError.Conflict, $"Somebody changed the table {table} during the load. No row was loaded; repeat it.");
 
-        // A worker writes one piece while the next is read.
+        // Workers write pieces while the next is read. With unique ids, a piece needs the files of all before it.
         async Task PassOnAsync()
         {
-            LogObject[] full = [LogObject.Encode(_core.Parts.NewId(), [piece], 0, CompressionLevel.NoCompression)];
+            LogObject[] full = [LogObject.Hold(_core.Parts.NewId(), piece, planned.Metadata.SchemaId)];
             state = await _core.EnsureColumnsAsync(state, full, cancellationToken);
-            await writing;
-            (writing, piece) = (WritePieceAsync(planned, state, full, files, cancellationToken), new RowBatch(state, _ids));
+            ArrayBufferWriter<byte>? free = null;
+            if (writing.Count == (state.Settings.HasUniqueIds ? 1 : PiecesAtOnce))
+            {
+                (Task<IReadOnlyList<DataFile>> oldest, free) = writing.Dequeue();
+                files.AddRange(await oldest);
+                free.ResetWrittenCount();
+            }
+
+            writing.Enqueue((WritePieceAsync(planned, state, full, files, cancellationToken), filling));
+            filling = free ?? new(filling.Capacity);
+            piece = new RowBatch(state, _ids, filling);
         }
 
         MetadataEdit? Begin(TableState newest) => Folder.KeepsIdsUnique(planned, newest) ? _core.Roots.Edit(newest) : null;
@@ -88,7 +105,7 @@ public sealed class TableLoads
         return await _core.Roots.EditAsync(state.Id, Declare, cancellationToken) ?? state;
     }
 
-    private async Task WritePieceAsync(
+    private async Task<IReadOnlyList<DataFile>> WritePieceAsync(
         TableState planned, TableState state, LogObject[] rows, List<DataFile> files, CancellationToken cancellationToken)
     {
         ScanFile[] replaced = [];
@@ -100,6 +117,6 @@ public sealed class TableLoads
                 .Select(scan => scan with { Deletes = [.. scan.Deletes, .. deletes[scan.File.Path]] })];
         }
 
-        files.AddRange(await _folder.WriteAsync(state, rows, replaced, cancellationToken));
+        return await _folder.WriteAsync(state, rows, replaced, cancellationToken);
     }
 }
