@@ -64,14 +64,14 @@ export function placeOf(sql: string, message: string, position: number | undefin
   const words = wordsOf(sql);
   if (position === undefined) return null;
 
-  // The parser counts characters. Later steps count bytes, and of another text where the server had to rewrite the statement.
+  // The position is in another text where the server had to rewrite the statement.
   const isParsed = !message.startsWith('Parser');
   if (isChange(sql) || (isParsed && words.some((w, i) => w.text === 'at' && words[i + 1]?.text === '('))) {
     const named = /"([^"]+)"/.exec(message)?.[1]?.toLowerCase();
     return words.find(w => w.text === named) ?? null;
   }
 
-  const before = isParsed ? new TextDecoder().decode(new TextEncoder().encode(sql).slice(0, position)) : [...sql].slice(0, position).join('');
+  const before = [...sql].slice(0, position).join('');
   return words.find(w => w.to > before.length) ?? words.at(-1) ?? null;
 }
 

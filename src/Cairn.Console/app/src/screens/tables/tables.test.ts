@@ -32,7 +32,7 @@ it('reads the snapshot of a statement, and whether it changes rows', () => {
 });
 
 it.each([
-  ["select 'äää😀' as a, nope from t", 'Binder error', 26, 'nope'],
+  ["select 'äää😀' as a, nope from t", 'Binder error', 20, 'nope'],
   ["select 'äää😀' as a, b c d", 'Parser error', 24, 'd'],
   ['select    1,\n\n  nope from t AT (VERSION => 1)', 'Binder error: column "nope" not found', 10, 'nope'],
 ])('finds the mistake in %j', (sql, message, position, word) => {
