@@ -170,10 +170,9 @@ public sealed class ElasticTests
             await Healing.WaitAsync(node);
         }
 
-        // Nobody speaks of it any more, so that nothing else waits for it.
-        ClusterStatus status = await admin.GetClusterAsync(default);
-        Assert.DoesNotContain(status.Nodes, node => node.Name == NameOf(gone));
-        Assert.Empty((await admin.GetReadinessAsync(default)).Reasons);
+        // Once it is known to have failed, nobody speaks of it any more. A fast move ends while it is only suspected.
+        await Eventually.HoldsAsync(async () => (await admin.GetClusterAsync(default)).Nodes.All(node => node.Name != NameOf(gone)));
+        await Eventually.HoldsAsync(async () => (await admin.GetReadinessAsync(default)).Reasons.Count == 0);
 
         // Two of the four that are left may go: so all that was on the one that is gone is on others.
         await nodes[2].KillAsync();
