@@ -173,11 +173,17 @@ public sealed class TableScenarioTests
     });
 
     [Fact]
-    public void Many_tables_are_folded_side_by_side() => _world.Run(async () =>
+    public void Many_tables_take_turns_to_write_and_are_folded_side_by_side() => _world.Run(async () =>
     {
         SimTableNode node = Start("node");
-        await Task.WhenAll(Enumerable.Range(0, 300).Select(table => node.RunAsync(tables =>
+        Task WriteAllAsync() => Task.WhenAll(Enumerable.Range(0, 300).Select(table => node.RunAsync(tables =>
             tables.Writes.WriteAsync($"t{table}", [new(null, null, "{\"value\":1}"u8.ToArray())], null, default))));
+        await WriteAllAsync();
+
+        // A root and a put take at most 32 ms. Only lanes that take turns need longer.
+        TimeSpan began = _world.Now;
+        await WriteAllAsync();
+        Assert.InRange((_world.Now - began).TotalMilliseconds, 60, 200);
 
         // One after the other, these folds take more than half a minute.
         await _world.DelayAsync(TimeSpan.FromSeconds(75));

@@ -9,7 +9,7 @@ namespace Cairn.Tables.Log;
 /// Invariants: one number is under way at a time, and the next is used only after it is durable, so a lane has no gaps. If the
 /// outcome of a put stays unknown, the lane goes on under a new name.
 /// </remarks>
-internal sealed class Lane(TableCore core, string tableId)
+internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
 {
     private const int ObjectBytes = 8 << 20;
 
@@ -57,9 +57,7 @@ internal sealed class Lane(TableCore core, string tableId)
             long began = core.Time.GetTimestamp();
             try
             {
-                // The root tells what the names of columns mean now, and whether another node has dropped the table.
-                TableState? seen = await core.Roots.ReadAsync(tableId, CancellationToken.None);
-                await PutAsync([.. group.Select(waiter => waiter.Batch)], seen?.Metadata.SchemaId);
+                TableState? seen = await WriteInTurnAsync([.. group.Select(waiter => waiter.Batch)]);
                 TaskCompletionSource? gathered = Expect(group.Count);
                 group.ForEach(waiter => waiter.Done.SetResult(seen));
                 if (gathered is not null)
@@ -107,6 +105,22 @@ internal sealed class Lane(TableCore core, string tableId)
         }
 
         return group;
+    }
+
+    private async Task<TableState?> WriteInTurnAsync(RowBatch[] batches)
+    {
+        await turns.WaitAsync();
+        try
+        {
+            // The root tells what the names of columns mean now, and whether another node has dropped the table.
+            TableState? seen = await core.Roots.ReadAsync(tableId, CancellationToken.None);
+            await PutAsync(batches, seen?.Metadata.SchemaId);
+            return seen;
+        }
+        finally
+        {
+            turns.Release();
+        }
     }
 
     private async Task PutAsync(RowBatch[] batches, int? schema)

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Log;
@@ -6,12 +7,16 @@ using Cairn.Tables.Storage;
 namespace Cairn.Tables.Writing;
 
 /// <summary>Takes rows into the log. Success means that they are durable, and that every later query on any node sees them.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "A semaphore whose wait handle is never asked for holds nothing.")]
 public sealed class TableWrites
 {
     private const long WaitingBytes = 256 << 20;
     private const int BatchBytes = 128 << 20;
     private const int OpenLanes = 10_000;
     private const int LaneBytes = 1024;
+
+    // A fold is a dozen calls in a row. Behind the puts of a thousand lanes in a busy store, folds would starve and the logs would grow.
+    private const int LanesAtOnce = 64;
 
     // How long rows are checked against settings and columns that another node may have changed.
     private static readonly TimeSpan StateLife = TimeSpan.FromSeconds(1);
@@ -20,6 +25,7 @@ public sealed class TableWrites
     private readonly LogWatch _watch;
     private readonly RowIds _ids;
     private readonly Lock _gate = new();
+    private readonly SemaphoreSlim _turns = new(LanesAtOnce);
     private readonly LruCache<Lane> _lanes = new(OpenLanes * LaneBytes);
     private readonly LruCache<Tuple<long, Task<TableState>>> _tables = new(OpenLanes * LaneBytes);
     private long _waitingBytes;
@@ -138,7 +144,7 @@ public sealed class TableWrites
     {
         lock (_gate)
         {
-            return _lanes.Find(tableId) ?? _lanes.Put(tableId, new Lane(_core, tableId), LaneBytes);
+            return _lanes.Find(tableId) ?? _lanes.Put(tableId, new Lane(_core, tableId, _turns), LaneBytes);
         }
     }
 }

@@ -105,7 +105,7 @@ internal sealed class TablesArea(string folder, EventRows duck)
             double elapsed = Stopwatch.GetElapsedTime(began).TotalSeconds;
             Console.WriteLine($"{Tables} tables, {round * Seconds} s: {rows / elapsed:N0} rows and "
                 + $"{(await node.ReadPutsAsync() - puts) / elapsed:N0} puts a second, {node.Process.ReadResidentMiB():N0} MiB, "
-                + $"{await node.ReadMetricAsync("miniodb_buffer_size "):N0} rows in the logs");
+                + $"{await node.ReadMetricAsync("miniodb_flush_duration_seconds_count"):N0} folds so far");
         }
     }
 
