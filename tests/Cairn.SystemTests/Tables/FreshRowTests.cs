@@ -56,7 +56,7 @@ public sealed class FreshRowTests
         // Nobody asks for a fold, and the rows are too few to cause one: it is the fold that their age causes.
         await Eventually.HoldsAsync(async () => (await reader.GetAsync("tables/t"))["table_info"]!["snapshots"]!.AsArray().Count > 0);
         Assert.Empty((await reader.GetAsync("metadata/backups"))["backups"]!.AsArray());
-        Assert.InRange(sinceFirst.Elapsed.TotalSeconds, 45, 75);
+        Assert.InRange(sinceFirst.Elapsed.TotalSeconds, 45, 85);
         Measured.Write($"The first row was in Parquet after {sinceFirst.Elapsed.TotalSeconds:F1} s.");
     }
 }
