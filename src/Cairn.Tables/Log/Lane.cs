@@ -9,17 +9,22 @@ namespace Cairn.Tables.Log;
 /// Invariants: one number is under way at a time, and the next is used only after it is durable, so a lane has no gaps. If the
 /// outcome of a put stays unknown, the lane goes on under a new name.
 /// </remarks>
-internal sealed class Lane(TableCore core, string tableId)
+internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
 {
     private const int ObjectBytes = 8 << 20;
 
     // Every object costs a put, a delete, and a read on each node that answers queries. This bounds their number under load.
     private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(3);
 
+    // A synced put costs as much processor time as a hundred requests. Writers that have just been answered are therefore given this
+    // long to come back. Otherwise they would settle into two halves that take turns, each waiting for the other's put.
+    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(3);
+
     private readonly Lock _gate = new();
     private readonly Queue<(RowBatch Batch, TaskCompletionSource<TableState?> Done)> _waiting = new();
     private LogEntry? _last;
     private bool _isWriting;
+    private (int Count, TaskCompletionSource? HasCome) _expected;
 
     /// <summary>Completes when the rows are durable.</summary>
     /// <returns>The table as it was at some moment during the call; null if it has no root.</returns>
@@ -31,6 +36,10 @@ internal sealed class Lane(TableCore core, string tableId)
         {
             _waiting.Enqueue((batch, done));
             (starts, _isWriting) = (!_isWriting, true);
+            if (_waiting.Count == _expected.Count)
+            {
+                _expected.HasCome?.TrySetResult();
+            }
         }
 
         if (starts)
@@ -48,11 +57,14 @@ internal sealed class Lane(TableCore core, string tableId)
             long began = core.Time.GetTimestamp();
             try
             {
-                // The root is read beside the put, to notice that another node has dropped the table.
-                Task<TableState?> state = core.Roots.ReadAsync(tableId, CancellationToken.None);
-                await Task.WhenAll(PutAsync([.. group.Select(waiter => waiter.Batch)]), state);
-                TableState? seen = await state;
+                TableState? seen = await WriteInTurnAsync([.. group.Select(waiter => waiter.Batch)]);
+                TaskCompletionSource? gathered = Expect(group.Count);
                 group.ForEach(waiter => waiter.Done.SetResult(seen));
+                if (gathered is not null)
+                {
+                    using ITimer limit = core.Time.CreateTimer(_ => gathered.TrySetResult(), null, Gathering, Timeout.InfiniteTimeSpan);
+                    await gathered.Task;
+                }
             }
             catch (Exception failure)
             {
@@ -63,6 +75,17 @@ internal sealed class Lane(TableCore core, string tableId)
             {
                 await Task.Delay(rest, core.Time);
             }
+        }
+    }
+
+    /// <summary>Is set when as many more writers have come. Null for a lone one, whom nobody needs to wait for.</summary>
+    private TaskCompletionSource? Expect(int answered)
+    {
+        lock (_gate)
+        {
+            int count = _waiting.Count + answered;
+            _expected = (count, count > 1 ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null);
+            return _expected.HasCome;
         }
     }
 
@@ -84,13 +107,29 @@ internal sealed class Lane(TableCore core, string tableId)
         return group;
     }
 
-    private async Task PutAsync(RowBatch[] batches)
+    private async Task<TableState?> WriteInTurnAsync(RowBatch[] batches)
+    {
+        await turns.WaitAsync();
+        try
+        {
+            // The root tells what the names of columns mean now, and whether another node has dropped the table.
+            TableState? seen = await core.Roots.ReadAsync(tableId, CancellationToken.None);
+            await PutAsync(batches, seen?.Metadata.SchemaId);
+            return seen;
+        }
+        finally
+        {
+            turns.Release();
+        }
+    }
+
+    private async Task PutAsync(RowBatch[] batches, int? schema)
     {
         LogEntry entry = _last is { } last
             ? last with { Number = last.Number + 1 }
             : new(tableId, LogEntry.NodePrefix + core.Parts.NewId(), 1);
         long written = await core.Log.ReadNextTimeAsync(tableId, batches[0], core.Time.GetUtcNow(), CancellationToken.None);
-        LogObject item = LogObject.Encode(entry.Key, batches, written);
+        LogObject item = LogObject.Encode(entry.Key, batches, written, schema);
         _last = null;
         // Nobody else writes to this lane, so an object that exists is from an earlier try.
         await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, CancellationToken.None);

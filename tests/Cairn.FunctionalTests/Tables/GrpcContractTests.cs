@@ -1,5 +1,6 @@
 using Cairn.FunctionalTests.Hosting;
 using Cairn.TablesApi.Rpc.Contract;
+using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
@@ -67,6 +68,29 @@ public sealed class GrpcContractTests(S3Server server)
         Assert.Equal("0A0B" + Convert.ToHexString("""[{"s":"x"}]"""u8), Convert.ToHexString(rows));
     }
 
+    [Theory]
+    [InlineData("a-wrong-key", StatusCode.Unauthenticated)]
+    [InlineData(TestTables.ReadKey, StatusCode.PermissionDenied)]
+    public async Task A_message_is_not_read_before_its_caller_is_admitted(string key, StatusCode code)
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        Marshaller<byte[]> plain = new(bytes => bytes, bytes => bytes);
+        Method<byte[], byte[]> method = new(MethodType.Unary, "miniodb.v1.MinIODBService", "WriteData", plain, plain);
+        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+            () => As(node, key).AsyncUnaryCall(method, null, default, [0xFF]).ResponseAsync);
+        Assert.Equal(code, refusal.StatusCode);
+        Assert.Contains(" key ", refusal.Status.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Calls_without_a_key_take_only_small_messages()
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+            () => new AuthService.AuthServiceClient(node.Channel).GetTokenAsync(new() { ApiKey = new('k', 20_000) }).ResponseAsync);
+        Assert.Equal(StatusCode.ResourceExhausted, refusal.StatusCode);
+    }
+
     [Fact]
     public async Task Unary_calls_do_what_their_routes_do()
     {
@@ -131,6 +155,33 @@ public sealed class GrpcContractTests(S3Server server)
         Assert.Equal(messages[1], Assert.Single(await ReadAsync("SELECT * FROM t ORDER BY n", messages[0].Cursor)));
         DataRecord sum = Assert.Single(Assert.Single(await ReadAsync("SELECT count(*) AS n, 9007199254740993 AS big FROM u")).Records);
         Assert.Equal(("", 1, "9007199254740993"), (sum.Id, sum.Payload.Fields["n"].NumberValue, sum.Payload.Fields["big"].StringValue));
+    }
+
+    [Theory]
+    [InlineData("large", StatusCode.ResourceExhausted)]
+    [InlineData("garbled", StatusCode.InvalidArgument)]
+    [InlineData("misnamed", StatusCode.InvalidArgument)]
+    public async Task A_stream_that_fails_says_how_far_it_came(string fault, StatusCode code)
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        Marshaller<byte[]> plain = new(bytes => bytes, bytes => bytes);
+        Method<byte[], byte[]> method = new(MethodType.ClientStreaming, MinIODBService.Descriptor.FullName, "StreamWrite", plain, plain);
+        using var writing = As(node, TestTables.AdminKey).AsyncClientStreamingCall(method, null, default);
+        await writing.RequestStream.WriteAsync(
+            new StreamWriteRequest { Table = "t", Records = { Record("a", 1), Record("b", 2) } }.ToByteArray());
+        byte[] last = fault == "misnamed" ? new StreamWriteRequest { Table = "no name", Records = { Record("c", 3) } }.ToByteArray()
+            : fault == "large" ? new byte[5 << 20]
+            : [0x0A, 0x7F];
+
+        // The node may end the call before the client has sent all of it.
+        await Xunit.Record.ExceptionAsync(() => writing.RequestStream.WriteAsync(last));
+        RpcException failure = await Assert.ThrowsAsync<RpcException>(() => writing.ResponseAsync);
+        Assert.Equal(
+            (code, "2", "0"),
+            (failure.StatusCode, failure.Trailers.GetValue("cairn-handled"), failure.Trailers.GetValue("cairn-uncertain")));
+        Assert.StartsWith("The first 2 records", failure.Status.Detail);
+        MinIODBService.MinIODBServiceClient client = new(As(node, TestTables.AdminKey));
+        Assert.Equal(2, (await client.GetTableAsync(new() { TableName = "t" })).TableInfo.Stats.RecordCount);
     }
 
     [Fact]
