@@ -23,7 +23,8 @@ if [ "${1:-}" = --long ]; then
   shift
 else
   for class in Chaos.ChaosTests Clusters.SilenceTests Clusters.WideClusterTests Balancers.BalancerTests Operation.RollingRestartTests \
-    Faults.HangingDriveTests Operation.LifecycleTests Tables.ClickHouseTests Tables.FreshRowTests Tables.KilledNodeTests; do
+    Faults.HangingDriveTests Operation.LifecycleTests Tables.ClickHouseTests Tables.FreshRowTests Tables.KilledNodeTests \
+    Sites.SiteChaosTests; do
     left_out+=(-class- "Cairn.SystemTests.$class")
   done
   left_out+=(-method- '*RollingUpdateTests.Users_of_a_release*')

@@ -143,14 +143,18 @@ internal sealed class RunningSite : IAsyncDisposable
 
     private IEnumerable<string> FindProblems(SiteState state, MemberStatus[] others) =>
     [
-        .. state == SiteState.Left ? ["This site was removed from the federation, or replaced. It can join again with empty drives."] : (string[])[],
+        .. state == SiteState.Left
+            ? ["This site was removed from the federation, or replaced. It can join again with empty drives."]
+            : (string[])[],
         .. others.Where(other => other.ClockLead?.Duration() > ReplicaCatalog.MostLead).Select(other =>
-            $"The clock of site {other.Member.Name} differs by {other.ClockLead!.Value.TotalSeconds:0} s: writes wait at the site whose clock "
-            + "is behind. Set the clocks."),
-        .. others.Select(other => other.Member.Name).Append(Members.Own.Name).CountBy(name => name).Where(name => name.Value > 1).Select(name =>
+            $"The clock of site {other.Member.Name} differs by {other.ClockLead!.Value.TotalSeconds:0} s: "
+            + "writes wait at the site whose clock is behind. Set the clocks."),
+        .. others.Select(other => other.Member.Name).Append(Members.Own.Name).CountBy(name => name).Where(name => name.Value > 1)
+            .Select(name =>
             $"Two sites are called {name.Key}. Rename one, or remove the one that is gone by its id."),
         .. Intake.OtherOwners.Select(bucket =>
-            $"The bucket {bucket} belongs to different accounts on two sites, so its objects are left out. Delete one of them, and repair."),
+            $"The bucket {bucket} belongs to different accounts on two sites, so its objects are left out. "
+            + "Delete one of them, and repair."),
     ];
 
     private SiteService CreateService()

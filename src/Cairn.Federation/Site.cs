@@ -63,14 +63,16 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
     /// <summary>From memory: no drive and no site is asked.</summary>
     public SiteStatus GetStatus() => _running?.GetStatus() ?? new SiteStatus
     {
-        Own = new MemberStatus(new SiteMember(0, Options.Name ?? "", Options.Addresses, Options.Region, Options.Priority, default), default),
+        Own = new MemberStatus(
+            new SiteMember(0, Options.Name ?? "", Options.Addresses, Options.Region, Options.Priority, default), default),
         Mode = Options.Mode,
         HasQuorum = Options.Mode == ReplicationMode.Async,
         Problems = [.. _work.Problems],
     };
 
     /// <summary>The name of a site that is or was a member; its id where it is not known.</summary>
-    public string NameOf(ulong site) => _running?.Members.Last.Known.FirstOrDefault(member => member.Id == site)?.Name ?? Roster.NameOf(site);
+    public string NameOf(ulong site) =>
+        _running?.Members.Last.Known.FirstOrDefault(member => member.Id == site)?.Name ?? Roster.NameOf(site);
 
     /// <summary>Sets the rules of the whole federation. Those of a bucket are its setting ReplicationRules.Setting.</summary>
     public async ValueTask SetRulesAsync(ReplicationRules rules, CancellationToken cancellationToken)
@@ -116,7 +118,8 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         RunningSite running = Running;
         SiteMember heir = (await AwaitDrainedAsync(limit, needsAll: false, cancellationToken))
             .FirstOrDefault(other => other.State == SiteState.Active)?.Member
-            ?? throw new IOException("No other site has all that this one holds yet. Stop writing here, see that one is active, and try again.");
+            ?? throw new IOException(
+                "No other site has all that this one holds yet. Stop writing here, see that one is active, and try again.");
         try
         {
             await running.Links.CallAsync(heir, SiteCalls.Leave, new SiteCalls.Nothing(), cancellationToken);
@@ -180,14 +183,16 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
     }
 
     /// <returns>The connected sites for which nothing has waited for a while.</returns>
-    private async ValueTask<IReadOnlyList<MemberStatus>> AwaitDrainedAsync(TimeSpan limit, bool needsAll, CancellationToken cancellationToken)
+    private async ValueTask<IReadOnlyList<MemberStatus>> AwaitDrainedAsync(
+        TimeSpan limit, bool needsAll, CancellationToken cancellationToken)
     {
         long started = Time.GetTimestamp();
         Dictionary<ulong, long> busy = [];
         while (true)
         {
             MemberStatus[] connected = [.. GetStatus().Others.Where(other => other.Breaker != BreakerState.Open)];
-            Array.ForEach(connected, other => busy[other.Member.Id] = other.Pending == 0 ? busy.GetValueOrDefault(other.Member.Id, started) : Time.GetTimestamp());
+            Array.ForEach(connected, other =>
+                busy[other.Member.Id] = other.Pending == 0 ? busy.GetValueOrDefault(other.Member.Id, started) : Time.GetTimestamp());
             MemberStatus[] drained = [.. connected.Where(other => Time.GetElapsedTime(busy[other.Member.Id]) >= Calm)];
             if (drained.Length == connected.Length || (!needsAll && drained.Length > 0) || Time.GetElapsedTime(started) >= limit)
             {

@@ -597,7 +597,8 @@ public sealed class ObjectStore : IAsyncDisposable
     public void StartLifecycle(LifecycleParts parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
-        _lifecycle = new LifecycleWork(_engine, parts, _catalog, _settings, new VersionExpiry(Replicas.OwnWrites, _buckets), _abort, AddPass);
+        _lifecycle =
+            new LifecycleWork(_engine, parts, _catalog, _settings, new VersionExpiry(Replicas.OwnWrites, _buckets), _abort, AddPass);
     }
 
     /// <summary>Tells what would go from a bucket at the next midnight, a part of the bucket at a time.</summary>

@@ -106,7 +106,8 @@ internal static class ConflictOperations
     {
         VersionId older = default;
         return text is null ? WalkCursor.Start
-            : Base64Url.IsValid(text) && Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text)).Split(' ', 2) is [string birth, string key]
+            : Base64Url.IsValid(text)
+                && Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text)).Split(' ', 2) is [string birth, string key]
                 && (birth.Length == 0 || VersionId.TryParse(birth, out older))
             ? new WalkCursor("", key, older.IsNull ? null : older.Birth)
             : throw new S3Exception(S3Error.InvalidArgument.Because("from: accepted: the field next of the page before."));

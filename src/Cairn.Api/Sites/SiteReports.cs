@@ -23,7 +23,8 @@ internal static class SiteReports
         string[] problems =
         [
             .. status.Problems,
-            .. status.Others.Where(other => other.Problem is { } problem && !status.Problems.Any(told => told.EndsWith(problem, StringComparison.Ordinal)))
+            .. status.Others.Where(
+                other => other.Problem is { } problem && !status.Problems.Any(told => told.EndsWith(problem, StringComparison.Ordinal)))
                 .Select(other => $"Site {other.Member.Name}: {other.Problem}"),
         ];
         return new FederationStatus
@@ -45,7 +46,8 @@ internal static class SiteReports
         };
     }
 
-    public static SiteList DescribeSites(SiteStatus status) => new([.. status.Others.Prepend(status.Own).Select(Describe)], status.Others.Count + 1);
+    public static SiteList DescribeSites(SiteStatus status) =>
+        new([.. status.Others.Prepend(status.Own).Select(Describe)], status.Others.Count + 1);
 
     public static ReplicationReport DescribeReplication(Site site)
     {

@@ -24,7 +24,9 @@ internal static class SiteText
                 Seconds(to?.BehindMs),
                 Seconds(to?.Lag.P95Ms),
                 to is null ? "-" : ByteSize.Format(to.BytesSent),
-                to?.ComparedSoFar is { } seen ? string.Create(CultureInfo.InvariantCulture, $"now, {seen:N0} so far") : Time(to?.LastCompared),
+                to?.ComparedSoFar is { } seen
+                    ? string.Create(CultureInfo.InvariantCulture, $"now, {seen:N0} so far")
+                    : Time(to?.LastCompared),
                 site.Id);
         }
 
@@ -62,5 +64,6 @@ internal static class SiteText
 
     private static string Time(DateTimeOffset? time) => time?.ToString("u", CultureInfo.InvariantCulture) ?? "-";
 
-    private static string Seconds(double? ms) => ms is { } known ? string.Create(CultureInfo.InvariantCulture, $"{known / 1000:F1} s") : "-";
+    private static string Seconds(double? ms) =>
+        ms is { } known ? string.Create(CultureInfo.InvariantCulture, $"{known / 1000:F1} s") : "-";
 }

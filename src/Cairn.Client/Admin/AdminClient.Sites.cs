@@ -26,7 +26,8 @@ public sealed partial class AdminClient
         cancellationToken);
 
     /// <summary>Writes an entry of the conflict log as its object; or, where <paramref name="target"/> is not empty, as that key.</summary>
-    public Task RestoreConflictAsync(string bucket, string key, string id, string target, CancellationToken cancellationToken) => OrderAsync(
+    public Task RestoreConflictAsync(string bucket, string key, string id, string target, CancellationToken cancellationToken) =>
+        OrderAsync(
         Request(HttpMethod.Post, SitePaths.ConflictsRestore).With("bucket", bucket).With("key", key).With("id", id).With("as", target),
         cancellationToken);
 

@@ -55,12 +55,14 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
         if (wanted.Count == 0)
         {
             ItemChange[] page = [.. all.Where(item => string.CompareOrdinal(item.Name, request.Body.After) > 0).Take(PageSize)];
-            return new SiteCalls.ItemList([.. page.Select(item => item with { Content = null })], page.Length == PageSize ? page[^1].Name : null);
+            return new SiteCalls.ItemList(
+                [.. page.Select(item => item with { Content = null })], page.Length == PageSize ? page[^1].Name : null);
         }
 
         long size = 0;
         return new SiteCalls.ItemList(
-            [.. all.Where(item => wanted.Contains(item.Name)).TakeWhile((item, index) => (size += item.Content?.Length ?? 0) <= MostContent || index == 0)],
+            [.. all.Where(item => wanted.Contains(item.Name))
+                .TakeWhile((item, index) => (size += item.Content?.Length ?? 0) <= MostContent || index == 0)],
             null);
     }
 
@@ -87,7 +89,8 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
                 && change.Name[ReplicaCatalog.BucketItemPrefix.Length..] is var bucket && !bucket.Contains('/', StringComparison.Ordinal))
             {
                 // Whoever deleted it knows every removal that emptied it; whoever passes that on may not.
-                SiteMember witness = members.Last.Find(change.Stamp.Site) is { } deleter && deleter.Id != site.Id && links.IsConnected(deleter)
+                SiteMember witness = members.Last.Find(change.Stamp.Site) is { } deleter && deleter.Id != site.Id
+                    && links.IsConnected(deleter)
                     ? deleter
                     : from;
                 await EmptyAsync(bucket.Split('@')[0], witness, cancellationToken);

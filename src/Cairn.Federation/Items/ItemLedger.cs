@@ -50,7 +50,8 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
     /// <summary>All items as they are now, by name.</summary>
     public ValueTask<IReadOnlyList<ItemChange>> ListAsync(CancellationToken cancellationToken) => WithRowsAsync(
         () => ValueTask.FromResult<IReadOnlyList<ItemChange>>(
-            [.. _rows.OrderBy(row => row.Key, StringComparer.Ordinal).Select(row => new ItemChange(row.Key, row.Value.Entry.Stamp, row.Value.Content))]),
+            [.. _rows.OrderBy(row => row.Key, StringComparer.Ordinal)
+                .Select(row => new ItemChange(row.Key, row.Value.Entry.Stamp, row.Value.Content))]),
         cancellationToken);
 
     /// <summary>Makes the changes that are later than those here, in the given order.</summary>
@@ -117,18 +118,21 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
             }
 
             long ticks = entry?.Pending is { } pending ? pending.Ticks + 1 : Math.Max(now, (entry?.Stamp.Ticks ?? 0) + 1);
-            await WriteAsync(name, new LedgerEntry(new ItemStamp(ticks, site.Id), item?.Fingerprint, null), item?.Content, cancellationToken);
+            await WriteAsync(
+                name, new LedgerEntry(new ItemStamp(ticks, site.Id), item?.Fingerprint, null), item?.Content, cancellationToken);
         }
 
         if (isFirst)
         {
-            (await site.Store.Documents.UpdateAsync(Begun, present => present is null ? [.. "{}"u8] : null, cancellationToken)).OrNone().Demand();
+            (await site.Store.Documents.UpdateAsync(Begun, present => present is null ? [.. "{}"u8] : null, cancellationToken)).OrNone()
+                .Demand();
         }
 
         using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         foreach ((string name, Row row) in _rows.OrderBy(row => row.Key, StringComparer.Ordinal))
         {
-            hash.AppendData(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{name}\0{row.Entry.Stamp.Ticks} {row.Entry.Stamp.Site}\0")));
+            hash.AppendData(
+                Encoding.UTF8.GetBytes(FormattableString.Invariant($"{name}\0{row.Entry.Stamp.Ticks} {row.Entry.Stamp.Site}\0")));
         }
 
         Digest = Convert.ToBase64String(hash.GetHashAndReset()[..12]);
@@ -204,7 +208,8 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
     {
         long least = Math.Max(site.Time.GetUtcNow().UtcTicks, refused.Stamp.Ticks + 1);
         foreach ((string name, Row row) in _rows
-            .Where(row => row.Key == refused.Name || (row.Value.Content is not null && row.Key.StartsWith(refused.Name + "/", StringComparison.Ordinal)))
+            .Where(row => row.Key == refused.Name
+                || (row.Value.Content is not null && row.Key.StartsWith(refused.Name + "/", StringComparison.Ordinal)))
             .OrderByDescending(row => row.Key, StringComparer.Ordinal)
             .ToList())
         {

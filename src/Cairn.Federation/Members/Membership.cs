@@ -121,7 +121,9 @@ internal sealed class Membership(SiteContext site) : ISharedItems
 
         _heard[from.Id] = (greeting, site.Time.GetTimestamp(), greeting.Now - site.Time.GetUtcNow());
         Standing own = await FindStandingAsync(cancellationToken);
-        own = own.Learn(greeting.Standing) is null ? own : await ChangeStandingAsync(known => known.Learn(greeting.Standing), cancellationToken);
+        own = own.Learn(greeting.Standing) is null
+            ? own
+            : await ChangeStandingAsync(known => known.Learn(greeting.Standing), cancellationToken);
         string? restored = own.IsBehind(site.Id, own.Burials) ? Own.Name
             : (asked ?? own).IsBehind(from.Id, greeting.Standing.Burials) ? from.Name
             : null;

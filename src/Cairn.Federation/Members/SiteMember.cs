@@ -9,7 +9,8 @@ namespace Cairn.Federation.Members;
 /// <param name="Region">Empty: none.</param>
 /// <param name="Priority">The lowest number wins.</param>
 /// <param name="Joined">When it first said so, by its own clock.</param>
-public sealed record SiteMember(ulong Id, string Name, IReadOnlyList<NodeAddress> Addresses, string Region, int Priority, DateTimeOffset Joined)
+public sealed record SiteMember(
+    ulong Id, string Name, IReadOnlyList<NodeAddress> Addresses, string Region, int Priority, DateTimeOffset Joined)
 {
     /// <summary>A store that was made anew under the same name and address has taken the other one's place.</summary>
     internal bool Replaces(SiteMember other) =>

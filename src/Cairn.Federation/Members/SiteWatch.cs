@@ -4,7 +4,9 @@ using Cairn.Federation.Wire;
 
 namespace Cairn.Federation.Members;
 
-/// <summary>What this node does about one other site, for as long as that is a member: greet it, follow it, and say how it stands.</summary>
+/// <summary>
+/// What this node does about one other site, for as long as that is a member: greet it, follow it, and say how it stands.
+/// </summary>
 internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncDisposable
 {
     /// <summary>How often a loop without work looks into memory.</summary>

@@ -55,7 +55,8 @@ internal sealed class QuorumWrites(
             : ObjectError.SiteQuorumLost;
     }
 
-    public async ValueTask<Parcel<SiteCalls.Verdict>> TakeAsync(SiteMember from, Parcel<SiteCalls.PushRequest> request, CancellationToken token)
+    public async ValueTask<Parcel<SiteCalls.Verdict>> TakeAsync(
+        SiteMember from, Parcel<SiteCalls.PushRequest> request, CancellationToken token)
     {
         IReadOnlyList<string> waiting = await shared.Items.FetchAsync(from, token);
         string bucket = $"{ReplicaCatalog.BucketItemPrefix}{request.Body.Bucket}@";
@@ -69,13 +70,15 @@ internal sealed class QuorumWrites(
     }
 
     private static TimeSpan PatienceFor(IEnumerable<SlotState> states) => MergePatience
-        + TimeSpan.FromSeconds(Math.Min(states.SelectMany(state => state.Writes).Sum(write => write.Size) / ReplicationRules.LeastBytesPerSecond, 7200));
+        + TimeSpan.FromSeconds(
+            Math.Min(states.SelectMany(state => state.Writes).Sum(write => write.Size) / ReplicationRules.LeastBytesPerSecond, 7200));
 
     private async Task<bool> AskAsync(
         SiteMember other, SlotName name, long ownDrops, ConcurrentDictionary<ulong, long> drops, CancellationToken stopping)
     {
         SiteCalls.LookupRequest request = new(name.Key.Length == 0 ? [] : [name], WithCurrent: true);
-        Parcel<SiteCalls.Fence> answer = await WithinAsync(AskPatience, token => links.CallAsync(other, SiteCalls.Lookup, request, token), stopping);
+        Parcel<SiteCalls.Fence> answer =
+            await WithinAsync(AskPatience, token => links.CallAsync(other, SiteCalls.Lookup, request, token), stopping);
         drops[other.Id] = answer.Body.Drops;
         SlotState[] states = [.. answer.ReadStates().Where(state => !state.IsUnknown)];
         return await WithinAsync(
@@ -102,14 +105,17 @@ internal sealed class QuorumWrites(
             // Only what was heard before the state is read can fence it. A site without that asks for the state again.
             Dictionary<ulong, long> drops = new(asked);
             await shared.Ledger.RefreshAsync(work.Stopping);
-            SlotState state = name.Key.Length == 0 ? new(name) : await site.Replicas.ReadAsync(name, SlotOffer.MostBodyBytes, work.Stopping);
+            SlotState state = name.Key.Length == 0
+                ? new(name)
+                : await site.Replicas.ReadAsync(name, SlotOffer.MostBodyBytes, work.Stopping);
             return await GatherAsync(voters, async (other, stopping) =>
             {
                 SlotState offered = await rules.OfferAsync(state, other, stopping);
                 Parcel<SiteCalls.PushRequest> request = new(
                     new(name.Bucket, drops.GetValueOrDefault(other.Id, -1)), offered.IsUnknown ? [] : [SlotCodec.Encode(offered)]);
                 return (offered.IsUnknown && name.Key.Length > 0)
-                    || (await WithinAsync(PatienceFor([state]), token => links.CallAsync(other, SiteCalls.Push, request, token), stopping)).Body.IsDurable;
+                    || (await WithinAsync(PatienceFor([state]), token => links.CallAsync(other, SiteCalls.Push, request, token), stopping))
+                        .Body.IsDurable;
             });
         }
         catch (Exception failure) when (failure is OperationCanceledException || SiteWork.IsExpected(failure))
@@ -144,7 +150,9 @@ internal sealed class QuorumWrites(
             await Task.WhenAll(connected.Select(async other =>
             {
                 bool agrees = await TryAskAsync(other, either.Token);
-                if (agrees ? Interlocked.Increment(ref yes) == voters.Needed : Interlocked.Increment(ref no) > connected.Length - voters.Needed)
+                if (agrees
+                    ? Interlocked.Increment(ref yes) == voters.Needed
+                    : Interlocked.Increment(ref no) > connected.Length - voters.Needed)
                 {
                     outcome.TrySetResult(agrees);
                     late.CancelAfter(StragglerPatience);

@@ -5,7 +5,8 @@ public readonly record struct ReplicationLag(TimeSpan Average, TimeSpan P95, Tim
 {
     internal static ReplicationLag Of(IEnumerable<(TimeSpan Lag, int Events)> batches)
     {
-        (TimeSpan Lag, int Events)[] sorted = [.. batches.Select(batch => batch.Lag < TimeSpan.Zero ? (default, batch.Events) : batch).Order()];
+        (TimeSpan Lag, int Events)[] sorted =
+            [.. batches.Select(batch => batch.Lag < TimeSpan.Zero ? (default, batch.Events) : batch).Order()];
         long events = sorted.Sum(batch => (long)batch.Events);
         long passed = 0;
         return events == 0 ? default : new ReplicationLag(

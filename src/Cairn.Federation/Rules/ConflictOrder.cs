@@ -43,7 +43,8 @@ internal static class ConflictOrder
 
     // What is missing comes first, then numbers by their value, then other text.
     private static int Compare(
-        IReadOnlyList<KeyValuePair<string, string>> left, IReadOnlyList<KeyValuePair<string, string>> right, string name, StringComparison how)
+        IReadOnlyList<KeyValuePair<string,
+        string>> left, IReadOnlyList<KeyValuePair<string, string>> right, string name, StringComparison how)
     {
         ((int, decimal) rank, string? text) = Read(left);
         ((int, decimal) otherRank, string? otherText) = Read(right);

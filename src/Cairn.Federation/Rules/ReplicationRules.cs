@@ -48,7 +48,9 @@ public sealed record ReplicationRules
         ArgumentNullException.ThrowIfNull(json);
         try
         {
-            ReplicationRules? rules = json.Length > MostLength ? null : JsonSerializer.Deserialize(json, RulesJson.Default.ReplicationRules);
+            ReplicationRules? rules = json.Length > MostLength
+                ? null
+                : JsonSerializer.Deserialize(json, RulesJson.Default.ReplicationRules);
             return rules is null ? throw new FormatException($"The rules must be a JSON object of at most {MostLength} characters.")
                 : rules.FindProblem(isOfBucket) is { } problem ? throw new FormatException(problem)
                 : rules;
@@ -101,7 +103,8 @@ public sealed record ReplicationRules
             ? "The order is a list of time, size, priority, tag:NAME or x-amz-meta-NAME, each with asc or desc, "
                 + "such as \"x-amz-meta-revision desc, size desc\"."
         : (Windows ?? []).Select(window => window.BytesPerSecond).Concat(DestinationLimits?.Values ?? []).Append(BytesPerSecond ?? 0)
-            .Any(limit => limit is not 0 and < LeastBytesPerSecond) ? $"A limit is 0, for none, or at least {LeastBytesPerSecond} bytes a second."
+            .Any(limit => limit is not 0 and < LeastBytesPerSecond)
+                ? $"A limit is 0, for none, or at least {LeastBytesPerSecond} bytes a second."
         : isOfBucket && (DestinationLimits is not null || Compression is not null)
             ? "destinationLimits and compression are rules of the whole federation, not of a bucket."
         : null;

@@ -41,7 +41,8 @@ internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchang
         }
 
         long drops = (await site.Replicas.FindSiteAsync(cancellationToken)).Drops;
-        Parcel<SiteCalls.WalkPlace> page = await links.CallAsync(from, SiteCalls.Walk, new SiteCalls.WalkPlace(before.Cursor), cancellationToken);
+        Parcel<SiteCalls.WalkPlace> page =
+            await links.CallAsync(from, SiteCalls.Walk, new SiteCalls.WalkPlace(before.Cursor), cancellationToken);
         await items.FetchAsync(from, cancellationToken);
         int changed = await intake.MergeAllAsync(from, page.ReadStates(), drops, cancellationToken);
         ComparisonCheckpoint after = before with
@@ -51,7 +52,8 @@ internal sealed class Comparisons(SiteContext site, SiteLinks links, ItemExchang
             Seen = before.Seen + page.Runs.Count,
             Changed = before.Changed + changed,
         };
-        await site.UpdateAsync(DocumentOf(from.Id), SiteJson.Default.ComparisonCheckpoint, stored => stored == before ? after : null, cancellationToken);
+        await site.UpdateAsync(
+            DocumentOf(from.Id), SiteJson.Default.ComparisonCheckpoint, stored => stored == before ? after : null, cancellationToken);
         if (after.Cursor is null)
         {
             Log.Compared(site.Logger, from.Name, after.Changed);

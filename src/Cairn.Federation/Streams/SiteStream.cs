@@ -78,7 +78,8 @@ internal sealed class SiteStream(SiteContext site, SiteLinks links, ItemExchange
                 SiteJson.Default.StreamCheckpoint,
                 stored => stored?.Generation == applied.Generation && stored.Position < applied.Position ? applied : null,
                 cancellationToken);
-            await links.CallAsync(from, SiteCalls.Confirm, new SiteCalls.Place(applied.Generation, applied.Position), cancellationToken); // (6)
+            await links.CallAsync(
+                from, SiteCalls.Confirm, new SiteCalls.Place(applied.Generation, applied.Position), cancellationToken); // (6)
             _confirmed = applied;
         }
     }

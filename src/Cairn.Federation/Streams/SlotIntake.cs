@@ -126,7 +126,8 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
         {
             try
             {
-                Parcel<SiteCalls.Nothing> answer = await links.CallAsync(from, SiteCalls.Bytes, new SiteCalls.BytesRequest(name, range), token);
+                Parcel<SiteCalls.Nothing> answer =
+                    await links.CallAsync(from, SiteCalls.Bytes, new SiteCalls.BytesRequest(name, range), token);
                 return answer.Runs is [var bytes] ? bytes : (ReadOnlyMemory<byte>?)null;
             }
             catch (IOException) when (range is not { Piece: 0, Offset: 0 } && site.Time.GetElapsedTime(started) < ResumePatience)

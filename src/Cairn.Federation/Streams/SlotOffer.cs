@@ -54,7 +54,8 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         return new SiteCalls.Place(generation, taken.Demand().Position);
     }
 
-    public async ValueTask<Parcel<SiteCalls.Nothing>> ConfirmAsync(SiteMember from, Parcel<SiteCalls.Place> request, CancellationToken token)
+    public async ValueTask<Parcel<SiteCalls.Nothing>> ConfirmAsync(
+        SiteMember from, Parcel<SiteCalls.Place> request, CancellationToken token)
     {
         // Where the follower is not known, its next pull tells it.
         ObjectError error = await Changes.ConfirmAsync(FollowerOf(from, request.Body.Generation), request.Body.Position, token);
@@ -63,7 +64,8 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
             : throw new IOException($"The store answered {error}.");
     }
 
-    public async ValueTask<Parcel<SiteCalls.PullAnswer>> PullAsync(SiteMember from, Parcel<SiteCalls.PullRequest> request, CancellationToken token)
+    public async ValueTask<Parcel<SiteCalls.PullAnswer>> PullAsync(
+        SiteMember from, Parcel<SiteCalls.PullRequest> request, CancellationToken token)
     {
         (SiteCalls.Place after, int skip, long applied) = request.Body;
         traffic.MeterOf(from.Id).NoteApplied(applied);
@@ -91,7 +93,8 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         return new(done == changes.Length ? new SiteCalls.PullAnswer(page.Position, 0) : new(after.Position, skip + done), runs);
     }
 
-    public async ValueTask<Parcel<SiteCalls.WalkPlace>> WalkAsync(SiteMember from, Parcel<SiteCalls.WalkPlace> request, CancellationToken token)
+    public async ValueTask<Parcel<SiteCalls.WalkPlace>> WalkAsync(
+        SiteMember from, Parcel<SiteCalls.WalkPlace> request, CancellationToken token)
     {
         // Records of uploads with thousands of parts are large: a page of them is asked for again in smaller pieces.
         for (int limit = WalkedAtOnce; ; limit = Math.Max(1, limit / 10))
@@ -112,7 +115,8 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         }
     }
 
-    public async ValueTask<Parcel<SiteCalls.Fence>> LookUpAsync(SiteMember from, Parcel<SiteCalls.LookupRequest> request, CancellationToken token)
+    public async ValueTask<Parcel<SiteCalls.Fence>> LookUpAsync(
+        SiteMember from, Parcel<SiteCalls.LookupRequest> request, CancellationToken token)
     {
         List<SlotName> names = [.. request.Body.Names];
         if (request.Body.WithCurrent && names is [var asked]
@@ -132,7 +136,8 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         return new(new SiteCalls.Fence(identity.Drops), runs);
     }
 
-    public async ValueTask<Parcel<SiteCalls.Nothing>> ReadBytesAsync(SiteMember from, Parcel<SiteCalls.BytesRequest> request, CancellationToken token)
+    public async ValueTask<Parcel<SiteCalls.Nothing>> ReadBytesAsync(
+        SiteMember from, Parcel<SiteCalls.BytesRequest> request, CancellationToken token)
     {
         (SlotName name, PieceRange range) = request.Body;
         ReplicationRules ofBucket = await rules.FindAsync(name.Bucket, token);
@@ -165,7 +170,8 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         while (true)
         {
             ObjectResult<ChangePage> page = await Changes.ReadAsync(follower, after.Position, token);
-            if (page.Error == ObjectError.NoSuchDocument || page.Demand().Position != after.Position + Math.Min(1, page.Value!.Changes.Count))
+            if (page.Error == ObjectError.NoSuchDocument
+                || page.Demand().Position != after.Position + Math.Min(1, page.Value!.Changes.Count))
             {
                 return null;
             }
@@ -198,7 +204,8 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
             return null;
         }
 
-        await traffic.AwaitTurnAsync(name.Bucket, await rules.FindAsync(name.Bucket, token), state.Writes.Sum(write => write.Body?.Length ?? 0), token);
+        await traffic.AwaitTurnAsync(
+            name.Bucket, await rules.FindAsync(name.Bucket, token), state.Writes.Sum(write => write.Body?.Length ?? 0), token);
         return SlotCodec.Encode(state);
     }
 }

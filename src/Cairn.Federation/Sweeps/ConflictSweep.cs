@@ -29,7 +29,8 @@ internal sealed class ConflictSweep(SiteContext site, RuleBook rules, ItemLedger
         await Task.Delay(Pause, site.Time, cancellationToken);
         for (WalkCursor? cursor = WalkCursor.Start; cursor is not null;)
         {
-            (IReadOnlyList<ConflictEntry> entries, cursor) = await site.Replicas.ListConflictsAsync("", cursor, PageSize, cancellationToken);
+            (IReadOnlyList<ConflictEntry> entries, cursor) =
+                await site.Replicas.ListConflictsAsync("", cursor, PageSize, cancellationToken);
             foreach (ConflictEntry entry in entries)
             {
                 SlotState nothing = new(new SlotName(entry.Bucket, entry.Key, VersionId.Null));

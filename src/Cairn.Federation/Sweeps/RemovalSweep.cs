@@ -84,11 +84,13 @@ internal sealed class RemovalSweep(SiteContext site, Membership members, SiteLin
         }
     }
 
-    private async ValueTask ForgetEverywhereAsync(IReadOnlyList<SiteMember> others, Parcel<SiteCalls.Nothing> removals, CancellationToken token)
+    private async ValueTask ForgetEverywhereAsync(
+        IReadOnlyList<SiteMember> others, Parcel<SiteCalls.Nothing> removals, CancellationToken token)
     {
         ulong[] ids = [.. others.Select(other => other.Id), site.Id];
         Parcel<SiteCalls.Burial>[] burials = await Task.WhenAll(
-            others.Select(async other => await links.CallAsync(other, SiteCalls.Bury, removals, token)).Append(BuryAsync(removals, token).AsTask()));
+            others.Select(async other => await links.CallAsync(other, SiteCalls.Bury, removals, token))
+                .Append(BuryAsync(removals, token).AsTask()));
         if (!burials.All(burial => burial.Body.Members.SequenceEqual(ids.Order()))) // (2)
         {
             return;

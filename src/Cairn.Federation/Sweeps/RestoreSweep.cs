@@ -30,11 +30,13 @@ internal sealed class RestoreSweep(
         SiteMember[] witnesses =
         [
             .. others.Where(other => links.IsConnected(other) && standing.Forgotten.ContainsKey(other.Id)
-                && members.FindHeard(other.Id)?.Greeting is { IsJoining: false } heard && !standing.IsBehind(other.Id, heard.Standing.Burials)),
+                && members.FindHeard(other.Id)?.Greeting is { IsJoining: false } heard
+                && !standing.IsBehind(other.Id, heard.Standing.Burials)),
         ];
         if (witnesses.Length == 0 && others.Count > 0)
         {
-            throw new IOException("This site was restored from a backup, and waits for a site that was not. Start one, or remove the others.");
+            throw new IOException(
+                "This site was restored from a backup, and waits for a site that was not. Start one, or remove the others.");
         }
 
         Log.Restored(site.Logger);

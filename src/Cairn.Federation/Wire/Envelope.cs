@@ -72,7 +72,8 @@ internal sealed record Envelope(Greeting Greeting, ReadOnlyMemory<byte> Body, IR
                 runs[i] = reader.Bytes();
             }
 
-            return greeting is { From: { Name: not null, Addresses: not null, Region: not null }, Standing.Forgotten: not null, Items: not null }
+            return greeting is { From: { Name: not null, Addresses: not null, Region: not null }, Standing.Forgotten: not null,
+                Items: not null }
                 ? new Envelope(greeting, body, runs)
                 : throw new MessageFormatException("It does not say who sends it.");
         }

@@ -36,7 +36,9 @@ internal static class SiteCalls
     /// <summary>The site takes in the caller's shared items and the states that come along, durably.</summary>
     public static SiteCall<PushRequest, Verdict> Push { get; } = new(9, Json.PushRequest, Json.Verdict);
 
-    /// <summary>Without items in the request: a page of all, without contents. Otherwise those, with contents, as far as they fit.</summary>
+    /// <summary>
+    /// Without items in the request: a page of all, without contents. Otherwise those, with contents, as far as they fit.
+    /// </summary>
     public static SiteCall<ItemList, ItemList> Items { get; } = new(10, Json.ItemList, Json.ItemList);
 
     /// <summary>The site takes in the removals that come along, which are about to be forgotten.</summary>

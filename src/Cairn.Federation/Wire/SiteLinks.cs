@@ -10,7 +10,8 @@ namespace Cairn.Federation.Wire;
 /// Failure: IOException, with a sentence for the operator; the call may or may not have happened. Without a connection it comes at
 /// once. Concurrency: any caller.
 /// </remarks>
-internal sealed class SiteLinks(SiteContext site, Membership members, Traffic traffic, Func<NodeAddress, NodeLink> connect) : IAsyncDisposable
+internal sealed class SiteLinks(SiteContext site, Membership members, Traffic traffic, Func<NodeAddress, NodeLink> connect)
+    : IAsyncDisposable
 {
     /// <summary>Only for a site that hangs: a link that is silent ends its calls long before.</summary>
     private static readonly TimeSpan LongestCall = TimeSpan.FromHours(2);

@@ -29,7 +29,9 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
         fields = times.Acl > Acl ? fields.WithAcl(other.Fields.Acl) : fields;
         fields = times.Retention > Retention ? fields.WithRetention(other.Fields.Retention) : fields;
         fields = times.LegalHold > LegalHold ? fields.WithLegalHold(other.Fields.LegalHold) : fields;
-        return times.Tags > Tags ? own with { Fields = fields, Tags = other.Tags, Metadata = other.Metadata } : own with { Fields = fields };
+        return times.Tags > Tags
+            ? own with { Fields = fields, Tags = other.Tags, Metadata = other.Metadata }
+            : own with { Fields = fields };
     }
 
     public static Amendments Read(ref RecordReader reader) =>

@@ -43,13 +43,15 @@ internal sealed class BucketItems(
         // Asked afterwards: a bucket that is ending loses its settings first, which must not pass for a change of them.
         IReadOnlyList<BucketEntry> later = await new BucketWalk(engine.Quorum).TryListAsync(cancellationToken)
             ?? throw new IOException("Too few drives answer to list the buckets.");
-        var living = later.Select(entry => entry.Demand()).Where(record => record.State != BucketState.Ending).ToLookup(record => record.Id);
+        var living =
+            later.Select(entry => entry.Demand()).Where(record => record.State != BucketState.Ending).ToLookup(record => record.Id);
         Dictionary<string, SharedItem> items = new(StringComparer.Ordinal);
         foreach ((BucketDescription bucket, BucketSettings texts) in read.Where(one => living.Contains(one.Bucket.Id)))
         {
             IEnumerable<(string Part, string? Content)> parts = ((string[])[Versioning, ObjectLock, Tags])
                 .Select(part => ("/" + part, ContentOf(bucket, part)))
-                .Concat(texts.Texts.Where(text => !LocalSettings.Contains(text.Key)).Select(text => ($"/{Setting}{text.Key}", (string?)text.Value)))
+                .Concat(texts.Texts.Where(text => !LocalSettings.Contains(text.Key))
+                    .Select(text => ($"/{Setting}{text.Key}", (string?)text.Value)))
                 .Append(("", ""));
             foreach ((string part, string? content) in parts.Where(part => part.Content is not null && site.Shares(bucket.Name)))
             {

@@ -215,12 +215,15 @@ public sealed class ReplicaCatalog
         _walk.ListConflictsAsync(prefix, from, limit, cancellationToken);
 
     /// <returns>Null: the conflict log has no write of that birth for the key.</returns>
-    public async ValueTask<ConflictEntry?> FindConflictAsync(string bucket, string key, Ballot birth, CancellationToken cancellationToken) =>
+    public async ValueTask<ConflictEntry?> FindConflictAsync(
+        string bucket, string key, Ballot birth, CancellationToken cancellationToken) =>
         await _reader.FindConflictAsync(new SlotName(bucket, key, VersionId.Null), birth, cancellationToken) is { } held
             ? new ConflictEntry(bucket, key, held.Write, held.Lineage.Reason, held.Value.Ballot.Time)
             : null;
 
-    /// <summary>Removes an entry of the conflict log, unless its write still stands and so may yet be shown, or is under retention.</summary>
+    /// <summary>
+    /// Removes an entry of the conflict log, unless its write still stands and so may yet be shown, or is under retention.
+    /// </summary>
     /// <returns>Whether it is gone.</returns>
     public async ValueTask<bool> ExpireAsync(ConflictEntry entry, CancellationToken cancellationToken)
     {

@@ -51,7 +51,8 @@ internal sealed class SlotWalk(StoreEngine engine, BucketCatalog buckets, SiteRe
         (List<(string Key, RegisterValue Value)> rows, WalkCursor? next) = await ListAsync(
             await records.FindBucketAsync(cancellationToken), SiteRecords.RemovalPrefix, cursor, limit, cancellationToken);
         return (
-            [.. rows.Select(row => (SiteRecords.DescribeRemoval(SiteRecords.Parse(row.Key, row.Value.Slot), row.Value), row.Value.Ballot.Time))],
+            [.. rows.Select(
+                row => (SiteRecords.DescribeRemoval(SiteRecords.Parse(row.Key, row.Value.Slot), row.Value), row.Value.Ballot.Time))],
             next);
     }
 

@@ -105,7 +105,8 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
             // The fingerprint is of the encrypted form, from which nobody can guess the secret.
             byte[] secret = directory.StoreKey?.TryOpen(IdentityDirectory.SecretKind, name, key.Secret)
                 ?? throw new IOException($"The secret of the access key {name} cannot be decrypted.");
-            return Of(key, Json.AccessKeyRecord)! with { Content = JsonSerializer.Serialize(key with { Secret = secret }, Json.AccessKeyRecord) };
+            return Of(
+                key, Json.AccessKeyRecord)! with { Content = JsonSerializer.Serialize(key with { Secret = secret }, Json.AccessKeyRecord) };
         }
 
         return kind switch

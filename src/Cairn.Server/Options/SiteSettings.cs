@@ -18,7 +18,8 @@ internal static class SiteSettings
     private const int LeastSecret = 16;
 
     private static readonly Setting Enable = new(
-        "FEDERATION", "on|off", "Makes this store a site: it takes writes, and exchanges them with the other sites.", "on, off, true, false")
+        "FEDERATION",
+        "on|off", "Makes this store a site: it takes writes, and exchanges them with the other sites.", "on, off, true, false")
     {
         Default = "off", Aliases = ["RS3GW_CLUSTER_ENABLED"], IsProtection = true,
     };
@@ -46,7 +47,8 @@ internal static class SiteSettings
         Aliases = ["RS3GW_CLUSTER_PORT"],
     };
 
-    private static readonly Setting Seeds = new("SITE_SEEDS", "host:port", "Other sites to begin with; they tell of all the rest.", Addresses)
+    private static readonly Setting Seeds =
+        new("SITE_SEEDS", "host:port", "Other sites to begin with; they tell of all the rest.", Addresses)
     {
         Aliases = ["RS3GW_CLUSTER_SEED_NODES"],
     };
@@ -69,7 +71,8 @@ internal static class SiteSettings
     };
 
     private static readonly Setting Certificates = new(
-        "SITE_CERTS_DIR", "directory", "Holds ca.crt, node.crt and node.key for mutual TLS between sites, instead of a secret.", "a directory");
+        "SITE_CERTS_DIR",
+        "directory", "Holds ca.crt, node.crt and node.key for mutual TLS between sites, instead of a secret.", "a directory");
 
     private static readonly Setting Mode = new(
         "REPLICATION_MODE",
@@ -89,7 +92,8 @@ internal static class SiteSettings
         Default = "2", Aliases = ["RS3GW_REPLICATION_FACTOR"],
     };
 
-    public static IReadOnlyList<Setting> All { get; } = [Enable, Name, Address, Port, Seeds, Region, Priority, Secret, Certificates, Mode, Factor];
+    public static IReadOnlyList<Setting> All { get; } =
+        [Enable, Name, Address, Port, Seeds, Region, Priority, Secret, Certificates, Mode, Factor];
 
     /// <returns>Null: the store is no site.</returns>
     public static SiteModel? Read(ServerOptions options, ListenAddress api, Action<Setting, string, string?> refuse)
@@ -133,7 +137,8 @@ internal static class SiteSettings
 
         int ReadNumber(Setting setting, int least, int most)
         {
-            Demand(setting, int.TryParse(options[setting], CultureInfo.InvariantCulture, out int number) && number >= least && number <= most);
+            Demand(
+                setting, int.TryParse(options[setting], CultureInfo.InvariantCulture, out int number) && number >= least && number <= most);
             return number;
         }
 

@@ -12,8 +12,9 @@ internal sealed class NodeNetwork : IDisposable
 {
     private readonly int _number = 1 + (Environment.ProcessId % 250);
     private readonly int _nodes;
+    private readonly string[] _inner;
 
-    private NodeNetwork(int nodes) => _nodes = nodes;
+    private NodeNetwork(int nodes, string[] inner) => (_nodes, _inner) = (nodes, inner);
 
     private string Bridge => Name("cairnbr{0}");
 
@@ -23,9 +24,11 @@ internal sealed class NodeNetwork : IDisposable
         : !File.Exists("/usr/sbin/ip") && !File.Exists("/sbin/ip") && !File.Exists("/bin/ip") ? "there is no ip command (iproute2)"
         : null;
 
-    public static NodeNetwork Create(int nodes)
+    /// <param name="nodes">How many.</param>
+    /// <param name="inner">A second address for each node, over which they reach each other. Nothing outside has a route to these.</param>
+    public static NodeNetwork Create(int nodes, params string[] inner)
     {
-        var network = new NodeNetwork(nodes);
+        var network = new NodeNetwork(nodes, inner);
         try
         {
             network.Build();
@@ -44,11 +47,11 @@ internal sealed class NodeNetwork : IDisposable
 
     /// <summary>What one node sends to another one is lost.</summary>
     public void Cut(int from, int to) => Run(
-        "ip", "-n", NamespaceOf(from), "route", "replace", "blackhole", HostOf(to) + "/32");
+        "ip", "-n", NamespaceOf(from), "route", "replace", "blackhole", InnerOf(to) + "/32");
 
     /// <summary>The other way round; a link that is not cut stays as it is.</summary>
     public void Mend(int from, int to) => TryRun(
-        "ip", "-n", NamespaceOf(from), "route", "del", "blackhole", HostOf(to) + "/32");
+        "ip", "-n", NamespaceOf(from), "route", "del", "blackhole", InnerOf(to) + "/32");
 
     /// <summary>What a node sends, to whomever, squeezes through a narrow pipe.</summary>
     public void SlowDown(int node) => Run(
@@ -67,6 +70,8 @@ internal sealed class NodeNetwork : IDisposable
         TryRun("ip", "link", "del", Bridge);
     }
 
+    private string InnerOf(int node) => _inner.Length > 0 ? _inner[node] : HostOf(node);
+
     private void Build()
     {
         Run("ip", "link", "add", Bridge, "type", "bridge");
@@ -80,6 +85,11 @@ internal sealed class NodeNetwork : IDisposable
             Run("ip", "link", "add", cable, "type", "veth", "peer", "name", "eth0", "netns", place);
             Run("ip", "link", "set", cable, "master", Bridge, "up");
             Run("ip", "-n", place, "addr", "add", HostOf(node) + "/24", "dev", "eth0");
+            if (_inner.Length > 0)
+            {
+                Run("ip", "-n", place, "addr", "add", _inner[node] + "/24", "dev", "eth0");
+            }
+
             Run("ip", "-n", place, "link", "set", "eth0", "up");
             Run("ip", "-n", place, "link", "set", "lo", "up");
         }

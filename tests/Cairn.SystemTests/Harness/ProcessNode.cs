@@ -30,7 +30,7 @@ internal sealed class ProcessNode : IAsyncDisposable
         _options = options;
         _scratch = new ScratchFolder(options.ParentFolder);
         _probe = new HttpClient(CreateProbeHandler(options.Certificate)) { Timeout = TimeSpan.FromSeconds(5) };
-        Port = FreePorts.Pick();
+        Port = options.Port ?? FreePorts.Pick();
         DriveFolders = [.. Enumerable.Range(1, options.DriveCount).Select(n => _scratch.CreateFolder($"drive{n}"))];
         DriveArguments = DriveFolders;
     }

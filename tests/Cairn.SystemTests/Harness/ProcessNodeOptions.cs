@@ -14,6 +14,9 @@ internal sealed record ProcessNodeOptions
     /// <summary>The address that the node listens on.</summary>
     public string Host { get; init; } = "127.0.0.1";
 
+    /// <summary>Of the S3 API, for a node in a namespace of its own; null for a free one.</summary>
+    public int? Port { get; init; }
+
     /// <summary>The network namespace that it runs in; null for that of the tests.</summary>
     public string? NetworkNamespace { get; init; }
 

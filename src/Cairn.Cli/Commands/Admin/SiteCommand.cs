@@ -19,11 +19,13 @@ internal static class SiteCommand
         BuildConflicts(),
         BuildEntry("restore", "Writes an entry of the conflict log as its object, or under another key."),
         BuildEntry("drop", "Removes an entry from the conflict log of this site."),
-        Build("repair", "Has this site and the others compare all that they hold, and fetch what they lack.", "", async (_, client, token) =>
+        Build(
+            "repair", "Has this site and the others compare all that they hold, and fetch what they lack.", "", async (_, client, token) =>
         {
             RepairReceipt receipt = await client.RepairSitesAsync(token);
             Console.WriteLine("Comparing; 'cairn admin site status' shows how far it is.");
-            receipt.Unreached.ToList().ForEach(site => Console.WriteLine($"{SafeText.Of(site)} did not answer: repeat this when it is back."));
+            receipt.Unreached.ToList()
+                .ForEach(site => Console.WriteLine($"{SafeText.Of(site)} did not answer: repeat this when it is back."));
             return receipt.Unreached.Count == 0 ? ExitCodes.Success : ExitCodes.Failure;
         }),
         NamedCommand.Build(
@@ -33,7 +35,8 @@ internal static class SiteCommand
             "Removed the site",
             static (client, site, token) => client.RemoveSiteAsync(site, token),
             "SITE"),
-        Build("leave", "Takes this site out for good, once another one has all that it holds. It keeps its objects.", "", async (_, client, token) =>
+        Build("leave", "Takes this site out for good, once another one has all that it holds. It keeps its objects.", "",
+            async (_, client, token) =>
         {
             await client.LeaveFederationAsync(token);
             Console.WriteLine("This site has left, and serves alone.");
@@ -57,7 +60,8 @@ internal static class SiteCommand
     private static CommandWithExamples BuildStatus()
     {
         Option<bool> json = NamedCommand.Json();
-        CommandWithExamples command = Build("status", "Shows all sites, and how far each is behind this one.", "", async (parsed, client, token) =>
+        CommandWithExamples command =
+            Build("status", "Shows all sites, and how far each is behind this one.", "", async (parsed, client, token) =>
         {
             SiteList sites = await client.ListSitesAsync(token);
             ReplicationReport replication = await client.GetReplicationAsync(token);
@@ -104,7 +108,8 @@ internal static class SiteCommand
     {
         Option<string?> bucket = NamedCommand.Text("--bucket", "name", "Only those of this bucket.");
         Option<bool> json = NamedCommand.Json();
-        CommandWithExamples command = Build("conflicts", "Lists the writes that are kept beside their objects.", "", async (parsed, client, token) =>
+        CommandWithExamples command =
+            Build("conflicts", "Lists the writes that are kept beside their objects.", "", async (parsed, client, token) =>
         {
             List<ConflictReport> all = [];
             for (string? from = ""; from is not null;)
@@ -127,7 +132,8 @@ internal static class SiteCommand
         Argument<string> path = new("BUCKET/KEY") { Description = "The object." };
         Argument<string> id = new("ID") { Description = "As 'cairn admin site conflicts' shows it." };
         Option<string?> target = NamedCommand.Text("--as", "key", "Writes it under this key of the same bucket, to look at it.");
-        CommandWithExamples command = Build(name, description, " photos/a.jpg 019b57d2c1f00000a3c1e07b5d92f468", async (parsed, client, token) =>
+        CommandWithExamples command =
+            Build(name, description, " photos/a.jpg 019b57d2c1f00000a3c1e07b5d92f468", async (parsed, client, token) =>
         {
             if (parsed.GetRequiredValue(path).Split('/', 2) is not [string bucket, { Length: > 0 } key])
             {

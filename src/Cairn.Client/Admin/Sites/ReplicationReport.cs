@@ -8,7 +8,8 @@ namespace Cairn.Client.Admin.Sites;
 /// <param name="Conflicts">Found at this site.</param>
 /// <param name="Destinations">The other sites.</param>
 public sealed record ReplicationReport(
-    string Mode, int Factor, LagReport Lag, BandwidthReport Bandwidth, ConflictCounts Conflicts, IReadOnlyList<DestinationReport> Destinations)
+    string Mode,
+    int Factor, LagReport Lag, BandwidthReport Bandwidth, ConflictCounts Conflicts, IReadOnlyList<DestinationReport> Destinations)
 {
     public long EventsReplicated => Destinations.Sum(destination => destination.EventsReplicated);
 

@@ -70,7 +70,8 @@ internal sealed class SimFederation
                 SiteStatus[] all = await Task.WhenAll(up.Select(StatusOfAsync));
                 open = string.Join('\n', all.SelectMany(status => up.Where(site => site.Name != status.Own.Member.Name)
                     .Select(site => (site.Name, Seen: status.Others.FirstOrDefault(other => other.Member.Name == site.Name)))
-                    .Where(other => other.Seen is not { State: SiteState.Active, Pending: 0, Comparing: null, Compared: not null, Problem: null })
+                    .Where(other =>
+                        other.Seen is not { State: SiteState.Active, Pending: 0, Comparing: null, Compared: not null, Problem: null })
                     .Select(other => $"{status.Own.Member.Name} sees {other.Name}: {other.Seen} {string.Join(' ', status.Problems)}")));
                 calm = open.Length == 0 ? calm + 1 : 0;
                 return calm > 6;
@@ -114,24 +115,28 @@ internal sealed class SimFederation
             string settings = string.Join(' ', (await store.GetBucketSettingsAsync(bucket, default)).Demand().Texts);
             lines.Add($"{bucket.Name} {bucket.Versioning} {bucket.Lock} {string.Join(' ', bucket.Tags)} {settings}");
             lines.AddRange((await ListAsync(store, bucket.Name)).Select(version =>
-                $"{bucket.Name}/{version.Key} {version.Version} {version.IsLatest} {version.ETag} {version.LastModified:O} {string.Join(' ', version.Tags)}"));
+                $"{bucket.Name}/{version.Key} {version.Version} {version.IsLatest} {version.ETag} "
+                + $"{version.LastModified:O} {string.Join(' ', version.Tags)}"));
         }
 
         return lines;
     });
 
     public static async ValueTask<IReadOnlyList<ObjectDescription>> ListAsync(ObjectStore store, string bucket) =>
-        (await store.ListVersionsAsync(new VersionQuery { Bucket = bucket, Limit = 5000, WithMetadata = true }, default)).Value?.Versions ?? [];
+        (await store.ListVersionsAsync(new VersionQuery { Bucket = bucket, Limit = 5000, WithMetadata = true }, default)).Value?.Versions
+            ?? [];
 
     public static Task<IReadOnlyList<ConflictEntry>> ConflictsOfAsync(SimSite site) =>
         site.CallAsync(async store => (await store.Replicas.ListConflictsAsync("", WalkCursor.Start, 5000, default)).Entries);
 
     /// <returns>Null: there is no such version.</returns>
-    public static Task<byte[]?> ReadAsync(SimSite site, string bucket, string key, VersionId? version = null) => site.CallAsync(async store =>
+    public static Task<byte[]?> ReadAsync(SimSite site, string bucket, string key, VersionId? version = null) =>
+        site.CallAsync(async store =>
     {
         ObjectResult<ObjectReader> opened = await store.OpenAsync(bucket, key, version, default);
         await using ObjectReader? reader = opened.Value;
         using MemoryStream bytes = new();
-        return opened.IsOk && await reader!.CopyToAsync(PipeWriter.Create(bytes), 0, reader.Description.Size, default) ? bytes.ToArray() : null;
+        return opened.IsOk
+            && await reader!.CopyToAsync(PipeWriter.Create(bytes), 0, reader.Description.Size, default) ? bytes.ToArray() : null;
     });
 }

@@ -50,7 +50,8 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
         }
         else
         {
-            ObjectResult<PutReceipt> put = await (parts.Length == 1 ? federation.PutAsync(site, request, content) : UploadAsync(site, request, parts));
+            ObjectResult<PutReceipt> put =
+                await (parts.Length == 1 ? federation.PutAsync(site, request, content) : UploadAsync(site, request, parts));
             (operation.Error, operation.Slot) = (put.Error, put.Value?.Version);
         }
 
@@ -123,12 +124,16 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
 
         BucketVersioning versioning = random.Pick([BucketVersioning.Enabled, BucketVersioning.Suspended]);
         await (bucket == Brief ? site.CallAsync(store => store.CreateBucketAsync(bucket, default))
-            : bucket == Mixed ? site.CallAsync(store => store.UpdateBucketAsync(bucket, found => found with { Versioning = versioning }, default))
-            : random.Chance(0.5) ? site.CallAsync(store => store.UpdateBucketAsync(bucket, found => found with { Tags = [new("t", text)] }, default))
-            : (Task)site.CallAsync(store => store.UpdateBucketSettingsAsync(bucket, found => found.With("policy", text[0] < '5' ? text : null), default)));
+            : bucket == Mixed
+                ? site.CallAsync(store => store.UpdateBucketAsync(bucket, found => found with { Versioning = versioning }, default))
+            : random.Chance(0.5)
+                ? site.CallAsync(store => store.UpdateBucketAsync(bucket, found => found with { Tags = [new("t", text)] }, default))
+            : (Task)site.CallAsync(
+                store => store.UpdateBucketSettingsAsync(bucket, found => found.With("policy", text[0] < '5' ? text : null), default)));
     }
 
-    private Task<ObjectResult<PutReceipt>> UploadAsync(SimSite site, PutRequest request, Content[] parts) => site.CallAsync<ObjectResult<PutReceipt>>(async store =>
+    private Task<ObjectResult<PutReceipt>> UploadAsync(SimSite site, PutRequest request, Content[] parts) =>
+        site.CallAsync<ObjectResult<PutReceipt>>(async store =>
     {
         ObjectResult<UploadDescription> upload = await store.CreateUploadAsync(request, null, null, default);
         List<CompletedPart> named = [];

@@ -62,7 +62,8 @@ internal static class SiteMutations
             foreach (Document document in (await store.Documents.ListAsync("sites/comparisons/", "", 100, default)).Demand().Documents)
             {
                 ComparisonCheckpoint ended = new(0, null, SimTime.Epoch, 0, 0);
-                await store.Documents.ReplaceAsync(document, JsonSerializer.SerializeToUtf8Bytes(ended, SiteJson.Default.ComparisonCheckpoint), default);
+                await store.Documents.ReplaceAsync(
+                    document, JsonSerializer.SerializeToUtf8Bytes(ended, SiteJson.Default.ComparisonCheckpoint), default);
             }
         }
     }

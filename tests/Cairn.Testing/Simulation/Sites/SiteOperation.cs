@@ -29,5 +29,6 @@ internal sealed class SiteOperation(SimSite site, string bucket, string key, Tim
     public bool IsRefused => Error is not (ObjectError.None or ObjectError.OutcomeUnknown);
 
     public override string ToString() =>
-        $"{(ETag is null ? "delete" : $"put {ETag}")} of {bucket}/{key} {Slot} at {site.Name}, {start} to {(End == TimeSpan.MaxValue ? null : End)}, {Error}";
+        $"{(ETag is null ? "delete" : $"put {ETag}")} of {bucket}/{key} {Slot} at {site.Name}, "
+        + $"{start} to {(End == TimeSpan.MaxValue ? null : End)}, {Error}";
 }

@@ -126,7 +126,8 @@ internal sealed class SitesRun
         _federation.CutAll();
         SiteClient client = new(_federation, _history, _random);
         List<SiteOperation> puts = [];
-        foreach ((SimSite site, string key) in Sites.SelectMany(site => SiteClient.Keys.Select(key => (site, key))).OrderBy(_ => _random.NextUInt64()))
+        foreach ((SimSite site, string key) in Sites.SelectMany(site => SiteClient.Keys.Select(key => (site, key)))
+            .OrderBy(_ => _random.NextUInt64()))
         {
             await _world.DelayAsync(TimeSpan.FromSeconds(1.1));
             SiteOperation operation = await client.WriteAsync(site, SiteClient.Plain, key, isDelete: _random.Chance(0.3));
@@ -188,14 +189,16 @@ internal sealed class SitesRun
 
     private async Task CheckBytesAsync(SimSite site, string bucket, string key, VersionId version, string etag)
     {
-        if (etag.Length > 0 && !(await SimFederation.ReadAsync(site, bucket, key, version)).AsSpan().SequenceEqual(_federation.Contents.Find(etag)!.Bytes))
+        if (etag.Length > 0
+            && !(await SimFederation.ReadAsync(site, bucket, key, version)).AsSpan().SequenceEqual(_federation.Contents.Find(etag)!.Bytes))
         {
             throw _world.Fail($"{site.Name} has other bytes than were written as {etag} in {bucket}/{key}");
         }
     }
 
     private Task AwaitForgottenAsync() => _federation.AwaitAsync(
-        async () => (await Task.WhenAll(Sites.Select(site => site.CallAsync(store => store.Replicas.ListRemovalsAsync(WalkCursor.Start, 1, default)))))
+        async () => (await Task.WhenAll(
+            Sites.Select(site => site.CallAsync(store => store.Replicas.ListRemovalsAsync(WalkCursor.Start, 1, default)))))
             .All(page => page.Removals.Count == 0),
         () => "Removals are never forgotten.");
 }

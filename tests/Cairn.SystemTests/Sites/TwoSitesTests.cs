@@ -1,0 +1,176 @@
+using System.Net;
+using System.Security.Cryptography;
+using Amazon.S3;
+using Amazon.S3.Model;
+using Cairn.Client.Admin;
+using Cairn.Client.Admin.Sites;
+using Cairn.SystemTests.Harness;
+using static Cairn.SystemTests.Sites.SiteProcesses;
+
+namespace Cairn.SystemTests.Sites;
+
+/// <summary>Two real stores that replicate with each other.</summary>
+public sealed class TwoSitesTests
+{
+    private readonly int _northPort = FreePorts.Pick();
+    private readonly int _southPort = FreePorts.Pick();
+
+    [Fact]
+    public async Task Encrypted_uploads_locks_and_settings_arrive_as_they_are()
+    {
+        await using ProcessNode north = await StartAsync("north", _northPort);
+        await using ProcessNode south = await StartAsync("south", _southPort, _northPort);
+        using AmazonS3Client here = S3Clients.Create(TestEndpoint.Of(north)), there = S3Clients.Create(TestEndpoint.Of(south));
+        await here.PutBucketAsync(new PutBucketRequest { BucketName = "vault", ObjectLockEnabledForBucket = true });
+        await here.PutBucketTaggingAsync("vault", [new Tag { Key = "team", Value = "red" }]);
+        byte[] bytes = RandomNumberGenerator.GetBytes((5 << 20) + 7);
+        string secret = Convert.ToBase64String(RandomNumberGenerator.GetBytes(32));
+        await UploadAsync(here, "parts", [bytes[..(5 << 20)], bytes[(5 << 20)..]]);
+        await UploadAsync(here, "empty end", [bytes, []]);
+        await here.PutObjectAsync(new PutObjectRequest
+        {
+            BucketName = "vault", Key = "own key", InputStream = new MemoryStream(bytes), ObjectLockLegalHoldStatus = "ON",
+            ServerSideEncryptionCustomerMethod = "AES256", ServerSideEncryptionCustomerProvidedKey = secret,
+        });
+
+        Assert.Equal(4, (await AwaitEqualAsync(north, south)).Count);
+        Assert.Equal(
+            "red", Assert.Single((await there.GetBucketTaggingAsync(new GetBucketTaggingRequest { BucketName = "vault" })).TagSet).Value);
+        foreach (string key in (string[])["parts", "empty end", "own key"])
+        {
+            GetObjectRequest request = new() { BucketName = "vault", Key = key };
+            if (key == "own key")
+            {
+                (request.ServerSideEncryptionCustomerMethod, request.ServerSideEncryptionCustomerProvidedKey) = ("AES256", secret);
+            }
+
+            using GetObjectResponse answer = await there.GetObjectAsync(request);
+            Assert.Equal(SHA256.HashData(bytes), await SHA256.HashDataAsync(answer.ResponseStream));
+            Assert.Equal(key == "own key", answer.ObjectLockLegalHoldStatus == "ON");
+        }
+
+        // The paths of the cluster module need a signature here, and give way to a bucket of their name.
+        using HttpClient http = new();
+        Uri status = new(north.Endpoint, "/api/cluster/status");
+        using HttpResponseMessage refused = await http.GetAsync(status);
+        Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
+        await here.PutBucketAsync("api");
+        await here.WriteAsync("api", "cluster/status", "mine");
+        Assert.Equal("mine", await here.ReadAsync("api", "cluster/status"));
+    }
+
+    [Fact]
+    public async Task Site_that_was_away_past_its_limit_keeps_its_work_and_brings_nothing_back()
+    {
+        await using ProcessNode north = await StartAsync("north", _northPort);
+        await using ProcessNode south = await StartAsync("south", _southPort, _northPort);
+        using AmazonS3Client here = S3Clients.Create(TestEndpoint.Of(north), retries: 2);
+        using AmazonS3Client there = S3Clients.Create(TestEndpoint.Of(south), retries: 2);
+        using AdminClient admin = Administer(north);
+        await here.PutBucketAsync("work");
+        await here.WriteAsync("work", "removed", "old");
+        await AwaitEqualAsync(north, south);
+
+        await south.KillAsync();
+        await here.DeleteObjectAsync("work", "removed");
+        await here.WriteAsync("work", "both", "of the north");
+        await admin.EndFollowingAsync(Assert.Single(await admin.ListFollowersAsync(default)).Name, default);
+        await north.KillAsync();
+        await south.StartAsync();
+        await there.WriteAsync("work", "both", "of the south");
+        await there.WriteAsync("work", "meanwhile", "new");
+        await north.StartAsync();
+
+        Assert.Equal(["work", "work/both", "work/meanwhile"], (await AwaitEqualAsync(north, south)).Select(line => line.Split(' ')[0]));
+        Assert.Equal("of the south", await here.ReadAsync("work", "both"));
+        ConflictReport conflict = Assert.Single((await admin.ListConflictsAsync("", "", default)).Conflicts);
+        Assert.Equal(("north", "south", true), (conflict.Kept.Site, conflict.Current?.Site, conflict.IsOpen));
+        Assert.Contains(conflict.Kept.Id, (await CallAsync(north, "conflicts")).Output, StringComparison.Ordinal);
+        await CallAsync(north, "restore", "work/both", conflict.Kept.Id);
+        await Eventually.HoldsAsync(async () => await there.ReadAsync("work", "both") == "of the north");
+        await CallAsync(north, "drop", "work/both", conflict.Kept.Id);
+        Assert.Empty((await admin.ListConflictsAsync("", "", default)).Conflicts);
+
+        await AwaitHealthyAsync(north, sites: 2);
+        TestContext.Current.TestOutputHelper?.WriteLine((await CallAsync(north, "status")).Output);
+        await CallAsync(south, "leave");
+        await AwaitHealthyAsync(north, sites: 1);
+        Assert.Equal("new", await there.ReadAsync("work", "meanwhile"));
+    }
+
+    [Fact]
+    public async Task Site_is_destroyed_and_joins_anew_while_an_application_goes_on_with_its_key()
+    {
+        await using ProcessNode north = await StartAsync("north", _northPort);
+        await using ProcessNode south = await StartAsync("south", _southPort, _northPort);
+        using AdminClient first = Administer(north), second = Administer(south);
+        KeyReceipt key = await first.AddUserAsync(new UserRequest { Name = "shop", Policies = ["readwrite"] }, default);
+        await Eventually.HoldsAsync(async () => (await second.ListKeysAsync(default)).Any(known => known.AccessKey == key.AccessKey));
+        var before = new StoredObjects(north);
+        await before.CreateBucketAsync();
+        await before.WriteAsync("before", 3);
+        await AwaitEqualAsync(north, south);
+
+        await using SteadyLoad load = await SteadyLoad.StartAsync(
+            [new TestEndpoint(south.Endpoint, key.AccessKey!, key.SecretKey!)], workers: 2, size: 4_000);
+        await north.KillAsync();
+        await using ProcessNode anew = await StartAsync("north", _northPort, _southPort);
+        await AwaitHealthyAsync(anew, sites: 2);
+        await load.StopAsync();
+        load.Everything().AssertNoFailure();
+        await AwaitEqualAsync(anew, south);
+        await AwaitHealthyAsync(south, sites: 2);
+
+        using AmazonS3Client application = S3Clients.Create(new TestEndpoint(anew.Endpoint, key.AccessKey!, key.SecretKey!));
+        Assert.NotEmpty((await application.ListBucketsAsync()).Buckets);
+        await second.RemoveUserAsync("shop", default);
+        using AdminClient third = Administer(anew);
+        await Eventually.HoldsAsync(async () => (await third.ListKeysAsync(default)).Length == 0);
+        Assert.Equal("InvalidAccessKeyId", (await Assert.ThrowsAsync<AmazonS3Exception>(() => application.ListBucketsAsync())).ErrorCode);
+    }
+
+    [Fact]
+    public async Task Cluster_is_one_site_and_goes_on_without_the_node_that_worked_for_it()
+    {
+        int[] ports = [.. Enumerable.Range(0, 3).Select(_ => FreePorts.Pick())];
+        await using ProcessCluster cluster = ProcessCluster.Prepare(3, 1, number => EnvironmentOf("north", ports, ports[number]));
+        await cluster.StartAsync();
+        await using ProcessNode south = await StartAsync("south", _southPort, ports[0]);
+        ProcessNode[] north = [.. cluster.Nodes.OrderBy(node => node.Endpoint.Authority, StringComparer.Ordinal)];
+        using AmazonS3Client here = S3Clients.Create(TestEndpoint.Of(north[2]), retries: 4);
+        using AmazonS3Client there = S3Clients.Create(TestEndpoint.Of(south), retries: 4);
+        await AwaitHealthyAsync(south, sites: 2);
+        await AwaitHealthyAsync(north[2], sites: 2);
+        await here.PutBucketAsync("ledger");
+        await CallAsync(north[1], "rules", "--bucket", "ledger", "--set", """{"mode": "sync"}""");
+        await here.WriteAsync("ledger", "first", "one");
+        Assert.Equal("one", await there.ReadAsync("ledger", "first"));
+
+        await there.PutBucketAsync("plain");
+        await north[0].KillAsync();
+        await there.WriteAsync("plain", "from the south", "two");
+        await Eventually.HoldsAsync(async () => await here.ReadAsync("plain", "from the south") == "two");
+        await here.DeleteObjectAsync("plain", "from the south");
+        await here.WriteAsync("plain", "from the north", "three");
+        Assert.Equal(4, (await AwaitEqualAsync(north[1], south)).Count);
+        Assert.Equal("three", await there.ReadAsync("plain", "from the north"));
+    }
+
+    private static async Task UploadAsync(AmazonS3Client client, string key, byte[][] parts)
+    {
+        InitiateMultipartUploadResponse upload = await client.InitiateMultipartUploadAsync(new InitiateMultipartUploadRequest
+        {
+            BucketName = "vault", Key = key, ServerSideEncryptionMethod = key == "parts" ? ServerSideEncryptionMethod.AES256 : null,
+        });
+        CompleteMultipartUploadRequest complete = new() { BucketName = "vault", Key = key, UploadId = upload.UploadId };
+        foreach ((int index, byte[] part) in parts.Index())
+        {
+            complete.AddPartETags(await client.UploadPartAsync(new UploadPartRequest
+            {
+                BucketName = "vault", Key = key, UploadId = upload.UploadId, PartNumber = index + 1, InputStream = new MemoryStream(part),
+            }));
+        }
+
+        await client.CompleteMultipartUploadAsync(complete);
+    }
+}
