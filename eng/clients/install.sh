@@ -5,7 +5,7 @@
 #   old generation  Debian's own packages:  awscli, python3-boto3, s3cmd, restic
 #   new generation  Debian unstable, unpacked beside the system:  awscli, python3-botocore, rclone
 #   load balancers  Debian's own packages:  haproxy, nginx; clock skew: faketime;
-#                   faults of networks and drives: iproute2, e2fsprogs, mount
+#                   faults of networks and drives: iproute2, curl, e2fsprogs, mount
 #   our own package needs adduser; a page that uploads and reads needs chromium; alerts are checked by prometheus
 #   MinIO's client  conda-forge, by micromamba:  minio-client
 #   JavaScript      npm, by lock file:  @aws-sdk/client-s3 and its companions, minio; oidc-provider; icebird, iceberg-js
@@ -19,7 +19,7 @@ root=$(cd "$here/../.." && pwd)
 
 install_debian_packages() {
   local missing=() package
-  for package in awscli python3-boto3 s3cmd restic haproxy nginx faketime iproute2 e2fsprogs mount adduser chromium slapd; do
+  for package in awscli python3-boto3 s3cmd restic haproxy nginx faketime iproute2 curl e2fsprogs mount adduser chromium slapd; do
     dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
   done
   [ ${#missing[@]} -eq 0 ] && [ -x /usr/bin/prometheus ] && return

@@ -43,5 +43,6 @@ export {
   IconTrash,
   IconUpload,
   IconUsers,
+  IconWorld,
   IconX,
 } from '@tabler/icons-react';

@@ -42,8 +42,8 @@ async function call<R>(method: string, path: string, body?: unknown, signal?: Ab
 export const open = (path: string, signal: AbortSignal) => send('GET', Base + path, { signal }, readError);
 export const get = <R>(path: string, signal?: AbortSignal) => call<R>('GET', path, undefined, signal);
 export const put = <R = void>(path: string, body: unknown) => call<R>('PUT', path, body);
-const post = <R = void>(path: string, body?: unknown) => call<R>('POST', path, body);
-const remove = (path: string) => call<void>('DELETE', path);
+export const post = <R = void>(path: string, body?: unknown) => call<R>('POST', path, body);
+export const remove = (path: string) => call<void>('DELETE', path);
 
 /** Screens number drives by their order, and people expect drive 2 to be /data2. */
 function sortDrives(cluster: T.Cluster): T.Cluster {

@@ -1,5 +1,5 @@
 import { lazy, type ComponentType, type ReactNode } from 'react';
-import { IconActivity, IconBucket, IconChartLine, IconHome, IconSettings, IconStack2, IconTable, IconUsers } from '../icons';
+import { IconActivity, IconBucket, IconChartLine, IconHome, IconSettings, IconStack2, IconTable, IconUsers, IconWorld } from '../icons';
 
 export interface Screen {
   /** The first segment of its addresses; empty: the overview. */
@@ -60,6 +60,15 @@ export const screens: Screen[] = [
     icon: <IconStack2 size={20} stroke={1.6} />,
     needs: ['admin:ServerInfo'],
     view: load(() => import('../screens/cluster')),
+  },
+  {
+    path: 'sites',
+    name: 'Sites',
+    isMore: true,
+    group: 'Machines',
+    icon: <IconWorld size={20} stroke={1.6} />,
+    needs: ['admin:SiteReplicationInfo'],
+    view: load(() => import('../screens/sites')),
   },
   {
     path: 'live',

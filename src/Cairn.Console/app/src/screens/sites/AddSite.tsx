@@ -1,0 +1,34 @@
+import type { Site } from '../../api/sites';
+import { Command } from '../../parts/Answers';
+import { Dialog } from '../../parts/Dialog';
+import css from './Sites.module.css';
+
+const settings = (name: string, seed?: string) =>
+  [
+    'CAIRN_FEDERATION=on',
+    `CAIRN_SITE=${name}`,
+    `CAIRN_SITE_ADDRESS=${name}.example.com:9001`,
+    ...(seed === undefined ? [] : [`CAIRN_SITE_SEEDS=${seed}`]),
+  ].join('\n');
+
+/** A site joins by how its nodes are started: only who can start them knows the secret. */
+export function AddSite({ own, onClose }: { own: Site | null; onClose: () => void }) {
+  return (
+    <Dialog title="Add a site" onClose={onClose} isWide>
+      <div className={css.stack}>
+        {own === null && (
+          <>
+            <p>Start the nodes of this store again with a name, and the address at which other sites reach them:</p>
+            <Command>{settings('first')}</Command>
+          </>
+        )}
+        <p>Start another store with its own name and address:</p>
+        <Command>{settings('second', own?.address ?? 'first.example.com:9001')}</Command>
+        <p>
+          Give all sites the same <code>CAIRN_SITE_SECRET</code>, or the same root credential, and the same master keys. The new site
+          fetches buckets, objects and users by itself, and shows here within seconds.
+        </p>
+      </div>
+    </Dialog>
+  );
+}

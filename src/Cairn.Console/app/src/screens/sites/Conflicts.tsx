@@ -1,0 +1,93 @@
+import { useInfiniteQuery } from '@tanstack/react-query';
+import { useState } from 'react';
+import { sites, type Conflict, type Write } from '../../api/sites';
+import { bytes, time, utc } from '../../format';
+import { useMay } from '../../frame/session';
+import { Loaded } from '../../parts/Answers';
+import { Button, Link } from '../../parts/Button';
+import { Ask } from '../../parts/Dialog';
+import { Panel } from '../../parts/Panel';
+import { Tag } from '../../parts/State';
+import { Table } from '../../parts/Table';
+import { objectsPath } from '../../routes';
+import css from './Sites.module.css';
+
+const Reasons = { concurrent: 'written at two sites', locked: 'removed elsewhere while locked', restored: 'came back with a backup' };
+
+function Made({ write, isCurrent }: { write: Write; isCurrent?: boolean }) {
+  return (
+    <span title={utc(write.time)}>
+      <Tag state={isCurrent ? 'accent' : 'off'}>{write.site}</Tag> {time(write.time)}, {bytes(write.size)}
+    </span>
+  );
+}
+
+export function Conflicts() {
+  const mayChange = useMay()('admin:SiteReplicationOperation');
+  const [asked, setAsked] = useState<{ conflict: Conflict; isTaken: boolean } | null>(null);
+  const log = useInfiniteQuery({
+    queryKey: ['sites', 'conflicts'],
+    queryFn: ({ pageParam, signal }) => sites.conflicts(pageParam, signal),
+    initialPageParam: '',
+    getNextPageParam: page => page.next,
+    refetchInterval: 5_000,
+  });
+  const columns = [
+    {
+      name: 'Object',
+      cell: ({ bucket, key }: Conflict) => (
+        <Link to={objectsPath(bucket, key.slice(0, key.lastIndexOf('/') + 1), { key })} className="name-long">
+          <strong>{bucket}</strong>/<bdi>{key}</bdi>
+        </Link>
+      ),
+    },
+    { name: 'Why', cell: (c: Conflict) => Reasons[c.reason] },
+    { name: 'Current', cell: (c: Conflict) => (c.current === null ? 'none' : <Made write={c.current} isCurrent />) },
+    { name: 'Kept beside it', cell: (c: Conflict) => <Made write={c.kept} /> },
+    {
+      name: <span className="heard">Actions</span>,
+      cell: (conflict: Conflict) =>
+        mayChange && (
+          <div className={css.actions}>
+            <Button onClick={() => setAsked({ conflict, isTaken: true })}>Take the other</Button>
+            {!conflict.is_open && (
+              <Button kind="quiet" onClick={() => setAsked({ conflict, isTaken: false })}>
+                Drop it
+              </Button>
+            )}
+          </div>
+        ),
+    },
+  ];
+
+  return (
+    <Panel title="Conflicts" note="What is not current is kept for 30 days, and until its key is written again." isFlush>
+      <Loaded query={log} rows={1}>
+        {({ pages }) => {
+          const rows = pages.flatMap(page => page.conflicts);
+          return rows.length === 0 && !log.hasNextPage ? (
+            <p className={css.inside}>No object was changed at two sites at once.</p>
+          ) : (
+            <Table<Conflict> label="Conflicts" rows={rows} rowKey={c => c.kept.id} columns={columns} />
+          );
+        }}
+      </Loaded>
+      {log.hasNextPage && (
+        <p className={css.inside}>
+          <Button onClick={() => void log.fetchNextPage()}>Show more</Button>
+        </p>
+      )}
+      {asked !== null && (
+        <Ask
+          title={`${asked.conflict.bucket}/${asked.conflict.key}`}
+          deed={asked.isTaken ? 'Replace the object' : 'Drop the kept write'}
+          stay="Leave it"
+          onDo={() => (asked.isTaken ? sites.restore : sites.drop)(asked.conflict).then(() => log.refetch())}
+          onClose={() => setAsked(null)}>
+          What {asked.conflict.kept.site} wrote at {time(asked.conflict.kept.time)}{' '}
+          {asked.isTaken ? 'is written anew, on all sites. Without versioning the present object is gone then.' : 'is gone from this site.'}
+        </Ask>
+      )}
+    </Panel>
+  );
+}
