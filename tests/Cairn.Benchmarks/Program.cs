@@ -4,6 +4,7 @@ using Cairn.Benchmarks.Drives;
 using Cairn.Benchmarks.Http;
 using Cairn.Benchmarks.Listing;
 using Cairn.Benchmarks.Policy;
+using Cairn.Benchmarks.Sites;
 using Cairn.Benchmarks.Tables;
 
 // Each area is one entry: dotnet run -c Release --project tests/Cairn.Benchmarks -- <area> [--quick] [options]
@@ -14,6 +15,7 @@ var areas = new SortedDictionary<string, Func<string[], int>>(StringComparer.Ord
     ["http"] = HttpArea.Run,
     ["listing"] = ListingArea.Run,
     ["policy"] = PolicyArea.Run,
+    ["sites"] = SitesArea.Run,
     ["tables"] = TablesArea.Run,
     ["transport"] = TransportArea.Run,
 };

@@ -107,7 +107,9 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
             using CallReply reply = await link.CallAsync(request, either.Token);
             return reply.IsOk ? Envelope.Read(reply.Payload) : throw new IOException(reply.Status switch
             {
-                CallStatus.Lost => $"{link.Address} cannot be reached: {link.Problem ?? "the connection broke"}",
+                CallStatus.Lost => link.Problem?.Contains($"{link.Address}", StringComparison.Ordinal) == true
+                    ? link.Problem
+                    : $"{link.Address} cannot be reached: {link.Problem ?? "the connection broke"}",
                 CallStatus.Busy => $"{link.Address} is starting, or has too much to do.",
                 CallStatus.Unknown => $"{link.Address} is not the port of a site, or runs an older release.",
                 _ => $"{link.Address} could not serve a call; its log says why.",

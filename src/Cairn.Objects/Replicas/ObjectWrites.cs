@@ -9,7 +9,7 @@ namespace Cairn.Objects.Replicas;
 
 /// <summary>The one way by which this site changes the register of an object. In a store that is no site it adds nothing.</summary>
 /// <remarks>
-/// In a site, (1) a new null version notes which writes it replaces, so it is written under a promise and never blindly; (2) a
+/// In a site, (1) a new null version notes which writes it replaces, so it is read first; (2) a
 /// change of tags or locks notes its time; (3) a removal is remembered before the version goes. A new version with an id of its own
 /// replaces nothing, and stays a blind write.
 /// Failure: after (3) the version goes even if its writer dies, so any later error is an unknown outcome.
@@ -138,7 +138,7 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records)
             return site.IsOk ? await engine.Quorum.WriteAsync(register, draft, cancellationToken) : site.Error;
         }
 
-        if (draft.Slot is not null)
+        if (draft.IsRemoval || (draft.Slot is not null && !HasOneNode()))
         {
             ObjectResult<RegisterValue?> changed = await MutateAsync(
                 bucket, key, draft.Slot, _ => MutationDecision.Accept(draft), cancellationToken);
@@ -146,9 +146,24 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records)
         }
 
         ObjectResult<WriteConfirmation?> admitted = await AdmitAsync(new SlotName(bucket.Name, key, VersionId.Null), cancellationToken);
-        ObjectResult<RegisterValue> written =
-            admitted.IsOk ? await engine.Quorum.WriteAsync(register, draft, cancellationToken) : admitted.Error;
+        ulong own = site.Value.Id;
+        ObjectResult<RegisterValue> written = !admitted.IsOk ? admitted.Error : await engine.Quorum.WriteAsync(
+            register, draft, draft.Slot is null ? null : (plain, present) => Stamp(own, plain, present), cancellationToken);
         return !written.IsOk || admitted.Value is null || await admitted.Value(written.Value.Slot) ? written : ObjectError.OutcomeUnknown;
+    }
+
+    private bool HasOneNode()
+    {
+        IReadOnlyList<DriveHandle> drives = engine.Placement.Drives;
+        for (int i = 0; i < drives.Count; i++)
+        {
+            if (!drives[i].IsOwn)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private RegisterDraft Stamp(ulong own, RegisterDraft draft, RegisterValue present)

@@ -1,0 +1,145 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Security.Cryptography;
+using Cairn.Benchmarks.Http;
+using Cairn.Client.Admin;
+using Cairn.Client.Admin.Sites;
+using Cairn.Client.S3;
+
+namespace Cairn.Benchmarks.Sites;
+
+/// <summary>What being a site costs a small PUT, how fast a backlog drains, and how late changes arrive.</summary>
+/// <remarks>
+/// Three nodes of four drives: a plain one and two sites. While PUTs are measured the second site stands still, so that the figure is
+/// the cost of the write and the log; what waits for it is then the backlog. The first round warms up.
+/// </remarks>
+internal static class SitesArea
+{
+    private const int Objects = 20_000;
+    private const int Clients = 64;
+
+    private static readonly byte[] Content = RandomNumberGenerator.GetBytes(4096);
+    private static readonly string[] Buckets = ["plain", "versioned"];
+
+    public static int Run(string[] arguments)
+    {
+        string folder = ServerProcess.PickFolder(Path.GetTempPath());
+        try
+        {
+            RunAsync(folder, arguments is [string rounds] ? int.Parse(rounds, CultureInfo.InvariantCulture) : 5).GetAwaiter().GetResult();
+            return 0;
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static async Task RunAsync(string folder, int rounds)
+    {
+        string[] addresses = [$"127.0.0.1:{ServerProcess.FindPort()}", $"127.0.0.1:{ServerProcess.FindPort()}"];
+        await using ServerProcess alone = await StartAsync("alone");
+        await using ServerProcess first = await StartAsync("first", "--federation", "on", "--site-address", addresses[0]);
+        await using ServerProcess second = await StartAsync(
+            "second", "--federation", "on", "--site-address", addresses[1], "--site-seeds", addresses[0]);
+        using AdminClient sender = new(OptionsOf(first)), receiver = new(OptionsOf(second));
+        await Task.WhenAll(MakeBucketsAsync(alone), MakeBucketsAsync(first));
+        await AwaitAsync(sender, to => to is { Pending: 0, LastCompared: not null });
+        List<(string Row, double Value)> figures = [];
+        for (int round = 0; round <= rounds; round++)
+        {
+            long before = (await AwaitAsync(receiver, _ => true)).EventsReceived;
+            second.Signal("STOP");
+            foreach (string bucket in Buckets)
+            {
+                (double plain, double site) = (await PutAsync(alone, bucket, Objects), await PutAsync(first, bucket, Objects));
+                figures.Add(($"PUT in a {bucket} bucket, processor time against no site", site / plain));
+                figures.Add(($"PUT in a {bucket} bucket of a site, us", site));
+            }
+
+            second.Signal("CONT");
+            long begun = (await AwaitAsync(receiver, to => to.EventsReceived > before)).EventsReceived;
+            (Stopwatch clock, TimeSpan sent, TimeSpan taken) =
+                (Stopwatch.StartNew(), first.ReadProcessorTime(), second.ReadProcessorTime());
+            long events = (await AwaitAsync(receiver, to => to.EventsReceived >= before + (2 * Objects))).EventsReceived - begun;
+            figures.Add(("backlog, events a second", events / clock.Elapsed.TotalSeconds));
+            figures.Add(("backlog, us an event at the sender", (first.ReadProcessorTime() - sent).TotalMicroseconds / events));
+            figures.Add(("backlog, us an event at the receiver", (second.ReadProcessorTime() - taken).TotalMicroseconds / events));
+            await AwaitAsync(receiver, to => to.Pending == 0);
+            figures.RemoveRange(0, round == 0 ? figures.Count : 0);
+        }
+
+        DestinationReport all = await AwaitAsync(sender, to => to.Pending == 0);
+        figures.Add(("bytes sent for an object of 4,096", (double)all.BytesSent / all.EventsReplicated));
+        figures.AddRange(await MeasureLagsAsync(first, second));
+        foreach (IGrouping<string, double> row in figures.GroupBy(figure => figure.Row, figure => figure.Value))
+        {
+            Spread spread = Spread.Of(row);
+            Console.WriteLine(
+                FormattableString.Invariant($"{row.Key,-62} {spread.Median,9:F2}  ({spread.Lowest:F2} to {spread.Highest:F2})"));
+        }
+
+        Task<ServerProcess> StartAsync(string name, params string[] flags) => ServerProcess.StartOnDrivesAsync(
+            ServerProcess.Cairn, Directory.CreateDirectory(Path.Combine(folder, name)).FullName, [.. flags, "--console-address", "off"]);
+    }
+
+    private static S3ClientOptions OptionsOf(ServerProcess node) =>
+        new() { Endpoint = new Uri(node.Endpoint), AccessKey = ServerProcess.AccessKey, SecretKey = ServerProcess.SecretKey };
+
+    private static async Task MakeBucketsAsync(ServerProcess node)
+    {
+        using S3Client client = new(OptionsOf(node));
+        await Task.WhenAll(Buckets.Select(bucket => client.CreateBucketAsync(bucket, default)));
+        await client.PutBucketSettingAsync(
+            "versioned", "versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8.ToArray(), default);
+    }
+
+    /// <returns>Processor time of the node for each, in microseconds.</returns>
+    private static async Task<double> PutAsync(ServerProcess node, string bucket, int count)
+    {
+        using S3Client client = new(OptionsOf(node));
+        TimeSpan before = node.ReadProcessorTime();
+        await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = Clients }, async (_, token) =>
+            await client.PutObjectAsync(bucket, $"{Guid.NewGuid():N}", Content, token));
+        return (node.ReadProcessorTime() - before).TotalMicroseconds / count;
+    }
+
+    private static async Task<List<(string, double)>> MeasureLagsAsync(ServerProcess first, ServerProcess second)
+    {
+        using S3Client here = new(OptionsOf(first)), there = new(OptionsOf(second));
+        using AdminClient admin = new(OptionsOf(first));
+        List<(string, double)> figures = [];
+        foreach (string mode in (string[])["async", "sync"])
+        {
+            await admin.SetSiteRulesAsync("plain", $$"""{"mode": "{{mode}}"}""", default);
+            for (int i = 0; i < 40; i++)
+            {
+                await Task.Delay(RandomNumberGenerator.GetInt32(250));
+                Stopwatch clock = Stopwatch.StartNew();
+                await here.PutObjectAsync("plain", $"{mode}{i}", Content, default);
+                figures.Add(($"one PUT in mode {mode}, ms until it is answered", clock.Elapsed.TotalMilliseconds));
+                while (await there.DescribeObjectAsync("plain", $"{mode}{i}", default) is null)
+                {
+                    await Task.Delay(2);
+                }
+
+                figures.Add(($"one PUT in mode {mode}, ms until the other site has it", clock.Elapsed.TotalMilliseconds));
+            }
+        }
+
+        return figures;
+    }
+
+    private static async Task<DestinationReport> AwaitAsync(AdminClient admin, Predicate<DestinationReport> holds)
+    {
+        while (true)
+        {
+            if ((await admin.GetReplicationAsync(default)).Destinations is [var other] && holds(other))
+            {
+                return other;
+            }
+
+            await Task.Delay(50);
+        }
+    }
+}

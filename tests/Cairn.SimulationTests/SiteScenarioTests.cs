@@ -1,0 +1,251 @@
+using Cairn.Federation;
+using Cairn.Federation.Reporting;
+using Cairn.Federation.Rules;
+using Cairn.Objects;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Replicas;
+using Cairn.Objects.Versions;
+using Cairn.Testing.Simulation;
+using Cairn.Testing.Simulation.Network;
+using Cairn.Testing.Simulation.Sites;
+using Xunit;
+
+namespace Cairn.SimulationTests;
+
+/// <summary>Single situations of a federation, each with the outcome that the manual promises.</summary>
+public sealed class SiteScenarioTests
+{
+    private const string Bucket = "bucket";
+
+    [Fact]
+    public void Site_with_a_clock_an_hour_ahead_spreads_nothing_and_is_named() => Run(2, async (all, a, b) =>
+    {
+        a.Skew = TimeSpan.FromHours(1);
+        await PutAsync(all, a, "early");
+        await PutAsync(all, b, "usual");
+        await all.World.DelayAsync(TimeSpan.FromSeconds(30));
+        Assert.Equal(["early", "usual"], await KeysAsync(a));
+        Assert.Equal(["usual"], await KeysAsync(b));
+        Assert.Contains(
+            (await SimFederation.StatusOfAsync(b)).Problems, problem => problem.Contains("clock of site site0", StringComparison.Ordinal));
+
+        // An hour later its time has come.
+        b.Skew = TimeSpan.FromHours(1);
+        await all.SettleAsync();
+        Assert.Equal(["early", "usual"], await KeysAsync(b));
+    });
+
+    [Fact]
+    public void Sites_that_cannot_reach_each_other_exchange_through_a_third() => Run(3, async (all, a, b) =>
+    {
+        all.Network.Faults.CutBoth(a.Address, b.Address);
+        await PutAsync(all, a, "large", size: 200_000);
+        await PutAsync(all, a, "removed");
+        await all.AwaitAsync(async () => (await KeysAsync(b)).Length == 2, () => "Nothing is passed on.");
+        await b.CallAsync(store => store.DeleteAsync(Bucket, "removed", null, null, default));
+        await all.AwaitAsync(async () => await KeysAsync(a) is ["large"], () => "The removal is not passed on.");
+    });
+
+    [Fact]
+    public void Slow_or_dead_site_does_not_slow_a_write_in_async_mode_and_its_backlog_is_told() => Run(2, async (all, a, b) =>
+    {
+        all.Network.Faults.Quality = new LinkQuality { Delay = TimeSpan.FromSeconds(2) };
+        b.Process.Pause();
+        TimeSpan started = all.World.Now;
+        await PutAsync(all, a, "one");
+        await PutAsync(all, a, "two");
+        Assert.InRange(all.World.Now - started, TimeSpan.Zero, TimeSpan.FromSeconds(1));
+        await all.World.DelayAsync(TimeSpan.FromSeconds(20));
+        MemberStatus other = Assert.Single((await SimFederation.StatusOfAsync(a)).Others);
+        Assert.Equal((SiteState.Failed, BreakerState.Open, 2L), (other.State, other.Breaker, other.Pending));
+        Assert.InRange(other.Behind.TotalSeconds, 19, 22);
+    });
+
+    [Theory]
+    [InlineData("""{"bytesPerSecond": 100000}""", false)]
+    [InlineData("""{"bytesPerSecond": 100000}""", true)]
+    [InlineData("""{"destinationLimits": {"site1": 100000}}""", false)]
+    [InlineData("""{"bytesPerSecond": 9000000, "windows": [{"from": "23:00:00", "to": "01:00:00", "bytesPerSecond": 100000}]}""", false)]
+    public void Limit_of_bandwidth_is_kept(string rules, bool isOfBucket) => Run(2, async (all, a, b) =>
+    {
+        await SetRulesAsync(all, rules, isOfBucket);
+        await PutAsync(all, a, "large", size: 3_000_000);
+        TimeSpan started = all.World.Now;
+        await all.AwaitAsync(async () => (await KeysAsync(b)).Length == 1, () => "It never arrives.");
+        Assert.InRange((all.World.Now - started).TotalSeconds, 29, 32);
+    });
+
+    [Fact]
+    public void Filter_and_destinations_keep_objects_back_and_a_new_tag_lets_one_go() => Run(3, async (all, a, b) =>
+    {
+        await SetRulesAsync(
+            all, """{"destinations": ["site1"], "filter": {"and": [{"prefix": "data/"}, {"tags": {"replicate": "true"}}]}}""", true);
+        await Task.WhenAll(PutAsync(all, a, "data/a"), PutAsync(all, a, "data/b"), PutAsync(all, a, "other"));
+        await all.SettleAsync();
+        Assert.Empty(await KeysAsync(b));
+        await a.CallAsync(store => store.SetTagsAsync(Bucket, "data/a", null, [new("replicate", "true")], default));
+        await a.CallAsync(store => store.SetTagsAsync(Bucket, "other", null, [new("replicate", "true")], default));
+        await all.SettleAsync();
+        Assert.Equal(["data/a"], await KeysAsync(b));
+        Assert.Empty(await KeysAsync(all.Sites[2]));
+    });
+
+    [Fact]
+    public void Bucket_that_is_deleted_at_one_site_and_written_at_another_stays_with_its_settings() => Run(2, async (all, a, b) =>
+    {
+        await a.CallAsync(store => store.UpdateBucketSettingsAsync(Bucket, settings => settings.With("policy", "deny"), default));
+        await all.SettleAsync();
+        all.CutAll();
+        Assert.Equal(ObjectError.None, await a.CallAsync(store => store.DeleteBucketAsync(Bucket, default)));
+        await PutAsync(all, b, "kept");
+        await a.CallAsync(store => store.CreateBucketAsync(new NewBucket("twice") { Tags = [new("of", "a")] }, default));
+        await b.CallAsync(store => store.CreateBucketAsync("twice", default));
+        await b.CallAsync(store => store.UpdateBucketSettingsAsync("twice", settings => settings.With("cors", "of b"), default));
+        all.Network.Faults.Clear();
+        await all.SettleAsync();
+        List<string> lines = await SimFederation.DescribeAsync(a);
+        Assert.Equal(lines, await SimFederation.DescribeAsync(b));
+        Assert.Matches(@"^bucket .*\[policy, deny\]\nbucket/kept .*\ntwice .*\[of, a\] \[cors, of b\]$", string.Join('\n', lines));
+    });
+
+    [Fact]
+    public void Bucket_that_is_emptied_and_deleted_goes_everywhere() => Run(3, async (all, a, b) =>
+    {
+        await PutAsync(all, b, "only");
+        await all.SettleAsync();
+        await a.CallAsync(store => store.DeleteAsync(Bucket, "only", null, null, default));
+        await a.CallAsync(store => store.DeleteBucketAsync(Bucket, default));
+        await all.SettleAsync();
+        Assert.All(await Task.WhenAll(all.Sites.Select(SimFederation.DescribeAsync)), Assert.Empty);
+    });
+
+    [Fact]
+    public void Buckets_of_one_name_and_two_accounts_exchange_nothing() => Run(2, async (all, a, b) =>
+    {
+        all.CutAll();
+        await a.CallAsync(store => store.CreateBucketAsync(new NewBucket("taken") { Owner = "111111111111" }, default));
+        await b.CallAsync(store => store.CreateBucketAsync(new NewBucket("taken") { Owner = "222222222222" }, default));
+        await all.PutAsync(a, new PutRequest { Bucket = "taken", Key = "secret" }, all.Contents.Create(8));
+        await PutAsync(all, a, "behind it");
+        all.Network.Faults.Clear();
+        await all.AwaitAsync(async () => (await KeysAsync(b)).Length == 1, () => "One bucket holds up the others.");
+        Assert.Null(await SimFederation.ReadAsync(b, "taken", "secret"));
+        Assert.Contains(
+            (await SimFederation.StatusOfAsync(b)).Problems, problem => problem.Contains("different accounts", StringComparison.Ordinal));
+    });
+
+    [Fact]
+    public void Version_that_is_locked_here_and_removed_there_is_kept_in_the_conflict_log() => Run(2, async (all, a, b) =>
+    {
+        await a.CallAsync(store => store.CreateBucketAsync(new NewBucket("vault") { HasLock = true }, default));
+        PutReceipt put = (await all.PutAsync(a, new PutRequest { Bucket = "vault", Key = "k" }, all.Contents.Create(8))).Demand();
+        await all.SettleAsync();
+        all.CutAll();
+        (await b.CallAsync(store => store.SetLegalHoldAsync("vault", "k", put.Version, true, default))).Demand();
+        (await a.CallAsync(store => store.DeleteAsync("vault", "k", put.Version, null, default))).Demand();
+        all.Network.Faults.Clear();
+        await all.SettleAsync();
+        Assert.Null(await SimFederation.ReadAsync(b, "vault", "k"));
+        ConflictEntry kept = Assert.Single(await SimFederation.ConflictsOfAsync(b));
+        Assert.Equal((ConflictReason.Locked, put.ETag), (kept.Reason, kept.Write.ETag));
+    });
+
+    [Fact]
+    public void New_strategy_changes_what_all_sites_show() => Run(2, async (all, a, b) =>
+    {
+        all.CutAll();
+        await PutAsync(all, a, "k", size: 100);
+        await all.World.DelayAsync(TimeSpan.FromSeconds(1));
+        await PutAsync(all, b, "k", size: 200);
+        all.Network.Faults.Clear();
+        await all.SettleAsync();
+        Assert.Equal(200, (await SimFederation.ReadAsync(a, Bucket, "k"))!.Length);
+        await SetRulesAsync(all, """{"strategy": "first-write-wins"}""", true);
+        await all.AwaitAsync(
+            async () => (await Task.WhenAll(all.Sites.Select(site => SimFederation.ReadAsync(site, Bucket, "k"))))
+                .All(bytes => bytes!.Length == 100),
+            () => "The first write is not shown.");
+    });
+
+    [Fact]
+    public void Quorum_is_of_the_region_and_a_minority_refuses() => Run(
+        5,
+        async (all, a, b) =>
+        {
+            all.Network.Faults.Split(["site0", "site1", "site2"], ["site3", "site4"]);
+            all.Isolate(b);
+            await PutAsync(all, a, "of the majority");
+            await PutAsync(all, all.Sites[3], "of the other region");
+            PutRequest request = new() { Bucket = Bucket, Key = "of the minority" };
+            Assert.Equal(ObjectError.SiteQuorumLost, (await all.PutAsync(b, request, all.Contents.Create(8))).Error);
+            Assert.Equal(ObjectError.SiteQuorumLost, (await b.CallAsync(store => store.CreateBucketAsync("new", default))).Error);
+            Assert.Equal(["of the majority"], await KeysAsync(all.Sites[2]));
+            Assert.Empty(await KeysAsync(b));
+        },
+        (number, options) => options with { Mode = ReplicationMode.Quorum, Region = number < 3 ? "east" : "west" });
+
+    [Fact]
+    public void Site_that_has_met_none_of_its_seeds_is_no_majority()
+    {
+        World world = new(1);
+        world.Run(async () =>
+        {
+            SimSite first = new SimFederation(world, [1, 1, 1], (_, options) => options with { Mode = ReplicationMode.Quorum }).Sites[0];
+            await first.StartAsync();
+            Assert.Equal(ObjectError.SiteQuorumLost, (await first.CallAsync(store => store.CreateBucketAsync(Bucket, default))).Error);
+        });
+    }
+
+    [Fact]
+    public void Removals_wait_for_a_site_that_is_away_and_a_removed_site_is_not_heard() => Run(2, async (all, a, b) =>
+    {
+        await PutAsync(all, a, "removed");
+        await all.SettleAsync();
+        b.Kill(losesPower: true);
+        await a.CallAsync(store => store.DeleteAsync(Bucket, "removed", null, null, default));
+        await all.World.DelayAsync(TimeSpan.FromMinutes(2));
+        Assert.Equal(1, await CountRemovalsAsync());
+        Assert.True(await a.AskAsync((_, site) => site.RemoveAsync("site1", default)));
+        await all.AwaitAsync(async () => await CountRemovalsAsync() == 0, () => "The removal stays.");
+        await b.StartAsync();
+        await all.AwaitAsync(async () => (await SimFederation.StatusOfAsync(b)).Own.State == SiteState.Left, () => "It is not told.");
+        Assert.Empty(await KeysAsync(a));
+
+        Task<int> CountRemovalsAsync() =>
+            a.CallAsync(async store => (await store.Replicas.ListRemovalsAsync(WalkCursor.Start, 10, default)).Removals.Count);
+    });
+
+    private static void Run(
+        int sites, Func<SimFederation, SimSite, SimSite, Task> scenario, Func<int, SiteOptions, SiteOptions>? adjust = null)
+    {
+        World world = new(1);
+        world.Run(async () =>
+        {
+            SimFederation all = new(world, [.. Enumerable.Repeat(1, sites)], adjust);
+            await all.StartAsync();
+            (await all.Sites[0].CallAsync(store => store.CreateBucketAsync(Bucket, default))).Demand();
+            await all.SettleAsync();
+            await scenario(all, all.Sites[0], all.Sites[1]);
+        });
+    }
+
+    private static async Task PutAsync(SimFederation all, SimSite site, string key, int size = 100) =>
+        (await all.PutAsync(site, new PutRequest { Bucket = Bucket, Key = key }, all.Contents.Create(size))).Demand();
+
+    private static async Task<string[]> KeysAsync(SimSite site) =>
+        [.. (await site.CallAsync(store => SimFederation.ListAsync(store, Bucket))).Select(version => version.Key)];
+
+    private static async Task SetRulesAsync(SimFederation all, string json, bool isOfBucket)
+    {
+        ReplicationRules rules = ReplicationRules.Parse(json, isOfBucket);
+        await all.Sites[0].AskAsync(async (store, site) =>
+        {
+            await (isOfBucket
+                ? store.UpdateBucketSettingsAsync(Bucket, settings => settings.With(ReplicationRules.Setting, rules.ToJson()), default)
+                    .AsTask()
+                : site.SetRulesAsync(rules, default).AsTask());
+            return true;
+        });
+        await all.SettleAsync();
+    }
+}

@@ -1,0 +1,115 @@
+using Cairn.Cluster.Transport;
+using Cairn.Federation.Members;
+using Cairn.Federation.Wire;
+using Cairn.Objects.Data;
+using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
+using Cairn.Primitives.Ids;
+using Xunit;
+
+namespace Cairn.UnitTests.Sites;
+
+/// <summary>The laws of merging, and what sites read of each other.</summary>
+public sealed class SlotStateTests
+{
+    private static readonly SlotName Name = new("bucket", "key", VersionId.Null);
+
+    [Fact]
+    public void States_merge_to_the_same_in_any_order_and_any_number_of_times()
+    {
+        Random random = new(1);
+        for (int round = 0; round < 300; round++)
+        {
+            List<SlotState> told = Draw(random);
+            (SlotState a, SlotState b, SlotState c) = (Pick(), Pick(), Pick());
+            Assert.Equal(Describe(a.Merge(b)), Describe(b.Merge(a)));
+            Assert.Equal(Describe(a.Merge(b).Merge(c)), Describe(a.Merge(b.Merge(c))));
+            Assert.True(a.Merge(b).Includes(b));
+            Assert.Equal(Describe(a), Describe(SlotCodec.Decode(SlotCodec.Encode(a))));
+
+            SlotState Pick() => told[random.Next(told.Count)];
+        }
+    }
+
+    [Fact]
+    public void Write_beats_a_removal_that_did_not_know_it_and_no_other()
+    {
+        SlotState old = Write(new SlotState(Name), site: 1, clock: 1);
+        SlotState removed = old with { Writes = [] };
+        Assert.Empty(old.Merge(removed).Writes);
+        Assert.Equal(2UL, Assert.Single(removed.Merge(Write(old, site: 2, clock: 2)).Writes).Id.Site);
+    }
+
+    [Fact]
+    public void Lineage_is_stored_as_its_format_says()
+    {
+        const string Stored = "0000000000000002" + "0000000000000003" + "01" + "0000000000000002" + "00000000000000050000000000000002"
+            + "00" + "00" + "01";
+        Lineage read = Lineage.Read(Convert.FromHexString(Stored));
+        Assert.Equal((2UL, 3UL, ConflictReason.Concurrent), (read.Site, read.From, read.Reason));
+        Assert.Equal([new WriteId(2, new Ballot(5, 2))], read.Vector.Latest);
+        Assert.Equal(Stored, Convert.ToHexString(read.Encode()));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Damaged_messages_are_refused_or_read_and_never_throw_anything_else(bool isCompressed)
+    {
+        Random random = new(2);
+        Greeting greeting = new(new SiteMember(1, "north", [new NodeAddress("n", 1)], "", 1, default), Standing.First, "", default, "");
+        using Frame frame = Frame.Rent(FrameKind.Request);
+        ReadOnlyMemory<byte>[] runs = [.. Enumerable.Range(0, isCompressed ? 4 : 1).SelectMany(_ => Draw(random)).Select(SlotCodec.Encode)];
+        Assert.Equal(isCompressed, new Envelope(greeting, "{}"u8.ToArray(), runs).WriteTo(frame, isCompressed) > 0);
+        Assert.Equal(runs.Length, Read(frame.Payload.ToArray()));
+        int refused = 0;
+        for (int round = 0; round < 3000; round++)
+        {
+            byte[] bytes = frame.Payload[..(round % 10 == 0 ? random.Next(1, frame.PayloadLength) : frame.PayloadLength)].ToArray();
+            bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
+            Exception? failure = Record.Exception(() => Read(bytes));
+            Assert.True(failure is null or InvalidDataException, $"{round}: {failure}");
+            refused += failure is null ? 0 : 1;
+        }
+
+        Assert.InRange(refused, 300, 2999);
+
+        static int Read(byte[] bytes) => new Parcel<int>(0, Envelope.Read(bytes).Runs).ReadStates().Count;
+    }
+
+    /// <summary>All states that three sites go through while they write, remove, tag and hear of each other.</summary>
+    private static List<SlotState> Draw(Random random)
+    {
+        SlotState[] sites = [new(Name), new(Name), new(Name)];
+        List<SlotState> told = [];
+        for (ulong clock = 1; clock <= 20; clock++)
+        {
+            int at = random.Next(sites.Length);
+            SlotState state = sites[at];
+            told.Add(sites[at] = random.Next(6) switch
+            {
+                0 or 1 => Write(state, (ulong)at + 1, clock),
+                2 => state with { Writes = [] },
+                3 => state with { Writes = [.. state.Writes.Select(Tag)] },
+                _ => state.Merge(sites[random.Next(sites.Length)]),
+            });
+
+            SharedWrite Tag(SharedWrite write) => write with
+            {
+                Record = write.Record with { Tags = [new("t", $"{clock}")] }, Amended = write.Amended with { Tags = new Ballot(clock, 0) },
+            };
+        }
+
+        return told;
+    }
+
+    private static SlotState Write(SlotState state, ulong site, ulong clock)
+    {
+        WriteId id = new(site, new Ballot(clock, site));
+        VersionRecord record = new() { Size = 3, Pieces = [new DataPiece(default, 3, new ErasureCode(1, 0))] };
+        return state with { Vector = state.Vector.With(id), Writes = [new SharedWrite(id, record, default) { Body = "abc"u8.ToArray() }] };
+    }
+
+    private static string Describe(SlotState state) => string.Join(
+        ' ', state.Writes.Select(write => $"{write.Id}{string.Concat(write.Tags)}").Order().Append(string.Concat(state.Vector.Latest)));
+}
