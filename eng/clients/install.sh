@@ -48,7 +48,7 @@ install_npm_packages() {
     echo "npm is not installed: the tests of $1 clients cannot run" >&2
     return
   fi
-  npm ci --prefix "$folder" --no-audit --no-fund --ignore-scripts
+  npm "${2:-ci}" --prefix "$folder" --no-save --no-audit --no-fund --ignore-scripts
 }
 
 install_conda_packages() {
@@ -63,7 +63,8 @@ install_conda_packages() {
 }
 
 if [ "${1:-}" = --long ]; then
-  install_npm_packages ClickHouse
+  # 'npm ci' refuses this lock file, because it lacks the optional packages of other platforms.
+  install_npm_packages ClickHouse install
 fi
 if [ "$(id -u)" -ne 0 ]; then
   echo "Only root can install clients; tests of those that are missing are skipped" >&2

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Cairn.Testing.Simulation;
 using Cairn.Testing.Simulation.Sites;
 using Xunit;
@@ -23,7 +24,8 @@ public sealed class SiteSeedTests
     public void A_site_that_breaks_a_rule_is_caught(string mutation, string finding)
     {
         var (failures, _) = SeedSweep.Run(0, 100, 1, seed => SitesRun.Run(new World(seed), Enum.Parse<SiteMutation>(mutation)));
-        Assert.Matches(finding, failures.Values.FirstOrDefault()?.Reason);
+        SimulationFailure? first = failures.Values.FirstOrDefault();
+        Assert.True(first is not null && Regex.IsMatch(first.Reason, finding), first?.ToString() ?? "No seed catches it.");
     }
 
     [Fact]

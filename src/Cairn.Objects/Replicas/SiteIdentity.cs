@@ -12,7 +12,7 @@ public sealed record SiteIdentity(ulong Id, IReadOnlyList<string> LocalBuckets)
     /// <summary>Rises before removals are forgotten. A state that was read at another site before that must be read again.</summary>
     public long Drops { get; init; }
 
-    public bool Shares(string bucket) => !LocalBuckets.Contains(bucket);
+    public bool Shares(string bucket) => bucket != SiteRecords.BucketName && !LocalBuckets.Contains(bucket);
 
     internal static SiteIdentity Decode(ReadOnlyMemory<byte> content) =>
         JsonSerializer.Deserialize(content.Span, ReplicaJson.Default.SiteIdentity)

@@ -24,7 +24,7 @@ internal sealed class SlotWalk(StoreEngine engine, BucketCatalog buckets, SiteRe
         }
 
         List<SlotState> states = [];
-        bool isShared = cursor.Bucket != SiteRecords.BucketName && (await records.DemandAsync(cancellationToken)).Shares(cursor.Bucket);
+        bool isShared = (await records.DemandAsync(cancellationToken)).Shares(cursor.Bucket);
         if (isShared && await reader.FindBucketAsync(cursor.Bucket, cancellationToken) is { } bucket)
         {
             (List<(string Key, RegisterValue Value)> rows, WalkCursor? more) =

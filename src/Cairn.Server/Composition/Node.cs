@@ -115,9 +115,7 @@ internal sealed class Node : IAsyncDisposable
             (ObjectStore store, DriveLog driveLog) = (formation.Store, new(logger, drives.Bays));
             driveLog.Follow(store);
             store.Events.Start(model.Webhooks, NotificationDocument.Find);
-            masterKeys.Follow(store.Documents);
-            MasterKeyWatch watch = new(
-                new MasterKeyFile(model), masterKeys, new MasterKeyRotation(store, environment.Time), formation.Jobs, environment, logger);
+            MasterKeyWatch watch = WatchOf(model, masterKeys, formation, environment, logger);
             await StartAsync(watch, store, () => ClockDeviationOf(own, formation), stop);
 
             IdentityStore identities = new(
@@ -156,10 +154,8 @@ internal sealed class Node : IAsyncDisposable
             store.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
             store.StartLifecycle(LifecycleOf(model, own, formation));
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
-            return new Node(drives, formation, endpoints, serving, driveLog, logger)
-            {
-                Audit = audit, Telemetry = api.Telemetry, Tables = tables, Site = site,
-            };
+            return new(drives, formation, endpoints, serving, driveLog, logger)
+                { Audit = audit, Telemetry = api.Telemetry, Tables = tables, Site = site };
         }
         catch
         {
@@ -209,6 +205,14 @@ internal sealed class Node : IAsyncDisposable
         {
             Log.Stopped(_logger);
         }
+    }
+
+    private static MasterKeyWatch WatchOf(
+        ServerModel model, MasterKeyring keys, StoreFormation formation, StoreEnvironment environment, ILogger logger)
+    {
+        keys.Follow(formation.Store.Documents);
+        MasterKeyRotation rotation = new(formation.Store, environment.Time);
+        return new MasterKeyWatch(new MasterKeyFile(model), keys, rotation, formation.Jobs, environment, logger);
     }
 
     /// <summary>The first look comes before the first request, which may be for an encrypted object.</summary>

@@ -22,7 +22,7 @@ public sealed class PrometheusTests
         string folder = Path.Combine(RepositoryFolder.Root, "deploy", "prometheus");
         ForeignProgram promtool = new(Promtool, folder, new Dictionary<string, string>());
         await promtool.CallAsync("check", "config", "--syntax-only", "prometheus.yml");
-        await promtool.CallAsync("check", "rules", "cairn.rules.yml");
+        await promtool.CallAsync("check", "rules", "cairn.rules.yml", "sites.rules.yml");
         await promtool.CallAsync("test", "rules", RepositoryFolder.Source("Operation", "alerts.test.yml"));
     }
 

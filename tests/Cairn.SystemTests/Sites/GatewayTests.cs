@@ -75,5 +75,10 @@ public sealed class GatewayTests
             "rs3gw_conflicts_total{strategy=\"last_write_wins\"} 0", "rs3gw_conflicts_resolved_total 0",
         ];
         Assert.All(lines, line => Assert.Contains("\n" + line, metrics, StringComparison.Ordinal));
+        string[] alerts = await File.ReadAllLinesAsync(
+            Path.Combine(RepositoryFolder.Root, "deploy", "prometheus", "sites.rules.yml"), TestContext.Current.CancellationToken);
+        string[] named = [.. alerts.SelectMany(line => line.Split(' ')).Where(word => word.StartsWith("cairn_", StringComparison.Ordinal))];
+        Assert.NotEmpty(named);
+        Assert.All(named, name => Assert.Contains("\n" + name, metrics, StringComparison.Ordinal));
     }
 }
