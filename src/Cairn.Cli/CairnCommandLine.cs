@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using Cairn.Cli.Commands;
+using Cairn.Cli.Commands.Backup;
 using Cairn.Cli.Input;
 
 namespace Cairn.Cli;
@@ -62,6 +63,7 @@ public static class CairnCommandLine
 
         root.Add(BenchCommand.Build());
         root.Add(AdminCommand.Build());
+        root.Add(BackupCommand.Build());
         root.Add(MirrorCommand.Build());
         root.Add(SqlCommand.Build());
         root.Add(DevCommand.Build());

@@ -12,8 +12,8 @@ namespace Cairn.Cli.Commands;
 /// <summary><c>cairn mirror</c>: copies a bucket to any S3 server, once or as it changes.</summary>
 internal sealed class MirrorCommand
 {
-    private const string KeyVariable = "TARGET_ACCESS_KEY_ID";
-    private const string SecretVariable = "TARGET_SECRET_ACCESS_KEY";
+    public const string KeyVariable = "TARGET_ACCESS_KEY_ID";
+    public const string SecretVariable = "TARGET_SECRET_ACCESS_KEY";
 
     private readonly Argument<string> _source = new("SOURCE") { Description = "BUCKET or BUCKET/FOLDER at --endpoint." };
     private readonly Argument<string> _target = new("TARGET") { Description = "The URL of a bucket, or of a folder in it." };

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using Cairn.Client.S3;
 
@@ -14,12 +15,12 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target)
     private const int PartBytes = 16 << 20;
 
     /// <summary>S3's limit.</summary>
-    private const int MostParts = 10_000;
+    public const int MostParts = 10_000;
 
     /// <summary>S3 allows 2 KiB. An object with more than this has no room for the tag, and may be copied again.</summary>
     private const int MostMetadataBytes = 1900;
 
-    private static readonly string[] KeptHeaders =
+    public static readonly string[] KeptHeaders =
     [
         "cache-control", "content-disposition", "content-encoding", "content-language", "content-type", "expires",
         "x-amz-website-redirect-location",
@@ -49,7 +50,7 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target)
         if (size > PartBytes)
         {
             S3Upload upload = await target.Client.CreateUploadAsync(target.Bucket, target.Prefix + name, headers, limit.Token);
-            await SendPartsAsync(original, upload, limit);
+            await SendPartsAsync(target.Client, upload, ReadPartsAsync(original, limit.Token), limit);
             return size;
         }
 
@@ -90,35 +91,50 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target)
 
         if (all.ContainsKey("x-amz-tagging-count"))
         {
-            Dictionary<string, string> tags = await source.Client.ReadTagsAsync(source.Bucket, source.Prefix + name, cancellationToken);
-            kept["x-amz-tagging"] =
-                string.Join('&', tags.Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}"));
+            kept["x-amz-tagging"] = FormatTags(await source.Client.ReadTagsAsync(source.Bucket, source.Prefix + name, cancellationToken));
         }
 
         return kept;
     }
 
-    private async Task SendPartsAsync(S3Object original, S3Upload upload, CancellationTokenSource limit)
+    private static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadPartsAsync(
+        S3Object original, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        byte[] buffer = new byte[Math.Max(PartBytes, (original.Description.Length / MostParts) + 1)];
+        for (long left = original.Description.Length; left > 0; left -= buffer.Length)
+        {
+            Memory<byte> part = buffer.AsMemory(0, (int)Math.Min(left, buffer.Length));
+            await original.Content.ReadExactlyAsync(part, cancellationToken);
+            yield return part;
+        }
+    }
+
+    /// <summary>Tags as the header x-amz-tagging has them, in the order of their keys.</summary>
+    public static string FormatTags(Dictionary<string, string> tags) => string.Join(
+        '&',
+        tags.OrderBy(tag => tag.Key, StringComparer.Ordinal)
+            .Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}"));
+
+    /// <summary>Completes an upload with these parts, or aborts it. Each part renews the time limit.</summary>
+    public static async Task SendPartsAsync(
+        S3Client client, S3Upload upload, IAsyncEnumerable<ReadOnlyMemory<byte>> contents, CancellationTokenSource limit)
     {
         try
         {
-            byte[] buffer = new byte[Math.Max(PartBytes, (original.Description.Length / MostParts) + 1)];
             List<string> parts = [];
-            for (long left = original.Description.Length; left > 0; left -= buffer.Length)
+            await foreach (ReadOnlyMemory<byte> part in contents)
             {
-                Memory<byte> part = buffer.AsMemory(0, (int)Math.Min(left, buffer.Length));
-                await original.Content.ReadExactlyAsync(part, limit.Token);
-                parts.Add(await target.Client.UploadPartAsync(upload, parts.Count + 1, part, limit.Token));
+                parts.Add(await client.UploadPartAsync(upload, parts.Count + 1, part, limit.Token));
                 limit.CancelAfter(MirrorSide.Patience);
             }
 
-            await target.Client.CompleteUploadAsync(upload, parts, limit.Token);
+            await client.CompleteUploadAsync(upload, parts, limit.Token);
         }
         catch
         {
             // WhenAny drops a failure of the abort: the first failure is the one to tell.
             using CancellationTokenSource brief = new(TimeSpan.FromSeconds(10));
-            await Task.WhenAny(target.Client.AbortUploadAsync(upload, brief.Token));
+            await Task.WhenAny(client.AbortUploadAsync(upload, brief.Token));
             throw;
         }
     }

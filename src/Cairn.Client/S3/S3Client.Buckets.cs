@@ -37,7 +37,11 @@ public sealed partial class S3Client
     }
 
     /// <summary>Whether somebody has made the setting; by S3's name for it, such as lifecycle.</summary>
-    public async Task<bool> HasBucketSettingAsync(string bucket, string setting, CancellationToken cancellationToken)
+    public async Task<bool> HasBucketSettingAsync(string bucket, string setting, CancellationToken cancellationToken) =>
+        await FindBucketSettingAsync(bucket, setting, cancellationToken) is not null;
+
+    /// <summary>The document of a setting; null if nobody has made it.</summary>
+    public async Task<string?> FindBucketSettingAsync(string bucket, string setting, CancellationToken cancellationToken)
     {
         try
         {
@@ -46,12 +50,12 @@ public sealed partial class S3Client
 
             // Only these have an answer where nothing was set.
             string? sign = setting switch { "versioning" => "<Status>", "notification" => "<Event>", _ => null };
-            return sign is null
-                || (await response.Content.ReadAsStringAsync(cancellationToken)).Contains(sign, StringComparison.Ordinal);
+            string document = await response.Content.ReadAsStringAsync(cancellationToken);
+            return sign is null || document.Contains(sign, StringComparison.Ordinal) ? document : null;
         }
         catch (S3Exception missing) when (missing.Status == HttpStatusCode.NotFound)
         {
-            return false;
+            return null;
         }
     }
 

@@ -75,10 +75,15 @@ public sealed partial class S3Client
     }
 
     /// <summary>The tags of an object.</summary>
-    public async Task<Dictionary<string, string>> ReadTagsAsync(string bucket, string key, CancellationToken cancellationToken)
+    public Task<Dictionary<string, string>> ReadTagsAsync(string bucket, string key, CancellationToken cancellationToken) =>
+        ReadTagsAsync(bucket, key, version: null, cancellationToken);
+
+    /// <summary>The tags of a version; null means the current one.</summary>
+    public async Task<Dictionary<string, string>> ReadTagsAsync(
+        string bucket, string key, string? version, CancellationToken cancellationToken)
     {
         using HttpResponseMessage response = await SendAsync(
-            new S3Request(HttpMethod.Get, bucket, key).With("tagging", ""), cancellationToken);
+            new S3Request(HttpMethod.Get, bucket, key).With("tagging", "").With("versionId", version), cancellationToken);
         XElement root = await S3Xml.ReadAsync(response, cancellationToken);
         return root.Descendants(root.Name.Namespace + "Tag").ToDictionary(tag => S3Xml.Text(tag, "Key"), tag => S3Xml.Text(tag, "Value"));
     }

@@ -1,0 +1,41 @@
+using Cairn.Cli.Backup.Format;
+
+namespace Cairn.Cli.Backup;
+
+/// <summary>Reads everything that a run can restore, and names each version that is damaged or was never saved.</summary>
+internal static class BackupCheck
+{
+    public static Task RunAsync(BucketArchive archive, BackupRun run, BackupProgress progress, CancellationToken cancellationToken) =>
+        Parallel.ForEachAsync(
+            new Catalogue(archive, run.Layers).ReadAsync("", cancellationToken),
+            KeyPair.InParallel(cancellationToken),
+            async (history, token) =>
+            {
+                foreach (SavedVersion version in history.Versions.DistinctBy(version => (version.Id, version.Modified, version.ETag)))
+                {
+                    try
+                    {
+                        _ = await ReadAsync(archive, version, progress, token).CountAsync(token);
+                        progress.AddVersion();
+                    }
+                    catch (BackupException damage)
+                    {
+                        progress.Fail($"{history.Key} of {BackupTime.Format(version.Modified)}", damage.Message);
+                    }
+                }
+
+                progress.AddKey();
+            });
+
+    /// <summary>The content of a version, block by block.</summary>
+    public static IAsyncEnumerable<byte[]> ReadAsync(
+        BucketArchive archive, SavedVersion version, BackupProgress progress, CancellationToken cancellationToken) =>
+        version.Problem is not null
+            ? throw new BackupException($"It was never saved: {version.Problem}")
+            : version.Blocks.ToAsyncEnumerable().Select(async (BlockAddress block, CancellationToken _) =>
+            {
+                byte[] content = await archive.ReadBlockAsync(block, cancellationToken);
+                progress.AddBytes(content.Length);
+                return content;
+            });
+}

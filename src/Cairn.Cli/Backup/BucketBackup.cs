@@ -1,0 +1,158 @@
+using Cairn.Cli.Backup.Buckets;
+using Cairn.Cli.Backup.Format;
+using Cairn.Client.Admin;
+
+namespace Cairn.Cli.Backup;
+
+/// <summary>One run of a backup for one bucket. See docs/design/backup.md.</summary>
+/// <remarks>
+/// Steps: (1) save the keys that the change log names; or, if the log cannot tell everything, (2) take a new follower and then
+/// (3) compare a listing; (4) commit; (5) confirm the position.
+/// Failure: the position moves only with a commit, and the store hears of it afterwards. So a killed run is simply done again.
+/// </remarks>
+/// <param name="bucket">What is saved.</param>
+/// <param name="archive">Where it goes.</param>
+/// <param name="owner">Tells this backup's followers from those of other backups.</param>
+/// <param name="start">When the run began.</param>
+/// <param name="progress">Hears of the work.</param>
+internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string owner, DateTimeOffset start, BackupProgress progress)
+{
+    /// <summary>With this many unread keys a run stops naming them, and the next one lists.</summary>
+    private const int MostUnread = 1000;
+
+    private readonly HashSet<string> _unread = [];
+    private BackupRun _run = BackupRun.None;
+
+    /// <summary>Changes that are held in memory at once: some tens of megabytes.</summary>
+    public int MostChanges { get; init; } = 100_000;
+
+    /// <summary>Keys that are saved side by side before their histories are written in order.</summary>
+    public int BatchKeys { get; init; } = 256;
+
+    /// <summary>A long run commits what it has after this much, so that a failure costs minutes and not days.</summary>
+    public long CheckpointBytes { get; init; } = 4L << 30;
+
+    public async Task<BackupRun> RunAsync(bool mustList, CancellationToken cancellationToken)
+    {
+        _run = await archive.FindNewestRunAsync(cancellationToken) ?? BackupRun.None;
+        DateTimeOffset created = await bucket.ReadCreationAsync(cancellationToken);
+        Dictionary<string, string> settings = await bucket.ReadSettingsAsync(cancellationToken);
+        if (!mustList && _run.Follower is { } follower && _run.BucketCreated == created && _run.Unread.Length < MostUnread)
+        {
+            if (await TryFollowLogAsync(follower, settings, cancellationToken)) // (1)
+            {
+                return _run;
+            }
+
+            progress.Tell("The change log does not reach back to the last run. This run lists the bucket instead.");
+        }
+
+        // A new name for each listing: an old name that the store has taken in anew would hide the gap before it.
+        string? before = _run.Follower;
+        string next = $"backup-{owner}-{_run.ListingCount + 1}/{bucket.Name}";
+        long? position = await bucket.TryFollowAsync(next, cancellationToken); // (2)
+        IAsyncEnumerable<KeyPair> pairs = KeyPair.JoinAsync(
+            new Catalogue(archive, _run.Layers).ReadAsync("", cancellationToken),
+            bucket.ListAsync("", isFewWanted: false, cancellationToken),
+            cancellationToken);
+        _unread.Clear();
+        RunDraft draft = await SaveAsync(pairs, changes: null, cancellationToken); // (3)
+        BackupRun listed = Finish(settings, "listing") with
+        {
+            BucketCreated = created,
+            ListingCount = _run.ListingCount + 1,
+            Follower = position is null ? null : next,
+            Position = position ?? 0,
+        };
+        _run = await draft.CommitAsync(listed, cancellationToken); // (4)
+        await (before is null ? Task.CompletedTask : bucket.EndFollowingAsync(before, cancellationToken));
+        return _run;
+    }
+
+    private async Task<bool> TryFollowLogAsync(string follower, Dictionary<string, string> settings, CancellationToken cancellationToken)
+    {
+        string[] retried = _run.Unread;
+        for (bool isEnd = false; !isEnd; retried = [])
+        {
+            List<ChangeReport> changes = [];
+            long position = _run.Position;
+            while (!isEnd && changes.Count < MostChanges)
+            {
+                if (await bucket.TryReadChangesAsync(follower, position, cancellationToken) is not { } page)
+                {
+                    return false;
+                }
+
+                changes.AddRange(page.Changes);
+                (position, isEnd) = (page.Position, page.IsEnd);
+            }
+
+            Dictionary<string, ChangeReport[]?> keys = changes.GroupBy(change => change.Key)
+                .ToDictionary(group => group.Key, ChangeReport[]? (group) => [.. group]);
+            Array.ForEach(retried, key => keys.TryAdd(key, null));
+            Catalogue catalogue = new(archive, _run.Layers);
+            IAsyncEnumerable<KeyPair> pairs = keys.Keys.Order(Comparer<string>.Create(KeyHistory.Compare)).ToAsyncEnumerable()
+                .Select(async (string key, CancellationToken token) =>
+                    new KeyPair(key, (await catalogue.FindAsync(key, token))?.Versions ?? [], []));
+            RunDraft draft = await SaveAsync(pairs, keys, cancellationToken);
+            BackupRun run = isEnd ? Finish(settings, "change log") : Checkpoint() with { Unread = [.. _unread] };
+            _run = await draft.CommitAsync(run with { Position = position }, cancellationToken); // (4)
+            await bucket.ConfirmAsync(follower, position, cancellationToken); // (5)
+        }
+
+        return true;
+    }
+
+    /// <summary>Saves keys. Those that come with changes are not listed yet.</summary>
+    private async Task<RunDraft> SaveAsync(
+        IAsyncEnumerable<KeyPair> pairs, Dictionary<string, ChangeReport[]?>? changes, CancellationToken cancellationToken)
+    {
+        RunDraft draft = new(archive, _run.Number + 1);
+        long committedBytes = progress.Bytes;
+        await foreach (KeyPair[] batch in pairs.Chunk(BatchKeys).WithCancellation(cancellationToken))
+        {
+            if (progress.Bytes - committedBytes >= CheckpointBytes)
+            {
+                _run = await draft.CommitAsync(Checkpoint(), cancellationToken);
+                (draft, committedBytes) = (new(archive, _run.Number + 1), progress.Bytes);
+            }
+
+            KeyCapture capture = new(bucket, draft.Packs, start, progress);
+            var results = new (SavedVersion[] Versions, bool IsWhole)[batch.Length];
+            await Parallel.ForAsync(0, batch.Length, KeyPair.InParallel(cancellationToken), async (index, token) =>
+            {
+                KeyPair pair = batch[index];
+                pair = changes is null ? pair : pair with { Listed = await KeyCapture.ListAsync(bucket, pair.Key, token) };
+                results[index] = await capture.UpdateAsync(pair, changes?[pair.Key], token);
+                progress.AddKey();
+            });
+            foreach ((KeyPair pair, (SavedVersion[] versions, bool isWhole)) in batch.Zip(results))
+            {
+                if (!isWhole && _unread.Count < MostUnread)
+                {
+                    _unread.Add(pair.Key);
+                }
+
+                if (!versions.SequenceEqual(pair.Saved))
+                {
+                    await draft.AddAsync(new KeyHistory(pair.Key, versions), cancellationToken);
+                }
+            }
+        }
+
+        return draft;
+    }
+
+    private BackupRun Checkpoint() => _run with { Summary = $"checkpoint after {progress}" };
+
+    private BackupRun Finish(Dictionary<string, string> settings, string method) => _run with
+    {
+        Time = start,
+        FirstTime = _run.FirstTime ?? start,
+        Settings = _run.Settings is [.., var last] && last.Documents.Count == settings.Count && !last.Documents.Except(settings).Any()
+            ? _run.Settings
+            : [.. _run.Settings, new(start, settings)],
+        Unread = [.. _unread],
+        Summary = $"saved {progress} by {method}" + (progress.FailureCount > 0 ? $"; {progress.FailureCount} keys NOT saved" : ""),
+    };
+}

@@ -1,0 +1,225 @@
+using System.Globalization;
+using Cairn.Cli.Backup.Buckets;
+using Cairn.Cli.Backup.Format;
+using Cairn.Cli.Output;
+using Cairn.Client.S3;
+
+namespace Cairn.Cli.Backup;
+
+/// <summary>Makes a bucket, or a folder of it, what the backup knows of a point in time.</summary>
+/// <remarks>
+/// Invariant: an object is written whole, from blocks whose seals hold, or not at all. No version is ever purged.
+/// Failure: a key that fails is named and the rest goes on. A restore that was cut off can be run again.
+/// </remarks>
+internal sealed class BucketRestore(BucketArchive archive, IBucket target, RestoreOptions options, BackupProgress progress)
+{
+    private const string LockPrefix = "x-amz-object-lock-";
+    private const string RetainUntil = LockPrefix + "retain-until-date";
+    private const string Enabled = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
+
+    /// <summary>With more failures than this, the fault is not in single objects.</summary>
+    private const int MostFailures = 10_000;
+
+    private long _equalCount;
+    private long _extraCount;
+    private bool _hasLocks;
+
+    /// <summary>Keys that needed no change.</summary>
+    public long EqualCount => _equalCount;
+
+    /// <summary>Objects of the target that did not exist at the time.</summary>
+    public long ExtraCount => _extraCount;
+
+    public async Task RunAsync(BackupRun run, CancellationToken cancellationToken)
+    {
+        Dictionary<string, string> settings = await CheckAsync(run, cancellationToken);
+        bool exists = await target.ExistsAsync(cancellationToken);
+        bool setsUp = !exists || options.WithSettings;
+        Dictionary<string, string> present = exists ? await target.ReadSettingsAsync(cancellationToken) : [];
+        bool needsVersioning = options.WithVersions && settings.ContainsKey(RestoredSettings.Versioning);
+        if (needsVersioning && !setsUp && !RestoredSettings.HasVersioning(present))
+        {
+            throw new BackupException($"{target.Name} keeps no versions. Enable its versioning, add --settings, or leave out --versions.");
+        }
+
+        _hasLocks = present.ContainsKey(RestoredSettings.ObjectLock) || (setsUp && settings.ContainsKey(RestoredSettings.ObjectLock));
+        if (!exists)
+        {
+            await DoAsync($"create   bucket {target.Name}", () => target.CreateAsync(cancellationToken));
+        }
+
+        // Suspended versioning would let each restored version replace the one before.
+        bool isSuspended = needsVersioning && !RestoredSettings.HasVersioning(settings);
+        Dictionary<string, string> first = isSuspended ? new(settings) { [RestoredSettings.Versioning] = Enabled } : settings;
+        await SetAsync(setsUp ? RestoredSettings.BeforeObjects : [], first, cancellationToken);
+        if (progress.FailureCount > 0)
+        {
+            throw new BackupException("No object was restored, because the bucket lacks a setting. Mend that, or restore without it: "
+                + "the bucket exists now, so the same command without --settings leaves its settings alone.");
+        }
+
+        IAsyncEnumerable<KeyPair> pairs = KeyPair.JoinAsync(
+            new Catalogue(archive, run.Layers).ReadAsync(options.Prefix, cancellationToken)
+                .Select(history => history with { Key = options.NewPrefix + history.Key[options.Prefix.Length..] })
+                .Where(history => history.Key.Length > 0),
+            exists ? target.ListAsync(options.NewPrefix, isFewWanted: false, cancellationToken) : AsyncEnumerable.Empty<S3ListedVersion>(),
+            cancellationToken);
+        await Parallel.ForEachAsync(pairs, KeyPair.InParallel(cancellationToken), RestoreAsync);
+
+        await SetAsync(setsUp && isSuspended ? [RestoredSettings.Versioning] : [], settings, cancellationToken);
+        if (setsUp && target.Name == archive.Bucket)
+        {
+            await SetAsync(RestoredSettings.AfterObjects, settings, cancellationToken);
+        }
+        else if (setsUp && RestoredSettings.AfterObjects.Where(settings.ContainsKey).ToArray() is [_, ..] left)
+        {
+            progress.Tell($"A bucket of another name does not get these settings: {string.Join(", ", left)}.");
+        }
+    }
+
+    /// <returns>The bucket's settings at the time.</returns>
+    private async Task<Dictionary<string, string>> CheckAsync(BackupRun run, CancellationToken cancellationToken)
+    {
+        if (run.Time is null)
+        {
+            throw new BackupException("The first run of this bucket has not finished. 'cairn backup run' goes on with it.");
+        }
+
+        Dictionary<string, string> settings = (run.Settings.LastOrDefault(saved => !(saved.From > options.Time)) ?? run.Settings[0])
+            .Documents;
+        string? problem = options.Time > run.Time ? $"ends at {BackupTime.Format(run.Time)}. Leave out --at to get its last state."
+            : options.Time < run.PrunedUntil ? $"was pruned up to {BackupTime.Format(run.PrunedUntil)}. Choose a later time."
+            : options.Time < run.FirstTime && !RestoredSettings.HasVersioning(settings)
+                ? $"begins at {BackupTime.Format(run.FirstTime)}. Choose a later time."
+            : options.Prefix.Length > 0
+                && !await new Catalogue(archive, run.Layers).ReadAsync(options.Prefix, cancellationToken).AnyAsync(cancellationToken)
+                ? $"has no key that begins with {options.Prefix}. Check the name of the folder."
+            : null;
+        if (problem is null && options.Time < run.FirstTime)
+        {
+            progress.Tell("That time is before the first run: versions that were purged before that run are missing.");
+        }
+
+        return problem is null ? settings : throw new BackupException($"The backup of this bucket {problem}");
+    }
+
+    private async Task SetAsync(string[] names, Dictionary<string, string> settings, CancellationToken cancellationToken)
+    {
+        foreach (string name in names.Where(settings.ContainsKey))
+        {
+            try
+            {
+                await DoAsync($"set      {name}", () => target.PutSettingAsync(name, settings[name], cancellationToken));
+            }
+            catch (RefusedException refused)
+            {
+                progress.Fail($"setting {name}", refused.Message);
+            }
+        }
+    }
+
+    private async ValueTask RestoreAsync(KeyPair pair, CancellationToken cancellationToken)
+    {
+        try
+        {
+            SavedVersion[] wanted = [.. pair.Saved.Where(version => version.IsThereAt(options.Time))];
+            if (wanted.Length > 0 && options.WithVersions)
+            {
+                await ReplayAsync(pair, wanted, cancellationToken);
+            }
+            else if (wanted is [.., { IsDeleteMarker: false } current])
+            {
+                await (await IsCurrentAsync(pair, current, cancellationToken)
+                    ? Task.FromResult(Interlocked.Increment(ref _equalCount))
+                    : WriteAsync(pair, current, cancellationToken));
+            }
+            else if (pair.Listed is [.., { IsDeleteMarker: false }])
+            {
+                Interlocked.Increment(ref _extraCount);
+                await (options.MayRemove
+                    ? DoAsync($"remove   {pair.Key}", () => target.DeleteAsync(pair.Key, cancellationToken))
+                    : Task.CompletedTask);
+            }
+        }
+        catch (Exception failure) when (failure is BackupException or RefusedException && progress.FailureCount < MostFailures)
+        {
+            progress.Fail(pair.Key, failure.Message);
+        }
+
+        progress.AddKey();
+    }
+
+    private async Task<bool> IsCurrentAsync(KeyPair pair, SavedVersion version, CancellationToken cancellationToken) =>
+        pair.Listed is [.., { IsDeleteMarker: false } listed] && listed.ETag == version.ETag && listed.Size == version.Size
+        && await target.ReadAsync(listed, takeBlock: null, cancellationToken) is { } headers && version.HasHeaders(headers);
+
+    /// <summary>Writes the versions of a key in their order. Those that the target has must be the first of them.</summary>
+    private async Task ReplayAsync(KeyPair pair, SavedVersion[] wanted, CancellationToken cancellationToken)
+    {
+        if (pair.Listed.Length > wanted.Length || !await pair.Listed.Zip(wanted).ToAsyncEnumerable()
+            .AllAsync(async (both, token) => await HasContentAsync(both.First, both.Second, token), cancellationToken))
+        {
+            throw new RefusedException("The bucket has other versions of this key. Restore into a new bucket, or leave out --versions.");
+        }
+
+        Interlocked.Add(ref _equalCount, pair.Listed.Length == wanted.Length ? 1 : 0);
+        foreach (SavedVersion version in wanted[pair.Listed.Length..])
+        {
+            await WriteAsync(pair, version, cancellationToken);
+        }
+    }
+
+    /// <summary>Compares the bytes where the ETags differ, as they do after an upload in other parts.</summary>
+    private async Task<bool> HasContentAsync(S3ListedVersion listed, SavedVersion version, CancellationToken cancellationToken)
+    {
+        bool isEqual = listed.IsDeleteMarker == version.IsDeleteMarker && listed.Size == version.Size;
+        if (!isEqual || listed.ETag == version.ETag)
+        {
+            return isEqual;
+        }
+
+        int index = 0;
+        return await target.ReadAsync(listed, CompareAsync, cancellationToken) is not null && isEqual;
+
+        async Task CompareAsync(ReadOnlyMemory<byte> block) => isEqual = isEqual && index < version.Blocks.Length
+            && (await archive.ReadBlockAsync(version.Blocks[index++], cancellationToken)).AsSpan().SequenceEqual(block.Span);
+    }
+
+    private async Task WriteAsync(KeyPair pair, SavedVersion version, CancellationToken cancellationToken)
+    {
+        string key = pair.Key;
+        IAsyncEnumerable<byte[]> blocks = BackupCheck.ReadAsync(archive, version, progress, cancellationToken);
+        string act = pair.Listed is [.., { IsDeleteMarker: false }] && !options.WithVersions ? "replace" : "restore";
+        await DoAsync(
+            $"{act}  {key} ({(version.IsDeleteMarker ? "delete marker" : ByteSize.Format(version.Size))} "
+            + $"of {BackupTime.Format(version.Modified)})",
+            () => version.IsDeleteMarker
+                ? target.DeleteAsync(key, cancellationToken)
+                : target.PutAsync(key, HeadersOf(version), version.Size, blocks, cancellationToken));
+        progress.AddVersion();
+        progress.AddBytes(options.IsApplied ? 0 : version.Size);
+    }
+
+    /// <summary>Leaves out the locks that a store would refuse: all in a bucket without locks, and a retention that has ended.</summary>
+    private Dictionary<string, string> HeadersOf(SavedVersion version)
+    {
+        bool isRetained = DateTimeOffset.TryParse(
+            version.Headers.GetValueOrDefault(RetainUntil), CultureInfo.InvariantCulture, out DateTimeOffset end)
+            && end > DateTimeOffset.UtcNow;
+        return version.Headers
+            .Where(header => !header.Key.StartsWith(LockPrefix, StringComparison.Ordinal)
+                || (_hasLocks && (isRetained || header.Key == LockPrefix + "legal-hold")))
+            .ToDictionary();
+    }
+
+    private Task DoAsync(string step, Func<Task> act)
+    {
+        if (options.IsApplied)
+        {
+            return act();
+        }
+
+        progress.Tell(step);
+        return Task.CompletedTask;
+    }
+}

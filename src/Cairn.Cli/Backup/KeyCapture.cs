@@ -1,0 +1,134 @@
+using Cairn.Cli.Backup.Buckets;
+using Cairn.Cli.Backup.Format;
+using Cairn.Client.Admin;
+using Cairn.Client.S3;
+
+namespace Cairn.Cli.Backup;
+
+/// <summary>Brings the history of one key up to date with the bucket.</summary>
+/// <remarks>
+/// Invariant: the listing decides which versions exist. Changes only supply the times of removals and amendments, so their order and
+/// their repetition do no harm. Without a change, such a time is the start of the run.
+/// Failure: a version that the store refuses is recorded with its problem, so that a restore cannot pass over it in silence.
+/// </remarks>
+internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffset start, BackupProgress progress)
+{
+    /// <summary>A key that is replaced this often between listing and reading waits for the next run.</summary>
+    private const int MostAttempts = 4;
+
+    public static async Task<S3ListedVersion[]> ListAsync(IBucket bucket, string key, CancellationToken cancellationToken) =>
+        KeyPair.OldestFirst(await bucket.ListAsync(key, isFewWanted: true, cancellationToken)
+            .TakeWhile(version => version.Key == key).ToArrayAsync(cancellationToken));
+
+    /// <param name="pair">The key.</param>
+    /// <param name="changes">What the log says of it; null if any version may have been amended.</param>
+    /// <param name="cancellationToken">Ends the work.</param>
+    /// <returns>The new history, and whether it has all that the bucket has.</returns>
+    public async Task<(SavedVersion[] Versions, bool IsWhole)> UpdateAsync(
+        KeyPair pair, IReadOnlyList<ChangeReport>? changes, CancellationToken cancellationToken)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            (SavedVersion[] versions, bool isStale, string? problem) = await TryUpdateAsync(pair, changes, cancellationToken);
+            if (!isStale || attempt == MostAttempts)
+            {
+                problem ??= isStale ? "It was replaced each time before it could be read." : null;
+                if (problem is not null)
+                {
+                    progress.Fail(pair.Key, problem);
+                }
+
+                return (versions, problem is null);
+            }
+
+            pair = new KeyPair(pair.Key, versions, await ListAsync(bucket, pair.Key, cancellationToken));
+        }
+    }
+
+    private async Task<(SavedVersion[] Versions, bool IsStale, string? Problem)> TryUpdateAsync(
+        KeyPair pair, IReadOnlyList<ChangeReport>? changes, CancellationToken cancellationToken)
+    {
+        ILookup<(string Kind, string Id), DateTimeOffset> times =
+            (changes ?? []).ToLookup(change => (change.Kind, change.Version), change => change.Time);
+        Dictionary<string, SavedVersion> live = pair.Saved.Where(saved => saved.Until is null).ToDictionary(saved => saved.Id);
+        List<SavedVersion> next = [.. pair.Saved.Where(saved => saved.Until is not null)];
+        (bool isStale, string? problem) = (false, null);
+        foreach (S3ListedVersion listed in pair.Listed)
+        {
+            live.Remove(listed.Id, out SavedVersion? old);
+            bool isKnown = old is not null && old.Modified == listed.ModifiedAt && old.ETag == listed.ETag;
+            SavedVersion? saved = old;
+            try
+            {
+                if (!isKnown || old!.Problem is not null)
+                {
+                    saved = await SaveAsync(listed, cancellationToken);
+                }
+                else if (!listed.IsDeleteMarker && (changes is null || times.Contains(("put", listed.Id))))
+                {
+                    DateTimeOffset time = times[("put", listed.Id)].DefaultIfEmpty(start).Max();
+                    saved = await bucket.ReadAsync(listed, takeBlock: null, cancellationToken) is not { } headers ? null
+                        : old.HasHeaders(headers) ? old
+                        : old with { Headers = headers, From = time > old.From ? time : old.From };
+                }
+            }
+            catch (RefusedException refused)
+            {
+                problem = refused.Message;
+                saved = isKnown ? old : Describe(listed, [], []) with { Problem = problem };
+            }
+
+            isStale |= saved is null;
+            saved ??= old;
+            if (old is not null && !ReferenceEquals(old, saved) && (!isKnown || old.Problem is null))
+            {
+                next.Add(old with { Until = saved!.From });
+            }
+
+            next.AddRange(saved is null ? [] : [saved]);
+        }
+
+        next.AddRange(live.Values.Select(gone => gone with { Until = start, IsUntilEstimated = true }));
+        return ([.. next.Select(version => DateRemoval(version, next, times)).OrderBy(version => version.Modified)], isStale, problem);
+    }
+
+    /// <summary>Moves the end of a version to the removal that the log tells of, which may come a run later than the listing.</summary>
+    private static SavedVersion DateRemoval(
+        SavedVersion version, List<SavedVersion> all, ILookup<(string Kind, string Id), DateTimeOffset> times)
+    {
+        if (version.Until is null || !times.Contains(("remove", version.Id)))
+        {
+            return version;
+        }
+
+        // All objects of an unversioned key have the same id, so a removal may belong to a later one.
+        DateTimeOffset? limit = version.IsUntilEstimated
+            ? all.Where(later => later.Id == version.Id && later.From > version.From).Min(later => (DateTimeOffset?)later.From)
+            : version.Until;
+        DateTimeOffset? removal =
+            times[("remove", version.Id)].Where(time => time > version.From && !(time > limit)).Min(time => (DateTimeOffset?)time);
+        return removal is null ? version : version with { Until = removal, IsUntilEstimated = false };
+    }
+
+    private static SavedVersion Describe(S3ListedVersion listed, Dictionary<string, string> headers, BlockAddress[] blocks) =>
+        new(listed.Id, listed.ModifiedAt, listed.IsDeleteMarker, listed.Size, listed.ETag, listed.ModifiedAt, headers, blocks);
+
+    private async Task<SavedVersion?> SaveAsync(S3ListedVersion listed, CancellationToken cancellationToken)
+    {
+        List<BlockAddress> blocks = [];
+        Dictionary<string, string>? headers = listed.IsDeleteMarker ? [] : await bucket.ReadAsync(listed, TakeAsync, cancellationToken);
+        if (headers is null)
+        {
+            return null;
+        }
+
+        progress.AddVersion();
+        return Describe(listed, headers, [.. blocks]);
+
+        async Task TakeAsync(ReadOnlyMemory<byte> block)
+        {
+            blocks.Add(await packs.AddAsync(block, cancellationToken));
+            progress.AddBytes(block.Length);
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using System.Runtime.CompilerServices;
+using Cairn.Cli.Backup.Format;
+using Cairn.Client.S3;
+
+namespace Cairn.Cli.Backup;
+
+/// <summary>What the backup and the bucket have under one key, each with the oldest version first.</summary>
+internal sealed record KeyPair(string Key, SavedVersion[] Saved, S3ListedVersion[] Listed)
+{
+    /// <summary>Keys that are worked on at once. Each holds a block and perhaps a pack in memory.</summary>
+    public const int Workers = 8;
+
+    /// <summary>Walks a catalogue and a listing side by side.</summary>
+    public static async IAsyncEnumerable<KeyPair> JoinAsync(
+        IAsyncEnumerable<KeyHistory> histories,
+        IAsyncEnumerable<S3ListedVersion> listing,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await using IAsyncEnumerator<KeyHistory> saved = histories.GetAsyncEnumerator(cancellationToken);
+        await using IAsyncEnumerator<S3ListedVersion> listed = listing.GetAsyncEnumerator(cancellationToken);
+        bool hasSaved = await saved.MoveNextAsync();
+        bool hasListed = await listed.MoveNextAsync();
+        while (hasSaved || hasListed)
+        {
+            bool isSaved = hasSaved && (!hasListed || KeyHistory.Compare(saved.Current.Key, listed.Current.Key) <= 0);
+            string key = isSaved ? saved.Current.Key : listed.Current.Key;
+            List<S3ListedVersion> versions = [];
+            for (; hasListed && listed.Current.Key == key; hasListed = await listed.MoveNextAsync())
+            {
+                versions.Add(listed.Current);
+            }
+
+            if (hasListed && KeyHistory.Compare(listed.Current.Key, key) < 0)
+            {
+                throw new BackupException("The store does not list its keys in order, so it cannot be compared with a backup.");
+            }
+
+            yield return new KeyPair(key, isSaved ? saved.Current.Versions : [], OldestFirst(versions));
+            hasSaved = isSaved ? await saved.MoveNextAsync() : hasSaved;
+        }
+    }
+
+    /// <summary>Turns the listing of a key round. A version that is replaced between two pages may be listed twice.</summary>
+    public static S3ListedVersion[] OldestFirst(IEnumerable<S3ListedVersion> listed) =>
+        [.. listed.DistinctBy(version => version.Id).Reverse()];
+
+    public static ParallelOptions InParallel(CancellationToken cancellationToken) =>
+        new() { MaxDegreeOfParallelism = Workers, CancellationToken = cancellationToken };
+}

@@ -1,0 +1,50 @@
+using Cairn.Cli.Backup.Format;
+
+namespace Cairn.Cli.Backup;
+
+/// <summary>What has been written for a run that is not committed yet.</summary>
+/// <remarks>Failure: until the commit no run names these files. They stay until the next pruning.</remarks>
+internal sealed class RunDraft(BucketArchive archive, long number)
+{
+    /// <summary>If the target spoils one block in ten, this many samples show it in 29 runs of 30.</summary>
+    private const int SampleCount = 32;
+
+    private readonly LayerWriter _layer = new(archive, number);
+    private readonly List<BlockAddress> _samples = [];
+    private readonly string _ownPacks = BucketArchive.FormatNumber(number);
+    private long _blockCount;
+
+    public PackWriter Packs { get; } = new(archive, number);
+
+    /// <summary>Adds a history, in the order of the keys.</summary>
+    public Task AddAsync(KeyHistory history, CancellationToken cancellationToken)
+    {
+        // Reservoir sampling (Vitter's algorithm R) gives each new block the same chance.
+        foreach (BlockAddress block in history.Versions.SelectMany(version => version.Blocks)
+            .Where(block => block.Pack.StartsWith(_ownPacks, StringComparison.Ordinal)))
+        {
+            if (_blockCount++ < SampleCount)
+            {
+                _samples.Add(block);
+            }
+            else if (Random.Shared.NextInt64(_blockCount) is < SampleCount and var slot)
+            {
+                _samples[(int)slot] = block;
+            }
+        }
+
+        return _layer.AddAsync(history, cancellationToken);
+    }
+
+    /// <summary>Restores the samples, puts the new layer on top of the run's layers, and commits the run.</summary>
+    public async Task<BackupRun> CommitAsync(BackupRun run, CancellationToken cancellationToken)
+    {
+        await Packs.FinishAsync(cancellationToken);
+        await Parallel.ForEachAsync(
+            _samples, KeyPair.InParallel(cancellationToken), async (block, token) => await archive.ReadBlockAsync(block, token));
+        CatalogueLayer[] layers = [.. run.Layers, .. await _layer.FinishAsync(cancellationToken)];
+        run = run with { Number = number, Layers = await Catalogue.CompactAsync(archive, layers, number, cancellationToken) };
+        await archive.CommitAsync(run, cancellationToken);
+        return run;
+    }
+}

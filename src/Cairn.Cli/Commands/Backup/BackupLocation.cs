@@ -1,0 +1,99 @@
+using System.CommandLine;
+using Cairn.Cli.Backup;
+using Cairn.Cli.Backup.Files;
+using Cairn.Cli.Backup.Format;
+using Cairn.Cli.Mirror;
+using Cairn.Cli.Output;
+using Cairn.Client.S3;
+
+namespace Cairn.Cli.Commands.Backup;
+
+/// <summary>The arguments that say where a backup is and what its key is, and the backup that they open.</summary>
+internal sealed class BackupLocation(string name)
+{
+    public const string Notes = $"""
+        The key of the backup comes from --key-file or {KeyVariable}. Make it once with 'openssl rand -base64 32', and keep a copy
+        elsewhere: without it nothing can be restored. The credential for a URL comes from {MirrorCommand.KeyVariable} and
+        {MirrorCommand.SecretVariable}.
+        """;
+
+    private const string KeyVariable = "BACKUP_KEY";
+
+    private readonly Argument<string> _place = new("BACKUP") { Description = "A folder, or the URL of a bucket or of a folder in it." };
+    private readonly Option<string?> _keyFile = new("--key-file") { Description = "Holds the key of the backup.", HelpName = "path" };
+
+    private readonly Option<string> _region = new("--target-region")
+    {
+        Description = "The region of a BACKUP that is a URL.",
+        HelpName = "name",
+        DefaultValueFactory = _ => "us-east-1",
+    };
+
+    public void AddTo(Command command)
+    {
+        command.Add(_place);
+        command.Add(_keyFile);
+        command.Add(_region);
+    }
+
+    /// <summary>Opens the backup for an action, and turns what goes wrong into a line and an exit code.</summary>
+    public async Task<int> UseAsync(ParseResult parsed, Func<OpenBackup, Task<int>> action)
+    {
+        string? text = parsed.GetValue(_keyFile) is { } file
+            ? await File.ReadAllTextAsync(file)
+            : Environment.GetEnvironmentVariable(KeyVariable);
+        byte[] secret = new byte[BackupKey.SecretBytes];
+        if (!Convert.TryFromBase64String(text ?? "", secret, out int length) || length != secret.Length)
+        {
+            return Refuse($"--key-file or {KeyVariable}: accepted: 32 bytes in base64, as 'openssl rand -base64 32' makes them");
+        }
+
+        string place = parsed.GetRequiredValue(_place);
+        if (place.Length > 0 && !place.Contains("://", StringComparison.Ordinal))
+        {
+            string folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(place));
+            return await RunAsync(new OpenBackup(name, folder, new FolderFiles(folder), new BackupKey(secret)), action);
+        }
+
+        if (!Uri.TryCreate(place, UriKind.Absolute, out Uri? url)
+            || url is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" } || url.AbsolutePath.Trim('/').Length == 0)
+        {
+            return Refuse("BACKUP: accepted: a folder, or a URL such as https://backup:9000/bucket/folder, without a password");
+        }
+
+        if (Environment.GetEnvironmentVariable(MirrorCommand.KeyVariable) is not { Length: > 0 } accessKey
+            || Environment.GetEnvironmentVariable(MirrorCommand.SecretVariable) is not { Length: > 0 } secretKey)
+        {
+            return Refuse($"set {MirrorCommand.KeyVariable} and {MirrorCommand.SecretVariable} to a credential of {url.Authority}");
+        }
+
+        using S3Client client = new(new S3ClientOptions
+        {
+            Endpoint = url,
+            AccessKey = accessKey,
+            SecretKey = secretKey,
+            Region = parsed.GetRequiredValue(_region),
+        });
+        var side = MirrorSide.Parse(client, Uri.UnescapeDataString(url.AbsolutePath));
+        return await RunAsync(
+            new OpenBackup(name, $"{url.Authority}/{side}", new S3Files(side), new BackupKey(secret)) { Side = side }, action);
+    }
+
+    public int Refuse(string message)
+    {
+        Console.Error.WriteLine($"cairn {name}: {SafeText.Of(message)}");
+        return ExitCodes.Usage;
+    }
+
+    private static async Task<int> RunAsync(OpenBackup backup, Func<OpenBackup, Task<int>> action)
+    {
+        try
+        {
+            return await action(backup);
+        }
+        catch (Exception failure) when (failure is BackupException or S3Exception)
+        {
+            return backup.Fail("", failure);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+using System.CommandLine;
+using Cairn.Cli.Backup;
+using Cairn.Cli.Backup.Buckets;
+using Cairn.Cli.Backup.Format;
+using Cairn.Cli.Commands.Admin;
+using Cairn.Cli.Mirror;
+using Cairn.Client.Admin;
+using Cairn.Client.S3;
+
+namespace Cairn.Cli.Commands.Backup;
+
+/// <summary><c>cairn backup restore</c>: shows, or writes, a bucket as it was at a point in time.</summary>
+internal sealed class BackupRestoreCommand
+{
+    private const string Times = "a time with its zone, such as 2030-12-31T18:05Z or 2030-12-31T19:05:30+01:00";
+
+    private readonly BackupLocation _location = new("backup restore");
+    private readonly Argument<string> _source = new("SOURCE") { Description = "BUCKET or BUCKET/FOLDER in the backup." };
+    private readonly Option<string?> _at = new("--at") { Description = $"Default: the last run. Else {Times}.", HelpName = "time" };
+
+    private readonly Option<string?> _to =
+        new("--to") { Description = "BUCKET or BUCKET/FOLDER at --endpoint (default: SOURCE).", HelpName = "place" };
+
+    private readonly Option<bool> _versions = new("--versions") { Description = "Restore older versions and delete markers, too." };
+    private readonly Option<bool> _settings = new("--settings") { Description = "Restore the settings of a bucket that exists, too." };
+    private readonly Option<bool> _remove = new("--remove") { Description = "Delete objects that did not exist at that time." };
+    private readonly Option<bool> _apply = new("--apply") { Description = "Do it. Without this, the command only shows its steps." };
+    private readonly Option<long?> _number = BackupCommand.BuildRunNumber();
+
+    public static Command Build()
+    {
+        BackupRestoreCommand restore = new();
+        CommandWithExamples command = new(
+            "restore",
+            "Restores a bucket or a folder as it was at a point in time. A dry run unless --apply is given.",
+            [
+                new("See what would happen", "cairn backup restore /mnt/backup photos --at 2030-12-31T18:05Z"),
+                new("A folder, beside the original", "cairn backup restore /mnt/backup photos/2030 --to photos/restored --apply"),
+                new("All, into a new store", "cairn backup restore /mnt/backup photos --versions --apply --endpoint http://new:9000"),
+            ])
+        {
+            Notes = BackupLocation.Notes + "\nA missing bucket is made, with its settings. The exit code is 4 if some objects failed.",
+        };
+        restore._location.AddTo(command);
+        command.Add(restore._source);
+        Option[] options =
+            [restore._at, restore._to, restore._versions, restore._settings, restore._remove, restore._apply, restore._number];
+        Array.ForEach(options, command.Add);
+        AdminAction.Set(command, "backup restore", restore.RunAsync);
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult parsed, S3ClientOptions store, CancellationToken cancellationToken)
+    {
+        using S3Client client = new(store);
+        using AdminClient admin = new(store);
+        var source = MirrorSide.Parse(client, parsed.GetRequiredValue(_source));
+        MirrorSide target = parsed.GetValue(_to) is { } to ? MirrorSide.Parse(client, to) : source;
+        RestoreOptions options = new()
+        {
+            Time = BackupTime.TryParse(parsed.GetValue(_at) ?? ""),
+            Prefix = source.Prefix,
+            NewPrefix = target.Prefix,
+            WithVersions = parsed.GetValue(_versions),
+            WithSettings = parsed.GetValue(_settings),
+            MayRemove = parsed.GetValue(_remove),
+            IsApplied = parsed.GetValue(_apply),
+        };
+        if (options.Time is null && parsed.GetValue(_at) is not null)
+        {
+            return _location.Refuse($"--at: accepted: {Times}");
+        }
+
+        if (!BucketArchive.IsBucketName(source.Bucket) || !BucketArchive.IsBucketName(target.Bucket))
+        {
+            return _location.Refuse("SOURCE and --to: accepted: BUCKET or BUCKET/FOLDER; --endpoint names the store");
+        }
+
+        return await _location.UseAsync(parsed, backup => backup.ForEachAsync([source.Bucket], async (archive, progress) =>
+        {
+            BackupRun run = await backup.ReadRunAsync(archive, parsed.GetValue(_number), cancellationToken);
+            BucketRestore restore = new(archive, new RemoteBucket(client, admin, target.Bucket, progress.Tell), options, progress);
+            await restore.RunAsync(run, cancellationToken);
+            return $"{(options.IsApplied ? "restored" : "would restore")} {progress} as of {BackupTime.Format(options.Time ?? run.Time)} "
+                + $"to {target}; {restore.EqualCount} keys are right already"
+                + (restore.ExtraCount == 0 ? ""
+                    : $"; {restore.ExtraCount} objects did not exist then and {(options.MayRemove ? "go" : "stay without --remove")}")
+                + (progress.FailureCount > 0 ? $"; {progress.FailureCount} FAILED" : "")
+                + (options.IsApplied ? "" : ". This was a dry run: --apply does it.");
+        }));
+    }
+}
