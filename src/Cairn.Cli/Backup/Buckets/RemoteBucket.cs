@@ -109,8 +109,8 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         }
         catch (Exception refused) when (refused is S3Exception or HttpIOException)
         {
-            throw new RefusedException(refused is S3Exception { Status: HttpStatusCode.BadRequest }
-                ? $"{refused.Message} An object under a customer's key (SSE-C) cannot be saved: its owner has to copy it."
+            throw new RefusedException(refused is S3Exception { Code: "InvalidRequest" }
+                ? $"Objects under a customer's key (SSE-C) cannot be saved; their owners have to copy them. ({refused.Message})"
                 : refused.Message);
         }
         finally

@@ -1,0 +1,125 @@
+using System.Text;
+using Cairn.Cli.Backup;
+using Cairn.Cli.Backup.Files;
+using Cairn.Cli.Backup.Format;
+using Cairn.UnitTests.Tidy;
+using Xunit;
+
+namespace Cairn.UnitTests.Cli.Backup;
+
+/// <summary>The format, and what becomes of a backup whose files are not what was written.</summary>
+public sealed class BackupDamageTests
+{
+    private static readonly string Sample = Path.Combine(Repository.Root, "tests", "Cairn.UnitTests", "Cli", "Backup", "sample-v1");
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    /// <summary>The sample is a released format: it is never written again.</summary>
+    [Fact]
+    public async Task The_sample_of_format_1_is_restored()
+    {
+        BucketArchive archive = new(new FolderFiles(Sample), new BackupKey(BackupBench.Secret), "photos");
+        MemoryBucket target = new(new KillSwitch());
+        await new BucketRestore(archive, target, new() { WithVersions = true, IsApplied = true }, new(_ => { }))
+            .RunAsync((await archive.FindNewestRunAsync(Token))!, Token);
+        Assert.Equal(["a=onetext/plain", "a=twotext/plain", "b=threetext/plain", "b=marker"], target.Describe(withVersions: true));
+    }
+
+    [Fact]
+    public async Task No_damage_to_a_file_is_restored_in_silence()
+    {
+        BackupBench bench = await FillAsync();
+        await bench.PruneAsync(DateTimeOffset.UnixEpoch);
+        string[] expected = bench.Bucket.Describe(withVersions: true);
+        KeyValuePair<string, byte[]>[] files = [.. bench.Files.Content.OrderBy(file => file.Value.Length)];
+        Random random = new(1);
+        for (int trial = 0; trial < 600; trial++)
+        {
+            int index = random.Next(files.Length);
+            (string name, byte[] whole) = files[index];
+            byte[] flipped = [.. whole];
+            flipped[random.Next(whole.Length)] ^= (byte)(1 << random.Next(8));
+            bench.Files.Content[name] = random.Next(3) switch
+            {
+                0 => flipped,
+                1 => whole[..random.Next(whole.Length)],
+                _ => files[(index + random.Next(1, files.Length)) % files.Length].Value,
+            };
+
+            BackupProgress check = new(_ => { });
+            Exception? refusal = await Record.ExceptionAsync(async () =>
+            {
+                await BackupCheck.RunAsync(bench.Archive, await bench.ReadRunAsync(), check, Token);
+                Assert.Empty((await bench.ReadAtAsync(null)).Except(expected));
+            });
+            Assert.True(
+                refusal is BackupException || (refusal is null && check.FailureCount > 0 && bench.Progress.FailureCount > 0),
+                $"trial {trial}, {name}: {refusal}");
+            bench.Files.Content[name] = whole;
+        }
+
+        Assert.Equal(expected, await bench.ReadAtAsync(null));
+    }
+
+    [Fact]
+    public async Task The_parser_answers_garbage_behind_a_valid_seal_with_its_own_error()
+    {
+        BackupBench bench = await FillAsync();
+        KeyHistory[] page =
+            await new Catalogue(bench.Archive, (await bench.ReadRunAsync()).Layers).ReadAsync("", Token).ToArrayAsync(Token);
+        byte[] whole = BackupJson.Encode(page, BackupJson.Default.KeyHistoryArray);
+        Random random = new(2);
+        int refused = 0;
+        for (int trial = 0; trial < 1000; trial++)
+        {
+            byte[] bytes = whole[..(trial % 4 == 0 ? random.Next(1, whole.Length) : whole.Length)];
+            bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
+            Exception? failure = Record.Exception(() => BackupJson.Decode(bytes, BackupJson.Default.KeyHistoryArray, "page"));
+            Assert.True(failure is null or BackupException, $"trial {trial}: {failure}");
+            refused += failure is null ? 0 : 1;
+        }
+
+        Assert.InRange(refused, 300, 1000);
+    }
+
+    [Theory]
+    [InlineData("packs/", "dropped")]
+    [InlineData("packs/", "cut")]
+    [InlineData("packs/", "zeroed")]
+    [InlineData("runs/", "dropped")]
+    public async Task A_lying_target_fails_the_run_and_the_next_run_saves_the_change(string folder, string lie)
+    {
+        BackupBench bench = await FillAsync();
+        bench.Bucket.Write("late", "comer");
+        int lies = 0;
+        bench.Files.Keep = (name, content) => !name.StartsWith(folder, StringComparison.Ordinal) || lies++ > 0 ? content
+            : lie switch { "cut" => content[..^1], "zeroed" => new byte[content.Length], _ => null };
+        await Assert.ThrowsAsync<BackupException>(bench.RunAsync);
+        await bench.RunAsync();
+        Assert.Contains("late=comer", await bench.ReadAtAsync(null));
+    }
+
+    [Fact]
+    public async Task Another_key_is_told_from_damage_and_nothing_is_readable_without_one()
+    {
+        BackupBench bench = await FillAsync();
+        BucketArchive other = new(bench.Files, new BackupKey(new byte[BackupKey.SecretBytes]), "photos");
+        BackupException wrong = await Assert.ThrowsAsync<BackupException>(() => other.FindNewestRunAsync(Token));
+        Assert.StartsWith("The key is wrong", wrong.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(bench.Files.Content.Values, file => Encoding.ASCII.GetString(file).Contains("secret"));
+        Assert.Throws<BackupException>(() => new BucketArchive(bench.Files, bench.Archive.Key, "../up"));
+    }
+
+    private static async Task<BackupBench> FillAsync()
+    {
+        BackupBench bench = new(isVersioned: true);
+        for (int run = 0; run < 3; run++)
+        {
+            bench.Bucket.Write("same", $"secret {run}");
+            bench.Bucket.Write($"secret {run}", new string('x', 50));
+            await bench.RunAsync();
+        }
+
+        return bench;
+    }
+}

@@ -1,0 +1,127 @@
+using Cairn.Cli.Backup;
+using Cairn.Cli.Backup.Format;
+using Xunit;
+
+namespace Cairn.UnitTests.Cli.Backup;
+
+/// <summary>What a backup knows of the times between its runs, and what a restore does to a bucket that exists.</summary>
+public sealed class BackupHistoryTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Each_second_between_two_runs_is_restored(bool isVersioned)
+    {
+        BackupBench bench = new(isVersioned);
+        MemoryBucket bucket = bench.Bucket;
+        Array.ForEach(["a", "b", "c"], key => bucket.Write(key, "old"));
+        await bench.RunAsync();
+        List<(DateTimeOffset Time, string[] Objects)> states = [];
+        foreach ((string key, string? content) in new (string, string?)[] { ("a", null), ("b", "new"), ("c", null), ("c", "back") })
+        {
+            bucket.Write(key, content);
+            states.Add((bucket.Now, bucket.Describe(withVersions: false)));
+        }
+
+        await bench.RunAsync();
+        foreach ((DateTimeOffset time, string[] objects) in states)
+        {
+            Assert.Equal(objects, await bench.ReadAtAsync(time, withVersions: false));
+        }
+    }
+
+    [Fact]
+    public async Task Changes_during_a_run_are_saved_with_their_own_times()
+    {
+        BackupBench bench = new(isVersioned: false);
+        bench.Bucket.Write("a", "old");
+        await bench.RunAsync();
+        bench.Bucket.Write("a", "listed");
+        bench.Bucket.BeforeRead = () => bench.Bucket.Write("a", "read");
+        await bench.RunAsync();
+        Assert.Equal(["a=read"], await bench.ReadAtAsync(null));
+
+        bench.Bucket.Amend(new Random(1), isPurged: false);
+        bench.Bucket.BeforeRead = () => bench.Bucket.Write("a", content: null);
+        BackupRun run = await bench.RunAsync();
+        Assert.Empty(await bench.ReadAtAsync(null));
+        await bench.RunAsync();
+        Assert.Single(await bench.ReadAtAsync(run.Time));
+    }
+
+    [Fact]
+    public async Task An_unreadable_object_fails_run_and_restore_until_it_can_be_read()
+    {
+        BackupBench bench = new(isVersioned: false);
+        bench.Bucket.Write("a", "old");
+        await bench.RunAsync();
+        bench.Bucket.Write("a", "new");
+        bench.Bucket.Unreadable.Add("a");
+        await bench.RunAsync();
+        await bench.RunAsync();
+        Assert.Equal(1, bench.Progress.FailureCount);
+        Assert.Empty(await bench.ReadAtAsync(null));
+        Assert.Equal(1, bench.Progress.FailureCount);
+
+        bench.Bucket.Unreadable.Clear();
+        Assert.Empty((await bench.RunAsync()).Unread);
+        Assert.Equal(["a=new"], await bench.ReadAtAsync(null));
+    }
+
+    [Fact]
+    public async Task A_restore_in_place_changes_only_its_folder_and_only_when_asked()
+    {
+        BackupBench bench = new(isVersioned: false);
+        MemoryBucket bucket = bench.Bucket;
+        Array.ForEach(["in/a", "in/b", "inside"], key => bucket.Write(key, "old"));
+        await bench.RunAsync();
+        Array.ForEach(["in/a", "in/c", "inside"], key => bucket.Write(key, "new"));
+        RestoreOptions options = new() { Prefix = "in/", NewPrefix = "in/" };
+
+        await bench.RestoreAsync(options with { MayRemove = true }, bucket);
+        Assert.Equal(["in/a=new", "in/b=old", "in/c=new", "inside=new"], bucket.Describe(withVersions: true));
+        await bench.RestoreAsync(options with { IsApplied = true }, bucket);
+        Assert.Equal(1, bench.Progress.VersionCount);
+        Assert.Equal(["in/a=old", "in/b=old", "in/c=new", "inside=new"], bucket.Describe(withVersions: true));
+        await bench.RestoreAsync(options with { IsApplied = true, MayRemove = true }, bucket);
+        await Assert.ThrowsAsync<BackupException>(
+            () => bench.RestoreAsync(options with { Prefix = "typo/", IsApplied = true, MayRemove = true }, bucket));
+        Assert.Equal(["in/a=old", "in/b=old", "inside=new"], bucket.Describe(withVersions: true));
+    }
+
+    [Fact]
+    public async Task Pruning_frees_the_space_and_times_outside_the_backup_are_refused()
+    {
+        BackupBench bench = new(isVersioned: false);
+        bench.Bucket.Write("large", new string('x', 20_000));
+        bench.Bucket.Write("small", "stays");
+        BackupRun first = await bench.RunAsync();
+        bench.Bucket.Write("large", content: null);
+        BackupRun last = await bench.RunAsync();
+        await Assert.ThrowsAsync<BackupException>(() => bench.ReadAtAsync(first.Time - TimeSpan.FromSeconds(1)));
+        await Assert.ThrowsAsync<BackupException>(() => bench.ReadAtAsync(last.Time + TimeSpan.FromSeconds(1)));
+
+        await bench.PruneAsync(DateTimeOffset.MaxValue);
+        await Assert.ThrowsAsync<BackupException>(() => bench.ReadAtAsync(first.Time));
+        Assert.Equal(["small=stays"], await bench.ReadAtAsync(last.Time));
+        Assert.InRange(bench.Files.Content.Values.Sum(file => file.Length), 1, 2000);
+    }
+
+    [Fact]
+    public async Task Many_small_objects_share_packs_and_a_change_writes_only_itself()
+    {
+        BackupBench bench = new(isVersioned: false);
+        for (int key = 0; key < 1500; key++)
+        {
+            bench.Bucket.Write($"{key}", "x");
+        }
+
+        await new BucketBackup(bench.Bucket, bench.Archive, "test", bench.Bucket.Tick(), new(_ => { })).RunAsync(mustList: false, Token);
+        Assert.Equal(3, bench.Files.Content.Count);
+        bench.Bucket.Write("777", "y");
+        Assert.Equal([1500, 1], (await bench.RunAsync()).Layers.Select(layer => layer.KeyCount));
+        Assert.Equal(bench.Bucket.Describe(withVersions: true), await bench.ReadAtAsync(null));
+    }
+}

@@ -1,0 +1,154 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Cairn.Cli.Backup.Buckets;
+using Cairn.Client.Admin;
+using Cairn.Client.S3;
+
+namespace Cairn.UnitTests.Cli.Backup;
+
+/// <summary>A bucket with a change log, whose clock moves a second with each change. Contents are texts, in blocks of 40 bytes.</summary>
+internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IBucket
+{
+    public const string Enabled = "<Status>Enabled</Status>";
+
+    private readonly Lock _lock = new();
+    private readonly List<Entry> _entries = [];
+    private readonly List<ChangeReport> _log = [];
+
+    public string Name => name;
+
+    public bool Exists { get; set; }
+
+    public DateTimeOffset Now { get; private set; } = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    public Dictionary<string, string> Settings { get; } = [];
+
+    public ConcurrentDictionary<string, long> Followers { get; } = new();
+
+    public HashSet<string> Unreadable { get; } = [];
+
+    /// <summary>Runs once, after a listing and before the first read.</summary>
+    public Action? BeforeRead { get; set; }
+
+    /// <summary>Each version as a line, oldest first within a key.</summary>
+    public string[] Describe(bool withVersions) =>
+    [
+        .. _entries.GroupBy(entry => entry.Listed.Key).OrderBy(key => key.Key, StringComparer.Ordinal)
+            .SelectMany(key => withVersions ? key : key.TakeLast(1).Where(entry => !entry.Listed.IsDeleteMarker))
+            .Select(entry => $"{entry.Listed.Key}={entry.Content ?? "marker"}{string.Concat(entry.Headers.Values)}"),
+    ];
+
+    public DateTimeOffset Tick() => Now += TimeSpan.FromSeconds(1);
+
+    /// <summary>Without content it deletes.</summary>
+    public void Write(string key, string? content, Dictionary<string, string>? headers = null)
+    {
+        lock (_lock)
+        {
+            Tick();
+            string id = Settings.ContainsKey("versioning") ? $"v{Now.Ticks}" : "null";
+            _entries.RemoveAll(entry => entry.Listed.Key == key && entry.Listed.Id == id);
+            if (content is not null || id != "null")
+            {
+                _entries.Add(new(new(key, id, Now, content is null, content?.Length ?? 0, content ?? ""), content, headers ?? []));
+            }
+
+            Note(content is not null ? "put" : id == "null" ? "remove" : "delete-marker", key, id);
+        }
+    }
+
+    /// <summary>Gives a version other tags, or purges it.</summary>
+    public void Amend(Random random, bool isPurged)
+    {
+        if (_entries.Count > 0 && random.Next(_entries.Count) is var index && _entries[index] is { Content: not null } entry)
+        {
+            Tick();
+            _entries[index] = entry with { Headers = new() { ["x-amz-tagging"] = $"+{Now.Ticks}" } };
+            _entries.RemoveRange(index, isPurged ? 1 : 0);
+            Note(isPurged ? "remove" : "put", entry.Listed.Key, entry.Listed.Id);
+        }
+    }
+
+    public Task<bool> ExistsAsync(CancellationToken cancellationToken) => Task.FromResult(Exists);
+
+    public Task CreateAsync(CancellationToken cancellationToken) => Do(() => Exists = true);
+
+    public Task<DateTimeOffset> ReadCreationAsync(CancellationToken cancellationToken) => Task.FromResult(DateTimeOffset.UnixEpoch);
+
+    public Task<Dictionary<string, string>> ReadSettingsAsync(CancellationToken cancellationToken) => Do(() => Settings.ToDictionary());
+
+    public Task PutSettingAsync(string setting, string document, CancellationToken cancellationToken) =>
+        Do(() => Settings[setting] = document);
+
+    public IAsyncEnumerable<S3ListedVersion> ListAsync(string prefix, bool isFewWanted, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            return _entries.Select(entry => entry.Listed).Where(listed => listed.Key.StartsWith(prefix, StringComparison.Ordinal)).Reverse()
+                .OrderBy(listed => Convert.ToHexString(Encoding.UTF8.GetBytes(listed.Key)), StringComparer.Ordinal)
+                .ToArray().ToAsyncEnumerable();
+        }
+    }
+
+    public async Task<Dictionary<string, string>?> ReadAsync(
+        S3ListedVersion version, Func<ReadOnlyMemory<byte>, Task>? takeBlock, CancellationToken cancellationToken)
+    {
+        Entry? found = await Do(() =>
+        {
+            BeforeRead?.Invoke();
+            BeforeRead = null;
+            return Unreadable.Contains(version.Key) ? throw new RefusedException("no key") : _entries.Find(one => one.Listed == version);
+        });
+        foreach (byte[] block in Encoding.ASCII.GetBytes(found?.Content ?? "").Chunk(40))
+        {
+            await (takeBlock?.Invoke(block) ?? Task.CompletedTask);
+        }
+
+        return found?.Headers;
+    }
+
+    public async Task PutAsync(
+        string key, Dictionary<string, string> headers, long size, IAsyncEnumerable<byte[]> blocks, CancellationToken cancellationToken)
+    {
+        kill.Step();
+        Write(key, string.Concat(await blocks.Select(block => Encoding.ASCII.GetString(block)).ToArrayAsync(cancellationToken)), headers);
+    }
+
+    public Task DeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        kill.Step();
+        Write(key, content: null);
+        return Task.CompletedTask;
+    }
+
+    public Task<long?> TryFollowAsync(string follower, CancellationToken cancellationToken) =>
+        Do(() => (long?)Followers.GetOrAdd(follower, _log.Count));
+
+    public Task<ChangesReport?> TryReadChangesAsync(string follower, long position, CancellationToken cancellationToken) => Do(() =>
+    {
+        ChangeReport[] page = [.. _log.Skip((int)position).Take(3)];
+        return Followers.GetValueOrDefault(follower, long.MaxValue) > position
+            ? null
+            : new ChangesReport { Position = position + page.Length, IsEnd = page.Length == 0, Changes = [.. page.Reverse(), .. page] };
+    });
+
+    public Task ConfirmAsync(string follower, long position, CancellationToken cancellationToken) =>
+        Do(() => Followers[follower] = position);
+
+    public Task EndFollowingAsync(string follower, CancellationToken cancellationToken) => Do(() => Followers.TryRemove(follower, out _));
+
+    // Like the store, it keeps no log while nobody follows.
+    private void Note(string kind, string key, string id) => _log.AddRange(
+        Followers.IsEmpty ? [] : [new ChangeReport { Time = Now, Kind = kind, Bucket = name, Key = key, Version = id, Ballot = "" }]);
+
+    private Task<T> Do<T>(Func<T> step)
+    {
+        kill.Step();
+        lock (_lock)
+        {
+            return Task.FromResult(step());
+        }
+    }
+
+    private sealed record Entry(S3ListedVersion Listed, string? Content, Dictionary<string, string> Headers);
+}
