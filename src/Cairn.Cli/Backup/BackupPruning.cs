@@ -23,7 +23,8 @@ internal sealed class BackupPruning(BucketArchive archive, BackupProgress progre
             .Where(file => used.TryGetValue(file.Pack, out long bytes) && bytes < file.Size / 2)
             .Select(file => file.Pack).ToHashSetAsync(cancellationToken: cancellationToken);
 
-        RunDraft draft = new(archive, run.Number + 1);
+        // The originals of moved blocks are about to go.
+        RunDraft draft = new(archive, run.Number + 1) { ChecksAll = true };
         await foreach (KeyHistory history in ReadKeptAsync(run, until, cancellationToken))
         {
             Dictionary<BlockAddress, BlockAddress> places = [];
@@ -71,17 +72,13 @@ internal sealed class BackupPruning(BucketArchive archive, BackupProgress progre
         return used;
     }
 
-    /// <summary>The packs that a run names. Each block that was moved for it is read back, because its original is about to go.</summary>
+    /// <summary>The packs that a run names.</summary>
     private async Task<HashSet<string>> FindPacksAsync(BackupRun run, CancellationToken cancellationToken)
     {
         HashSet<string> packs = [];
         await foreach (BlockAddress block in new Catalogue(archive, run.Layers).ReadAsync("", cancellationToken).SelectMany(BlocksOf))
         {
             packs.Add(block.Pack);
-            if (BucketArchive.FindNumber(block.Pack) == run.Number)
-            {
-                _ = await archive.ReadBlockAsync(block, cancellationToken);
-            }
         }
 
         foreach (CatalogueLayer layer in run.Layers)

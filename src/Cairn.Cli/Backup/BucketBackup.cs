@@ -36,8 +36,14 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
     {
         _run = await archive.FindNewestRunAsync(cancellationToken) ?? BackupRun.None;
         DateTimeOffset created = await bucket.ReadCreationAsync(cancellationToken);
+        if (!mustList && (_run.BucketCreated ?? created) != created)
+        {
+            throw new BackupException("The bucket was made anew since the last run, so all that it lacks now would count as removed. "
+                + "If you are restoring it, finish that first. Then run once with --list.");
+        }
+
         Dictionary<string, string> settings = await bucket.ReadSettingsAsync(cancellationToken);
-        if (!mustList && _run.Follower is { } follower && _run.BucketCreated == created && _run.Unread.Length < MostUnread)
+        if (!mustList && _run.Follower is { } follower && _run.Unread.Length < MostUnread)
         {
             if (await TryFollowLogAsync(follower, settings, cancellationToken)) // (1)
             {
@@ -143,11 +149,12 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
         return draft;
     }
 
-    private BackupRun Checkpoint() => _run with { Summary = $"checkpoint after {progress}" };
+    private BackupRun Checkpoint() => _run with { IsCheckpoint = true, Summary = $"checkpoint after {progress}" };
 
     private BackupRun Finish(Dictionary<string, string> settings, string method) => _run with
     {
         Time = start,
+        IsCheckpoint = false,
         FirstTime = _run.FirstTime ?? start,
         Settings = _run.Settings is [.., var last] && last.Documents.Count == settings.Count && !last.Documents.Except(settings).Any()
             ? _run.Settings

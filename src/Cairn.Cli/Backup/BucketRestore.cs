@@ -15,7 +15,6 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
 {
     private const string LockPrefix = "x-amz-object-lock-";
     private const string RetainUntil = LockPrefix + "retain-until-date";
-    private const string Enabled = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
 
     /// <summary>With more failures than this, the fault is not in single objects.</summary>
     private const int MostFailures = 10_000;
@@ -32,25 +31,37 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
 
     public async Task RunAsync(BackupRun run, CancellationToken cancellationToken)
     {
+        options = options with { Time = options.Time ?? (run.IsCheckpoint ? run.Time : null) };
         Dictionary<string, string> settings = await CheckAsync(run, cancellationToken);
         bool exists = await target.ExistsAsync(cancellationToken);
         bool setsUp = !exists || options.WithSettings;
         Dictionary<string, string> present = exists ? await target.ReadSettingsAsync(cancellationToken) : [];
-        bool needsVersioning = options.WithVersions && settings.ContainsKey(RestoredSettings.Versioning);
+
+        // Versioning that a run first saw may have been enabled at any time since the run before.
+        bool needsVersioning = options.WithVersions && (settings.ContainsKey(RestoredSettings.Versioning)
+            || run.Settings.FirstOrDefault(saved => saved.From > options.Time)?.Documents.ContainsKey(RestoredSettings.Versioning) == true);
         if (needsVersioning && !setsUp && !RestoredSettings.HasVersioning(present))
         {
             throw new BackupException($"{target.Name} keeps no versions. Enable its versioning, add --settings, or leave out --versions.");
         }
 
         _hasLocks = present.ContainsKey(RestoredSettings.ObjectLock) || (setsUp && settings.ContainsKey(RestoredSettings.ObjectLock));
+        if (!_hasLocks && settings.ContainsKey(RestoredSettings.ObjectLock))
+        {
+            progress.Tell($"{target.Name} has no object lock, so retention and legal holds are not restored. --settings enables it.");
+        }
+
+        if (setsUp && present.Keys.Except(settings.Keys).ToArray() is [_, ..] newer)
+        {
+            progress.Tell($"These settings did not exist at that time, and stay in force: {string.Join(", ", newer)}.");
+        }
+
         if (!exists)
         {
             await DoAsync($"create   bucket {target.Name}", () => target.CreateAsync(cancellationToken));
         }
 
-        // Suspended versioning would let each restored version replace the one before.
-        bool isSuspended = needsVersioning && !RestoredSettings.HasVersioning(settings);
-        Dictionary<string, string> first = isSuspended ? new(settings) { [RestoredSettings.Versioning] = Enabled } : settings;
+        Dictionary<string, string> first = RestoredSettings.ForObjects(settings, needsVersioning);
         await SetAsync(setsUp ? RestoredSettings.BeforeObjects : [], first, cancellationToken);
         if (progress.FailureCount > 0)
         {
@@ -66,7 +77,7 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             cancellationToken);
         await Parallel.ForEachAsync(pairs, KeyPair.InParallel(cancellationToken), RestoreAsync);
 
-        await SetAsync(setsUp && isSuspended ? [RestoredSettings.Versioning] : [], settings, cancellationToken);
+        await SetAsync(setsUp ? [.. settings.Keys.Where(name => settings[name] != first[name])] : [], settings, cancellationToken);
         if (setsUp && target.Name == archive.Bucket)
         {
             await SetAsync(RestoredSettings.AfterObjects, settings, cancellationToken);
@@ -125,7 +136,10 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             SavedVersion[] wanted = [.. pair.Saved.Where(version => version.IsThereAt(options.Time))];
             if (wanted.Length > 0 && options.WithVersions)
             {
-                await ReplayAsync(pair, wanted, cancellationToken);
+                // An older version that was never saved must not keep the newer ones away.
+                SavedVersion[] unread = [.. wanted[..^1].Where(version => version.Problem is not null)];
+                Array.ForEach(unread, version => progress.Fail(pair.Key, $"Version {version.Id} was not saved: {version.Problem}"));
+                await ReplayAsync(pair, [.. wanted.Except(unread)], cancellationToken);
             }
             else if (wanted is [.., { IsDeleteMarker: false } current])
             {

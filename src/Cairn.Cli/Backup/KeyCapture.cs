@@ -16,6 +16,8 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     /// <summary>A key that is replaced this often between listing and reading waits for the next run.</summary>
     private const int MostAttempts = 4;
 
+    private const string Replaced = "It was replaced each time before it could be read.";
+
     public static async Task<S3ListedVersion[]> ListAsync(IBucket bucket, string key, CancellationToken cancellationToken) =>
         KeyPair.OldestFirst(await bucket.ListAsync(key, isFewWanted: true, cancellationToken)
             .TakeWhile(version => version.Key == key).ToArrayAsync(cancellationToken));
@@ -29,10 +31,11 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     {
         for (int attempt = 1; ; attempt++)
         {
-            (SavedVersion[] versions, bool isStale, string? problem) = await TryUpdateAsync(pair, changes, cancellationToken);
+            (SavedVersion[] versions, bool isStale, string? problem) =
+                await TryUpdateAsync(pair, changes, attempt == MostAttempts, cancellationToken);
             if (!isStale || attempt == MostAttempts)
             {
-                problem ??= isStale ? "It was replaced each time before it could be read." : null;
+                problem ??= isStale ? Replaced : null;
                 if (problem is not null)
                 {
                     progress.Fail(pair.Key, problem);
@@ -46,7 +49,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     }
 
     private async Task<(SavedVersion[] Versions, bool IsStale, string? Problem)> TryUpdateAsync(
-        KeyPair pair, IReadOnlyList<ChangeReport>? changes, CancellationToken cancellationToken)
+        KeyPair pair, IReadOnlyList<ChangeReport>? changes, bool isLast, CancellationToken cancellationToken)
     {
         ILookup<(string Kind, string Id), DateTimeOffset> times =
             (changes ?? []).ToLookup(change => (change.Kind, change.Version), change => change.Time);
@@ -79,7 +82,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
             }
 
             isStale |= saved is null;
-            saved ??= old;
+            saved ??= old ?? (isLast ? Describe(listed, [], []) with { Problem = Replaced } : null);
             if (old is not null && !ReferenceEquals(old, saved) && (!isKnown || old.Problem is null))
             {
                 next.Add(old with { Until = saved!.From });

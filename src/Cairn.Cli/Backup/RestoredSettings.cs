@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace Cairn.Cli.Backup;
 
 /// <summary>The settings that a backup keeps, in the order in which a restore makes them.</summary>
-internal static class RestoredSettings
+internal static partial class RestoredSettings
 {
     public const string Versioning = "versioning";
     public const string ObjectLock = "object-lock";
@@ -17,4 +19,27 @@ internal static class RestoredSettings
 
     public static bool HasVersioning(Dictionary<string, string> settings) =>
         settings.GetValueOrDefault(Versioning, "").Contains(">Enabled<", StringComparison.Ordinal);
+
+    /// <summary>The settings as they must be while objects are restored.</summary>
+    public static Dictionary<string, string> ForObjects(Dictionary<string, string> settings, bool needsVersioning)
+    {
+        Dictionary<string, string> first = new(settings);
+
+        // Suspended versioning would let each restored version replace the one before.
+        if (needsVersioning && !HasVersioning(settings))
+        {
+            first[Versioning] = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
+        }
+
+        // A default retention would lock versions anew whose own has ended.
+        if (settings.TryGetValue(ObjectLock, out string? locks))
+        {
+            first[ObjectLock] = DefaultRetention().Replace(locks, "");
+        }
+
+        return first;
+    }
+
+    [GeneratedRegex("<Rule>.*</Rule>", RegexOptions.Singleline)]
+    private static partial Regex DefaultRetention();
 }

@@ -16,6 +16,9 @@ internal sealed class RunDraft(BucketArchive archive, long number)
 
     public PackWriter Packs { get; } = new(archive, number);
 
+    /// <summary>All new blocks are read back before the commit, and not only samples.</summary>
+    public bool ChecksAll { get; init; }
+
     /// <summary>Adds a history, in the order of the keys.</summary>
     public Task AddAsync(KeyHistory history, CancellationToken cancellationToken)
     {
@@ -23,7 +26,7 @@ internal sealed class RunDraft(BucketArchive archive, long number)
         foreach (BlockAddress block in history.Versions.SelectMany(version => version.Blocks)
             .Where(block => block.Pack.StartsWith(_ownPacks, StringComparison.Ordinal)))
         {
-            if (_blockCount++ < SampleCount)
+            if (_blockCount++ < SampleCount || ChecksAll)
             {
                 _samples.Add(block);
             }

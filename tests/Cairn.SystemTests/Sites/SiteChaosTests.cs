@@ -49,7 +49,16 @@ public sealed class SiteChaosTests
         await Task.WhenAll(nodes.Select(AwaitRulesAsync));
         using CancellationTokenSource stop = new(TimeSpan.FromMinutes(minutes));
         Task<int> faults = BreakAsync(deployment, stop.Token);
-        await Task.WhenAll(Enumerable.Range(0, 6).Select(client => WorkAsync(nodes, client, stop.Token)).Append(faults));
+        Task work = Task.WhenAll(Enumerable.Range(0, 6).Select(client => WorkAsync(nodes, client, stop.Token)));
+        await Task.WhenAny(faults, work);
+        await stop.CancelAsync();
+        await work;
+        foreach (ProcessNode ended in nodes.Where(node => !node.IsRunning && faults.IsFaulted))
+        {
+            Assert.Fail($"A node has ended with code {await ended.WaitForExitAsync()}:\n{ended.LogTail}\n{faults.Exception}");
+        }
+
+        await faults;
         await Task.WhenAll(nodes.Select(node => SiteProcesses.AwaitHealthyAsync(node, nodes.Length)));
         await SiteProcesses.AwaitEqualAsync(nodes);
 

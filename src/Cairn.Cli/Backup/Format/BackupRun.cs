@@ -13,6 +13,9 @@ internal sealed record BackupRun(long Number, CatalogueLayer[] Layers, SavedSett
     /// <summary>When the last finished run began; null before the first one has finished.</summary>
     public DateTimeOffset? Time { get; init; }
 
+    /// <summary>Some keys have changes from after <see cref="Time"/>, and others not yet.</summary>
+    public bool IsCheckpoint { get; init; }
+
     /// <summary>When the first finished run began.</summary>
     public DateTimeOffset? FirstTime { get; init; }
 

@@ -30,18 +30,18 @@ internal sealed class BackupBench
     /// <summary>Of the last command.</summary>
     public BackupProgress Progress { get; private set; } = new(_ => { });
 
-    public Task<BackupRun> RunAsync() =>
+    public Task<BackupRun> RunAsync(bool mustList = false) =>
         new BucketBackup(Bucket, Archive, "test", Bucket.Tick(), Progress = new(_ => { }))
         {
             MostChanges = 12,
             BatchKeys = 3,
             CheckpointBytes = 200,
-        }.RunAsync(mustList: false, default);
+        }.RunAsync(mustList, default);
 
     public async Task PruneAsync(DateTimeOffset until) =>
         await new BackupPruning(Archive, new(_ => { })).RunAsync(await ReadRunAsync(), until, default);
 
-    public async Task<BackupRun> ReadRunAsync() => await Archive.FindNewestRunAsync(default) ?? BackupRun.None;
+    public async Task<BackupRun> ReadRunAsync(bool mustList = false) => await Archive.FindNewestRunAsync(default) ?? BackupRun.None;
 
     public async Task<MemoryBucket> RestoreAsync(RestoreOptions options, MemoryBucket? target = null)
     {

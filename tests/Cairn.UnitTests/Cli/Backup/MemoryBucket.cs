@@ -21,11 +21,16 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
 
     public DateTimeOffset Now { get; private set; } = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
+    public DateTimeOffset Created { get; set; } = DateTimeOffset.UnixEpoch;
+
     public Dictionary<string, string> Settings { get; } = [];
 
     public ConcurrentDictionary<string, long> Followers { get; } = new();
 
     public HashSet<string> Unreadable { get; } = [];
+
+    /// <summary>Reading this key ends a run.</summary>
+    public string? Failing { get; set; }
 
     /// <summary>Runs once, after a listing and before the first read.</summary>
     public Action? BeforeRead { get; set; }
@@ -73,7 +78,7 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
 
     public Task CreateAsync(CancellationToken cancellationToken) => Do(() => Exists = true);
 
-    public Task<DateTimeOffset> ReadCreationAsync(CancellationToken cancellationToken) => Task.FromResult(DateTimeOffset.UnixEpoch);
+    public Task<DateTimeOffset> ReadCreationAsync(CancellationToken cancellationToken) => Task.FromResult(Created);
 
     public Task<Dictionary<string, string>> ReadSettingsAsync(CancellationToken cancellationToken) => Do(() => Settings.ToDictionary());
 
@@ -97,6 +102,11 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
         {
             BeforeRead?.Invoke();
             BeforeRead = null;
+            if (version.Key == Failing)
+            {
+                throw new TimeoutException();
+            }
+
             return Unreadable.Contains(version.Key) ? throw new RefusedException("no key") : _entries.Find(one => one.Listed == version);
         });
         foreach (byte[] block in Encoding.ASCII.GetBytes(found?.Content ?? "").Chunk(40))

@@ -1,0 +1,52 @@
+using Cairn.Cli.Backup;
+using Xunit;
+
+namespace Cairn.UnitTests.Cli.Backup;
+
+/// <summary>Cases in which a restore would look whole and be wrong.</summary>
+public sealed class BackupRestoreTests
+{
+    [Fact]
+    public async Task Bucket_that_was_made_anew_does_not_empty_the_last_state_unasked()
+    {
+        BackupBench bench = new(isVersioned: false);
+        bench.Bucket.Write("a", "kept");
+        await bench.RunAsync();
+        bench.Bucket.Write("a", content: null);
+        bench.Bucket.Created = bench.Bucket.Tick();
+
+        await Assert.ThrowsAsync<BackupException>(() => bench.RunAsync());
+        Assert.Equal(["a=kept"], await bench.ReadAtAsync(null));
+        await bench.RunAsync(mustList: true);
+        await bench.RunAsync();
+        Assert.Empty(await bench.ReadAtAsync(null));
+    }
+
+    [Fact]
+    public async Task Last_state_after_a_run_that_failed_behind_a_checkpoint_is_that_of_the_run_before()
+    {
+        BackupBench bench = new(isVersioned: false);
+        string[] keys = [.. Enumerable.Range(10, 9).Select(number => $"k{number}")];
+        Array.ForEach(keys, key => bench.Bucket.Write(key, "old"));
+        await bench.RunAsync();
+        string[] before = bench.Bucket.Describe(withVersions: true);
+        Array.ForEach(keys, key => bench.Bucket.Write(key, new string('n', 100)));
+        bench.Bucket.Failing = keys[^1];
+
+        await Assert.ThrowsAsync<TimeoutException>(() => bench.RunAsync());
+        Assert.True((await bench.ReadRunAsync()).IsCheckpoint);
+        Assert.Equal(before, await bench.ReadAtAsync(null));
+    }
+
+    [Fact]
+    public async Task Default_retention_is_set_after_the_objects()
+    {
+        const string Locks = "<L><ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule><Days>1</Days></Rule></L>";
+        BackupBench bench = new(isVersioned: true);
+        bench.Bucket.Settings["object-lock"] = Locks;
+        await bench.RunAsync();
+
+        Assert.DoesNotContain("Rule", RestoredSettings.ForObjects(bench.Bucket.Settings, true)["object-lock"], StringComparison.Ordinal);
+        Assert.Equal(Locks, (await bench.RestoreAsync(new() { IsApplied = true })).Settings["object-lock"]);
+    }
+}
