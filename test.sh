@@ -26,6 +26,7 @@ else
     Faults.HangingDriveTests Operation.LifecycleTests Tables.ClickHouseTests Tables.FreshRowTests Tables.KilledNodeTests; do
     left_out+=(-class- "Cairn.SystemTests.$class")
   done
+  left_out+=(-class- Cairn.SystemTests.Events.AmqpTests)
   left_out+=(-method- '*RollingUpdateTests.Users_of_a_release*')
 fi
 

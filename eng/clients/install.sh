@@ -8,6 +8,8 @@
 #                   faults of networks and drives: iproute2, e2fsprogs, mount
 #   our own package needs adduser; a page that uploads and reads needs chromium; alerts are checked by prometheus
 #   MinIO's client  conda-forge, by micromamba:  minio-client
+#   event targets   Debian's own packages:  redis-server, nats-server, postgresql;
+#                   conda-forge, and only with --long, because it starts slowly:  rabbitmq-server
 #   JavaScript      npm, by lock file:  @aws-sdk/client-s3 and its companions, minio; oidc-provider; icebird, iceberg-js
 #   ClickHouse      npm, by lock file, and only with --long, because it takes more than 500 MB:  chdb
 #
@@ -19,9 +21,11 @@ root=$(cd "$here/../.." && pwd)
 
 install_debian_packages() {
   local missing=() package
-  for package in awscli python3-boto3 s3cmd restic haproxy nginx faketime iproute2 e2fsprogs mount adduser chromium slapd; do
+  for package in awscli python3-boto3 s3cmd restic haproxy nginx faketime iproute2 e2fsprogs mount adduser chromium slapd \
+    redis-server nats-server; do
     dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
   done
+  compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
   [ ${#missing[@]} -eq 0 ] && [ -x /usr/bin/prometheus ] && return
 
   apt-get -o DPkg::Lock::Timeout=300 -q update
@@ -64,6 +68,9 @@ install_conda_packages() {
 
 if [ "${1:-}" = --long ]; then
   install_npm_packages ClickHouse
+  [ -e "$root/artifacts/clients/rabbitmq/bin/rabbitmq-server" ] ||
+    micromamba create -y -q -p "$root/artifacts/clients/rabbitmq" -c conda-forge rabbitmq-server ||
+    echo "RabbitMQ could not be installed: its test is skipped" >&2
 fi
 if [ "$(id -u)" -ne 0 ]; then
   echo "Only root can install clients; tests of those that are missing are skipped" >&2

@@ -15,23 +15,37 @@ internal static class EventRecord
     public static byte[] ForTarget(ObjectEvent told, string region) => Encode(new JsonObject
     {
         ["EventName"] = EventNames.Of(told.Kind),
-        ["Key"] = $"{told.Bucket}/{told.Change.Key}",
-        ["Records"] = new JsonArray(Describe(
-            told, PercentEncoding.Encode(told.Change.Key, keepSlash: false).Replace("%20", "+", StringComparison.Ordinal), region)),
+        ["Key"] = KeyOf(told),
+        ["Records"] = RecordsOf(told, region),
     });
+
+    /// <summary>As MinIO keeps it in a row of a table, or a field of a hash.</summary>
+    public static byte[] ForRow(ObjectEvent told, string region) => Encode(new JsonObject { ["Records"] = RecordsOf(told, region) });
+
+    /// <summary>As MinIO appends it to a list of Redis.</summary>
+    public static byte[] ForList(ObjectEvent told, string region) =>
+        Encode(new JsonArray(new JsonObject { ["Event"] = RecordsOf(told, region), ["EventTime"] = TimeOf(told) }));
+
+    public static string KeyOf(ObjectEvent told) => $"{told.Bucket}/{told.Change.Key}";
 
     /// <summary>As MinIO sends it to listeners, with the key as it is.</summary>
     public static byte[] ForListener(ObjectEvent told, string region) =>
         Encode(new JsonObject { ["Records"] = new JsonArray(Describe(told, told.Change.Key, region)) });
 
-    private static byte[] Encode(JsonObject document) => JsonSerializer.SerializeToUtf8Bytes(document, MinioJson.Default.JsonNode);
+    private static JsonArray RecordsOf(ObjectEvent told, string region) => new(Describe(
+        told, PercentEncoding.Encode(told.Change.Key, keepSlash: false).Replace("%20", "+", StringComparison.Ordinal), region));
+
+    private static string TimeOf(ObjectEvent told) =>
+        told.Change.Time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    private static byte[] Encode(JsonNode document) => JsonSerializer.SerializeToUtf8Bytes(document, MinioJson.Default.JsonNode);
 
     private static JsonObject Describe(ObjectEvent told, string key, string region) => new()
     {
         ["eventVersion"] = "2.0",
         ["eventSource"] = "minio:s3",
         ["awsRegion"] = region,
-        ["eventTime"] = told.Change.Time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture),
+        ["eventTime"] = TimeOf(told),
         ["eventName"] = EventNames.Of(told.Kind),
         ["userIdentity"] = new JsonObject { ["principalId"] = "" },
         ["requestParameters"] = new JsonObject { ["sourceIPAddress"] = "" },

@@ -17,7 +17,7 @@ public sealed class EventWebhook(string id, Uri address, string? token, string r
     public const string Token = "AUTH_TOKEN";
     public const string Enable = "ENABLE";
 
-    private const int LongestId = 64;
+    internal const int LongestId = 64;
 
     private static readonly HttpClient Http = WebhookClient.Create(answerTime: TimeSpan.FromSeconds(30));
 
@@ -43,10 +43,7 @@ public sealed class EventWebhook(string id, Uri address, string? token, string r
             return null;
         }
 
-        Check(
-            id.Length <= LongestId && id.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-'),
-            Endpoint,
-            $"a webhook's name has up to {LongestId} letters, digits, _ and -");
+        Check(IsId(id), Endpoint, $"a webhook's name has up to {LongestId} letters, digits, _ and -");
         Check(token?.Any(letter => letter is < ' ' or > '~') != true, Token, "the token cannot be sent in a header");
         bool hasAddress = AuditWebhookOptions.TryParseAddress(values.GetValueOrDefault(Endpoint, ""), out Uri? address);
         Check(hasAddress, Endpoint, "the address is missing or cannot be used");
@@ -60,6 +57,9 @@ public sealed class EventWebhook(string id, Uri address, string? token, string r
             }
         }
     }
+
+    internal static bool IsId(string id) =>
+        id.Length <= LongestId && id.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-');
 
     public async Task<string?> SendAsync(ObjectEvent told, CancellationToken cancellationToken)
     {

@@ -56,7 +56,7 @@ public static class NotificationDocument
         if (Array.Find(targets, target => call.Store.Events.FindTarget(target) is null) is { } unknown)
         {
             return S3Error.InvalidArgument
-                .Because("A specified destination ARN does not exist. The operator sets targets with CAIRN_NOTIFY_WEBHOOK_ENDPOINT_NAME; "
+                .Because("A specified destination ARN does not exist. The operator sets targets with the variables CAIRN_NOTIFY_...; "
                     + "'cairn admin events' lists them.")
                 .With("ArgumentName", "Queue")
                 .With("ArgumentValue", ArnStart + unknown);
@@ -119,7 +119,7 @@ public static class NotificationDocument
                 EventNames.Parse([.. rule.ChildrenNamed("Event").Select(name => name.Text.Trim())]),
                 filters.GetValueOrDefault("prefix", ""),
                 filters.GetValueOrDefault("suffix", ""))
-            : throw Invalid($"A specified destination ARN is not well-formed. Accepted: {ArnStart}NAME:webhook.");
+            : throw Invalid($"A specified destination ARN is not well-formed. Accepted: {ArnStart}NAME:KIND, such as NAME:webhook.");
     }
 
     private static S3Exception Invalid(string reason) => new(S3Error.InvalidArgument.Because(reason));

@@ -114,7 +114,7 @@ internal sealed class Node : IAsyncDisposable
             await OwnDriveOpening.RememberAsync(drives, memory, logger); // (4)
             (ObjectStore store, DriveLog driveLog) = (formation.Store, new(logger, drives.Bays));
             driveLog.Follow(store);
-            store.Events.Start(model.Webhooks, NotificationDocument.Find);
+            store.Events.Start(model.EventTargets, NotificationDocument.Find);
             masterKeys.Follow(store.Documents);
             MasterKeyWatch watch = new(
                 new MasterKeyFile(model), masterKeys, new MasterKeyRotation(store, environment.Time), formation.Jobs, environment, logger);

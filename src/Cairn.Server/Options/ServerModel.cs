@@ -1,5 +1,4 @@
 using Cairn.Api.Audit;
-using Cairn.Api.Events;
 using Cairn.Api.Http;
 using Cairn.Api.Metrics.Otlp;
 using Cairn.Api.Sites;
@@ -7,6 +6,7 @@ using Cairn.Api.Sts.OpenId;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
+using Cairn.Objects.Events;
 using Cairn.Objects.Lifecycle;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Keys;
@@ -129,7 +129,7 @@ internal sealed record ServerModel
     /// <summary>Whose users may have temporary keys.</summary>
     public required IReadOnlyList<OpenIdOptions> OpenId { get; init; }
 
-    public required IReadOnlyList<EventWebhook> Webhooks { get; init; }
+    public required IReadOnlyList<IEventTarget> EventTargets { get; init; }
 
     /// <summary>Null: no directory vouches for users.</summary>
     public LdapOptions? Ldap { get; init; }

@@ -96,7 +96,7 @@ internal sealed class ServerOptionsValidator
                 ReadNumber(ServerSettings.LifecycleDay, 1, ServerLimits.MaxLifecycleDaySeconds))),
             Audit = ReadAudit(drives, credentials),
             OpenId = [.. _options.FindAll(ServerSettings.OpenId).Select(ReadProvider).OfType<OpenIdOptions>()],
-            Webhooks = WebhookSettings.Read(_options, _problems.Add),
+            EventTargets = [.. WebhookSettings.Read(_options, _problems.Add), .. BrokerSettings.Read(_options, _problems.Add)],
             Ldap = LdapSettings.Read(_options, Refuse),
             IsJsonLog = ReadChoice(ServerSettings.LogFormat, "plain", "json") == "json",
             LogLevel = Enum.Parse<LogLevel>(

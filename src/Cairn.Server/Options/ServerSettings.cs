@@ -438,6 +438,7 @@ internal static class ServerSettings
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         ScrubSeconds, ScrubRate, LifecycleDay, AuditFile, AuditRotation, AuditWebhook, AuditWebhookEnable, AuditWebhookToken,
         AuditWebhookBatch, AuditQueue, .. OpenId, .. LdapSettings.All, .. WebhookSettings.All, .. SiteSettings.All,
+        .. BrokerSettings.All,
         LogFormat, LogLevel,
     ];
 
@@ -455,6 +456,9 @@ internal static class ServerSettings
         from known in setting.EnvironmentNames
         from name in variables
         where name.StartsWith(known + "_", StringComparison.Ordinal) && name.Length > known.Length + 1 && !Variables.ContainsKey(name)
+        // The longest name counts: ..._SASL_PASSWORD_A is not about ..._SASL.
+        where !Variables.Keys.Any(other => other.Length > known.Length && name.StartsWith(other + "_", StringComparison.Ordinal)
+            && other != known + "_FILE")
         select (name, setting, name[known.Length..]);
 
     /// <summary>As <see cref="Variables"/>, with those that are about a further one of something.</summary>

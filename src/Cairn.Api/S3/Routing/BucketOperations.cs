@@ -283,7 +283,8 @@ internal static class BucketOperations
         },
         new("PutBucketNotificationConfiguration", "PUT", Level, "notification", "s3:PutBucketNotification")
         {
-            Missing = "other targets than webhooks; other events than created and removed objects",
+            Missing = "other targets than webhooks, AMQP, Kafka, NATS, Redis and PostgreSQL; "
+                + "other events than created and removed objects",
             Heeds = KnownInputs.Body,
             // No test event is sent in any case.
             Ignores = ["x-amz-skip-destination-validation"],

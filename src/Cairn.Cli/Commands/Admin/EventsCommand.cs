@@ -6,7 +6,7 @@ using Cairn.Client.Admin;
 
 namespace Cairn.Cli.Commands.Admin;
 
-/// <summary><c>cairn admin events</c>: whether webhooks get their events.</summary>
+/// <summary><c>cairn admin events</c>: whether targets get their events.</summary>
 internal static class EventsCommand
 {
     public static Command Build()
@@ -34,7 +34,7 @@ internal static class EventsCommand
     {
         if (targets.Length == 0)
         {
-            output.WriteLine("There is no target. Set CAIRN_NOTIFY_WEBHOOK_ENDPOINT_NAME on all nodes.");
+            output.WriteLine("There is no target. Set one on all nodes, such as by CAIRN_NOTIFY_WEBHOOK_ENDPOINT_NAME.");
             return;
         }
 
