@@ -5,7 +5,7 @@
 #   old generation  Debian's own packages:  awscli, python3-boto3, s3cmd, restic
 #   new generation  Debian unstable, unpacked beside the system:  awscli, python3-botocore, rclone
 #   load balancers  Debian's own packages:  haproxy, nginx; clock skew: faketime;
-#                   faults of networks and drives: iproute2, e2fsprogs, mount
+#                   faults of networks and drives: iproute2, curl, e2fsprogs, mount
 #   our own package needs adduser; a page that uploads and reads needs chromium; alerts are checked by prometheus
 #   MinIO's client  conda-forge, by micromamba:  minio-client
 #   event targets   Debian's own packages:  redis-server, nats-server, postgresql;
@@ -21,7 +21,7 @@ root=$(cd "$here/../.." && pwd)
 
 install_debian_packages() {
   local missing=() package
-  for package in awscli python3-boto3 s3cmd restic haproxy nginx faketime iproute2 e2fsprogs mount adduser chromium slapd \
+  for package in awscli python3-boto3 s3cmd restic haproxy nginx faketime iproute2 curl e2fsprogs mount adduser chromium slapd \
     redis-server nats-server; do
     dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
   done

@@ -171,6 +171,9 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Tells webhooks and listeners of new and removed objects.</summary>
     public EventCatalog Events { get; }
 
+    /// <summary>Followers that copy objects to other S3 servers.</summary>
+    public TargetFollowers Targets => field ??= new(Changes, Documents, _requirement);
+
     /// <summary>The store as other sites see it.</summary>
     public ReplicaCatalog Replicas { get; }
 
@@ -597,7 +600,8 @@ public sealed class ObjectStore : IAsyncDisposable
     public void StartLifecycle(LifecycleParts parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
-        _lifecycle = new LifecycleWork(_engine, parts, _catalog, _settings, new VersionExpiry(Replicas.OwnWrites, _buckets), _abort, AddPass);
+        _lifecycle =
+            new LifecycleWork(_engine, parts, _catalog, _settings, new VersionExpiry(Replicas.OwnWrites, _buckets), _abort, AddPass);
     }
 
     /// <summary>Tells what would go from a bucket at the next midnight, a part of the bucket at a time.</summary>

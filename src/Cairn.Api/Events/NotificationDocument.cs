@@ -77,21 +77,9 @@ public static class NotificationDocument
     {
         using var xml = new XmlOutput();
         xml.OpenResult("NotificationConfiguration"u8);
-        Write(xml, rules);
+        xml.Elements(rules);
         xml.Close("NotificationConfiguration"u8);
         return Encoding.UTF8.GetString(xml.Bytes.Span);
-    }
-
-    private static void Write(XmlOutput xml, IReadOnlyList<XmlElement> elements)
-    {
-        foreach (XmlElement element in elements)
-        {
-            byte[] name = Encoding.ASCII.GetBytes(element.Name);
-            xml.Open(name);
-            xml.Text(element.Children.Count == 0 ? element.Text : "");
-            Write(xml, element.Children);
-            xml.Close(name);
-        }
     }
 
     private static IReadOnlyList<XmlElement> ElementsOf(ReadOnlyMemory<byte> document) =>

@@ -1,3 +1,4 @@
+using Cairn.Api.Replication;
 using Cairn.Client.Admin;
 using Cairn.Federation.Reporting;
 using Cairn.Objects;
@@ -42,6 +43,9 @@ internal sealed record MetricReading(
 
     /// <summary>Audit records that wait for their receiver, in bytes; null: there is no queue.</summary>
     public long? QueuedAuditBytes { get; init; }
+
+    /// <summary>Those of replication rules, on the node that sends to them.</summary>
+    public IReadOnlyList<TargetProgress> Targets { get; init; } = [];
 
     /// <summary>Null: the store is no site.</summary>
     public SiteStatus? Site { get; init; }

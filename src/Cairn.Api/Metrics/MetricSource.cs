@@ -1,6 +1,7 @@
 using Cairn.Api.Admin;
 using Cairn.Api.Audit;
 using Cairn.Api.Health;
+using Cairn.Api.Replication;
 using Cairn.Client.Admin;
 using Cairn.Federation;
 using Cairn.Objects;
@@ -43,6 +44,9 @@ internal sealed class MetricSource(
     /// <summary>Null: the store is no site.</summary>
     public Site? Site { get; init; }
 
+    /// <summary>Of replication rules.</summary>
+    public RemoteTargets? Targets { get; init; }
+
     public Task<MetricReading> ReadAsync(CancellationToken cancellationToken)
     {
         lock (_gate)
@@ -72,6 +76,7 @@ internal sealed class MetricSource(
             CertificateEnd = CertificateEnd?.Invoke(),
             ClusterCertificateEnd = ClusterCertificateEnd?.Invoke(),
             Site = Site?.GetStatus(),
+            Targets = store.Changes.IsWorker ? Targets?.GetProgress() ?? [] : [],
             QueuedAuditBytes = Audit?.QueuedBytes,
         };
     }

@@ -21,6 +21,7 @@ internal static class AdminCommand
         command.Add(QuotaCommand.Build());
         command.Add(SiteCommand.Build());
         command.Add(EventsCommand.Build());
+        command.Add(ReplicationCommand.Build());
         command.Add(HealCommand.Build());
         command.Add(ChangesCommand.Build());
         command.Add(TraceCommand.Build());

@@ -15,6 +15,9 @@ public sealed record S3ObjectDescription(
 {
     private const string MetadataPrefix = "x-amz-meta-";
 
+    /// <summary>The ETag is no digest of the bytes, because of how they are encrypted.</summary>
+    public bool HasOpaqueETag { get; init; }
+
     internal static S3ObjectDescription From(HttpResponseMessage response) => new(
         response.Content.Headers.ContentLength ?? 0,
         response.Headers.TryGetValues("ETag", out IEnumerable<string>? tags) ? tags.First() : "",
@@ -23,5 +26,8 @@ public sealed record S3ObjectDescription(
         response.Headers
             .Where(header => header.Key.StartsWith(MetadataPrefix, StringComparison.OrdinalIgnoreCase))
             .ToDictionary(
-                header => header.Key[MetadataPrefix.Length..].ToLowerInvariant(), header => string.Join(',', header.Value)));
+                header => header.Key[MetadataPrefix.Length..].ToLowerInvariant(), header => string.Join(',', header.Value)))
+    {
+        HasOpaqueETag = S3Client.HasOpaqueETag(response),
+    };
 }

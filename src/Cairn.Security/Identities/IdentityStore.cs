@@ -189,6 +189,20 @@ public sealed class IdentityStore(
         return problem is null ? await LoadAsync(cancellationToken) : (null, problem);
     }
 
+    /// <summary>Encrypts a secret of another part of the store with the store key, for one record of one kind.</summary>
+    /// <returns>Text to store; null when the key cannot be had.</returns>
+    public async ValueTask<string?> SealAsync(string kind, string name, string secret, CancellationToken cancellationToken) =>
+        (await LoadWithSessionKeyAsync(cancellationToken)).Directory?.StoreKey is { } key
+            ? Convert.ToBase64String(key.Seal(kind, name, Encoding.UTF8.GetBytes(secret), environment.Entropy))
+            : null;
+
+    /// <summary>Decrypts what SealAsync has returned.</summary>
+    /// <returns>Null when the key cannot be had, or is another one.</returns>
+    public async ValueTask<string?> UnsealAsync(string kind, string name, string box, CancellationToken cancellationToken) =>
+        (await LoadAsync(cancellationToken)).Directory?.StoreKey?.TryOpen(kind, name, Convert.FromBase64String(box)) is { } secret
+            ? Encoding.UTF8.GetString(secret)
+            : null;
+
     /// <summary>Finds out what somebody may do by now whose request took long.</summary>
     /// <returns>Or why he may do nothing.</returns>
     public async ValueTask<(Signer? Signer, IdentityProblem? Problem)> FindPresentAsync(

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Cairn.Api.Replication;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Errors;
 
@@ -65,7 +66,7 @@ internal static class MinioTable
         new("ListKeys", "GET", "list-service-accounts", "admin:ListServiceAccounts", MinioKeys.ListAsync),
         new("RevokeSessions", "POST", "revoke-tokens/builtin", "admin:RemoveServiceAccount", MinioKeys.RevokeSessionsAsync),
         new("ListAllKeys", "GET", "list-access-keys-bulk", "admin:ListServiceAccounts", MinioKeys.ListAllAsync),
-    }.Select(row => row with { IsOfAccount = true }), .. OfKeyService, .. OfNodes, .. OfQuotas];
+    }.Select(row => row with { IsOfAccount = true }), .. OfKeyService, .. OfNodes, .. OfQuotas, .. TargetOperations.MinioRows];
 
     /// <summary>Clients sign for no region, which no client of S3 does: minio is a bucket name like any other.</summary>
     public static AdminProtocol Protocol { get; } = new(

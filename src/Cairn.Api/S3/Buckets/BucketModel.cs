@@ -56,6 +56,9 @@ internal sealed record BucketModel
     /// <summary>Null when nothing goes by itself.</summary>
     public LifecycleRules? Lifecycle { get; private init; }
 
+    /// <summary>Whether it has replication rules.</summary>
+    public bool HasReplication { get; private init; }
+
     /// <summary>In bytes; 0: there is none.</summary>
     public long Quota { get; private init; }
 
@@ -104,6 +107,7 @@ internal sealed record BucketModel
                 Ownership = ObjectOwnership.Read(settings),
                 Encryption = BucketEncryption.Read(settings),
                 Lifecycle = ReadLifecycle(settings),
+                HasReplication = settings.Find(BucketSetting.Replication.Name) is not null,
                 Quota = BucketQuota.Read(settings),
                 Cors = settings.Find(BucketSetting.Cors.Name) is { } cors ? CorsRules.Read(cors) : null,
             };

@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Api.Events;
+using Cairn.Api.Replication;
 using Cairn.Api.S3.Bodies;
 using Cairn.Api.S3.Cors;
 using Cairn.Api.S3.Encryption;
@@ -58,6 +59,12 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
             FindDefault = static _ => NotificationDocument.Render([]),
             PrepareAsync = NotificationDocument.PrepareAsync,
         };
+
+    public static readonly BucketSetting Replication = new(
+        ReplicationDocument.Name, S3Error.NoSuchReplicationConfiguration, static (_, document) => ReplicationDocument.Parse(document))
+    {
+        PrepareAsync = ReplicationDocument.PrepareAsync,
+    };
 
     public string ContentType { get; private init; } = "application/xml";
 

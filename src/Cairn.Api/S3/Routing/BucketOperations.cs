@@ -346,9 +346,22 @@ internal static class BucketOperations
         {
             Handler = BucketSetting.PublicAccessBlock.DeleteAsync,
         },
-        new("GetBucketReplication", "GET", Level, "replication", "s3:GetReplicationConfiguration"),
-        new("PutBucketReplication", "PUT", Level, "replication", "s3:PutReplicationConfiguration"),
-        new("DeleteBucketReplication", "DELETE", Level, "replication", "s3:PutReplicationConfiguration"),
+        new("GetBucketReplication", "GET", Level, "replication", "s3:GetReplicationConfiguration")
+        {
+            Handler = BucketSetting.Replication.GetAsync,
+        },
+        new("PutBucketReplication", "PUT", Level, "replication", "s3:PutReplicationConfiguration")
+        {
+            Missing = "Account, AccessControlTranslation, EncryptionConfiguration, Metrics and ReplicationTime of a destination",
+            Heeds = KnownInputs.Body,
+            // Locks do not travel, so nobody has to allow it.
+            Ignores = ["x-amz-bucket-object-lock-token"],
+            Handler = BucketSetting.Replication.PutAsync,
+        },
+        new("DeleteBucketReplication", "DELETE", Level, "replication", "s3:PutReplicationConfiguration")
+        {
+            Handler = BucketSetting.Replication.DeleteAsync,
+        },
         new("GetBucketRequestPayment", "GET", Level, "requestPayment", "s3:GetBucketRequestPayment"),
         new("PutBucketRequestPayment", "PUT", Level, "requestPayment", "s3:PutBucketRequestPayment"),
         new("GetBucketWebsite", "GET", Level, "website", "s3:GetBucketWebsite"),

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Cairn.Api.Replication;
 using Cairn.Api.S3.Checksums;
 using Cairn.Api.S3.Errors;
 using static Cairn.Api.S3.Xml.DocumentShape;
@@ -85,6 +86,7 @@ internal static class DocumentShapes
             Text("IgnorePublicAcls"),
             Text("BlockPublicPolicy"),
             Text("RestrictPublicBuckets")),
+        ReplicationDocument.Shape,
         Of("Retention", Text("Mode"), Text("RetainUntilDate")),
         Of(
             "ServerSideEncryptionConfiguration",

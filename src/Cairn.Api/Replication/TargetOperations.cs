@@ -1,0 +1,105 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using Cairn.Api.Admin;
+using Cairn.Api.Admin.Minio;
+using Cairn.Api.Admin.Operations;
+using Cairn.Api.S3.Errors;
+using Cairn.Client.Admin;
+using Cairn.Objects.Buckets;
+
+namespace Cairn.Api.Replication;
+
+/// <summary>The admin operations on targets, in Cairn's words and in MinIO's. Only the store's own account has them.</summary>
+internal static class TargetOperations
+{
+    private const string Read = "admin:GetBucketTarget";
+    private const string Write = "admin:SetBucketTarget";
+
+    public static AdminOperation[] Rows { get; } =
+    [
+        new("ListRemoteTargets", "GET", AdminPaths.RemoteTargets, Read, ListAsync),
+        new("SetRemoteTarget", "PUT", AdminPaths.RemoteTargets, Write, SetAsync),
+        new("RemoveRemoteTarget", "DELETE", AdminPaths.RemoteTargets, Write, RemoveAsync),
+        new("ResyncRemoteTarget", "POST", AdminPaths.RemoteResync, Write, ResyncAsync),
+    ];
+
+    public static AdminOperation[] MinioRows { get; } =
+    [
+        new("ListRemoteTargets", "GET", "list-remote-targets", Read, ListForMinioAsync),
+        new("SetRemoteTarget", "PUT", "set-remote-target", Write, SetForMinioAsync),
+        new("RemoveRemoteTarget", "DELETE", "remove-remote-target", Write, RemoveAsync),
+    ];
+
+    private static async Task<S3Error?> ListAsync(AdminCall call)
+    {
+        RemoteTarget[] all = (await RemoteTargets.FindAllAsync(call.Services.Store, call.Cancellation)).OrThrow();
+        RemoteTargetReport[] reports = await Task.WhenAll(all.Select(target => call.Services.Targets.ReportAsync(target, call.Cancellation)));
+        return await call.AnswerAsync(reports, AdminJson.Default.RemoteTargetReportArray);
+    }
+
+    private static async Task<S3Error?> SetAsync(AdminCall call)
+    {
+        RemoteTargetRequest request = await call.ReadAsync(AdminJson.Default.RemoteTargetRequest);
+        RemoteTarget target = await call.Services.Targets.SetAsync(await UsageOperations.FindBucketAsync(call), request, call.Cancellation);
+        return await call.AnswerAsync(await call.Services.Targets.ReportAsync(target, call.Cancellation), AdminJson.Default.RemoteTargetReport);
+    }
+
+    private static async Task<S3Error?> RemoveAsync(AdminCall call)
+    {
+        await call.Services.Targets.RemoveAsync(call.Query("arn"), call.Cancellation);
+        call.AnswerNothing();
+        return null;
+    }
+
+    private static async Task<S3Error?> ResyncAsync(AdminCall call)
+    {
+        await call.Services.Targets.ResyncAsync(call.Query("arn"), call.Cancellation);
+        call.AnswerNothing();
+        return null;
+    }
+
+    private static async Task<S3Error?> ListForMinioAsync(AdminCall call)
+    {
+        BucketDescription bucket = await UsageOperations.FindBucketAsync(call);
+        IEnumerable<JsonNode> targets =
+            from target in (await RemoteTargets.FindAllAsync(call.Services.Store, call.Cancellation)).OrThrow()
+            where target.BucketId == bucket.Id.Value
+            let endpoint = new Uri(target.Endpoint)
+            select new JsonObject
+            {
+                ["sourcebucket"] = target.Bucket,
+                ["endpoint"] = endpoint.Authority,
+                ["secure"] = endpoint.Scheme == Uri.UriSchemeHttps,
+                ["credentials"] = new JsonObject { ["accessKey"] = target.AccessKey },
+                ["targetbucket"] = target.TargetBucket,
+                ["arn"] = target.Arn,
+                ["type"] = "replication",
+                ["region"] = target.Region,
+                ["bandwidthlimit"] = target.BytesPerSecond,
+            };
+        return await call.AnswerClearAsync(new JsonArray([.. targets]));
+    }
+
+    private static async Task<S3Error?> SetForMinioAsync(AdminCall call)
+    {
+        MinioDocument document = await call.ReadSealedAsync();
+        if (document.IsTrue("replicationSync") || call.Query("update") == "true")
+        {
+            return S3Error.NotImplemented.Because(
+                "Copies are sent after the answer to a write, and targets are changed by 'cairn admin replication add'.");
+        }
+
+        MinioDocument credentials = new(Encoding.UTF8.GetBytes(document.Policy("credentials") ?? "{}"));
+        RemoteTargetRequest request = new()
+        {
+            Address = $"{(document.IsTrue("secure") ? "https" : "http")}://{document.NeedText("endpoint")}/{document.NeedText("targetbucket")}",
+            AccessKey = credentials.NeedText("accessKey"),
+            SecretKey = credentials.NeedText("secretKey"),
+            Region = document.Text("region"),
+            BytesPerSecond = long.TryParse(document.Policy("bandwidthlimit") ?? "0", CultureInfo.InvariantCulture, out long limit) ? limit : -1,
+        };
+        RemoteTarget target = await call.Services.Targets.SetAsync(await UsageOperations.FindBucketAsync(call), request, call.Cancellation);
+        return await call.AnswerClearAsync(target.Arn);
+    }
+}

@@ -1,0 +1,157 @@
+using System.CommandLine;
+using System.Globalization;
+using Cairn.Cli.Commands.Admin.Identities;
+using Cairn.Cli.Output;
+using Cairn.Client.Admin;
+using Cairn.Client.S3;
+
+namespace Cairn.Cli.Commands.Admin;
+
+/// <summary><c>cairn admin replication</c>: the other S3 servers to which buckets are copied.</summary>
+internal static class ReplicationCommand
+{
+    private const string Arn = "arn:minio:replication::5f1c0e2a9b7d4c36:copies";
+
+    public static Command Build() => new("replication", "Copies buckets to other S3 servers.")
+    {
+        BuildAdd(),
+        BuildRules(),
+        BuildStatus(),
+        NamedCommand.Build(
+            "replication resync",
+            "Compares all objects that the rules choose with a target, and sends what differs.",
+            Arn,
+            "Began to compare with",
+            static (client, arn, token) => client.ResyncRemoteTargetAsync(arn, token),
+            "ARN"),
+        NamedCommand.Build(
+            "replication remove",
+            "Forgets a target that no rule names. Its objects stay.",
+            Arn,
+            "Removed",
+            static (client, arn, token) => client.RemoveRemoteTargetAsync(arn, token),
+            "ARN"),
+    };
+
+    private static CommandWithExamples BuildAdd()
+    {
+        Argument<string> bucket = NamedCommand.Name("BUCKET");
+        Argument<string> address = new("ADDRESS") { Description = "Of the other bucket, such as https://s3.example.com/copies." };
+        Option<string> key = new("--target-key") { HelpName = "key", Description = "The access key at the target.", Required = true };
+        Option<string?> secret = SecretInput.Build("It is that of the target.");
+        secret.Required = true;
+        Option<string?> region = NamedCommand.Text("--target-region", "region", "The region of the target; us-east-1 without it.");
+        Option<string?> bandwidth = NamedCommand.Text("--bandwidth", "size", "The most that is sent in a second, such as 20MiB.");
+        var command = new CommandWithExamples(
+            "add",
+            "Gives a bucket a target, or changes key and limit of one, and prints its ARN.",
+            [new("With the secret key in a file", "cairn admin replication add photos https://s3.example.com/copies --target-key copier "
+                + "--secret-file secret.txt")])
+        {
+            bucket, address, key, secret, region, bandwidth,
+        };
+        AdminAction.Set(command, "admin replication add", async (parsed, endpoint, cancellationToken) =>
+        {
+            long limit = 0;
+            if (parsed.GetValue(bandwidth) is { } text && !ByteSize.TryParse(text, out limit))
+            {
+                await Console.Error.WriteLineAsync("cairn admin replication add: --bandwidth: accepted: a size, such as 20MiB");
+                return ExitCodes.Usage;
+            }
+
+            RemoteTargetRequest target = new()
+            {
+                Address = parsed.GetRequiredValue(address),
+                AccessKey = parsed.GetRequiredValue(key),
+                SecretKey = await SecretInput.ReadAsync(parsed.GetValue(secret), cancellationToken) ?? "",
+                Region = parsed.GetValue(region),
+                BytesPerSecond = limit,
+            };
+            using var client = new AdminClient(endpoint);
+            Console.WriteLine((await client.SetRemoteTargetAsync(parsed.GetRequiredValue(bucket), target, cancellationToken)).Arn);
+            return ExitCodes.Success;
+        });
+        return command;
+    }
+
+    private static CommandWithExamples BuildRules()
+    {
+        Argument<string> bucket = NamedCommand.Name("BUCKET");
+        Argument<string> file = new("FILE") { Description = "A ReplicationConfiguration, as XML." };
+        var command = new CommandWithExamples(
+            "rules",
+            "Replaces the rules of a bucket. Unlike S3 clients, it can send transformations.",
+            [new("Through any node", "cairn admin replication rules photos rules.xml --endpoint http://node1:9000")])
+        {
+            bucket, file,
+        };
+        AdminAction.Set(command, "admin replication rules", async (parsed, endpoint, cancellationToken) =>
+        {
+            using var client = new S3Client(endpoint);
+            byte[] rules = await File.ReadAllBytesAsync(parsed.GetRequiredValue(file), cancellationToken);
+            try
+            {
+                await client.PutBucketSettingAsync(parsed.GetRequiredValue(bucket), "replication", rules, cancellationToken);
+            }
+            catch (S3Exception refusal)
+            {
+                await Console.Error.WriteLineAsync($"cairn admin replication rules: {SafeText.Of(refusal.Message)}");
+                return ExitCodes.Failure;
+            }
+
+            Console.WriteLine($"Set the rules of {parsed.GetValue(bucket)}");
+            return ExitCodes.Success;
+        });
+        return command;
+    }
+
+    private static CommandWithExamples BuildStatus()
+    {
+        Option<bool> json = NamedCommand.Json();
+        var command = new CommandWithExamples(
+            "status",
+            "Shows the targets, what was sent to each, what waits, and why.",
+            [new("Through any node", "cairn admin replication status --endpoint http://node1:9000")])
+        {
+            json,
+        };
+        AdminAction.Set(command, "admin replication status", async (parsed, endpoint, cancellationToken) =>
+        {
+            using var client = new AdminClient(endpoint);
+            RemoteTargetReport[] targets = await client.ListRemoteTargetsAsync(cancellationToken);
+            IdentityOutput.Write(targets, AdminJson.Default.RemoteTargetReportArray, parsed.GetValue(json), Write);
+            return targets.Any(target => target.State == "failing") ? ExitCodes.Findings : ExitCodes.Success;
+        });
+        return command;
+    }
+
+    private static void Write(RemoteTargetReport[] targets, TextWriter output)
+    {
+        var table = new TextTable("BUCKET", "TARGET", "STATE", "VERSIONS", "SIZE", "WAITING SINCE", "ARN");
+        foreach (RemoteTargetReport target in targets)
+        {
+            table.Add(
+                target.Bucket,
+                target.Address,
+                target.State,
+                target.SentVersions.ToString("N0", CultureInfo.InvariantCulture),
+                ByteSize.Format(target.SentBytes),
+                target.WaitingSince?.ToString("u", CultureInfo.InvariantCulture) ?? "-",
+                target.Arn);
+        }
+
+        table.Write(output);
+        foreach (RemoteTargetReport target in targets)
+        {
+            if (target.Error is { } error)
+            {
+                output.WriteLine($"{target.Address} is failing: {SafeText.Of(error)}");
+            }
+
+            foreach ((string key, string reason) in target.Refused)
+            {
+                output.WriteLine($"{target.Address} lacks {SafeText.Of(key)}: {SafeText.Of(reason)}");
+            }
+        }
+    }
+}
