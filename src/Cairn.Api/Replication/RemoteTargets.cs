@@ -93,9 +93,11 @@ internal sealed class RemoteTargets(ObjectStore store, IdentityStore? identities
             throw new S3Exception(S3Error.ServiceUnavailable.Because($"The store cannot replicate yet. {problem}"));
         }
 
+        string? box =
+            identities is null ? null : await identities.SealAsync(SecretKind, PlaceOf(target), request.SecretKey, cancellationToken);
         target = target with
         {
-            Secret = (identities is null ? null : await identities.SealAsync(SecretKind, PlaceOf(target), request.SecretKey, cancellationToken))
+            Secret = box
                 ?? throw new S3Exception(S3Error.ServiceUnavailable.Because("No secret can be stored now; 'cairn admin status' says why.")),
         };
         await ChangeAsync(targets => targets.Where(other => other.Id != target.Id).Append(target), cancellationToken);

@@ -9,7 +9,7 @@ namespace Cairn.Api.Replication;
 /// Purpose: any S3 server keeps metadata. So the target itself tells what it has, a repeat sends nothing, and a store that gets a
 /// copy does not send it on.
 /// </remarks>
-/// <param name="Place">A digest of the bucket and key of the copy. A client's copy of a copy, elsewhere, is an object like any other.</param>
+/// <param name="Place">A digest of the bucket and key of the copy. Copied elsewhere, it is an object like any other.</param>
 /// <param name="Source">A digest of the bucket and key that it came from.</param>
 /// <param name="Stamp">Rises with the versions of a key.</param>
 /// <param name="Content">A digest of ETag and headers.</param>
@@ -41,8 +41,10 @@ internal sealed record ReplicaMark(string Place, string Source, string Stamp, st
     /// <summary>Whether rules have brought a version here, also by way of a store that hands over versions as they are.</summary>
     public static bool IsReplica(string bucket, ObjectDescription version)
     {
-        foreach ((string name, string value) in version.Metadata)
+        // Every GET asks, and an enumerator would be allocated.
+        for (int index = 0; index < version.Metadata.Count; index++)
         {
+            (string name, string value) = version.Metadata[index];
             if (name == Header)
             {
                 return version.Origin is not null || Parse(value)?.Place == Digest($"{bucket}/{version.Key}");

@@ -51,7 +51,8 @@ internal sealed record ReplicationCheckpoint
     public static string NameOf(string target) => "replication/state/" + target;
 
     public static ReplicationCheckpoint Of(Document? document) =>
-        document?.Decode(static content => JsonSerializer.Deserialize(content.Span, ReplicationJson.Default.ReplicationCheckpoint)!) ?? None;
+        document?.Decode(static content => JsonSerializer.Deserialize(content.Span, ReplicationJson.Default.ReplicationCheckpoint)!)
+        ?? None;
 
     public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, ReplicationJson.Default.ReplicationCheckpoint);
 }

@@ -120,7 +120,7 @@ internal sealed record ReplicationDocument(IReadOnlyList<ReplicationRule> Rules)
         string? storageClass = rule.Child("Destination")!.ChildText("StorageClass")?.Trim();
         long priority = 0;
         Demand(prefixes.Length <= 1, "A rule can have one prefix.");
-        Demand(prefix.StartsWith(rename.From, StringComparison.Ordinal), "The prefix of a rule must begin with what RenamePrefix replaces.");
+        Demand(prefix.StartsWith(rename.From, StringComparison.Ordinal), "The prefix must begin with what RenamePrefix replaces.");
         Demand(rule.Child("Priority")?.TryReadNumber(out priority) != false, "A Priority is a whole number.");
         Demand(storageClass?.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_') != false, "That is no StorageClass.");
         return new ReplicationRule

@@ -82,7 +82,8 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         targets.Progress[id] = new TargetProgress(target, _state, _waitingSince);
         if (isPlanned || _state.Error != _saved.Error || time.GetElapsedTime(_savedAt) >= SavePeriod)
         {
-            if (_state != _saved && await store.Targets.SaveAsync(document, _state.Encode(), stopping) is not ObjectError.None and var error)
+            if (_state != _saved
+                && await store.Targets.SaveAsync(document, _state.Encode(), stopping) is not ObjectError.None and var error)
             {
                 throw new IOException($"The store answered {error}.");
             }
@@ -116,9 +117,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         }
 
         DateTimeOffset now = _activeAt = time.GetUtcNow();
-
-        // The last rules were seen a moment after they were put, and changes of that moment were theirs, too.
-        DateTimeOffset from = isAsked ? default : hasGap ? Max(_state.CompleteUntil, _state.RulesSince - LogDelay) : now;
+        DateTimeOffset from = isAsked ? default : hasGap ? _state.CompleteUntil : now;
         bool lists = hasGap || isAsked || _state.ListedKey is not null || rules.Any(rule => rule.SendsExisting);
         _state = _state with
         {
@@ -127,15 +126,14 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             LogSince = follower.Since,
             Resyncs = target.Resyncs,
             ListedKey = lists && rules.Length > 0 ? "" : null,
-            ListedTargetKey = (hasGap || isAsked || _state.ListedTargetKey is not null) && rules.Any(rule => rule.SendsRemovals) ? "" : null,
+            ListedTargetKey =
+                (hasGap || isAsked || _state.ListedTargetKey is not null) && rules.Any(rule => rule.SendsRemovals) ? "" : null,
             ListedFrom = _state.ListedKey is not null && _state.ListedFrom < from ? _state.ListedFrom : from,
             Refused = rules.Length > 0 ? _state.Refused : [],
         };
         _waiting.Clear();
         (_advance, _growth) = (null, -1);
         return true;
-
-        static DateTimeOffset Max(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;
     }
 
     /// <summary>Finds the next keys.</summary>
@@ -181,9 +179,10 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             return false;
         }
 
-        // The log has skipped what the follower that this step was given does not show yet; the next step plans for it.
-        if (page.Position != after + 1 && (await store.Changes.ListFollowersAsync(stop)).Demand()
-            .Any(other => other.Name == follower.Name && other.Since != follower.Since))
+        // Since this step began, the log may have skipped segments, and a rule may have come that wants this page. The next step plans.
+        if (ReplicationDocument.DigestOf(await targets.FindRulesAsync(target, stop)) != _state.Rules
+            || (page.Position != after + 1 && (await store.Changes.ListFollowersAsync(stop)).Demand()
+                .Any(other => other.Name == follower.Name && other.Since != follower.Since)))
         {
             return false;
         }
@@ -227,7 +226,8 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     {
         S3ObjectPage page = await sender.ListAsync(after, ListedAtOnce, stopping);
         List<KeyChange> gone = [];
-        foreach (string key in page.Objects.SelectMany(held => rules.Select(rule => rule.FindKeyHere(held.Key))).OfType<string>().Distinct())
+        IEnumerable<string?> keys = page.Objects.SelectMany(held => rules.Select(rule => rule.FindKeyHere(held.Key)));
+        foreach (string key in keys.OfType<string>().Distinct())
         {
             if (key.Length > 0 && await sender.FindAsync(key, null, stopping) is null)
             {

@@ -34,7 +34,8 @@ internal static class TargetOperations
     private static async Task<S3Error?> ListAsync(AdminCall call)
     {
         RemoteTarget[] all = (await RemoteTargets.FindAllAsync(call.Services.Store, call.Cancellation)).OrThrow();
-        RemoteTargetReport[] reports = await Task.WhenAll(all.Select(target => call.Services.Targets.ReportAsync(target, call.Cancellation)));
+        RemoteTargetReport[] reports =
+            await Task.WhenAll(all.Select(target => call.Services.Targets.ReportAsync(target, call.Cancellation)));
         return await call.AnswerAsync(reports, AdminJson.Default.RemoteTargetReportArray);
     }
 
@@ -42,7 +43,8 @@ internal static class TargetOperations
     {
         RemoteTargetRequest request = await call.ReadAsync(AdminJson.Default.RemoteTargetRequest);
         RemoteTarget target = await call.Services.Targets.SetAsync(await UsageOperations.FindBucketAsync(call), request, call.Cancellation);
-        return await call.AnswerAsync(await call.Services.Targets.ReportAsync(target, call.Cancellation), AdminJson.Default.RemoteTargetReport);
+        return await call.AnswerAsync(
+            await call.Services.Targets.ReportAsync(target, call.Cancellation), AdminJson.Default.RemoteTargetReport);
     }
 
     private static async Task<S3Error?> RemoveAsync(AdminCall call)
@@ -91,13 +93,15 @@ internal static class TargetOperations
         }
 
         MinioDocument credentials = new(Encoding.UTF8.GetBytes(document.Policy("credentials") ?? "{}"));
+        string scheme = document.IsTrue("secure") ? Uri.UriSchemeHttps : Uri.UriSchemeHttp;
         RemoteTargetRequest request = new()
         {
-            Address = $"{(document.IsTrue("secure") ? "https" : "http")}://{document.NeedText("endpoint")}/{document.NeedText("targetbucket")}",
+            Address = $"{scheme}://{document.NeedText("endpoint")}/{document.NeedText("targetbucket")}",
             AccessKey = credentials.NeedText("accessKey"),
             SecretKey = credentials.NeedText("secretKey"),
             Region = document.Text("region"),
-            BytesPerSecond = long.TryParse(document.Policy("bandwidthlimit") ?? "0", CultureInfo.InvariantCulture, out long limit) ? limit : -1,
+            BytesPerSecond =
+                long.TryParse(document.Policy("bandwidthlimit") ?? "0", CultureInfo.InvariantCulture, out long limit) ? limit : -1,
         };
         RemoteTarget target = await call.Services.Targets.SetAsync(await UsageOperations.FindBucketAsync(call), request, call.Cancellation);
         return await call.AnswerClearAsync(target.Arn);

@@ -22,8 +22,8 @@ public sealed class BrokerSettingTests
         Dictionary<string, string> set = variables.Split(';').Select(pair => pair.Split('=', 2))
             .ToDictionary(pair => "RUSTFS_NOTIFY_" + pair[0], pair => pair[1]);
         List<string> problems = [];
-        string[] targets =
-            [.. BrokerSettings.Read(ServerOptions.Read([], _ => null, set.GetValueOrDefault, set.Keys), problems.Add).Select(one => one.Name)];
+        var options = ServerOptions.Read([], _ => null, set.GetValueOrDefault, set.Keys);
+        string[] targets = [.. BrokerSettings.Read(options, problems.Add).Select(one => one.Name)];
         Assert.Equal(outcome, string.Join(' ', problems.Count > 0 ? problems.Select(problem => problem.Split(':')[0]) : targets));
         Assert.DoesNotContain("hush", string.Concat(problems), StringComparison.Ordinal);
     }

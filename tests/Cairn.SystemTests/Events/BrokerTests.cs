@@ -7,7 +7,7 @@ using static Cairn.SystemTests.Events.NotifyingNode;
 
 namespace Cairn.SystemTests.Events;
 
-/// <summary>Events to real servers, each of which is away for a while. Not checked: client certificates, and Kafka's TLS and SASL.</summary>
+/// <summary>Events to real servers, which are away for a while. Not checked: client certificates, and Kafka's TLS and SASL.</summary>
 public sealed class BrokerTests : IDisposable
 {
     private const int Interrupt = 2;
@@ -72,8 +72,8 @@ public sealed class BrokerTests : IDisposable
         await using BrokerProcess nats = new(Program("/usr/sbin/nats-server"), "Server is ready", "-c", "nats.conf");
         await nats.StartAsync();
         await AskAsync("$JS.API.STREAM.CREATE.all", """{"name":"all","subjects":["kept","plain"]}""");
-        string[] all =
-            [$"ADDRESS=127.0.0.1:{_port}", "USERNAME=me", $"PASSWORD={Password}", "TLS=on", $"CERT_AUTHORITY={certificate.CertificatePath}"];
+        string trust = $"CERT_AUTHORITY={certificate.CertificatePath}";
+        string[] all = [$"ADDRESS=127.0.0.1:{_port}", "USERNAME=me", $"PASSWORD={Password}", "TLS=on", trust];
         await using NotifyingNode node = await StartAsync(
             "NATS",
             ("A", [.. all, "SUBJECT=kept", "JETSTREAM=on"]),

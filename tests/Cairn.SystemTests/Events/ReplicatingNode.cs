@@ -58,7 +58,8 @@ internal sealed class ReplicatingNode(ProcessNode node) : IAsyncDisposable
 
     public async Task<bool> HasAsync(string key) => await Client.DescribeObjectAsync(Bucket, key, Token) is not null;
 
-    public async Task<string?> ReadStatusAsync(string key) => (await Sdk.GetObjectMetadataAsync(Bucket, key, Token)).ReplicationStatus?.Value;
+    public async Task<string?> ReadStatusAsync(string key) =>
+        (await Sdk.GetObjectMetadataAsync(Bucket, key, Token)).ReplicationStatus?.Value;
 
     /// <summary>As key:size, the newest version of a key first; a delete marker has no size.</summary>
     public async Task<string> ListAsync() => string.Join(

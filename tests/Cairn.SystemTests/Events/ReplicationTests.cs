@@ -36,7 +36,8 @@ public sealed class ReplicationTests
         {
             using MemoryStream bytes = new();
             await copy.ResponseStream.CopyToAsync(bytes, Token);
-            Assert.Equal((Payload.Hash(large), true), (Payload.Hash(bytes.ToArray()), copy.ETag.EndsWith("-2\"", StringComparison.Ordinal)));
+            Assert.Equal(Payload.Hash(large), Payload.Hash(bytes.ToArray()));
+            Assert.EndsWith("-2\"", copy.ETag, StringComparison.Ordinal);
         }
 
         await there.Node.KillAsync();
@@ -72,7 +73,8 @@ public sealed class ReplicationTests
         await here.PutAsync("in/a", "x", tagged, ("x-amz-meta-secret", "s"), ("x-amz-meta-kept", "k"), ("content-type", "a/b"));
         await here.WaitAsync(target => target.SentVersions == 1);
         S3ObjectDescription copy = (await there.Client.DescribeObjectAsync(Bucket, "out/a", Token))!;
-        Assert.Equal(("a/b", "k", "rule", false), (copy.ContentType, copy.Metadata["kept"], copy.Metadata["via"], copy.Metadata.ContainsKey("secret")));
+        Assert.Equal(("a/b", "k", "rule"), (copy.ContentType, copy.Metadata["kept"], copy.Metadata["via"]));
+        Assert.False(copy.Metadata.ContainsKey("secret"));
         Assert.Equal(new() { ["is"] = "a copy" }, await there.Client.ReadTagsAsync(Bucket, "out/a", Token));
         Assert.Equal("REDUCED_REDUNDANCY", (await there.Sdk.GetObjectMetadataAsync(Bucket, "out/a", Token)).StorageClass);
         Assert.Null(await here.ReadStatusAsync("in/untagged"));
@@ -144,6 +146,7 @@ public sealed class ReplicationTests
             ["CAIRN_ROOT_PASSWORD"] = node.SecretKey,
         };
         ForeignProgram mc = new(program, node.HomeFolder, variables);
+        ForeignProgram cairn = new(CairnExecutable.FilePath, node.HomeFolder, variables);
         await mc.CallAsync("replicate", "add", "here/photos", "--remote-bucket", "here/copies", "--priority", "1");
         await here.PutAsync("a", "x");
         await Eventually.HoldsAsync(async () => await here.Client.DescribeObjectAsync("copies", "a", Token) is not null);
@@ -160,7 +163,7 @@ public sealed class ReplicationTests
         await Eventually.HoldsAsync(async () => await here.Client.DescribeObjectAsync("more", "a", Token) is not null);
         Assert.Contains(arn, await CallAsync("status"), StringComparison.Ordinal);
 
-        async Task<string> CallAsync(params string[] arguments) => (await new ForeignProgram(CairnExecutable.FilePath, node.HomeFolder, variables)
-            .CallAsync(["admin", "replication", .. arguments, "--endpoint", $"{node.Endpoint}"])).Output.Trim();
+        async Task<string> CallAsync(params string[] arguments) =>
+            (await cairn.CallAsync(["admin", "replication", .. arguments, "--endpoint", $"{node.Endpoint}"])).Output.Trim();
     }
 }
