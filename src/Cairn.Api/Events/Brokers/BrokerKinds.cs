@@ -99,7 +99,7 @@ public static class BrokerKinds
     private static BrokerSetting Address(string name, string description) =>
         new(name, "host:port", description) { IsRequired = true, Accepted = "host:port", HasForm = IsAddress };
 
-    private static bool IsAddress(string text) => text.AsSpan().IndexOfAny("/@,?# ") < 0
+    private static bool IsAddress(string text) => !text.Any(letter => letter is '/' or '@' or ',' or '?' or '#' or ' ')
         && Uri.TryCreate("tcp://" + text, UriKind.Absolute, out Uri? address)
         && address.Port > 0;
 }

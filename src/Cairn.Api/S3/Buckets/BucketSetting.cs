@@ -64,12 +64,18 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
         ReplicationDocument.Name, S3Error.NoSuchReplicationConfiguration, static (_, document) => ReplicationDocument.Parse(document))
     {
         PrepareAsync = ReplicationDocument.PrepareAsync,
+
+        // AWS answers 204, which MinIO's clients take for a failure. Those of AWS take both.
+        DeleteStatus = StatusCodes.Status200OK,
     };
 
     public string ContentType { get; private init; } = "application/xml";
 
     /// <summary>Of the answer to a client that has put it.</summary>
     public int PutStatus { get; private init; } = StatusCodes.Status200OK;
+
+    /// <summary>The same, when it has deleted it.</summary>
+    public int DeleteStatus { get; private init; } = StatusCodes.Status204NoContent;
 
     /// <summary>The error when the bucket's other settings forbid a new text.</summary>
     public Func<BucketSettings, string, S3Error?>? FindObstacle { get; private init; }
@@ -128,7 +134,7 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
 
     public async Task<S3Error?> DeleteAsync(S3Call call)
     {
-        call.Response.StatusCode = StatusCodes.Status204NoContent;
+        call.Response.StatusCode = DeleteStatus;
         return await UpdateAsync(call, settings => Remove?.Invoke(call.Options, settings) ?? settings.With(Name, null));
     }
 
