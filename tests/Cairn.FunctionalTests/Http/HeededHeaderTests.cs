@@ -96,6 +96,11 @@ public sealed class HeededHeaderTests(S3Server server)
         await TryAsync("PutBucketCors", new RawRequest("PUT", $"/{bucket}") { Query = "cors" }.WithText(Cors));
         await TryAsync("PutBucketNotificationConfiguration", new RawRequest("PUT", $"/{bucket}") { Query = "notification" }.WithText(
             "<NotificationConfiguration/>"));
+
+        // Without a target no rule is taken, but the body is read.
+        RawRequest rules = new RawRequest("PUT", $"/{bucket}") { Query = "replication" }.WithText("<ReplicationConfiguration/>");
+        Assert.Equal("InvalidArgument", (await _raw.SendAsync(rules)).Code);
+        Take("PutBucketReplication");
         await TryAsync("PutBucketOwnershipControls", new RawRequest("PUT", $"/{bucket}") { Query = "ownershipControls" }.WithText(
             "<OwnershipControls><Rule><ObjectOwnership>BucketOwnerEnforced</ObjectOwnership></Rule></OwnershipControls>"));
         await TryAsync("PutBucketEncryption", new RawRequest("PUT", $"/{bucket}") { Query = "encryption" }.WithText(

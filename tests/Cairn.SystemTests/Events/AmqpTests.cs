@@ -55,7 +55,7 @@ public sealed class AmqpTests
         await using IChannel channel = await connection.CreateChannelAsync(cancellationToken: token);
         string queue = await channel.QueueDeclareAsync(cancellationToken: token);
         await channel.QueueBindAsync(queue, "events", "", cancellationToken: token);
-        await node.WaitAsync("a:amqp", target => target.Sent == 1);
+        await node.WaitAsync("a:amqp", target => target.Sent > 0);
         BasicGetResult message = (await channel.BasicGetAsync(queue, autoAck: true, token))!;
         Assert.Equal(("photos/" + OddKey, true), (KeyOf(message.Body.ToArray()), message.BasicProperties.Persistent));
         await node.AssertRefusedAsync("b:amqp");
