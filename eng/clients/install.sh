@@ -52,7 +52,7 @@ install_npm_packages() {
     echo "npm is not installed: the tests of $1 clients cannot run" >&2
     return
   fi
-  npm ci --prefix "$folder" --no-audit --no-fund --ignore-scripts
+  npm "${2:-ci}" --prefix "$folder" --no-save --no-audit --no-fund --ignore-scripts
 }
 
 install_conda_packages() {
@@ -67,7 +67,8 @@ install_conda_packages() {
 }
 
 if [ "${1:-}" = --long ]; then
-  install_npm_packages ClickHouse
+  # 'npm ci' refuses this lock file, because it lacks the optional packages of other platforms.
+  install_npm_packages ClickHouse install
   [ -e "$root/artifacts/clients/rabbitmq/bin/rabbitmq-server" ] ||
     micromamba create -y -q -p "$root/artifacts/clients/rabbitmq" -c conda-forge rabbitmq-server ||
     echo "RabbitMQ could not be installed: its test is skipped" >&2
