@@ -27,6 +27,7 @@ else
     Sites.SiteChaosTests; do
     left_out+=(-class- "Cairn.SystemTests.$class")
   done
+  left_out+=(-class- Cairn.SystemTests.Events.AmqpTests)
   left_out+=(-method- '*RollingUpdateTests.Users_of_a_release*')
 fi
 

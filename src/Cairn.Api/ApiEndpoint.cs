@@ -5,6 +5,7 @@ using Cairn.Api.Events;
 using Cairn.Api.Health;
 using Cairn.Api.Live;
 using Cairn.Api.Metrics;
+using Cairn.Api.Replication;
 using Cairn.Api.Requests;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Authentication;
@@ -73,10 +74,11 @@ public sealed class ApiEndpoint
         ClusterReport cluster = new(parts.Cluster, parts.Store, parts.Serving);
         OpenIdProviders providers = new(parts.OpenId, parts.Time, parts.Logs.CreateLogger<OpenIdProviders>());
         SessionCookie cookie = new($"cairn-{parts.Cluster.Deployment}");
-        AdminServices administration = new(
-            parts.Store, jobs, cluster, readiness, parts.Serving, parts.Cluster.Administration)
+        RemoteTargets targets = new RemoteTargets(parts.Store, parts.Credentials.Identities, parts.Time).Start();
+        AdminServices administration = new(parts.Store, jobs, cluster, readiness, parts.Serving, parts.Cluster.Administration)
         {
             Questions = questions,
+            Targets = targets,
             Tables = parts.Tables,
             Site = parts.Site,
             Identities = parts.Credentials.Identities,
@@ -87,6 +89,7 @@ public sealed class ApiEndpoint
             Metrics = new MetricSource(services.Meter, parts.Store, jobs, cluster, readiness, parts.Time)
             {
                 Audit = parts.Audit,
+                Targets = targets,
                 Site = parts.Site,
                 CertificateEnd = parts.CertificateEnd,
                 ClusterCertificateEnd = parts.Cluster.CertificateEnd,

@@ -171,6 +171,9 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Tells webhooks and listeners of new and removed objects.</summary>
     public EventCatalog Events { get; }
 
+    /// <summary>Followers that copy objects to other S3 servers.</summary>
+    public TargetFollowers Targets => field ??= new(Changes, Documents, _requirement);
+
     /// <summary>The store as other sites see it.</summary>
     public ReplicaCatalog Replicas { get; }
 

@@ -1,6 +1,7 @@
 using Cairn.Api.Health;
 using Cairn.Api.Live;
 using Cairn.Api.Metrics;
+using Cairn.Api.Replication;
 using Cairn.Api.TableAccess;
 using Cairn.Api.WebConsole;
 using Cairn.Cluster.Questions;
@@ -36,6 +37,9 @@ internal sealed record AdminServices(
 
     /// <summary>How the node and its cluster are doing, for monitors.</summary>
     public required MetricSource Metrics { get; init; }
+
+    /// <summary>Of replication rules.</summary>
+    public required RemoteTargets Targets { get; init; }
 
     /// <summary>Serves trace and followed log.</summary>
     public LiveStreams Streams { get; } = new();

@@ -24,6 +24,9 @@ internal static class AuditedParameters
         // The layout, and healing.
         "epoch", "drain", "keep", "weights", "zones", "bucket", "prefix", "verify",
 
+        // Targets of replication rules. Not "address", which may be refused for a password in it.
+        "arn", "endpoint", "targetbucket",
+
         // What is asked of the nodes. Not "value": somebody may try to set a secret.
         "action", "dry-run", "node",
 

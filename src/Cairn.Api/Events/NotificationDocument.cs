@@ -56,7 +56,7 @@ public static class NotificationDocument
         if (Array.Find(targets, target => call.Store.Events.FindTarget(target) is null) is { } unknown)
         {
             return S3Error.InvalidArgument
-                .Because("A specified destination ARN does not exist. The operator sets targets with CAIRN_NOTIFY_WEBHOOK_ENDPOINT_NAME; "
+                .Because("A specified destination ARN does not exist. The operator sets targets with the variables CAIRN_NOTIFY_...; "
                     + "'cairn admin events' lists them.")
                 .With("ArgumentName", "Queue")
                 .With("ArgumentValue", ArnStart + unknown);
@@ -77,21 +77,9 @@ public static class NotificationDocument
     {
         using var xml = new XmlOutput();
         xml.OpenResult("NotificationConfiguration"u8);
-        Write(xml, rules);
+        xml.Elements(rules);
         xml.Close("NotificationConfiguration"u8);
         return Encoding.UTF8.GetString(xml.Bytes.Span);
-    }
-
-    private static void Write(XmlOutput xml, IReadOnlyList<XmlElement> elements)
-    {
-        foreach (XmlElement element in elements)
-        {
-            byte[] name = Encoding.ASCII.GetBytes(element.Name);
-            xml.Open(name);
-            xml.Text(element.Children.Count == 0 ? element.Text : "");
-            Write(xml, element.Children);
-            xml.Close(name);
-        }
     }
 
     private static IReadOnlyList<XmlElement> ElementsOf(ReadOnlyMemory<byte> document) =>
@@ -119,7 +107,7 @@ public static class NotificationDocument
                 EventNames.Parse([.. rule.ChildrenNamed("Event").Select(name => name.Text.Trim())]),
                 filters.GetValueOrDefault("prefix", ""),
                 filters.GetValueOrDefault("suffix", ""))
-            : throw Invalid($"A specified destination ARN is not well-formed. Accepted: {ArnStart}NAME:webhook.");
+            : throw Invalid($"A specified destination ARN is not well-formed. Accepted: {ArnStart}NAME:KIND, such as NAME:webhook.");
     }
 
     private static S3Exception Invalid(string reason) => new(S3Error.InvalidArgument.Because(reason));

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cairn.Api.Replication;
 using Cairn.Api.Sites;
 using Cairn.Client.Admin;
 using Cairn.Objects.Usage;
@@ -30,6 +31,7 @@ internal static class CairnExposition
         writer.Write(CairnMetrics.MachineIdle, reading.Machine?.IdleSeconds);
         writer.Write(CairnMetrics.MachineMemory, reading.Machine?.MemoryBytes);
         writer.Write(CairnMetrics.MachineAvailable, reading.Machine?.AvailableBytes);
+        TargetProgress.Write(writer, reading.Targets);
         if (reading.Site is { } site)
         {
             SiteExposition.Write(writer, site);

@@ -167,6 +167,19 @@ internal static class CairnMetrics
     public static readonly MetricFamily Collections = Counter(
         "cairn_garbage_collections_total", "Collections of the runtime, by generation.");
 
+    public static readonly MetricFamily TargetVersions = Counter(
+        "cairn_replication_sent_versions_total", "Versions that a target of replication rules has got. Only the node that sends has it.");
+
+    public static readonly MetricFamily TargetBytes = Counter("cairn_replication_sent_bytes_total", "The size of those versions.");
+
+    public static readonly MetricFamily TargetFailing = Gauge("cairn_replication_failing", "1 while nothing can be sent to a target.");
+
+    public static readonly MetricFamily TargetRefused = Gauge(
+        "cairn_replication_refused_keys", "Keys that a target has refused, and that are tried again.");
+
+    public static readonly MetricFamily TargetBehind = Gauge(
+        "cairn_replication_behind_seconds", "The age of the change that is being sent to a target; 0 when none is.");
+
     public static readonly MetricFamily SiteQuorum = Gauge(
         "cairn_federation_has_quorum", "1 while enough sites are connected for writes in the default mode.");
 

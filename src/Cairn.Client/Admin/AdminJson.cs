@@ -14,6 +14,8 @@ namespace Cairn.Client.Admin;
 [JsonSerializable(typeof(ClusterStatus))]
 [JsonSerializable(typeof(EncryptionStatus))]
 [JsonSerializable(typeof(EventTargetReport[]))]
+[JsonSerializable(typeof(RemoteTargetReport[]))]
+[JsonSerializable(typeof(RemoteTargetRequest))]
 [JsonSerializable(typeof(FollowerReport))]
 [JsonSerializable(typeof(FollowerReport[]))]
 [JsonSerializable(typeof(HealReport))]

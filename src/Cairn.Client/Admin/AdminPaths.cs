@@ -60,6 +60,12 @@ public static class AdminPaths
     /// <summary>GET: a list of <see cref="EventTargetReport"/>.</summary>
     public const string EventTargets = "events/targets";
 
+    /// <summary>GET: a list of <see cref="RemoteTargetReport"/>. PUT ?bucket=: a <see cref="RemoteTargetRequest"/>. DELETE ?arn=.</summary>
+    public const string RemoteTargets = "replication/targets";
+
+    /// <summary>POST ?arn=: compares a target with its bucket.</summary>
+    public const string RemoteResync = "replication/resync";
+
     /// <summary>GET: <see cref="EncryptionStatus"/>.</summary>
     public const string Encryption = "encryption";
 

@@ -29,6 +29,9 @@ public sealed record ObjectDescription
     /// <summary>When the write began, from the version's birth ballot.</summary>
     public required DateTimeOffset LastModified { get; init; }
 
+    /// <summary>When its record was last written: with the version, or for other tags or locks.</summary>
+    public DateTimeOffset Written { get; init; }
+
     /// <summary>Bytes.</summary>
     public long Size { get; init; }
 

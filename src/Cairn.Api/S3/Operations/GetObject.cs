@@ -1,3 +1,4 @@
+using Cairn.Api.Replication;
 using Cairn.Api.S3.Conditions;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Objects;
@@ -25,6 +26,11 @@ internal static class GetObject
         }
 
         S3Error? error = ObjectReading.Prepare(call, reader!.Description, reader.Parts, out ByteRange range);
+        if (error is null)
+        {
+            await ReplicationStatus.WriteAsync(call, reader.Description);
+        }
+
         return error is null
             && !await reader.CopyToAsync(call.Response.BodyWriter, range.Offset, range.Length, call.Cancellation)
             ? S3Error.ClientDisconnected

@@ -1,3 +1,4 @@
+using Cairn.Api.Replication;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Objects;
 using Cairn.Objects;
@@ -23,8 +24,19 @@ internal static class HeadObject
         ObjectResult<ObjectDescription> result = await call.Store.DescribeAsync(
             call.Bucket, call.Key, version, call.Cancellation);
         return result.IsOk
-            ? ObjectReading.Prepare(call, result.Value, [], out _)
+            ? await AnswerAsync(call, result.Value, [])
             : ObjectReading.ToError(result.Error, result.Value);
+    }
+
+    private static async ValueTask<S3Error?> AnswerAsync(S3Call call, ObjectDescription description, IReadOnlyList<ObjectPart> parts)
+    {
+        S3Error? error = ObjectReading.Prepare(call, description, parts, out _);
+        if (error is null)
+        {
+            await ReplicationStatus.WriteAsync(call, description);
+        }
+
+        return error;
     }
 
     // Only an open version knows where its parts begin.
@@ -34,7 +46,7 @@ internal static class HeadObject
             call.Bucket, call.Key, version, call.Cancellation);
         await using ObjectReader? reader = result.Value;
         return result.IsOk
-            ? ObjectReading.Prepare(call, reader!.Description, reader.Parts, out _)
+            ? await AnswerAsync(call, reader!.Description, reader.Parts)
             : ObjectReading.ToError(result.Error, reader?.Description);
     }
 }

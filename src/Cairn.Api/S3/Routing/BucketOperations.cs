@@ -283,7 +283,8 @@ internal static class BucketOperations
         },
         new("PutBucketNotificationConfiguration", "PUT", Level, "notification", "s3:PutBucketNotification")
         {
-            Missing = "other targets than webhooks; other events than created and removed objects",
+            Missing = "other targets than webhooks, AMQP, Kafka, NATS, Redis and PostgreSQL; "
+                + "other events than created and removed objects",
             Heeds = KnownInputs.Body,
             // No test event is sent in any case.
             Ignores = ["x-amz-skip-destination-validation"],
@@ -345,9 +346,22 @@ internal static class BucketOperations
         {
             Handler = BucketSetting.PublicAccessBlock.DeleteAsync,
         },
-        new("GetBucketReplication", "GET", Level, "replication", "s3:GetReplicationConfiguration"),
-        new("PutBucketReplication", "PUT", Level, "replication", "s3:PutReplicationConfiguration"),
-        new("DeleteBucketReplication", "DELETE", Level, "replication", "s3:PutReplicationConfiguration"),
+        new("GetBucketReplication", "GET", Level, "replication", "s3:GetReplicationConfiguration")
+        {
+            Handler = BucketSetting.Replication.GetAsync,
+        },
+        new("PutBucketReplication", "PUT", Level, "replication", "s3:PutReplicationConfiguration")
+        {
+            Missing = "Account, AccessControlTranslation, EncryptionConfiguration, Metrics and ReplicationTime of a destination",
+            Heeds = KnownInputs.Body,
+            // Locks do not travel, so nobody has to allow it.
+            Ignores = ["x-amz-bucket-object-lock-token"],
+            Handler = BucketSetting.Replication.PutAsync,
+        },
+        new("DeleteBucketReplication", "DELETE", Level, "replication", "s3:PutReplicationConfiguration")
+        {
+            Handler = BucketSetting.Replication.DeleteAsync,
+        },
         new("GetBucketRequestPayment", "GET", Level, "requestPayment", "s3:GetBucketRequestPayment"),
         new("PutBucketRequestPayment", "PUT", Level, "requestPayment", "s3:PutBucketRequestPayment"),
         new("GetBucketWebsite", "GET", Level, "website", "s3:GetBucketWebsite"),

@@ -175,7 +175,7 @@ internal static class KnownInputs
                 "Unpacking an uploaded archive is not implemented. Upload its files one by one.")
                 with { IsForWritesOnly = true },
             InputRefusal.NotImplemented("lambdaArn", "Transforming an object while it is read is not implemented."),
-            InputRefusal.NotImplemented("replication-metrics", "Replication is not implemented."),
+            InputRefusal.NotImplemented("replication-metrics", "'cairn admin replication status' shows how replication stands."),
         ];
         return Array.ConvertAll(refusals, refusal => refusal with { NeutralValue = "false" });
     }

@@ -69,6 +69,19 @@ internal sealed class XmlOutput : IDisposable
         Raw(">"u8);
     }
 
+    /// <summary>Writes elements of a client's document again, after their names were checked.</summary>
+    public void Elements(IReadOnlyList<XmlElement> elements)
+    {
+        foreach (XmlElement element in elements)
+        {
+            byte[] name = Encoding.ASCII.GetBytes(element.Name);
+            Open(name);
+            Text(element.Children.Count == 0 ? element.Text : "");
+            Elements(element.Children);
+            Close(name);
+        }
+    }
+
     public void Close(ReadOnlySpan<byte> name)
     {
         Raw("</"u8);

@@ -1,0 +1,185 @@
+using System.Text;
+using Cairn.Api.S3;
+using Cairn.Api.S3.Errors;
+using Cairn.Api.S3.Objects;
+using Cairn.Api.S3.Xml;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Buckets.Settings;
+using static Cairn.Api.S3.Xml.DocumentShape;
+
+namespace Cairn.Api.Replication;
+
+/// <summary>The setting that says which objects of a bucket go to which target.</summary>
+/// <param name="Rules">Those that are enabled, the highest priority first.</param>
+internal sealed record ReplicationDocument(IReadOnlyList<ReplicationRule> Rules)
+{
+    public const string Name = "replication";
+
+    private const string Root = "ReplicationConfiguration";
+
+    /// <summary>Leaves room for the other settings in the bucket's document.</summary>
+    private const int MostBytes = 64 << 10;
+
+    /// <summary>S3's limit for an object.</summary>
+    private const int MostTags = 10;
+
+    private static readonly string[] Headers =
+        ["cache-control", "content-disposition", "content-encoding", "content-language", "content-type", "expires"];
+
+    public static DocumentShape Shape { get; } = Of(
+        Root,
+        Text("Role"),
+        Repeated(
+            "Rule",
+            Text("ID"),
+            Text("Status"),
+            Text("Priority"),
+            Text("Prefix"),
+            Of("Filter", Text("Prefix"), Of("Tag", Text("Key"), Text("Value")), Of("And", Text("Prefix"), Pair("Tag"))),
+            Of("DeleteMarkerReplication", Text("Status")),
+            Of("DeleteReplication", Text("Status")),
+            Of("ExistingObjectReplication", Text("Status")),
+            Of("SourceSelectionCriteria", Of("ReplicaModifications", Text("Status")), Of("SseKmsEncryptedObjects", Text("Status"))),
+            Of(
+                "Destination",
+                Text("Bucket"),
+                Text("StorageClass"),
+                Refused("Account", "The key of the target decides who owns copies."),
+                Refused("AccessControlTranslation", "The key of the target decides who owns copies."),
+                Refused("EncryptionConfiguration", "Choosing the key of copies is not implemented."),
+                Refused("Metrics", "Every target has metrics; thresholds are not implemented."),
+                Refused("ReplicationTime", "Replication within a set time is not implemented.")),
+            Of(
+                "Transformation",
+                Of("RenamePrefix", Text("From"), Text("To")),
+                Pair("SetMetadata"),
+                Repeated("RemoveMetadata"),
+                Of("SetTags", Pair("Tag")),
+                Repeated("RemoveTag"))));
+
+    /// <summary>The rules of a bucket; read once for each change of its settings.</summary>
+    public static ReplicationDocument Find(BucketSettings settings) => settings.Read(static all => new ReplicationDocument(
+        all.Find(Name) is { } text ? [.. Read(text).Where(rule => rule.IsEnabled).OrderByDescending(rule => rule.Priority)] : []));
+
+    /// <summary>Checks a client's document.</summary>
+    /// <returns>The text to keep.</returns>
+    /// <exception cref="S3Exception">It is malformed.</exception>
+    public static string Parse(ReadOnlyMemory<byte> document)
+    {
+        XmlElement root = XmlInput.Parse(document, Root);
+        string[] ids = [.. root.ChildrenNamed("Rule").Select(rule => rule.ChildText("ID") ?? "").Where(id => id.Length > 0)];
+        if (document.Length > MostBytes || ReadRules(root).Length == 0 || ids.Distinct().Count() < ids.Length)
+        {
+            throw Invalid($"A bucket can have one rule or more, each with an ID of its own, in {MostBytes} bytes.");
+        }
+
+        using var xml = new XmlOutput();
+        xml.OpenResult("ReplicationConfiguration"u8);
+        xml.Elements(root.Children);
+        xml.Close("ReplicationConfiguration"u8);
+        return Encoding.UTF8.GetString(xml.Bytes.Span);
+    }
+
+    /// <summary>Refuses a text that names anything but the targets of its bucket.</summary>
+    public static async ValueTask<S3Error?> PrepareAsync(S3Call call, string text)
+    {
+        BucketDescription bucket = (await call.Store.GetBucketAsync(call.Bucket, call.Cancellation)).OrThrow();
+        RemoteTarget[] targets = (await RemoteTargets.FindAllAsync(call.Store, call.Cancellation)).OrThrow();
+        return Read(text).FirstOrDefault(rule => !targets.Any(target => target.BucketId == bucket.Id.Value && target.IsNamedBy(rule)))
+            is not { } unknown
+            ? null
+            : S3Error.InvalidArgument
+                .Because("The destination is no target of this bucket. An administrator adds one with 'cairn admin replication add'.")
+                .With("ArgumentName", "Bucket")
+                .With("ArgumentValue", unknown.Destination);
+    }
+
+    /// <summary>Those of one target.</summary>
+    public ReplicationRule[] For(RemoteTarget target) => [.. Rules.Where(target.IsNamedBy)];
+
+    /// <summary>Changes when what a target gets does.</summary>
+    public static string DigestOf(ReplicationRule[] rules) =>
+        rules.Length == 0 ? "" : ReplicaMark.Digest(string.Concat(rules.Select(rule => rule.Digest)));
+
+    private static DocumentShape Pair(string name) => Repeated(name, Text("Key"), Text("Value"));
+
+    private static ReplicationRule[] Read(string text) => ReadRules(XmlInput.Parse(Encoding.UTF8.GetBytes(text), Root));
+
+    private static ReplicationRule[] ReadRules(XmlElement root) =>
+        [.. root.ChildrenNamed("Rule").Select(rule => ReadRule(rule, root.ChildText("Role")?.Trim() ?? ""))];
+
+    private static ReplicationRule ReadRule(XmlElement rule, string role)
+    {
+        XmlElement?[] filters = [rule.Child("Filter")?.Child("And"), rule.Child("Filter"), rule];
+        string[] prefixes = [.. filters.Select(filter => filter?.ChildText("Prefix") ?? "").Where(prefix => prefix.Length > 0)];
+        XmlElement? changes = rule.Child("Transformation");
+        (string From, string To) rename =
+            (changes?.Child("RenamePrefix")?.ChildText("From") ?? "", changes?.Child("RenamePrefix")?.ChildText("To") ?? "");
+        string prefix = prefixes.FirstOrDefault("");
+        string destination = rule.Child("Destination")?.ChildText("Bucket")?.Trim() ?? throw Invalid("A rule needs a Destination.");
+        string? storageClass = rule.Child("Destination")!.ChildText("StorageClass")?.Trim();
+        long priority = 0;
+        Demand(prefixes.Length <= 1, "A rule can have one prefix.");
+        Demand(prefix.StartsWith(rename.From, StringComparison.Ordinal), "The prefix must begin with what RenamePrefix replaces.");
+        Demand(rule.Child("Priority")?.TryReadNumber(out priority) != false, "A Priority is a whole number.");
+        Demand(storageClass?.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_') != false, "That is no StorageClass.");
+        return new ReplicationRule
+        {
+            // Older releases of MinIO's client name the target as the role.
+            Destination = role.StartsWith("arn:minio:", StringComparison.Ordinal) ? role : destination,
+            IsEnabled = IsEnabled(rule),
+            Priority = priority,
+            Prefix = prefix,
+
+            // MinIO's client sends a tag without a key where it means none.
+            Tags = [.. filters.SelectMany(filter => ReadPairs(filter, "Tag")).Where(tag => tag.Key.Length > 0)],
+            SendsMarkers = IsEnabled(rule.Child("DeleteMarkerReplication")),
+            SendsRemovals = IsEnabled(rule.Child("DeleteReplication")),
+            SendsExisting = IsEnabled(rule.Child("ExistingObjectReplication")),
+            StorageClass = storageClass is "" ? null : storageClass,
+            Rename = rename,
+            MetadataChanges = (
+                [.. ReadPairs(changes, "SetMetadata").Select(ReadHeader).DistinctBy(header => header.Key)],
+                [.. ReadNames("RemoveMetadata").Select(name => ReadHeader(new(name, "")).Key)]),
+            TagChanges = (changes?.Child("SetTags") is { } tags ? TagSet.Parse(tags, MostTags) : [], [.. ReadNames("RemoveTag")]),
+            Digest = ReplicaMark.Digest(Flatten(rule)),
+        };
+
+        IEnumerable<string> ReadNames(string name) => changes?.ChildrenNamed(name).Select(element => element.Text) ?? [];
+    }
+
+    private static string Flatten(XmlElement element) =>
+        $"<{element.Name}>{(element.Children.Count == 0 ? element.Text : string.Concat(element.Children.Select(Flatten)))}\0";
+
+    private static IEnumerable<KeyValuePair<string, string>> ReadPairs(XmlElement? parent, string name) =>
+        parent?.ChildrenNamed(name).Select(pair => KeyValuePair.Create(pair.ChildText("Key") ?? "", pair.ChildText("Value") ?? "")) ?? [];
+
+    /// <summary>Any other header would let the owner of a bucket use the rights of the target's key for more than copies.</summary>
+    private static KeyValuePair<string, string> ReadHeader(KeyValuePair<string, string> header)
+    {
+        string name = header.Key.Trim().ToLowerInvariant();
+        Demand(
+            (Headers.Contains(name) || name.StartsWith(StoredHeaders.UserPrefix, StringComparison.Ordinal))
+                && name != ReplicaMark.Header && StoredHeaders.IsName(name) && !StoredHeaders.ContainsControl(header.Value),
+            $"Metadata is named {StoredHeaders.UserPrefix}NAME or one of {string.Join(", ", Headers)}, and has no control characters.");
+        return new(name, header.Value);
+    }
+
+    private static bool IsEnabled(XmlElement? element) => element is not null && element.ChildText("Status")?.Trim() switch
+    {
+        "Enabled" => true,
+        "Disabled" => false,
+        "" or null when element.Name != "Rule" => false,
+        _ => throw Invalid($"The Status of {element.Name} is Enabled or Disabled."),
+    };
+
+    private static void Demand(bool holds, string reason)
+    {
+        if (!holds)
+        {
+            throw Invalid(reason);
+        }
+    }
+
+    private static S3Exception Invalid(string reason) => new(S3Error.InvalidArgument.Because(reason));
+}
