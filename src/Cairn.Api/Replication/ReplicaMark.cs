@@ -47,7 +47,9 @@ internal sealed record ReplicaMark(string Place, string Source, string Stamp, st
             (string name, string value) = version.Metadata[index];
             if (name == Header)
             {
-                return version.Origin is not null || Parse(value)?.Place == Digest($"{bucket}/{version.Key}");
+                // A client that writes new bytes may keep the metadata. ETags of encrypted objects tell nothing.
+                return version.Origin is not null || (Parse(value) is { } mark && mark.Place == Digest($"{bucket}/{version.Key}")
+                    && (mark.ETag.Length == 0 || version.Encryption is not null || mark.ETag == version.ETag));
             }
         }
 

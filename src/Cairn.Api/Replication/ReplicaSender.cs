@@ -1,9 +1,12 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
+using System.Net;
+using System.Runtime.ExceptionServices;
 using Cairn.Api.Live;
 using Cairn.Client.S3;
 using Cairn.Objects;
+using Cairn.Objects.Data;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
@@ -45,6 +48,10 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         : failure.Message,
         LongestReason)!;
 
+    /// <summary>A request that the target finds wrong is wrong by its object; all else would happen to every key.</summary>
+    public static bool IsAboutKey(Exception failure) => failure is DataUnavailableException
+        or S3Exception { Status: HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.NotImplemented };
+
     public async Task SendAsync(ReplicationRule[] rules, KeyChange change, CancellationToken cancellationToken)
     {
         ObjectDescription? current = await FindAsync(change.Key, null, cancellationToken);
@@ -58,33 +65,32 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             }
         }
 
+        // The current version may be a copy of the target's own object, which older versions of ours must not cover.
+        bool sparesOthers = current is not null && ReplicaMark.IsReplica(target.Bucket, current);
+        ExceptionDispatchInfo? refusal = null;
         foreach (ObjectDescription version in versions.OrderBy(ReplicaMark.StampOf, StringComparer.Ordinal)) // (2)
         {
-            await CopyAsync(rules, version, mayGoBack: false, cancellationToken);
+            try
+            {
+                await CopyAsync(rules, version, mayGoBack: false, sparesOthers, cancellationToken);
+            }
+            catch (Exception failure) when (IsAboutKey(failure))
+            {
+                refusal = ExceptionDispatchInfo.Capture(failure);
+            }
         }
 
-        if (current is { IsDeleteMarker: false }) // (3)
+        if (current is not { IsDeleteMarker: false }) // (3)
+        {
+            await DeleteAsync(rules, change.Key, isMarked: current is not null, cancellationToken);
+        }
+        else if (change.HasRemoval || (current.Version.IsNull && versions.Contains(current)))
         {
             // A new null version has the stamp of its clock alone, which may be behind that of the one it replaced.
-            if (change.HasRemoval || (current.Version.IsNull && versions.Contains(current)))
-            {
-                await CopyAsync(rules, current, mayGoBack: true, cancellationToken);
-            }
-
-            return;
+            await CopyAsync(rules, current, mayGoBack: true, sparesOthers, cancellationToken);
         }
 
-        IEnumerable<ReplicationRule> deleting =
-            rules.Where(rule => rule.Covers(change.Key) && (current is null ? rule.SendsRemovals : rule.SendsMarkers));
-        foreach (string key in deleting.Select(rule => rule.KeyAtTarget(change.Key)).Distinct())
-        {
-            if ((await AskAsync(key, change.Key, cancellationToken)).Mark is not null)
-            {
-                using CancellationTokenSource limit = Limit(0, cancellationToken);
-                await client.DeleteObjectAsync(target.TargetBucket, key, limit.Token);
-                Deleted.Enqueue(key);
-            }
-        }
+        refusal?.Throw();
     }
 
     public async Task<S3ObjectPage> ListAsync(string after, int count, CancellationToken cancellationToken)
@@ -111,8 +117,25 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         return limit;
     }
 
+    private async Task DeleteAsync(ReplicationRule[] rules, string from, bool isMarked, CancellationToken cancellationToken)
+    {
+        // The rules come by priority, and the first for a key at the target decides.
+        IEnumerable<ReplicationRule> deciding = rules.Where(rule => rule.Covers(from)).DistinctBy(rule => rule.KeyAtTarget(from));
+        foreach (ReplicationRule rule in deciding.Where(rule => isMarked ? rule.SendsMarkers : rule.SendsRemovals))
+        {
+            string key = rule.KeyAtTarget(from);
+            if ((await AskAsync(key, from, cancellationToken)).Mark is not null)
+            {
+                using CancellationTokenSource limit = Limit(0, cancellationToken);
+                await client.DeleteObjectAsync(target.TargetBucket, key, limit.Token);
+                Deleted.Enqueue(key);
+            }
+        }
+    }
+
     /// <summary>(1) The mark of the target's object, if that came from a key here, and whether its bytes are as the mark says.</summary>
-    private async Task<(ReplicaMark? Mark, long Size, bool IsWhole)> AskAsync(string key, string from, CancellationToken cancellationToken)
+    /// <returns>No size where the target has no such object.</returns>
+    private async Task<(ReplicaMark? Mark, long? Size, bool IsWhole)> AskAsync(string key, string from, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = Limit(0, cancellationToken);
         S3ObjectDescription? held = await client.DescribeObjectAsync(target.TargetBucket, key, limit.Token);
@@ -120,10 +143,11 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             && mark.Source == ReplicaMark.SourceOf(target, from)
                 ? (mark, held!.Length, mark.ETag.Length == 0 || held.HasOpaqueETag
                     || mark.ETag.Equals(held.ETag.Trim('"'), StringComparison.OrdinalIgnoreCase))
-                : default;
+                : (null, held?.Length, false);
     }
 
-    private async Task CopyAsync(ReplicationRule[] rules, ObjectDescription version, bool mayGoBack, CancellationToken cancellationToken)
+    private async Task CopyAsync(
+        ReplicationRule[] rules, ObjectDescription version, bool mayGoBack, bool sparesOthers, CancellationToken cancellationToken)
     {
         if (version.IsDeleteMarker
             || ReplicaMark.IsReplica(target.Bucket, version)
@@ -133,14 +157,16 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         }
 
         var mark = ReplicaMark.Of(target, rule, version);
-        (ReplicaMark? held, long size, bool isWhole) = await AskAsync(rule.KeyAtTarget(version.Key), version.Key, cancellationToken);
+        (ReplicaMark? held, long? size, bool isWhole) = await AskAsync(rule.KeyAtTarget(version.Key), version.Key, cancellationToken);
         if (held?.Id == mark.Id && size == version.Size && isWhole)
         {
             Arrived.Enqueue((mark.Id, null));
             return;
         }
 
-        if (held?.IsAfter(mark.Stamp) == true && !(mayGoBack && (rule.SendsRemovals || version.Version.IsNull)))
+        if (held is null
+            ? sparesOthers && size is not null
+            : held.IsAfter(mark.Stamp) && !(mayGoBack && (rule.SendsRemovals || version.Version.IsNull)))
         {
             return;
         }
@@ -153,7 +179,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         {
             if (ObjectEncryption.Open(reader!.Description.Encryption, customerKey: null) is not ObjectError.None and var error)
             {
-                throw new IOException($"it cannot be decrypted here: {error}");
+                throw new DataUnavailableException($"it cannot be decrypted here: {error}");
             }
 
             await UploadAsync(reader, rule, mark, cancellationToken);
@@ -202,7 +228,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             throw;
         }
 
-        (ReplicaMark? held, long heldSize, _) = await AskAsync(key, reader.Description.Key, cancellationToken);
+        (ReplicaMark? held, long? heldSize, _) = await AskAsync(key, reader.Description.Key, cancellationToken);
         if (held is null || (held.Id == mark.Id && heldSize != size))
         {
             throw new InvalidDataException("it confirmed an upload, and does not show it as it was sent");
@@ -230,6 +256,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         var writer = PipeWriter.Create(stream, new StreamPipeWriterOptions(MemoryPool<byte>.Shared, leaveOpen: true));
         await reader.CopyToAsync(writer, offset, length, cancellationToken);
         await writer.CompleteAsync();
-        return stream.Position == length ? buffer.AsMemory(0, length) : throw new IOException("it could not be read to its end here");
+        return stream.Position == length
+            ? buffer.AsMemory(0, length)
+            : throw new DataUnavailableException("it could not be read to its end here");
     }
 }

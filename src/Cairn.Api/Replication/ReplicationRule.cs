@@ -39,7 +39,9 @@ internal sealed record ReplicationRule
 
     public required (Pairs Set, string[] Removed) TagChanges { get; init; }
 
-    public bool Covers(string key) => key.StartsWith(Prefix, StringComparison.Ordinal);
+    /// <summary>The marker of a folder whose name is taken away would have an empty key at the target.</summary>
+    public bool Covers(string key) =>
+        key.StartsWith(Prefix, StringComparison.Ordinal) && key.Length - Rename.From.Length + Rename.To.Length > 0;
 
     /// <summary>The store cannot read what is encrypted with a client's key.</summary>
     public bool Wants(ObjectDescription version) =>

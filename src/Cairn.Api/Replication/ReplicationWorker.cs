@@ -1,4 +1,3 @@
-using System.Net;
 using Cairn.Client.S3;
 using Cairn.Objects;
 using Cairn.Objects.Changes;
@@ -82,10 +81,11 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         targets.Progress[id] = new TargetProgress(target, _state, _waitingSince);
         if (isPlanned || _state.Error != _saved.Error || time.GetElapsedTime(_savedAt) >= SavePeriod)
         {
-            if (_state != _saved
-                && await store.Targets.SaveAsync(document, _state.Encode(), stopping) is not ObjectError.None and var error)
+            if (_state != _saved && !await TrySaveAsync(document, stopping))
             {
-                throw new IOException($"The store answered {error}.");
+                _waiting.Clear();
+                (_saved, _advance, _done, _growth) = (null, null, 0, -1);
+                return Pause;
             }
 
             (_saved, _savedAt) = (_state, time.GetTimestamp());
@@ -100,9 +100,14 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             : TimeSpan.Zero;
     }
 
-    /// <summary>A request that the target finds wrong is wrong by its object; all else would happen to every key.</summary>
-    private static bool IsAboutKey(Exception failure) => failure is Objects.Data.DataUnavailableException
-        or S3Exception { Status: HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.NotImplemented };
+    /// <returns>False: another worker has saved meanwhile, and may have set keys aside that this one does not know.</returns>
+    private async ValueTask<bool> TrySaveAsync(string document, CancellationToken stopping)
+    {
+        (byte[] before, byte[] after) = (_saved!.Encode(), _state.Encode());
+        ObjectResult<bool> saved = await store.Targets.SaveAsync(
+            document, present => ReplicationCheckpoint.Of(present).Encode().AsSpan().SequenceEqual(before) ? after : null, stopping);
+        return saved.IsOk ? saved.Value : throw new IOException($"The store answered {saved.Error}.");
+    }
 
     /// <summary>Begins a listing where rules are new, the log has a gap, or somebody asks for it.</summary>
     /// <returns>Whether anything of that is so.</returns>
@@ -306,7 +311,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
                 await sender.SendAsync(rules, change, stopping);
                 return null;
             }
-            catch (Exception failure) when (IsAboutKey(failure))
+            catch (Exception failure) when (ReplicaSender.IsAboutKey(failure))
             {
                 return change with { Error = ReplicaSender.Describe(failure) };
             }

@@ -30,6 +30,7 @@ public sealed class TargetFollowers
         ?? await _log.EnsureOwnAsync(Prefix + target, cancellationToken);
 
     /// <summary>Writes a document without waiting for other nodes, which see it two seconds later at most.</summary>
-    public async ValueTask<ObjectError> SaveAsync(string name, byte[] content, CancellationToken cancellationToken) =>
-        (await _documents.UpdateQuietlyAsync(name, _ => content, cancellationToken)).Error;
+    /// <returns>Whether the change gave new content.</returns>
+    public ValueTask<ObjectResult<bool>> SaveAsync(string name, Func<Document?, byte[]?> change, CancellationToken cancellationToken) =>
+        _documents.UpdateQuietlyAsync(name, change, cancellationToken);
 }

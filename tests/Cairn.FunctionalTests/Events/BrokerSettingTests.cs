@@ -10,6 +10,7 @@ public sealed class BrokerSettingTests
     [InlineData("AMQP_URL=amqps://me:hush@a;AMQP_EXCHANGE_TYPE=fanout", "_:amqp")]
     [InlineData("POSTGRES_CONNECTION_STRING=host=a password='hush \\' hush';POSTGRES_TABLE=t", "_:postgresql")]
     [InlineData("REDIS_ENABLE_A=off;REDIS_ADDRESS_A=nonsense", "")]
+    [InlineData("NATS_TLS_HANDSHAKE_FIRST=off", "")]
     [InlineData("KAFKA_BROKERS_A=a:1", "CAIRN_NOTIFY_KAFKA_TOPIC_A")]
     [InlineData("AMQP_URL=http://me:hush@a", "CAIRN_NOTIFY_AMQP_URL")]
     [InlineData("NATS_ADDRESS=me:hush@a:1;NATS_SUBJECT=s", "CAIRN_NOTIFY_NATS_ADDRESS")]

@@ -42,24 +42,36 @@ internal sealed class BadTarget : IAsyncDisposable
         while (true)
         {
             HttpListenerContext context = await _listener.GetContextAsync();
-            using HttpListenerResponse response = context.Response;
-            string path = context.Request.Url!.AbsolutePath;
-            using MemoryStream body = new();
-            await context.Request.InputStream.CopyToAsync(body);
-            bool isPut = context.Request.HttpMethod == "PUT";
-            response.StatusCode = isPut ? Answer(path) : Objects.ContainsKey(path) || path.LastIndexOf('/') == 0 ? 200 : 404;
-            if (isPut && response.StatusCode == 200)
+            try
             {
-                Objects[path] = (Damages ? new byte[body.Length] : body.ToArray(), context.Request.Headers[Mark]);
+                await AnswerAsync(context);
             }
+            catch (Exception failure) when (failure is HttpListenerException or IOException)
+            {
+                // The sender was killed.
+            }
+        }
+    }
 
-            response.ContentLength64 = 0;
-            if (response.StatusCode == 200 && Objects.TryGetValue(path, out (byte[] Bytes, string? Mark) held))
-            {
-                response.Headers["ETag"] = $"\"{S3Client.ComputeETag(held.Bytes)}\"";
-                response.Headers[Mark] = held.Mark;
-                response.ContentLength64 = isPut ? 0 : held.Bytes.Length;
-            }
+    private async Task AnswerAsync(HttpListenerContext context)
+    {
+        using HttpListenerResponse response = context.Response;
+        string path = context.Request.Url!.AbsolutePath;
+        using MemoryStream body = new();
+        await context.Request.InputStream.CopyToAsync(body);
+        bool isPut = context.Request.HttpMethod == "PUT";
+        response.StatusCode = isPut ? Answer(path) : Objects.ContainsKey(path) || path.LastIndexOf('/') == 0 ? 200 : 404;
+        if (isPut && response.StatusCode == 200)
+        {
+            Objects[path] = (Damages ? new byte[body.Length] : body.ToArray(), context.Request.Headers[Mark]);
+        }
+
+        response.ContentLength64 = 0;
+        if (response.StatusCode == 200 && Objects.TryGetValue(path, out (byte[] Bytes, string? Mark) held))
+        {
+            response.Headers["ETag"] = $"\"{S3Client.ComputeETag(held.Bytes)}\"";
+            response.Headers[Mark] = held.Mark;
+            response.ContentLength64 = isPut ? 0 : held.Bytes.Length;
         }
     }
 }

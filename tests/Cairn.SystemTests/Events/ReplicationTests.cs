@@ -59,6 +59,27 @@ public sealed class ReplicationTests
     }
 
     [Fact]
+    public async Task Resync_leaves_the_newer_object_of_the_other_side_and_the_highest_rule_decides_on_deletes()
+    {
+        await using ReplicatingNode here = await StartAsync(isVersioned: true);
+        await using ReplicatingNode there = await StartAsync(isVersioned: true);
+        string arn = await here.AddTargetAsync(there.Node.Endpoint);
+        await there.SetRulesAsync(Rule(await there.AddTargetAsync(here.Node.Endpoint), ""));
+        await here.SetRulesAsync(Rule(arn, "<Priority>2</Priority><Filter><Prefix>keep</Prefix></Filter>")
+            + Rule(arn, "<Priority>1</Priority>", "DeleteMarker"));
+        await Task.WhenAll(here.PutAsync("both", "1"), here.PutAsync("keep", "1"), here.PutAsync("last", "1"));
+        await here.WaitAsync(target => target.SentVersions == 3);
+        await there.PutAsync("both", "22");
+        await there.WaitAsync(target => target.SentVersions == 1);
+
+        await here.Admin.ResyncRemoteTargetAsync(arn, Token);
+        await here.Client.DeleteObjectAsync(Bucket, "keep", Token);
+        await here.Client.DeleteObjectAsync(Bucket, "last", Token);
+        await here.WaitAsync(target => target is { State: "ok", SentDeletes: > 0 });
+        Assert.Equal("both:2 both:1 keep:1 last: last:1", await there.ListAsync());
+    }
+
+    [Fact]
     public async Task Rules_choose_and_change_objects_and_a_listing_makes_up_for_a_lost_log()
     {
         await using ReplicatingNode here = await StartAsync(isVersioned: false);

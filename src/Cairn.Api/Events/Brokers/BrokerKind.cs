@@ -12,7 +12,7 @@ public sealed class BrokerKind
     internal BrokerKind(string variable, string name, Func<BrokerOptions, IBrokerLink> create, BrokerSetting[] settings)
     {
         (Variable, Name, _create) = (variable, name, create);
-        Settings = [.. settings, new(Enable, "on|off", "Whether this target is used; by default if anything is set for it.")];
+        Settings = [.. settings, new(Enable, "on|off", "Whether this target is used; by default if it has an address.")];
     }
 
     /// <summary>As it stands in the names of variables.</summary>
@@ -36,7 +36,9 @@ public sealed class BrokerKind
         ArgumentNullException.ThrowIfNull(ending);
         ArgumentNullException.ThrowIfNull(refuse);
         BrokerOptions options = new(values);
-        if (options[Enable]?.ToLowerInvariant() is "off" or "false")
+
+        // Variables of other products, which Cairn does not know, can look like a setting of a target without an address.
+        if (options[Enable]?.ToLowerInvariant() is "off" or "false" || (options[Enable] ?? options[Settings[0].Name]) is null)
         {
             return null;
         }

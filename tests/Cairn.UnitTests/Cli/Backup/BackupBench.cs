@@ -30,7 +30,9 @@ internal sealed class BackupBench
     /// <summary>Of the last command.</summary>
     public BackupProgress Progress { get; private set; } = new(_ => { });
 
-    public Task<BackupRun> RunAsync(bool mustList = false) =>
+    public Task<BackupRun> RunAsync() => RunAsync(mustList: false);
+
+    public Task<BackupRun> RunAsync(bool mustList) =>
         new BucketBackup(Bucket, Archive, "test", Bucket.Tick(), Progress = new(_ => { }))
         {
             MostChanges = 12,
