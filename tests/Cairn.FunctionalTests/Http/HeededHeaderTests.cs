@@ -97,10 +97,11 @@ public sealed class HeededHeaderTests(S3Server server)
         await TryAsync("PutBucketNotificationConfiguration", new RawRequest("PUT", $"/{bucket}") { Query = "notification" }.WithText(
             "<NotificationConfiguration/>"));
 
-        // Without a target no rule is taken, but the body is read.
+        // Without a target no rule is taken, but the body is read. Every refusal looks at the conditions.
         RawRequest rules = new RawRequest("PUT", $"/{bucket}") { Query = "replication" }.WithText("<ReplicationConfiguration/>");
         Assert.Equal("InvalidArgument", (await _raw.SendAsync(rules)).Code);
         Take("PutBucketReplication");
+        _asked["PutBucketReplication"].ExceptWith(KnownInputs.WriteConditions);
         await TryAsync("PutBucketOwnershipControls", new RawRequest("PUT", $"/{bucket}") { Query = "ownershipControls" }.WithText(
             "<OwnershipControls><Rule><ObjectOwnership>BucketOwnerEnforced</ObjectOwnership></Rule></OwnershipControls>"));
         await TryAsync("PutBucketEncryption", new RawRequest("PUT", $"/{bucket}") { Query = "encryption" }.WithText(
