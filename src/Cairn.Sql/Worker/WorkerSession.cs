@@ -104,7 +104,24 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         ResultWriter writer = new(file, columns, request.Format);
         // A limit spares a sort most of its work, but DuckDB would run a scan below it on one thread. A stream ends that early too.
         string limit = request.IsSorted && request.MaxRows < long.MaxValue ? $" LIMIT {request.MaxRows + 1}" : "";
-        using DuckDBCommand command = Prepare($"SELECT {writer.Expressions} FROM ({select}){limit}", request);
+        string sql = $"SELECT {writer.Expressions} FROM ({select}){limit}";
+        try
+        {
+            return Stream(sql, request, writer, file);
+        }
+        catch (OperationCanceledException)
+        {
+            // A thread of DuckDB that fails interrupts the others, and a stream may then tell only of that. Without a stream the cause
+            // comes out. An interrupt that the node has asked for is repeated, and ends this statement too.
+            Read($"SELECT max(hash(COLUMNS(*))) FROM ({sql})", request, _ => 0);
+            throw;
+        }
+    }
+
+    /// <returns>Whether the result was cut.</returns>
+    private bool Stream(string sql, WorkerRequest request, ResultWriter writer, FileStream file)
+    {
+        using DuckDBCommand command = Prepare(sql, request);
         command.UseStreamingMode = true;
         using DuckDBDataReader rows = command.ExecuteReader();
         for (long count = 0; rows.Read(); count++)
