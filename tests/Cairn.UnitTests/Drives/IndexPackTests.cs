@@ -110,7 +110,7 @@ public sealed class IndexPackTests
         for (int i = 0; i < 100; i += 10)
         {
             // Dropping pages is only advice, and a fast device brings them back at once.
-            Assert.SkipUnless(
+            Assert.True(
                 SpinWait.SpinUntil(() => !packs.Any(Forget), TimeSpan.FromSeconds(20)), "The page cache does not let the packs go.");
             Assert.Equal(value, await fixture.Index.GetAsync(IndexFamily.Shards, IndexFixture.Key(IdLike(i))));
         }
