@@ -121,7 +121,10 @@ public sealed class LocalDrive : IDrive
 
     public ValueTask<DriveResult<RegisterView>> ReadAsync(
         RegisterKey key, VersionId? slot, bool withInline, CancellationToken cancellationToken) =>
-        UseAsync(() => RegisterReading.ReadAsync(_parts.Index, _heads, _standing, key, slot, withInline), cancellationToken);
+        UseAsync(
+            static read => RegisterReading.ReadAsync(read.Index, read._heads, read._standing, read.key, read.slot, read.withInline),
+            (_parts.Index, _heads, _standing, key, slot, withInline),
+            cancellationToken);
 
     public ValueTask<DriveResult<ListReply>> ListAsync(ListRequest request, CancellationToken cancellationToken)
     {
@@ -382,8 +385,12 @@ public sealed class LocalDrive : IDrive
         return floor > reply.Floor ? reply with { Floor = floor } : reply;
     }
 
+    private ValueTask<DriveResult<T>> UseAsync<T>(Func<ValueTask<T>> call, CancellationToken cancellationToken) =>
+        UseAsync(static call => call(), call, cancellationToken);
+
     /// <summary>Runs a read while the index is kept open, and turns its faults into values.</summary>
-    private async ValueTask<DriveResult<T>> UseAsync<T>(Func<ValueTask<T>> call, CancellationToken cancellationToken)
+    private async ValueTask<DriveResult<T>> UseAsync<T, TRead>(
+        Func<TRead, ValueTask<T>> call, TRead read, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (_standing.State == DriveState.Offline || !_use.TryEnter())
@@ -393,7 +400,7 @@ public sealed class LocalDrive : IDrive
 
         try
         {
-            return new DriveResult<T>(DriveFault.None, await call());
+            return new DriveResult<T>(DriveFault.None, await call(read));
         }
         catch (DriveIoException e)
         {

@@ -27,7 +27,7 @@ internal sealed class HealthEndpoint(
     public bool Matches(HttpRequest request)
     {
         string path = request.Path.Value ?? "";
-        return (path is Live or Ready or Whole ? !request.QueryString.HasValue : MinioHealth.Matches(path, request.Query))
+        return (path is Live or Ready or Whole ? !request.QueryString.HasValue : MinioHealth.Matches(path, request))
             && (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method))
             && request.Headers.Authorization.Count == 0
             && !IsForBucket(request.Headers.Host.ToString());

@@ -20,9 +20,9 @@ internal sealed class MinioHealth(ObjectStore store, ClusterSources cluster, Ser
     private const string ClusterRead = "/minio/health/cluster/read";
 
     /// <summary>Whether a request is a probe, and not a link to an object, whose signature is in its query.</summary>
-    public static bool Matches(string path, IQueryCollection query) =>
+    public static bool Matches(string path, HttpRequest request) =>
         path is Live or Ready or Cluster or ClusterRead
-        && !query.ContainsKey("X-Amz-Signature") && !query.ContainsKey("Signature");
+        && !request.Query.ContainsKey("X-Amz-Signature") && !request.Query.ContainsKey("Signature");
 
     public async Task AnswerAsync(HttpContext context, ReadinessCheck readiness)
     {

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using Cairn.Drives.Index;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;
@@ -23,8 +24,8 @@ internal sealed class ChangeNotes(IDriveIndex index)
 
     private readonly Lock _gate = new();
 
-    // Sorted only when they are asked for: a tree cost a small PUT 3 %.
-    private readonly Dictionary<Ballot, ChangeNote> _notes = [];
+    // In the order of their ballots, in which they nearly come. A tree, or sorting for each question, cost a small PUT 3 %.
+    private readonly List<ChangeNote> _notes = [];
     private Ballot _bound = Ballot.Zero;
 
     // Null: nobody scans.
@@ -35,6 +36,7 @@ internal sealed class ChangeNotes(IDriveIndex index)
     {
         lock (_gate)
         {
+            bool areSomeCleared = false;
             foreach ((IndexKey key, byte[]? row) in rows)
             {
                 if (key.Family != IndexFamily.System || !NoteRow.IsKey(key.Bytes.Span))
@@ -42,16 +44,23 @@ internal sealed class ChangeNotes(IDriveIndex index)
                     continue;
                 }
 
-                if (row is null)
-                {
-                    _notes.Remove(NoteRow.BallotOf(key.Bytes.Span));
-                }
-                else
+                if (row is not null)
                 {
                     ChangeNote note = NoteRow.Decode(key.Bytes.Span, row);
                     _meanwhile?.Add(note);
                     Add(note);
                 }
+                else if (Find(NoteRow.BallotOf(key.Bytes.Span)) is >= 0 and int place)
+                {
+                    // Marked first, so that the others move once for the whole batch.
+                    _notes[place] = _notes[place] with { Kind = ChangeKind.None };
+                    areSomeCleared = true;
+                }
+            }
+
+            if (areSomeCleared)
+            {
+                _notes.RemoveAll(static note => note.Kind == ChangeKind.None);
             }
         }
     }
@@ -105,8 +114,15 @@ internal sealed class ChangeNotes(IDriveIndex index)
         }
     }
 
-    private List<ChangeNote> Take(Ballot after, int limit) =>
-        [.. _notes.Values.Where(note => note.Ballot > after).OrderBy(note => note.Ballot).Take(limit)];
+    private List<ChangeNote> Take(Ballot after, int limit)
+    {
+        int place = Find(after);
+        int first = place < 0 ? ~place : place + 1;
+        return _notes.GetRange(first, Math.Min(limit, _notes.Count - first));
+    }
+
+    /// <returns>The place of the note; where there is none, the complement of the place that it would have.</returns>
+    private int Find(Ballot ballot) => CollectionsMarshal.AsSpan(_notes).BinarySearch(new Wanted(ballot));
 
     // The newest have to go: the oldest are asked for first.
     private void Add(ChangeNote note)
@@ -116,16 +132,18 @@ internal sealed class ChangeNotes(IDriveIndex index)
             return;
         }
 
-        _notes[note.Ballot] = note;
+        int place = Find(note.Ballot);
+        if (place >= 0)
+        {
+            _notes[place] = note;
+            return;
+        }
+
+        _notes.Insert(~place, note);
         if (_notes.Count > MostInMemory)
         {
-            Ballot[] ballots = [.. _notes.Keys.Order()];
-            foreach (Ballot newest in ballots.Skip(MostInMemory / 2))
-            {
-                _notes.Remove(newest);
-            }
-
-            _bound = ballots[(MostInMemory / 2) - 1];
+            _notes.RemoveRange(MostInMemory / 2, _notes.Count - (MostInMemory / 2));
+            _bound = _notes[^1].Ballot;
         }
     }
 
@@ -151,5 +169,10 @@ internal sealed class ChangeNotes(IDriveIndex index)
         }
 
         return true;
+    }
+
+    private readonly record struct Wanted(Ballot Ballot) : IComparable<ChangeNote>
+    {
+        public int CompareTo(ChangeNote other) => Ballot.CompareTo(other.Ballot);
     }
 }

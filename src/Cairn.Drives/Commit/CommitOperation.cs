@@ -14,8 +14,13 @@ internal sealed class CommitOperation(CommitRequest request) : FaultOperation
     {
         await JournalAsync(scope);
         RegisterEdit register = await RegisterEdit.OpenAsync(scope, request.Key);
-        StoredEntry? entry = register.Entries.FirstOrDefault(
-            held => held.Slot == request.Slot && held.Ballot == request.Ballot);
+        (StoredEntry? entry, StoredEntry[] superseded) = (null, []);
+        for (int i = 0; i < register.Entries.Count; i++)
+        {
+            StoredEntry held = register.Entries[i];
+            entry ??= held.Slot == request.Slot && held.Ballot == request.Ballot ? held : null;
+            superseded = held.Slot == request.Slot && held.Ballot < request.Ballot ? [.. superseded, held] : superseded;
+        }
 
         // Absent: another drive's journal has it, or a newer value of the slot has taken its place. What is held stays.
         if (entry is null)
@@ -23,8 +28,6 @@ internal sealed class CommitOperation(CommitRequest request) : FaultOperation
             return;
         }
 
-        StoredEntry[] superseded = [.. register.Entries.Where(
-            held => held.Slot == request.Slot && held.Ballot < request.Ballot)];
         if (entry.IsCommitted && superseded.Length == 0)
         {
             return;

@@ -111,7 +111,7 @@ internal sealed class RegisterEdit
             NullBirth = _nullBirth,
             VersionCount = _versionCount,
             IsDamaged = IsDamaged,
-            Entries = _entries,
+            Entries = [.. _entries],
         };
         _scope.PutHead(Key, head);
         if (IsDamaged)
@@ -188,7 +188,7 @@ internal sealed class RegisterEdit
             StoredEntry entry = _entries[i];
             if (!entry.IsCommitted
                 || entry.Birth >= current
-                || _entries.Exists(other => other.Slot == entry.Slot && !other.IsCommitted))
+                || HasPending(entry.Slot))
             {
                 continue;
             }
@@ -203,6 +203,8 @@ internal sealed class RegisterEdit
             }
         }
     }
+
+    private bool HasPending(VersionId slot) => _entries.Exists(entry => entry.Slot == slot && !entry.IsCommitted);
 
     private void Pull(byte[] key, StoredEntry entry)
     {

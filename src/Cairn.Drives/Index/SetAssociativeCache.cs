@@ -15,6 +15,9 @@ internal sealed class SetAssociativeCache<TKey, TValue>(int capacity)
     private const int Ways = 4;
 
     private readonly Entry?[] _entries = new Entry?[Math.Max(1, capacity / Ways) * Ways];
+
+    // Of the entries, so that a search waits for the memory of one of them, and not of four.
+    private readonly uint[] _hashes = new uint[Math.Max(1, capacity / Ways) * Ways];
     private int _nextWay;
 
     /// <param name="key">Of the value.</param>
@@ -24,7 +27,7 @@ internal sealed class SetAssociativeCache<TKey, TValue>(int capacity)
         int first = FirstOf(hash);
         for (int place = first; place < first + Ways; place++)
         {
-            if (Volatile.Read(ref _entries[place]) is { } entry && entry.Key.Equals(key))
+            if (_hashes[place] == hash && Volatile.Read(ref _entries[place]) is { } entry && entry.Key.Equals(key))
             {
                 return entry.Value;
             }
@@ -45,13 +48,14 @@ internal sealed class SetAssociativeCache<TKey, TValue>(int capacity)
             {
                 free = place;
             }
-            else if (entry.Key.Equals(key))
+            else if (_hashes[place] == hash && entry.Key.Equals(key))
             {
                 free = place;
                 break;
             }
         }
 
+        _hashes[free] = hash;
         Volatile.Write(ref _entries[free], new Entry(key, value));
     }
 
@@ -60,7 +64,7 @@ internal sealed class SetAssociativeCache<TKey, TValue>(int capacity)
         int first = FirstOf(hash);
         for (int place = first; place < first + Ways; place++)
         {
-            if (_entries[place] is { } entry && entry.Key.Equals(key))
+            if (_hashes[place] == hash && _entries[place] is { } entry && entry.Key.Equals(key))
             {
                 Volatile.Write(ref _entries[place], null);
             }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Cairn.Drives.Commit;
 using Cairn.Drives.Index;
 using Cairn.Drives.Os;
@@ -86,23 +87,20 @@ internal static class RegisterReading
         VersionId? slot,
         bool withInline)
     {
-        RegisterHead shown = noncurrent is null ? head : head with { Entries = Merge(head.Entries, noncurrent) };
-        RegisterView view = new(
-            standing.IsVoting && !head.IsDamaged, head.Promised, shown.ToRegisterEntries())
+        RegisterHead shown = noncurrent is null ? head : head with { Entries = [.. Merge(head.Entries, noncurrent)] };
+        (bool isVoting, Ballot floor) = (standing.IsVoting && !head.IsDamaged, head.FloorOn(standing.Forgotten));
+        StoredEntry? wanted = withInline && FindWanted(shown.Entries, slot) is { HasInline: true } found ? found : null;
+        ReadOnlyMemory<byte>? inline = wanted is null ? null : await TryReadInlineAsync(index, wanted.Value.Data[0]);
+        RegisterView view = new(isVoting, head.Promised, shown.ToRegisterEntries())
         {
-            Floor = head.FloorOn(standing.Forgotten),
+            Floor = floor,
+            Inline = inline.GetValueOrDefault(),
+            HasInline = inline.HasValue,
         };
-        if (!withInline || FindWanted(shown.Entries, slot) is not { HasInline: true } wanted)
-        {
-            return (view, true);
-        }
-
-        return await TryReadInlineAsync(index, wanted.Value.Data[0]) is { } inline
-            ? (view with { Inline = inline, HasInline = true }, true)
-            : (view, false);
+        return (view, wanted is null || inline.HasValue);
     }
 
-    private static List<StoredEntry> Merge(IReadOnlyList<StoredEntry> held, StoredEntry noncurrent)
+    private static List<StoredEntry> Merge(ImmutableArray<StoredEntry> held, StoredEntry noncurrent)
     {
         List<StoredEntry> entries = [.. held];
         if (!entries.Exists(entry => entry.Slot == noncurrent.Slot))
@@ -114,7 +112,7 @@ internal static class RegisterReading
         return entries;
     }
 
-    private static StoredEntry? FindWanted(IReadOnlyList<StoredEntry> entries, VersionId? slot)
+    private static StoredEntry? FindWanted(ImmutableArray<StoredEntry> entries, VersionId? slot)
     {
         foreach (StoredEntry entry in entries)
         {

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
 
@@ -31,9 +33,9 @@ internal sealed record RegisterHead
     /// </summary>
     public bool IsDamaged { get; init; }
 
-    public IReadOnlyList<StoredEntry> Entries { get; init; } = [];
+    public ImmutableArray<StoredEntry> Entries { get; init; } = [];
 
-    public bool IsEmpty => Entries.Count == 0 && VersionCount == 0;
+    public bool IsEmpty => Entries.Length == 0 && VersionCount == 0;
 
     /// <summary>RegisterView.Floor, by what the drive has forgotten up to this time or later.</summary>
     /// <remarks>What is accepted stays until its removal is forgotten, which takes a row away that has nothing else.</remarks>
@@ -61,7 +63,7 @@ internal sealed record RegisterHead
         get
         {
             int size = 2 + Ballot.Size + (NullBirth != Ballot.Zero ? Ballot.Size : 0) + RowWriter.SizeOfNumber(VersionCount)
-                + RowWriter.SizeOfNumber(Entries.Count) + RowSeal.Size;
+                + RowWriter.SizeOfNumber(Entries.Length) + RowSeal.Size;
             foreach (StoredEntry entry in Entries)
             {
                 size += entry.EncodedSize;
@@ -109,7 +111,7 @@ internal sealed record RegisterHead
             NullBirth = nullBirth,
             VersionCount = versionCount,
             IsDamaged = (flags & DamagedFlag) != 0,
-            Entries = entries,
+            Entries = ImmutableCollectionsMarshal.AsImmutableArray(entries),
         };
     }
 
@@ -127,7 +129,7 @@ internal sealed record RegisterHead
         }
 
         writer.Number(VersionCount);
-        writer.Number(Entries.Count);
+        writer.Number(Entries.Length);
         foreach (StoredEntry entry in Entries)
         {
             entry.Write(ref writer);
@@ -139,12 +141,12 @@ internal sealed record RegisterHead
 
     public IReadOnlyList<RegisterEntry> ToRegisterEntries()
     {
-        if (Entries.Count == 0)
+        if (Entries.Length == 0)
         {
             return [];
         }
 
-        RegisterEntry[] entries = new RegisterEntry[Entries.Count];
+        RegisterEntry[] entries = new RegisterEntry[Entries.Length];
         for (int i = 0; i < entries.Length; i++)
         {
             entries[i] = Entries[i].ToRegisterEntry();

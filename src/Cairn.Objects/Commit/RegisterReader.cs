@@ -108,7 +108,8 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
     /// </remarks>
     private (PositionSet First, PositionSet Others) Choose(Partition partition, bool withInline)
     {
-        PositionSet reachable = partition.Reachable();
+        PositionSet all = partition.ReachableAtAll();
+        PositionSet reachable = partition.Preferred(all);
         int wanted = withInline
             ? Math.Max(partition.ReadQuorum, engine.Layout.Standard.DataShards)
             : partition.ReadQuorum;
@@ -121,7 +122,7 @@ internal sealed class RegisterReader(StoreEngine engine, RegisterSettler settler
 
         PositionSet first = partition.NearestOf(prompt, wanted);
         first |= partition.NearestOf(reachable - first, wanted - first.Count);
-        return (first, partition.ReachableAtAll() - first);
+        return (first, all - first);
     }
 
     private async ValueTask WaitHedgedAsync(ReadRound round, CancellationToken cancellationToken)

@@ -82,13 +82,13 @@ internal sealed class Partition
         Drives[position].IsJoint && Drives[position].Members[1].Drive == drive;
 
     /// <summary>Drives worth asking: there, and not set aside unless the others are too few.</summary>
-    public PositionSet Reachable() => Preferred(static drive => drive.State != DriveState.Offline);
+    public PositionSet Reachable() => Preferred(ReachableAtAll());
 
     /// <summary>The same with those that are set aside, for when one of the others fails.</summary>
     public PositionSet ReachableAtAll() => Find(static drive => drive.State != DriveState.Offline);
 
     /// <summary>Drives that should take a new value now.</summary>
-    public PositionSet Writable() => Preferred(static drive => drive.State is DriveState.Online or DriveState.Recovering);
+    public PositionSet Writable() => Preferred(WritableAtAll());
 
     /// <summary>The same with those that are set aside, for when one of the others fails.</summary>
     public PositionSet WritableAtAll() => Find(static drive => drive.State is DriveState.Online or DriveState.Recovering);
@@ -127,9 +127,9 @@ internal sealed class Partition
         return null;
     }
 
-    private PositionSet Preferred(Func<Replica, bool> isUsable)
+    /// <summary>Leaves out the drives that are set aside, unless too few would remain.</summary>
+    public PositionSet Preferred(PositionSet usable)
     {
-        PositionSet usable = Find(isUsable);
         PositionSet preferred = usable;
         foreach (int position in usable)
         {

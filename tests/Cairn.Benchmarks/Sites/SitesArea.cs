@@ -11,13 +11,17 @@ namespace Cairn.Benchmarks.Sites;
 /// <summary>What being a site costs a small PUT, how fast a backlog drains, and how late changes arrive.</summary>
 /// <remarks>
 /// Three nodes of four drives: a plain one and two sites. While PUTs are measured the second site stands still, so that the figure is
-/// the cost of the write and the log; what waits for it is then the backlog. The first round warms up.
+/// the cost of the write and the log; what waits for it is then the backlog. The plain node and the site take their PUTs at
+/// the same time, so that a busy machine slows both alike. The first rounds warm up.
 /// </remarks>
 internal static class SitesArea
 {
     private const int Objects = 20_000;
     private const int Clients = 64;
+    private const int WarmUpRounds = 2;
 
+    /// <summary>The log is written after the last answer, and its time has to count.</summary>
+    private static readonly TimeSpan MergeTime = TimeSpan.FromSeconds(1);
     private static readonly byte[] Content = RandomNumberGenerator.GetBytes(4096);
     private static readonly string[] Buckets = ["plain", "versioned"];
 
@@ -46,13 +50,14 @@ internal static class SitesArea
         await Task.WhenAll(MakeBucketsAsync(alone), MakeBucketsAsync(first));
         await AwaitAsync(sender, to => to is { Pending: 0, LastCompared: not null });
         List<(string Row, double Value)> figures = [];
-        for (int round = 0; round <= rounds; round++)
+        for (int round = 0; round < WarmUpRounds + rounds; round++)
         {
             long before = (await AwaitAsync(receiver, _ => true)).EventsReceived;
             second.Signal("STOP");
             foreach (string bucket in Buckets)
             {
-                (double plain, double site) = (await PutAsync(alone, bucket, Objects), await PutAsync(first, bucket, Objects));
+                double[] costs = await Task.WhenAll(PutAsync(alone, bucket, Objects), PutAsync(first, bucket, Objects));
+                (double plain, double site) = (costs[0], costs[1]);
                 figures.Add(($"PUT in a {bucket} bucket, processor time against no site", site / plain));
                 figures.Add(($"PUT in a {bucket} bucket of a site, us", site));
             }
@@ -66,7 +71,7 @@ internal static class SitesArea
             figures.Add(("backlog, us an event at the sender", (first.ReadProcessorTime() - sent).TotalMicroseconds / events));
             figures.Add(("backlog, us an event at the receiver", (second.ReadProcessorTime() - taken).TotalMicroseconds / events));
             await AwaitAsync(receiver, to => to.Pending == 0);
-            figures.RemoveRange(0, round == 0 ? figures.Count : 0);
+            figures.RemoveRange(0, round < WarmUpRounds ? figures.Count : 0);
         }
 
         DestinationReport all = await AwaitAsync(sender, to => to.Pending == 0);
@@ -101,6 +106,7 @@ internal static class SitesArea
         TimeSpan before = node.ReadProcessorTime();
         await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = Clients }, async (_, token) =>
             await client.PutObjectAsync(bucket, $"{Guid.NewGuid():N}", Content, token));
+        await Task.Delay(MergeTime);
         return (node.ReadProcessorTime() - before).TotalMicroseconds / count;
     }
 

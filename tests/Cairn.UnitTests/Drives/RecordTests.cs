@@ -165,7 +165,7 @@ public sealed class RecordTests
                 RegisterHead head = RegisterHead.Decode(key, row);
                 Assert.Equal((Head.Promised, Head.NullBirth), (head.Promised, head.NullBirth));
                 Assert.Equal((Head.VersionCount, Head.IsDamaged), (head.VersionCount, head.IsDamaged));
-                Assert.Equal(2, head.Entries.Count);
+                Assert.Equal(2, head.Entries.Length);
                 AssertSame(Removed, head.Entries[0]);
                 AssertSame(Current, head.Entries[1]);
                 break;
