@@ -50,7 +50,7 @@ public sealed class SiteScenarioTests
     public void Slow_or_dead_site_does_not_slow_a_write_in_async_mode_and_its_backlog_is_told() => Run(2, async (all, a, b) =>
     {
         all.Network.Faults.Quality = new LinkQuality { Delay = TimeSpan.FromSeconds(2) };
-        b.Process.Pause();
+        b.Pause();
         TimeSpan started = all.World.Now;
         await PutAsync(all, a, "one");
         await PutAsync(all, a, "two");

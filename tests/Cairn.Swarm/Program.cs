@@ -22,7 +22,8 @@ static int Usage()
           replay SEED [--workload NAME] [--mutation NAME] [--trace 200]
               Runs one seed twice, checks that both runs are the same, and prints its end.
 
-        Workloads: store (unless named), origins, links, elastic, drive, members, cluster, elastic-cluster, documents, tables, sites.
+        Workloads: store (unless named), origins, links, elastic, drive, members, cluster, elastic-cluster, documents, tables, sites,
+        cluster-sites.
         Mutations: see docs/testing.md.
         """);
     return 2;

@@ -31,9 +31,9 @@ internal static class SeedRunner
         {
             TablesRun.Run(world, TableMutation.None);
         }
-        else if (arguments.Workload == "sites")
+        else if (arguments.Workload is "sites" or "cluster-sites")
         {
-            SitesRun.Run(world, SiteMutation.None);
+            SitesRun.Run(world, arguments.SiteMutation, hasCluster: arguments.Workload == "cluster-sites");
         }
         else
         {

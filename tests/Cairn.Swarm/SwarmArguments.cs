@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cairn.Testing.Simulation.Sites;
 using Cairn.Testing.Simulation.Stores.Mutations;
 
 namespace Cairn.Swarm;
@@ -13,6 +14,10 @@ internal sealed record SwarmArguments
     public string Workload { get; init; } = "store";
 
     public StoreMutation Mutation { get; init; } = StoreMutation.None;
+
+    public SiteMutation SiteMutation { get; init; }
+
+    public string MutationName => SiteMutation == SiteMutation.None ? Mutation.Name : $"{SiteMutation}";
 
     /// <summary>Events shown by replay.</summary>
     public int Trace { get; init; } = 200;
@@ -35,8 +40,9 @@ internal sealed record SwarmArguments
                 "--start" when isNumber => arguments with { Start = (ulong)number },
                 "--trace" when isNumber => arguments with { Trace = number },
                 "--workload" when value is "store" or "origins" or "links" or "elastic" or "drive" or "members" or "cluster"
-                    or "elastic-cluster" or "documents" or "tables" or "sites" => arguments with { Workload = value },
+                    or "elastic-cluster" or "documents" or "tables" or "sites" or "cluster-sites" => arguments with { Workload = value },
                 "--mutation" when StoreMutation.Find(value) is { } mutation => arguments with { Mutation = mutation },
+                "--mutation" when Enum.TryParse(value, out SiteMutation mutation) => arguments with { SiteMutation = mutation },
                 _ => null,
             };
             if (next is null)
@@ -47,6 +53,9 @@ internal sealed record SwarmArguments
             arguments = next;
         }
 
-        return true;
+        // A mutation of another workload would do nothing, and seem not to be caught.
+        return arguments.Workload is "sites" or "cluster-sites"
+            ? arguments.Mutation == StoreMutation.None
+            : arguments.SiteMutation == SiteMutation.None;
     }
 }

@@ -13,7 +13,7 @@ internal static class SwarmCommand
 
     public static int Run(SwarmArguments arguments)
     {
-        bool isHunt = arguments.Mutation != StoreMutation.None;
+        bool isHunt = arguments.MutationName != StoreMutation.None.Name;
         long started = Stopwatch.GetTimestamp();
         (SortedDictionary<ulong, SimulationFailure> failures, ulong seeds) = SeedSweep.Run(
             arguments.Start,
@@ -23,7 +23,7 @@ internal static class SwarmCommand
         TimeSpan elapsed = Stopwatch.GetElapsedTime(started);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{arguments.Workload}, mutation {arguments.Mutation.Name}: {seeds} seeds, {failures.Count} violations, "
+            $"{arguments.Workload}, mutation {arguments.MutationName}: {seeds} seeds, {failures.Count} violations, "
             + $"{elapsed.TotalSeconds:F1} s, {elapsed.TotalMilliseconds / seeds:F1} ms per seed"));
         ShowOutcomes();
         ShowFailures(arguments, failures);
@@ -54,6 +54,6 @@ internal static class SwarmCommand
         }
 
         Console.WriteLine(
-            $"To see the first again: replay {failures.First().Key} --workload {arguments.Workload} --mutation {arguments.Mutation.Name}");
+            $"To see the first again: replay {failures.First().Key} --workload {arguments.Workload} --mutation {arguments.MutationName}");
     }
 }

@@ -25,12 +25,18 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
 
     private const int PageSize = 1000;
 
+    /// <summary>Each lost attempt means that another node got on, so a few are enough for a change of some items.</summary>
+    private const int MostAttempts = 8;
+
     /// <summary>News of a change on another node can get lost.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private readonly Turns _turn = new(1);
     private Dictionary<string, Row> _rows = [];
     private (long Changes, long Time)? _read;
+
+    // The last write lost against that of another node.
+    private bool _isOvertaken;
 
     /// <summary>Changes when an item does, as far as this node has looked.</summary>
     public string Digest { get; private set; } = "";
@@ -79,15 +85,27 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
     private ValueTask<T> WithRowsAsync<T>(Func<ValueTask<T>> work, CancellationToken cancellationToken) => _turn.RunAsync(
         async () =>
         {
-            if (!IsFresh())
+            for (int attempt = 1; ; attempt++)
             {
-                (long, long) mark = (site.Replicas.ItemChanges, site.Time.GetTimestamp());
-                _read = null;
-                await CaptureAsync(cancellationToken);
-                _read = mark;
-            }
+                try
+                {
+                    _isOvertaken = false;
+                    if (!IsFresh())
+                    {
+                        (long, long) mark = (site.Replicas.ItemChanges, site.Time.GetTimestamp());
+                        _read = null;
+                        await CaptureAsync(cancellationToken);
+                        _read = mark;
+                    }
 
-            return await work();
+                    return await work();
+                }
+                catch (IOException) when (_isOvertaken && attempt < MostAttempts)
+                {
+                    // All nodes of a site note a change as soon as they hear of it. A client may be waiting for this one.
+                    _read = null;
+                }
+            }
         },
         cancellationToken);
 
@@ -224,8 +242,9 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
         DocumentResult written = _rows.TryGetValue(name, out Row? row)
             ? await site.Store.Documents.ReplaceAsync(row.Document, json, cancellationToken)
             : await site.Store.Documents.CreateAsync(Folder + name, json, cancellationToken);
+        _isOvertaken = written.Error == ObjectError.PreconditionFailed;
         _rows[name] = written.IsOk ? new Row(written.Document, entry, content)
-            : throw new IOException(written.Error == ObjectError.PreconditionFailed
+            : throw new IOException(_isOvertaken
                 ? $"Another node has noted a change of {name} at the same time."
                 : $"The store answered {written.Error}.");
     }

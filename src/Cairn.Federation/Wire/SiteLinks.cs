@@ -91,7 +91,11 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
 
         Envelope answer = await SendAsync(link, frame, cancellationToken);
         string? refusal = await members.AdmitAsync(answer.Greeting, call.AllowsRestored, sent.Greeting.Standing, cancellationToken);
-        return (answer.Greeting.Refusal ?? refusal) is { } problem
+
+        // A request that was long on its way shows an old standing, as one of a restored site does.
+        bool isOvertaken = refusal is null && answer.Greeting.Standing.IsBehind(site.Id, sent.Greeting.Standing.Burials);
+        string? refused = isOvertaken && answer.Greeting.Refusal is not null ? "A call came too late to count." : answer.Greeting.Refusal;
+        return (refused ?? refusal) is { } problem
             ? throw new IOException(problem)
             : new Parcel<TAnswer>(
                 JsonSerializer.Deserialize(answer.Body.Span, call.Answer) ?? throw new InvalidDataException("An answer is empty."),

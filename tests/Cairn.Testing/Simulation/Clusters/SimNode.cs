@@ -92,6 +92,12 @@ internal sealed class SimNode
     /// <summary>Why it does not serve, as it says itself.</summary>
     public string Problem { get; private set; } = "";
 
+    /// <summary>Starts what runs beside the store, inside each new process, before it serves.</summary>
+    public Func<ObjectStore, SimProcess, Task> Opened { get; set; } = static (_, _) => Task.CompletedTask;
+
+    /// <summary>Hears that a process has ended, and whether the power went.</summary>
+    public Action<bool> Killed { get; set; } = static _ => { };
+
     /// <summary>Calls the store inside the process.</summary>
     /// <exception cref="ProcessKilledException">Whether the call took effect is unknown.</exception>
     public Task<T> CallAsync<T>(Func<ObjectStore, Task<T>> call)
@@ -133,6 +139,7 @@ internal sealed class SimNode
         IsStarted = false;
         _machinery = null;
         Process.Kill();
+        Killed(losesPower);
         if (losesPower)
         {
             _disks.ForEach(disk => disk.LosePower());
@@ -251,6 +258,7 @@ internal sealed class SimNode
         Open(machinery, drives, nodes, service, environment);
         jobs.Store = machinery.Store;
         await machinery.ServeAsync(Name, environment);
+        await Opened(machinery.Store, process);
         return machinery;
     }
 

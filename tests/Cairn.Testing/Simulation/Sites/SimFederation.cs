@@ -15,6 +15,9 @@ namespace Cairn.Testing.Simulation.Sites;
 /// <summary>Several sites, the network between them, and what scenarios do with them all the time.</summary>
 internal sealed class SimFederation
 {
+    /// <summary>In place of a number of drives: the site is a cluster. One site at most can be.</summary>
+    public const int Cluster = 0;
+
     /// <param name="world">Where it is.</param>
     /// <param name="drives">Of each site.</param>
     /// <param name="adjust">Changes the options of the site with that number. All others are its seeds.</param>
@@ -22,14 +25,19 @@ internal sealed class SimFederation
     {
         World = world;
         Network = new SimNetwork(world);
-        Sites = [.. drives.Select((count, number) => new SimSite(Network, number, count) { Options = OptionsOf(number) })];
+        Sites =
+        [
+            .. drives.Select(SimSite (count, number) => count == Cluster
+                ? new SimClusterSite(Network, number) { Options = OptionsOf(number) }
+                : new SimNodeSite(Network, number, count) { Options = OptionsOf(number) }),
+        ];
 
         SiteOptions OptionsOf(int number)
         {
             SiteOptions options = new()
             {
                 Name = $"site{number}",
-                Addresses = [SimSite.AddressOf(number)],
+                Addresses = drives[number] == Cluster ? SimClusterSite.AddressesOf(number) : [SimSite.AddressOf(number)],
                 Seeds = [.. Enumerable.Range(0, drives.Count).Select(SimSite.AddressOf)],
                 Factor = drives.Count,
                 Priority = number,
@@ -46,6 +54,9 @@ internal sealed class SimFederation
     public IReadOnlyList<SimSite> Sites { get; }
 
     public Contents Contents { get; } = new();
+
+    /// <summary>What a client hears of the outcome of its write.</summary>
+    public Func<ObjectError, ObjectError> Tell { get; set; } = static error => error;
 
     /// <summary>Starts those that are down, and waits until each has compared itself with all.</summary>
     public async Task StartAsync()

@@ -1,54 +1,41 @@
 using Cairn.Cluster.Transport;
+using Cairn.Drives;
 using Cairn.Federation;
 using Cairn.Objects;
 using Cairn.Objects.Quorum;
 using Cairn.Testing.Simulation.Disks;
-using Cairn.Testing.Simulation.Drives;
 using Cairn.Testing.Simulation.Network;
-using Cairn.Testing.Simulation.Stores;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cairn.Testing.Simulation.Sites;
 
-/// <summary>One site of a simulated federation, through all of its processes: one node with the production store and site.</summary>
-internal sealed class SimSite(SimNetwork network, int number, int drives) : ILogger
+/// <summary>One site of a simulated federation, through all of its processes, with the production store and site.</summary>
+/// <remarks>All of its nodes have one host name in the network between sites, so a link that is cut is cut for all of them.</remarks>
+internal abstract class SimSite(SimNetwork network, int number) : ILogger
 {
-    private static readonly QuorumOptions Quorum = new()
-    {
-        InlineShardLimit = SimStore.InlineShardLimit, DriveDeadline = TimeSpan.FromSeconds(5),
-    };
-
-    private List<SimDisk> _disks = [];
-    private SimProcess? _process;
-    private (ObjectStore Store, Site Site)? _running;
-    private int _starts;
-
     public string Name { get; } = $"site{number}";
 
     public NodeAddress Address { get; } = AddressOf(number);
 
     public required SiteOptions Options { get; set; }
 
-    /// <summary>Error of its wall clock.</summary>
-    public TimeSpan Skew
-    {
-        get;
-        set
-        {
-            field = value;
-            _process?.Time.Skew = value;
-        }
-    }
+    /// <summary>Error of its wall clocks.</summary>
+    public abstract TimeSpan Skew { get; set; }
 
-    public bool IsUp => _running is not null;
-
-    public SimProcess Process => _process!;
+    public abstract bool IsUp { get; }
 
     /// <summary>Puts a deliberate fault into each new process.</summary>
-    public Action<ObjectStore, Site> Spoil { get; set; } = static (_, _) => { };
+    public Action<ObjectStore, SimProcess> Spoil { get; set; } = static (_, _) => { };
 
-    private World World => network.World;
+    /// <summary>Puts a deliberate fault before the drive with that number.</summary>
+    public Func<IDrive, int, IDrive> Wrap { get; set; } = static (drive, _) => drive;
+
+    protected SimNetwork Network => network;
+
+    protected World World => network.World;
+
+    protected abstract IEnumerable<SimProcess> Processes { get; }
 
     public static NodeAddress AddressOf(int number) => new($"site{number}", 9001);
 
@@ -56,71 +43,25 @@ internal sealed class SimSite(SimNetwork network, int number, int drives) : ILog
     public Task<T> CallAsync<T>(Func<ObjectStore, ValueTask<T>> call) => AskAsync((store, _) => call(store));
 
     /// <exception cref="ProcessKilledException">Whether the call took effect is unknown.</exception>
-    public Task<T> AskAsync<T>(Func<ObjectStore, Site, ValueTask<T>> call) => _running is (ObjectStore store, Site site)
-        ? Process.RunAsync(() => call(store, site).AsTask())
-        : Task.FromException<T>(new ProcessKilledException(Name));
+    public abstract Task<T> AskAsync<T>(Func<ObjectStore, Site, ValueTask<T>> call);
 
-    public async Task StartAsync()
-    {
-        SimProcess process = _process = new SimProcess(World, $"{Name}#{++_starts}");
-        process.Time.Skew = Skew;
-        _disks = _disks.Count > 0 ? _disks : [.. Enumerable.Range(0, drives).Select(i => new SimDisk(World, $"{process.Name} disk {i}"))];
-        _running = await process.RunAsync(async () =>
-        {
-            SimDriveSet set = await SimDriveSet.OpenAsync(_disks, process, SimDriveSet.FirstIds, doNewDrivesRecover: false);
-            StoreEnvironment environment = new(process.Time, process.Entropy, process.Work);
-            ObjectStore store = ObjectStore.Open(new ObjectStoreParts
-            {
-                Layout = StoreShape.Of(drives).FirstLayout,
-                Drives = set.Bays,
-                Environment = environment,
-                Options = Quorum,
-                Logger = World.Log,
-                SmallestPart = 1,
-            });
-            Site site = await Site.StartAsync(new SiteParts
-            {
-                Options = Options,
-                Store = store,
-                Environment = environment,
-                Transport = network.TransportOf(process, Address),
-                Listener = network.Listen(Address),
-                Refusals = new RefusalLog(process.Time, NullLogger.Instance),
-                Logger = this,
-            });
-            Spoil(store, site);
-            return (store, site);
-        });
-    }
+    public abstract Task StartAsync();
 
-    /// <summary>kill -9. With the power gone, nobody is told.</summary>
-    public void Kill(bool losesPower)
-    {
-        _running = null;
-        Process.Kill();
-        _disks.ForEach(disk => (losesPower ? disk.LosePower : (Action?)null)?.Invoke());
-        (losesPower ? network.Vanish : (Action<NodeAddress>)network.Disconnect)(Address);
-    }
+    /// <summary>kill -9 of all its processes. With the power gone, nobody is told.</summary>
+    public abstract void Kill(bool losesPower);
 
     /// <summary>SIGTERM: an orderly stop.</summary>
-    public async Task StopAsync()
-    {
-        await AskAsync(async (store, site) =>
-        {
-            _running = null;
-            await site.DrainAsync(TimeSpan.FromSeconds(3));
-            await site.DisposeAsync();
-            await store.DisposeAsync();
-            return true;
-        });
-        Kill(losesPower: false);
-    }
+    public abstract Task StopAsync();
 
     /// <summary>A copy of all its disks. It must be down.</summary>
-    public IReadOnlyList<SimDisk> BackUp() => [.. _disks.Select(disk => disk.Copy())];
+    public abstract IReadOnlyList<SimDisk> BackUp();
 
     /// <summary>Gives it other disks; none: empty ones. It must be down.</summary>
-    public void Restore(IEnumerable<SimDisk> disks) => _disks = [.. disks];
+    public abstract void Restore(IReadOnlyList<SimDisk> disks);
+
+    public void Pause() => Processes.ToList().ForEach(process => process.Pause());
+
+    public void Resume() => Processes.ToList().ForEach(process => process.Resume());
 
     // A site warns of every link that breaks. Only an error is a defect.
     public void Log<TState>(
@@ -137,4 +78,30 @@ internal sealed class SimSite(SimNetwork network, int number, int drives) : ILog
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
+
+    /// <summary>Call inside the process whose store has just been opened.</summary>
+    protected async Task<Site> StartSiteAsync(ObjectStore store, SimProcess process, NodeAddress address)
+    {
+        Site site = await Site.StartAsync(new SiteParts
+        {
+            Options = Options,
+            Store = store,
+            Environment = new StoreEnvironment(process.Time, process.Entropy, process.Work),
+            Transport = network.TransportOf(process, address),
+            Listener = network.Listen(address),
+            Refusals = new RefusalLog(process.Time, NullLogger.Instance),
+            Logger = this,
+        });
+        Spoil(store, process);
+        return site;
+    }
+
+    protected static async Task StopSiteAsync(Site site)
+    {
+        await site.DrainAsync(TimeSpan.FromSeconds(3));
+        await site.DisposeAsync();
+    }
+
+    protected void EndConnections(NodeAddress address, bool losesPower) =>
+        (losesPower ? network.Vanish : (Action<NodeAddress>)network.Disconnect)(address);
 }

@@ -63,6 +63,7 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
 
     private void End(SiteOperation operation, string? replaced)
     {
+        operation.Error = federation.Tell(operation.Error);
         operation.End = operation.Error == ObjectError.OutcomeUnknown ? operation.End : World.Now;
         World.Record("client", operation.ToString());
         if (operation.IsAcknowledged && replaced is not null)

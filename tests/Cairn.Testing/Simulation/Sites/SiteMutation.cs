@@ -11,6 +11,12 @@ internal enum SiteMutation
     /// <summary>Writes wait for nobody, whatever the mode.</summary>
     NoVotes,
 
+    /// <summary>A write asks the other sites first, but is answered before they hold it.</summary>
+    EarlyAnswer,
+
+    /// <summary>A client is told that nothing happened where the outcome is unknown.</summary>
+    TimeoutIsFailure,
+
     /// <summary>What loses a conflict is not kept.</summary>
     DroppedLoser,
 
@@ -19,4 +25,16 @@ internal enum SiteMutation
 
     /// <summary>What the log no longer has is not made up for by a comparison.</summary>
     NoComparison,
+
+    /// <summary>A site's stored place in another site's log is ahead of what it has merged.</summary>
+    EarlyCheckpoint,
+
+    /// <summary>A change is noted for the log a second after it was committed, not with it.</summary>
+    LateNotes,
+
+    /// <summary>The log takes only notes that are younger than the youngest that it has.</summary>
+    NotesByTime,
+
+    /// <summary>The log takes the notes of the first drive, and counts the others as done.</summary>
+    OneDrive,
 }

@@ -10,22 +10,41 @@ namespace Cairn.Testing.Simulation.Sites;
 /// <summary>Puts mutations into a site from outside: the product has no switch for any of them.</summary>
 internal static class SiteMutations
 {
-    public static void Spoil(this SiteMutation mutation, SimSite site, ObjectStore store)
+    public static void Spoil(this SiteMutation mutation, SimFederation federation)
     {
-        if (mutation == SiteMutation.NoVotes)
+        if (mutation == SiteMutation.TimeoutIsFailure)
         {
-            store.Replicas.Guard = null;
+            federation.Tell = error => error == ObjectError.OutcomeUnknown ? ObjectError.SiteQuorumLost : error;
         }
 
-        SimProcess process = site.Process;
+        foreach (SimSite site in federation.Sites)
+        {
+            site.Spoil = (store, process) => Spoil(mutation, store, process);
+            if (mutation is SiteMutation.LateNotes or SiteMutation.NotesByTime or SiteMutation.OneDrive)
+            {
+                site.Wrap = (drive, place) => new WrongNotesDrive(drive, place, mutation, federation.World);
+            }
+        }
+    }
+
+    private static void Spoil(SiteMutation mutation, ObjectStore store, SimProcess process)
+    {
+        store.Replicas.Guard = mutation switch
+        {
+            SiteMutation.NoVotes => null,
+            SiteMutation.EarlyAnswer => new ImpatientGuard(store.Replicas.Guard!),
+            _ => store.Replicas.Guard,
+        };
+        HashSet<StreamCheckpoint> written = [];
         process.Work.Start(async () =>
         {
-            while (mutation is not (SiteMutation.None or SiteMutation.NoVotes))
+            while (mutation is SiteMutation.GracePeriod or SiteMutation.DroppedLoser or SiteMutation.TrustedBackup
+                or SiteMutation.NoComparison or SiteMutation.EarlyCheckpoint)
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(50), process.Time);
                 try
                 {
-                    await StepAsync(mutation, store);
+                    await StepAsync(mutation, store, written);
                 }
                 catch (Exception failure) when (failure is IOException or ObjectDisposedException)
                 {
@@ -36,7 +55,7 @@ internal static class SiteMutations
         });
     }
 
-    private static async Task StepAsync(SiteMutation mutation, ObjectStore store)
+    private static async Task StepAsync(SiteMutation mutation, ObjectStore store, HashSet<StreamCheckpoint> written)
     {
         if (mutation == SiteMutation.GracePeriod)
         {
@@ -57,6 +76,19 @@ internal static class SiteMutations
         {
             await store.Documents.UpdateAsync("sites/standing", _ => """{"burials":1000000,"forgotten":{}}"""u8.ToArray(), default);
         }
+        else if (mutation == SiteMutation.EarlyCheckpoint)
+        {
+            foreach (Document document in (await store.Documents.ListAsync("sites/streams/", "", 100, default)).Demand().Documents)
+            {
+                StreamCheckpoint place = JsonSerializer.Deserialize(document.Content.Span, SiteJson.Default.StreamCheckpoint)!;
+                StreamCheckpoint ahead = place with { Position = place.Position + 1 };
+                if (!written.Contains(place) && written.Add(ahead))
+                {
+                    await store.Documents.ReplaceAsync(
+                        document, JsonSerializer.SerializeToUtf8Bytes(ahead, SiteJson.Default.StreamCheckpoint), default);
+                }
+            }
+        }
         else
         {
             foreach (Document document in (await store.Documents.ListAsync("sites/comparisons/", "", 100, default)).Demand().Documents)
@@ -66,5 +98,11 @@ internal static class SiteMutations
                     document, JsonSerializer.SerializeToUtf8Bytes(ended, SiteJson.Default.ComparisonCheckpoint), default);
             }
         }
+    }
+
+    private sealed class ImpatientGuard(IWriteGuard inner) : IWriteGuard
+    {
+        public async ValueTask<ObjectResult<WriteConfirmation?>> AdmitAsync(SlotName name, CancellationToken cancellationToken) =>
+            (await inner.AdmitAsync(name, cancellationToken)).Error;
     }
 }

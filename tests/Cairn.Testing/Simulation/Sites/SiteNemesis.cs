@@ -1,12 +1,16 @@
 using Cairn.Objects.Changes;
+using Cairn.Testing.Simulation.Clusters;
 using Cairn.Testing.Simulation.Network;
 
 namespace Cairn.Testing.Simulation.Sites;
 
-/// <summary>Cuts and slows links, kills and stops sites, sets their clocks wrong, and has their logs give followers up.</summary>
+/// <summary>Cuts and slows links, kills and stops sites or nodes, sets their clocks wrong, and has their logs give followers up.</summary>
 /// <remarks>Each fault ends by itself. One nemesis at a time may touch processes.</remarks>
 internal sealed class SiteNemesis(SimFederation federation, SimRandom random)
 {
+    /// <summary>A site's stamps never go back: after its clock was ahead they stay so until this time.</summary>
+    public TimeSpan StampsRightAt { get; private set; }
+
     private World World => federation.World;
 
     private NetworkFaults Faults => federation.Network.Faults;
@@ -43,6 +47,12 @@ internal sealed class SiteNemesis(SimFederation federation, SimRandom random)
         {
             await WaitAsync(5);
             SimSite site = random.Pick(federation.Sites);
+            if (federation.Sites.OfType<SimClusterSite>().FirstOrDefault() is { } cluster && random.Chance(0.6))
+            {
+                await BreakNodeAsync(cluster);
+                continue;
+            }
+
             switch (random.PickWeighted([4, 1, 3, 2, 2]))
             {
                 case 0:
@@ -55,13 +65,15 @@ internal sealed class SiteNemesis(SimFederation federation, SimRandom random)
                     await site.StartAsync();
                     break;
                 case 2:
-                    site.Process.Pause();
+                    site.Pause();
                     await WaitAsync(random.Pick([2, 20]));
-                    site.Process.Resume();
+                    site.Resume();
                     break;
                 case 3:
                     site.Skew = TimeSpan.FromSeconds(random.Pick<double>(mayMistime ? [1, -1, 30, -30] : [0.5, -0.5]));
+                    World.Record(site.Name, "clock is wrong", "", (long)site.Skew.TotalMilliseconds);
                     await WaitAsync(5);
+                    StampsRightAt = new[] { StampsRightAt, World.Now + site.Skew }.Max();
                     site.Skew = mayMistime ? TimeSpan.Zero : site.Skew;
                     break;
                 default:
@@ -81,6 +93,24 @@ internal sealed class SiteNemesis(SimFederation federation, SimRandom random)
 
         return true;
     });
+
+    // The first node works for its site, so it is hit most. Cut off or frozen, it may go on doing so beside the next one.
+    private async Task BreakNodeAsync(SimClusterSite site)
+    {
+        SimNode node = site.Nodes[random.PickWeighted([3, 1, 1])];
+        string[] others = [.. site.Nodes.Where(other => other != node).Select(other => other.Address.Host)];
+        (Action begin, Action end) = random.Pick<(Action, Action)>(
+        [
+            (() => node.Kill(losesPower: random.Chance(0.5)), node.Start),
+            (node.Process.Pause, node.Process.Resume),
+            (() => site.Faults.Split([node.Address.Host], others), site.Faults.Clear),
+            (() => site.Faults.Split([node.Address.Host], [random.Pick(others)]), site.Faults.Clear),
+        ]);
+        begin();
+        await WaitAsync(random.Pick([2, 8, 20]));
+        end();
+        await site.StartAsync();
+    }
 
     private Task WaitAsync(double mostSeconds) => World.DelayAsync(random.Between(TimeSpan.Zero, TimeSpan.FromSeconds(mostSeconds)));
 }

@@ -12,7 +12,7 @@ namespace Cairn.Testing.Simulation.Sites;
 /// Steps: (1) clients write everywhere while links and sites break; (2) perhaps a site is destroyed, or restored from a backup, and
 /// (1) is done again; (3) all sites are cut off from each other, and each writes the same keys; (4) at rest the sites are equal, no
 /// write is lost or back, and no removal is left.
-/// Not checked: sites of several nodes, drives that fail, users, and filters.
+/// Not checked: drives that fail, users, and filters.
 /// </remarks>
 internal sealed class SitesRun
 {
@@ -25,21 +25,23 @@ internal sealed class SitesRun
     private readonly ReplicationMode _mode;
     private readonly ConflictStrategy _strategy;
 
-    private SitesRun(World world, SiteMutation mutation)
+    private SitesRun(World world, SiteMutation mutation, bool hasCluster)
     {
         (_world, _random) = (world, world.Random);
         _mode = _random.Pick([ReplicationMode.Async, ReplicationMode.Async, ReplicationMode.Quorum, ReplicationMode.Sync]);
         _strategy = _random.Pick(Enum.GetValues<ConflictStrategy>());
         int[] drives = [.. Enumerable.Range(0, _random.Pick([2, 3, 3, 3, 4])).Select(_ => _random.Pick([1, 1, 1, 4]))];
+        drives[0] = hasCluster ? SimFederation.Cluster : drives[0];
         _federation = new SimFederation(world, drives, (_, options) => options with { Mode = _mode });
         _history = new SiteHistory(world) { IsOrdered = _mode != ReplicationMode.Async };
         _nemesis = new SiteNemesis(_federation, SimRandom.Named(world.Seed, "nemesis"));
-        _federation.Sites.ToList().ForEach(site => site.Spoil = (store, _) => mutation.Spoil(site, store));
+        mutation.Spoil(_federation);
     }
 
     private IReadOnlyList<SimSite> Sites => _federation.Sites;
 
-    public static void Run(World world, SiteMutation mutation) => world.Run(() => new SitesRun(world, mutation).RunAsync());
+    public static void Run(World world, SiteMutation mutation, bool hasCluster = false) =>
+        world.Run(() => new SitesRun(world, mutation, hasCluster).RunAsync());
 
     private async Task RunAsync()
     {
@@ -121,6 +123,10 @@ internal sealed class SitesRun
     private async Task SplitAsync()
     {
         await SetRulesAsync(ReplicationMode.Async);
+        await _federation.AwaitAsync(
+            async () => _world.Now >= _nemesis.StampsRightAt
+                && (await Task.WhenAll(Sites.Select(SimFederation.StatusOfAsync))).All(status => status.Mode == ReplicationMode.Async),
+            () => "The rules do not reach all sites.");
         await _federation.SettleAsync();
         _history.IsOrdered = false;
         _federation.CutAll();

@@ -49,7 +49,10 @@ internal sealed record StoreMutation(string Name)
     public Action<SimDisk> Spoil { get; private init; } = _ => { };
 
     /// <summary>A fault of one scenario, which the swarm does not know.</summary>
-    public static StoreMutation Of(Func<IDrive, IDrive> wrap) => new("scenario") { Begin = () => (drive, _) => wrap(drive) };
+    public static StoreMutation Of(Func<IDrive, IDrive> wrap) => Of((drive, _) => wrap(drive));
+
+    /// <summary>The same by the number of the drive.</summary>
+    public static StoreMutation Of(Func<IDrive, int, IDrive> wrap) => new("scenario") { Begin = () => wrap };
 
     public static StoreMutation? Find(string name) => All.FirstOrDefault(m => m.Name == name);
 
