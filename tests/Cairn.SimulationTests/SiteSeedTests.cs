@@ -15,15 +15,28 @@ public sealed class SiteSeedTests
         Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
     }
 
+    // In seed 3 two nodes note a new bucket at the same time, while its client waits for the other sites.
+    [Fact]
+    public void So_they_do_where_one_of_them_is_a_cluster()
+    {
+        var (failures, _) = SeedSweep.Run(0, 6, 1, seed => SitesRun.Run(new World(seed), SiteMutation.None, hasCluster: true));
+        Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
+    }
+
     [Theory]
     [InlineData(nameof(SiteMutation.GracePeriod), "came back|shows again|differ")]
     [InlineData(nameof(SiteMutation.NoVotes), "outlives a later write|is lost|came back")]
     [InlineData(nameof(SiteMutation.DroppedLoser), "is lost|has lost|other bytes|differ")]
     [InlineData(nameof(SiteMutation.TrustedBackup), "came back|shows again|differ")]
     [InlineData(nameof(SiteMutation.NoComparison), "differ|is lost")]
-    public void A_site_that_breaks_a_rule_is_caught(string mutation, string finding)
+    [InlineData(nameof(SiteMutation.EarlyAnswer), "outlives a later write|is lost")]
+    [InlineData(nameof(SiteMutation.TimeoutIsFailure), "was refused")]
+    [InlineData(nameof(SiteMutation.EarlyCheckpoint), "differ|is lost")]
+    [InlineData(nameof(SiteMutation.LateNotes), "differ|is lost")]
+    [InlineData(nameof(SiteMutation.OneDrive), "differ|is lost", true)]
+    public void A_site_that_breaks_a_rule_is_caught(string mutation, string finding, bool hasCluster = false)
     {
-        var (failures, _) = SeedSweep.Run(0, 100, 1, seed => SitesRun.Run(new World(seed), Enum.Parse<SiteMutation>(mutation)));
+        var (failures, _) = SeedSweep.Run(0, 100, 1, seed => SitesRun.Run(new World(seed), Enum.Parse<SiteMutation>(mutation), hasCluster));
         SimulationFailure? first = failures.Values.FirstOrDefault();
         Assert.True(first is not null && Regex.IsMatch(first.Reason, finding), first?.ToString() ?? "No seed catches it.");
     }

@@ -3,7 +3,9 @@ using System.Text;
 using Cairn.Api.Admin;
 using Cairn.Api.Admin.Operations;
 using Cairn.Api.S3;
+using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Buckets;
+using Cairn.Api.S3.Encryption;
 using Cairn.Api.S3.Errors;
 using Cairn.Client.Admin.Sites;
 using Cairn.Federation;
@@ -38,8 +40,7 @@ internal static class ConflictOperations
         List<ConflictReport> reports = [];
         foreach (ConflictEntry entry in entries)
         {
-            // Whose a deleted bucket was is not known; its entries are seen again when a bucket of that name is made.
-            if (IsOwn(call, (await store.GetBucketAsync(entry.Bucket, call.Cancellation)).Value))
+            if (IsVisible(call.Author.Identity.Account, (await store.GetBucketAsync(entry.Bucket, call.Cancellation)).Value, entry.Logged))
             {
                 SlotName name = new(entry.Bucket, entry.Key, VersionId.Null);
                 SlotState state = await store.Replicas.ReadAsync(name, -1, call.Cancellation);
@@ -60,6 +61,31 @@ internal static class ConflictOperations
             : new(write.Id.Birth.ToString(), site.NameOf(write.Id.Site), write.Id.Birth.Time, write.Size, write.ETag);
     }
 
+    public static async Task<S3Error?> ReadAsync(AdminCall call, Site _)
+    {
+        (BucketDescription bucket, ConflictEntry entry) = await FindAsync(call);
+        await DemandReadingAsync(call, bucket, entry);
+        ObjectResult<ObjectReader> opened = await call.Services.Store.OpenAsync(
+            ReplicaCatalog.ConflictBucket,
+            ReplicaCatalog.ConflictKeyOf(entry.Bucket, entry.Key),
+            new VersionId(entry.Write.Id.Birth),
+            call.Cancellation);
+        await using ObjectReader? reader = opened.Value;
+        if ((opened.IsOk ? EncryptionHeaders.Open(call.Request, reader!.Description) : opened.Error.ToS3()) is { } refused)
+        {
+            return refused;
+        }
+
+        // Never the type that its writer gave it: the console's address serves this too.
+        HttpResponse response = call.Request.Response;
+        (response.ContentType, response.ContentLength) = ("application/octet-stream", reader!.Description.Size);
+        response.Headers.XContentTypeOptions = "nosniff";
+        response.Headers.CacheControl = "no-store";
+        return await reader.CopyToAsync(response.BodyWriter, 0, reader.Description.Size, call.Cancellation)
+            ? null
+            : S3Error.ClientDisconnected;
+    }
+
     public static async Task<S3Error?> RestoreAsync(AdminCall call, Site _)
     {
         (BucketDescription bucket, ConflictEntry entry) = await FindAsync(call);
@@ -69,7 +95,7 @@ internal static class ConflictOperations
             return wrong;
         }
 
-        await call.DemandAsync(bucket.Name, entry.Key, version: null, "s3:GetObject");
+        await DemandReadingAsync(call, bucket, entry);
         await call.DemandAsync(bucket.Name, target, version: null, "s3:PutObject");
         ObjectStore store = call.Services.Store;
         ObjectResult<PutReceipt> copied = await store.CopyAsync(
@@ -99,8 +125,22 @@ internal static class ConflictOperations
         return await call.Services.Store.Replicas.ExpireAsync(entry, call.Cancellation) ? null : StillOpen;
     }
 
-    private static bool IsOwn(AdminCall call, BucketDescription? bucket) =>
-        bucket is not null && Account.Of(bucket.Owner) == call.Author.Identity.Account;
+    /// <summary>Entries outlive their bucket, and do not say whose it was. In the next one only the store's account sees them.</summary>
+    internal static bool IsVisible(Account caller, BucketDescription? bucket, DateTimeOffset logged) =>
+        bucket is not null && Account.Of(bucket.Owner) == caller && (caller.IsStore || logged >= bucket.Created);
+
+    // Conditions on tags are about the kept write, not about the object that is shown in its place.
+    private static async Task DemandReadingAsync(AdminCall call, BucketDescription bucket, ConflictEntry entry)
+    {
+        ObjectDescription kept = (await call.Services.Store.DescribeAsync(
+            ReplicaCatalog.ConflictBucket,
+            ReplicaCatalog.ConflictKeyOf(entry.Bucket, entry.Key),
+            new VersionId(entry.Write.Id.Birth),
+            call.Cancellation)).OrThrow();
+        call.Request.StoredSource = StoredObject.Of(kept, await BucketLookup.LoadAsync(call.Request, bucket.Name), call.Request.Options);
+        await call.DemandAsync(bucket.Name, entry.Key, version: null, "s3:GetObject");
+        call.Request.StoredSource = null;
+    }
 
     private static WalkCursor ReadCursor(string? text)
     {
@@ -116,9 +156,10 @@ internal static class ConflictOperations
     private static async Task<(BucketDescription Bucket, ConflictEntry Entry)> FindAsync(AdminCall call)
     {
         BucketDescription bucket = await UsageOperations.FindBucketAsync(call);
-        return IsOwn(call, bucket) && call.Query("key") is { } key && ObjectKey.Check(key) is null
+        return call.Query("key") is { } key && ObjectKey.Check(key) is null
             && VersionId.TryParse(call.Query("id"), out VersionId id) && !id.IsNull
             && await call.Services.Store.Replicas.FindConflictAsync(bucket.Name, key, id.Birth, call.Cancellation) is { } entry
+            && IsVisible(call.Author.Identity.Account, bucket, entry.Logged)
             ? (bucket, entry)
             : throw new S3Exception(NoEntry);
     }

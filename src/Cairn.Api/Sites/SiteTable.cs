@@ -24,6 +24,7 @@ internal static class SiteTable
         new("GetSiteRules", "GET", SitePaths.Rules, Read, OfSite(GetRulesAsync)),
         new("SetSiteRules", "PUT", SitePaths.Rules, Change, OfSite(SetRulesAsync)),
         new("ListConflicts", "GET", SitePaths.Conflicts, Read, OfSite(ConflictOperations.ListAsync)) { IsOfAccount = true },
+        new("ReadConflict", "GET", SitePaths.ConflictsContent, Read, OfSite(ConflictOperations.ReadAsync)) { IsOfAccount = true },
         new("DropConflict", "DELETE", SitePaths.Conflicts, Change, OfSite(ConflictOperations.DropAsync)) { IsOfAccount = true },
         new("RestoreConflict", "POST", SitePaths.ConflictsRestore, Change, OfSite(ConflictOperations.RestoreAsync)) { IsOfAccount = true },
     ];

@@ -62,7 +62,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
             bucket.ListAsync("", isFewWanted: false, cancellationToken),
             cancellationToken);
         _unread.Clear();
-        RunDraft draft = await SaveAsync(pairs, changes: null, cancellationToken); // (3)
+        RunDraft draft = await SaveAsync(pairs, changes: null, retried: [], cancellationToken); // (3)
         BackupRun listed = Finish(settings, "listing") with
         {
             BucketCreated = created,
@@ -77,7 +77,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
 
     private async Task<bool> TryFollowLogAsync(string follower, Dictionary<string, string> settings, CancellationToken cancellationToken)
     {
-        string[] retried = _run.Unread;
+        HashSet<string> retried = [.. _run.Unread];
         for (bool isEnd = false; !isEnd; retried = [])
         {
             List<ChangeReport> changes = [];
@@ -93,14 +93,14 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
                 (position, isEnd) = (page.Position, page.IsEnd);
             }
 
-            Dictionary<string, ChangeReport[]?> keys = changes.GroupBy(change => change.Key)
-                .ToDictionary(group => group.Key, ChangeReport[]? (group) => [.. group]);
-            Array.ForEach(retried, key => keys.TryAdd(key, null));
+            ILookup<string, ChangeReport> byKey = changes.ToLookup(change => change.Key);
             Catalogue catalogue = new(archive, _run.Layers);
-            IAsyncEnumerable<KeyPair> pairs = keys.Keys.Order(Comparer<string>.Create(KeyHistory.Compare)).ToAsyncEnumerable()
+            IAsyncEnumerable<KeyPair> pairs = retried.Union(byKey.Select(key => key.Key))
+                .Order(Comparer<string>.Create(KeyHistory.Compare))
+                .ToAsyncEnumerable()
                 .Select(async (string key, CancellationToken token) =>
                     new KeyPair(key, (await catalogue.FindAsync(key, token))?.Versions ?? [], []));
-            RunDraft draft = await SaveAsync(pairs, keys, cancellationToken);
+            RunDraft draft = await SaveAsync(pairs, byKey, retried, cancellationToken);
             BackupRun run = isEnd ? Finish(settings, "change log") : Checkpoint() with { Unread = [.. _unread] };
             _run = await draft.CommitAsync(run with { Position = position }, cancellationToken); // (4)
             await bucket.ConfirmAsync(follower, position, cancellationToken); // (5)
@@ -111,7 +111,10 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
 
     /// <summary>Saves keys. Those that come with changes are not listed yet.</summary>
     private async Task<RunDraft> SaveAsync(
-        IAsyncEnumerable<KeyPair> pairs, Dictionary<string, ChangeReport[]?>? changes, CancellationToken cancellationToken)
+        IAsyncEnumerable<KeyPair> pairs,
+        ILookup<string, ChangeReport>? changes,
+        HashSet<string> retried,
+        CancellationToken cancellationToken)
     {
         RunDraft draft = new(archive, _run.Number + 1);
         long committedBytes = progress.Bytes;
@@ -129,7 +132,8 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
             {
                 KeyPair pair = batch[index];
                 pair = changes is null ? pair : pair with { Listed = await KeyCapture.ListAsync(bucket, pair.Key, token) };
-                results[index] = await capture.UpdateAsync(pair, changes?[pair.Key], token);
+                results[index] = await capture.UpdateAsync(
+                    pair, [.. changes?[pair.Key] ?? []], mayAnyBeAmended: changes is null || retried.Contains(pair.Key), token);
                 progress.AddKey();
             });
             foreach ((KeyPair pair, (SavedVersion[] versions, bool isWhole)) in batch.Zip(results))

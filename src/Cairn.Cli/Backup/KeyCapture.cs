@@ -23,16 +23,17 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
             .TakeWhile(version => version.Key == key).ToArrayAsync(cancellationToken));
 
     /// <param name="pair">The key.</param>
-    /// <param name="changes">What the log says of it; null if any version may have been amended.</param>
+    /// <param name="changes">What the log says of it.</param>
+    /// <param name="mayAnyBeAmended">The changes do not tell everything, so the headers of all versions are read.</param>
     /// <param name="cancellationToken">Ends the work.</param>
     /// <returns>The new history, and whether it has all that the bucket has.</returns>
     public async Task<(SavedVersion[] Versions, bool IsWhole)> UpdateAsync(
-        KeyPair pair, IReadOnlyList<ChangeReport>? changes, CancellationToken cancellationToken)
+        KeyPair pair, IReadOnlyList<ChangeReport> changes, bool mayAnyBeAmended, CancellationToken cancellationToken)
     {
         for (int attempt = 1; ; attempt++)
         {
             (SavedVersion[] versions, bool isStale, string? problem) =
-                await TryUpdateAsync(pair, changes, attempt == MostAttempts, cancellationToken);
+                await TryUpdateAsync(pair, changes, mayAnyBeAmended, attempt == MostAttempts, cancellationToken);
             if (!isStale || attempt == MostAttempts)
             {
                 problem ??= isStale ? Replaced : null;
@@ -49,10 +50,10 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     }
 
     private async Task<(SavedVersion[] Versions, bool IsStale, string? Problem)> TryUpdateAsync(
-        KeyPair pair, IReadOnlyList<ChangeReport>? changes, bool isLast, CancellationToken cancellationToken)
+        KeyPair pair, IReadOnlyList<ChangeReport> changes, bool mayAnyBeAmended, bool isLast, CancellationToken cancellationToken)
     {
         ILookup<(string Kind, string Id), DateTimeOffset> times =
-            (changes ?? []).ToLookup(change => (change.Kind, change.Version), change => change.Time);
+            changes.ToLookup(change => (change.Kind, change.Version), change => change.Time);
         Dictionary<string, SavedVersion> live = pair.Saved.Where(saved => saved.Until is null).ToDictionary(saved => saved.Id);
         List<SavedVersion> next = [.. pair.Saved.Where(saved => saved.Until is not null)];
         (bool isStale, string? problem) = (false, null);
@@ -67,7 +68,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
                 {
                     saved = await SaveAsync(listed, cancellationToken);
                 }
-                else if (!listed.IsDeleteMarker && (changes is null || times.Contains(("put", listed.Id))))
+                else if (!listed.IsDeleteMarker && (mayAnyBeAmended || times.Contains(("put", listed.Id))))
                 {
                     DateTimeOffset time = times[("put", listed.Id)].DefaultIfEmpty(start).Max();
                     saved = await bucket.ReadAsync(listed, takeBlock: null, cancellationToken) is not { } headers ? null
@@ -92,7 +93,19 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
         }
 
         next.AddRange(live.Values.Select(gone => gone with { Until = start, IsUntilEstimated = true }));
-        return ([.. next.Select(version => DateRemoval(version, next, times)).OrderBy(version => version.Modified)], isStale, problem);
+        return (Sort(next.Select(version => DateRemoval(version, next, times)), pair.Saved), isStale, problem);
+    }
+
+    /// <summary>By date. Versions with the same date stay in the order that they had, and new ones follow.</summary>
+    private static SavedVersion[] Sort(IEnumerable<SavedVersion> versions, SavedVersion[] before)
+    {
+        ILookup<(string Id, DateTimeOffset Modified), int> places =
+            before.Index().ToLookup(saved => (saved.Item.Id, saved.Item.Modified), saved => saved.Index);
+        return
+        [
+            .. versions.OrderBy(version => version.Modified)
+                .ThenBy(version => places[(version.Id, version.Modified)].FirstOrDefault(before.Length)),
+        ];
     }
 
     /// <summary>Moves the end of a version to the removal that the log tells of, which may come a run later than the listing.</summary>

@@ -25,6 +25,14 @@ public sealed partial class AdminClient
         SiteReportJson.Default.ConflictList,
         cancellationToken);
 
+    /// <summary>Copies the bytes of an entry of the conflict log.</summary>
+    public async Task ReadConflictAsync(string bucket, string key, string id, Stream target, CancellationToken cancellationToken)
+    {
+        using HttpResponseMessage response = await SendAsync(
+            Request(HttpMethod.Get, SitePaths.ConflictsContent).With("bucket", bucket).With("key", key).With("id", id), cancellationToken);
+        await response.Content.CopyToAsync(target, cancellationToken);
+    }
+
     /// <summary>Writes an entry of the conflict log as its object; or, where <paramref name="target"/> is not empty, as that key.</summary>
     public Task RestoreConflictAsync(string bucket, string key, string id, string target, CancellationToken cancellationToken) =>
         OrderAsync(

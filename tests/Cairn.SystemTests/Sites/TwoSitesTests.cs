@@ -1,9 +1,11 @@
 using System.Net;
 using System.Security.Cryptography;
+using System.Text;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.Client.Admin;
 using Cairn.Client.Admin.Sites;
+using Cairn.Client.S3;
 using Cairn.SystemTests.Harness;
 using static Cairn.SystemTests.Sites.SiteProcesses;
 
@@ -73,7 +75,10 @@ public sealed class TwoSitesTests
 
         await south.KillAsync();
         await here.DeleteObjectAsync("work", "removed");
-        await here.WriteAsync("work", "both", "of the north");
+        await here.PutObjectAsync(new PutObjectRequest
+        {
+            BucketName = "work", Key = "both", ContentBody = "of the north", ServerSideEncryptionMethod = ServerSideEncryptionMethod.AES256,
+        });
         await admin.EndFollowingAsync(Assert.Single(await admin.ListFollowersAsync(default)).Name, default);
         await north.KillAsync();
         await south.StartAsync();
@@ -86,6 +91,7 @@ public sealed class TwoSitesTests
         ConflictReport conflict = Assert.Single((await admin.ListConflictsAsync("", "", default)).Conflicts);
         Assert.Equal(("north", "south", true), (conflict.Kept.Site, conflict.Current?.Site, conflict.IsOpen));
         Assert.Contains(conflict.Kept.Id, (await CallAsync(north, "conflicts")).Output, StringComparison.Ordinal);
+        await CheckKeptBytesAsync(north, conflict, "of the north");
         await CallAsync(north, "restore", "work/both", conflict.Kept.Id);
         await Eventually.HoldsAsync(async () => await there.ReadAsync("work", "both") == "of the north");
         await CallAsync(north, "drop", "work/both", conflict.Kept.Id);
@@ -154,6 +160,27 @@ public sealed class TwoSitesTests
         await here.WriteAsync("plain", "from the north", "three");
         Assert.Equal(4, (await AwaitEqualAsync(north[1], south)).Count);
         Assert.Equal("three", await there.ReadAsync("plain", "from the north"));
+    }
+
+    // The right to see the sites is not the right to read objects.
+    private static async Task CheckKeptBytesAsync(ProcessNode node, ConflictReport conflict, string expected)
+    {
+        using AdminClient root = Administer(node);
+        using MemoryStream kept = new();
+        await root.ReadConflictAsync(conflict.Bucket, conflict.Key, conflict.Kept.Id, kept, default);
+        Assert.Equal(expected, Encoding.UTF8.GetString(kept.ToArray()));
+
+        await root.PutPolicyAsync(
+            "sites",
+            """{"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "admin:SiteReplicationInfo"}]}"""u8.ToArray(),
+            default);
+        KeyReceipt key = await root.AddUserAsync(new UserRequest { Name = "watcher", Policies = ["sites"] }, default);
+        using AdminClient watcher = new(
+            new S3ClientOptions { Endpoint = node.Endpoint, AccessKey = key.AccessKey!, SecretKey = key.SecretKey! });
+        Assert.Single((await watcher.ListConflictsAsync("", "", default)).Conflicts);
+        AdminException denied = await Assert.ThrowsAsync<AdminException>(
+            () => watcher.ReadConflictAsync(conflict.Bucket, conflict.Key, conflict.Kept.Id, Stream.Null, default));
+        Assert.Equal("AccessDenied", denied.Code);
     }
 
     private static async Task UploadAsync(AmazonS3Client client, string key, byte[][] parts)

@@ -88,6 +88,10 @@ internal static class OpenApiDocument
         {
             answer["content"] = ContentOf(type, mediaTypes);
         }
+        else if (mediaTypes is not null)
+        {
+            answer["content"] = new JsonObject(mediaTypes.Select(name => KeyValuePair.Create(name, (JsonNode?)new JsonObject())));
+        }
 
         return answer;
     }

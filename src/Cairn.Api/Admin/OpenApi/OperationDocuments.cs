@@ -13,9 +13,10 @@ internal static class OperationDocuments
     private static readonly SiteReportJson Sites = SiteReportJson.Default;
     private static readonly DiagnosticJson Diagnostics = DiagnosticJson.Default;
 
-    /// <summary>The media types of operations that answer with server-sent events; each event holds the answer's document.</summary>
+    /// <summary>The media types of operations that answer with bytes, or with server-sent events that hold the document.</summary>
     public static IReadOnlyDictionary<string, string[]> Streams { get; } = new Dictionary<string, string[]>
     {
+        ["ReadConflict"] = ["application/octet-stream"],
         ["GetTrace"] = ["text/event-stream"],
         ["GetLog"] = ["application/json", "text/event-stream"],
     };
@@ -49,6 +50,7 @@ internal static class OperationDocuments
             ["GetSiteRules"] = (null, Sites.JsonElement, ["bucket"]),
             ["SetSiteRules"] = (Sites.JsonElement, null, ["bucket"]),
             ["ListConflicts"] = (null, Sites.ConflictList, ["bucket", "prefix", "from"]),
+            ["ReadConflict"] = (null, null, ["bucket", "key", "id"]),
             ["DropConflict"] = (null, null, ["bucket", "key", "id"]),
             ["RestoreConflict"] = (null, null, ["bucket", "key", "id", "as"]),
             ["GetLayout"] = (null, Cluster.LayoutReport, []),

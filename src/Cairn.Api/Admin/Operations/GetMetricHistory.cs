@@ -22,11 +22,11 @@ internal static class GetMetricHistory
         long now = asOf.ToUnixTimeSeconds();
         long to = ReadTime(call, "to", now) ?? now;
         long from = ReadTime(call, "from", now) ?? to - DefaultSeconds;
-        string[] names = call.QueryAll("names") is { Length: > 0 } named ? named : [.. HistorySeries.All.Keys];
+        string[] names = call.QueryAll("names") is { Length: > 0 } named ? named : [.. HistorySeries.Names];
         string? node = call.Query("node");
         ClusterQuestions questions = call.Services.Questions;
         string? problem = from >= to ? "from: accepted: a time before 'to'."
-            : !names.All(HistorySeries.All.ContainsKey) ? $"names: accepted: {string.Join(", ", HistorySeries.All.Keys)}."
+            : !names.All(HistorySeries.Names.Contains) ? $"names: accepted: {string.Join(", ", HistorySeries.Names)}."
             : node is not null && !questions.Nodes.Contains(node) ? $"node: accepted: {string.Join(", ", questions.Nodes)}."
             : null;
         if (problem is not null)

@@ -4,6 +4,8 @@ namespace Cairn.Api.Metrics.History;
 /// <remarks>Rows hold counts and not rates or percentiles, because only counts can be added over time and over nodes.</remarks>
 internal sealed record HistoryRow
 {
+    private const int MostSites = 6;
+
     /// <summary>The start of the interval, in seconds since 1970.</summary>
     public long Time { get; init; }
 
@@ -27,6 +29,9 @@ internal sealed record HistoryRow
 
     public long? Versions { get; init; }
 
+    /// <summary>By the name of another site: the longest that a change has waited for it. Null in a store that is no site.</summary>
+    public IReadOnlyDictionary<string, long>? SitesBehindMilliseconds { get; init; }
+
     public long this[HistoryCounter counter] => Counts.ElementAtOrDefault((int)counter);
 
     /// <summary>Extends this row by a later one.</summary>
@@ -39,7 +44,14 @@ internal sealed record HistoryRow
         MemoryBytes = Math.Max(MemoryBytes, later.MemoryBytes),
         UsedBytes = later.UsedBytes ?? UsedBytes,
         Versions = later.Versions ?? Versions,
+        SitesBehindMilliseconds = later.SitesBehindMilliseconds is { } sites
+            ? KeepFurthestBehind(sites.Concat(SitesBehindMilliseconds ?? sites))
+            : SitesBehindMilliseconds,
     };
+
+    /// <summary>The highest value of each site, for the few that are furthest behind: rows have to stay small.</summary>
+    public static Dictionary<string, long> KeepFurthestBehind(IEnumerable<KeyValuePair<string, long>> sites) =>
+        sites.OrderByDescending(site => site.Value).DistinctBy(site => site.Key).Take(MostSites).ToDictionary();
 
     // Another release may know more counters.
     private static long[] Add(long[] left, long[] right) =>

@@ -32,6 +32,9 @@ internal sealed class HistorySampler(TimeProvider time)
             MemoryBytes = reading.Process.ResidentBytes,
             UsedBytes = capacity.Missing.Count == 0 ? capacity.Used : null,
             Versions = reading.Stored?.Versions,
+            SitesBehindMilliseconds = reading.Site is null ? null : HistoryRow.KeepFurthestBehind(reading.Site.Others
+                .Where(other => other.Pending is not null)
+                .Select(other => KeyValuePair.Create(other.Member.Name, (long)other.Behind.TotalMilliseconds))),
         };
         (_sampledAt, _counts, _firstBytes, _drives) = (time.GetTimestamp(), counts, firstBytes, drives);
         return row;

@@ -3,9 +3,12 @@ namespace Cairn.Api.Metrics.History;
 /// <summary>The lines of charts. Each computes one value from the rows that the nodes have for one interval.</summary>
 internal static class HistorySeries
 {
+    /// <summary>Stands for one series for each other site, named by this, a colon and the site.</summary>
+    public const string SitesBehind = "siteBehindSeconds";
+
     private const double Microsecond = 1e-6;
 
-    public static IReadOnlyDictionary<string, Func<HistoryRow[], double?>> All { get; } =
+    private static IReadOnlyDictionary<string, Func<HistoryRow[], double?>> All { get; } =
         new Dictionary<string, Func<HistoryRow[], double?>>
         {
             ["sentBytesPerSecond"] = rows => Rate(rows, HistoryCounter.SentBytes),
@@ -27,14 +30,26 @@ internal static class HistorySeries
             ["versions"] = rows => rows.Max(row => row.Versions),
         };
 
+    public static IReadOnlyList<string> Names { get; } = [.. All.Keys, SitesBehind];
+
     /// <summary>A value for each interval of the range; null where no node measured.</summary>
     public static Dictionary<string, double?[]> Compute(IEnumerable<string> names, HistoryRange range, IEnumerable<HistoryRow> rows)
     {
         ILookup<long, HistoryRow> byTime = rows.Where(row => row.Seconds > 0).ToLookup(row => row.Time);
         HistoryRow[][] intervals = [.. range.ListTimes().Select(time => byTime[time].ToArray())];
-        return names.Distinct().ToDictionary(
-            name => name, name => Array.ConvertAll(intervals, interval => interval.Length == 0 ? null : All[name](interval)));
+        return names.Distinct()
+            .SelectMany(name => name == SitesBehind ? OfSites(intervals) : [KeyValuePair.Create(name, All[name])])
+            .ToDictionary(
+                line => line.Key, line => Array.ConvertAll(intervals, interval => interval.Length == 0 ? null : line.Value(interval)));
     }
+
+    private static IEnumerable<KeyValuePair<string, Func<HistoryRow[], double?>>> OfSites(HistoryRow[][] intervals) => intervals
+        .SelectMany(rows => rows)
+        .SelectMany(row => row.SitesBehindMilliseconds?.Keys ?? [])
+        .Distinct()
+        .Order(StringComparer.Ordinal)
+        .Select(site => KeyValuePair.Create<string, Func<HistoryRow[], double?>>($"{SitesBehind}:{site}", rows => rows.Max(row =>
+            row.SitesBehindMilliseconds?.TryGetValue(site, out long behind) == true ? behind / 1000.0 : (double?)null)));
 
     // A node that ran for a part of the interval did a part of the work: its own rate would count for too much.
     private static double Rate(HistoryRow[] rows, HistoryCounter counter) =>

@@ -21,6 +21,9 @@ public static class SitePaths
     /// <summary>POST with ?bucket=, ?key= and ?id=: writes an entry of the log as the object, or as the key in ?as=.</summary>
     public const string ConflictsRestore = Conflicts + "/restore";
 
+    /// <summary>GET with ?bucket=, ?key= and ?id=: the bytes of an entry of the log.</summary>
+    public const string ConflictsContent = Conflicts + "/content";
+
     /// <summary>GET and PUT of the rules of the federation; with ?bucket= those of a bucket.</summary>
     public const string Rules = Folder + "rules";
 

@@ -29,6 +29,7 @@ export async function freePort(): Promise<number> {
 export class Node {
   private process: ChildProcess | null = null;
   private isKilled = false;
+  private started: [string, Record<string, string>] | null = null;
   log = '';
 
   constructor(
@@ -45,6 +46,7 @@ export class Node {
   }
 
   start(home: string, settings: Record<string, string> = {}): void {
+    [this.started, this.isKilled] = [[home, settings], false];
     const child = spawn(
       program,
       [
@@ -81,6 +83,12 @@ export class Node {
     // As a supervisor does for a node that was asked to restart.
     child.once('exit', code => code === 75 && !this.isKilled && this.start(home, settings));
     this.process = child;
+  }
+
+  /** After {@link kill}, as it was started before. */
+  startAgain(): Promise<void> {
+    this.start(...this.started!);
+    return this.ready();
   }
 
   async ready(): Promise<void> {

@@ -1,7 +1,7 @@
-import type { Browser } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { findings, openBrowser, openPage, picture, signIn } from './browser.ts';
-import { freePort, Store } from './nodes.ts';
+import { freePort, Store, type Node } from './nodes.ts';
 
 let stores: Store[] = [];
 let browser: Browser;
@@ -23,6 +23,50 @@ afterAll(async () => {
   await browser?.close();
   await Promise.all(stores.map(store => store.end()));
 });
+
+/** An S3 request by the session of a page. */
+const ask = (page: Page, method: string, path: string, body: string | null = null) =>
+  page.evaluate(
+    async ({ method, path, body }) => {
+      const answer = await fetch(`/s3/${path}`, { method, body, headers: { 'X-Cairn-Console': '1' } });
+      return { status: answer.status, text: await answer.text() };
+    },
+    { method, path, body },
+  );
+
+it('compares two writes of one object, and takes the other', async () => {
+  const [granite, basalt, marble] = stores.map(store => store.nodes[0]!) as [Node, Node, Node];
+  const [here, there] = [await openPage(browser), await openPage(browser)];
+  await signIn(here.page, `${granite.console}/sites`);
+  await signIn(there.page, `${basalt.console}/sites`);
+  await here.page.getByRole('heading', { name: '3 sites, all up to date' }).waitFor({ timeout: 60_000 });
+  await ask(here.page, 'PUT', 'website');
+  await expect.poll(async () => (await ask(there.page, 'GET', 'website')).status, { timeout: 60_000 }).toBe(200);
+
+  // Each site writes while all others are down, so neither knows of the other's write.
+  await Promise.all([basalt.kill(), marble.kill()]);
+  expect((await ask(here.page, 'PUT', 'website/index.html', 'Welcome\n<b>granite</b>')).status).toBe(200);
+  await granite.kill();
+  await basalt.startAgain();
+  expect((await ask(there.page, 'PUT', 'website/index.html', 'Welcome\n<b>basalt</b>')).status).toBe(200);
+  await Promise.all([granite.startAgain(), marble.startAgain()]);
+  await Promise.all([here.page.close(), there.page.close()]);
+
+  const { page, faults } = await openPage(browser);
+  await signIn(page, `${basalt.console}/sites`);
+  await page.getByRole('button', { name: 'Compare', exact: true }).click({ timeout: 60_000 });
+  expect(await page.getByRole('region', { name: 'Current' }).locator('mark').innerText()).toContain('<b>basalt</b>');
+  expect(await page.getByRole('region', { name: 'Kept beside it' }).locator('mark').innerText()).toContain('<b>granite</b>');
+  expect(await findings(page)).toEqual([]);
+  await picture(page, 'sites-compare');
+  await page.getByRole('button', { name: 'Close' }).click();
+  await page.getByRole('img', { name: /The oldest change that waits/ }).waitFor({ timeout: 60_000 });
+  await picture(page, 'sites-conflict');
+  await page.getByRole('button', { name: 'Take the other' }).click();
+  await page.getByRole('button', { name: 'Replace the object' }).click();
+  await expect.poll(async () => (await ask(page, 'GET', 'website/index.html')).text, { timeout: 30_000 }).toContain('granite');
+  expect(faults).toEqual([]);
+}, 240_000);
 
 it('shows three sites, sets a rule, and removes one that is lost', async () => {
   const { page, faults } = await openPage(browser);

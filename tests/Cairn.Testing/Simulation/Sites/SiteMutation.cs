@@ -32,9 +32,6 @@ internal enum SiteMutation
     /// <summary>A change is noted for the log a second after it was committed, not with it.</summary>
     LateNotes,
 
-    /// <summary>The log takes only notes that are younger than the youngest that it has.</summary>
-    NotesByTime,
-
     /// <summary>The log takes the notes of the first drive, and counts the others as done.</summary>
     OneDrive,
 }

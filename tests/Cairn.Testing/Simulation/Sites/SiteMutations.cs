@@ -20,7 +20,7 @@ internal static class SiteMutations
         foreach (SimSite site in federation.Sites)
         {
             site.Spoil = (store, process) => Spoil(mutation, store, process);
-            if (mutation is SiteMutation.LateNotes or SiteMutation.NotesByTime or SiteMutation.OneDrive)
+            if (mutation is SiteMutation.LateNotes or SiteMutation.OneDrive)
             {
                 site.Wrap = (drive, place) => new WrongNotesDrive(drive, place, mutation, federation.World);
             }

@@ -12,7 +12,6 @@ internal sealed class WrongNotesDrive(IDrive inner, int place, SiteMutation muta
 
     // In memory, so a process that dies takes them with it.
     private readonly List<(ChangeNote Note, TimeSpan Due)> _late = [];
-    private Ballot _youngest;
 
     public override ValueTask<DriveFault> CommitAsync(CommitRequest request, CancellationToken cancellationToken)
     {
@@ -21,7 +20,7 @@ internal sealed class WrongNotesDrive(IDrive inner, int place, SiteMutation muta
             _late.Add((new ChangeNote(request.Key, request.Slot, request.Ballot, request.Noted), world.Now + Lateness));
         }
 
-        bool isNoted = mutation == SiteMutation.NotesByTime ? request.Ballot > _youngest : mutation == SiteMutation.OneDrive && place == 0;
+        bool isNoted = mutation == SiteMutation.OneDrive && place == 0;
         return Inner.CommitAsync(isNoted ? request : request with { Noted = ChangeKind.None }, cancellationToken);
     }
 
@@ -32,11 +31,5 @@ internal sealed class WrongNotesDrive(IDrive inner, int place, SiteMutation muta
         _late.RemoveRange(0, due.Length);
         _ = due.Length == 0 ? DriveFault.None : await Inner.AddNotesAsync(due, cancellationToken);
         return await Inner.ListNotesAsync(after, limit, cancellationToken);
-    }
-
-    public override ValueTask<DriveFault> ClearNotesAsync(IReadOnlyList<Ballot> changes, CancellationToken cancellationToken)
-    {
-        _youngest = changes.Append(_youngest).Max();
-        return Inner.ClearNotesAsync(changes, cancellationToken);
     }
 }

@@ -52,6 +52,40 @@ public sealed class BackupHistoryTests
     }
 
     [Fact]
+    public async Task Versions_with_the_same_date_keep_their_order()
+    {
+        BackupBench bench = new(isVersioned: true);
+        MemoryBucket bucket = bench.Bucket;
+        bucket.Write("a", "first");
+        bucket.Step = TimeSpan.Zero;
+        bucket.Write("a", "second");
+        bucket.Step = TimeSpan.FromSeconds(1);
+        BackupRun run = await bench.RunAsync();
+        bucket.Amend(new Random(0), isPurged: false);
+        Assert.StartsWith("a=second+", bucket.Describe(withVersions: false)[0], StringComparison.Ordinal);
+        await bench.RunAsync();
+        bucket.Write("a", "third");
+        await bench.RunAsync();
+        Assert.Equal(["a=second"], await bench.ReadAtAsync(run.Time, withVersions: false));
+    }
+
+    [Fact]
+    public async Task Tags_that_could_not_be_read_are_saved_later_although_the_key_has_changed_again()
+    {
+        BackupBench bench = new(isVersioned: true);
+        MemoryBucket bucket = bench.Bucket;
+        bucket.Write("a", "first");
+        await bench.RunAsync();
+        bucket.Amend(new Random(0), isPurged: false);
+        bucket.Unreadable.Add("a");
+        await bench.RunAsync();
+        bucket.Unreadable.Clear();
+        bucket.Write("a", "second");
+        await bench.RunAsync();
+        Assert.Equal(bucket.Describe(withVersions: true), await bench.ReadAtAsync(null, withVersions: true));
+    }
+
+    [Fact]
     public async Task An_unreadable_object_fails_run_and_restore_until_it_can_be_read()
     {
         BackupBench bench = new(isVersioned: false);

@@ -43,7 +43,9 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
             .Select(entry => $"{entry.Listed.Key}={entry.Content ?? "marker"}{string.Concat(entry.Headers.Values)}"),
     ];
 
-    public DateTimeOffset Tick() => Now += TimeSpan.FromSeconds(1);
+    public TimeSpan Step { get; set; } = TimeSpan.FromSeconds(1);
+
+    public DateTimeOffset Tick() => Now += Step;
 
     /// <summary>Without content it deletes.</summary>
     public void Write(string key, string? content, Dictionary<string, string>? headers = null)
@@ -51,7 +53,7 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
         lock (_lock)
         {
             Tick();
-            string id = Settings.ContainsKey("versioning") ? $"v{Now.Ticks}" : "null";
+            string id = Settings.ContainsKey("versioning") ? $"v{Now.Ticks + _entries.Count}" : "null";
             _entries.RemoveAll(entry => entry.Listed.Key == key && entry.Listed.Id == id);
             if (content is not null || id != "null")
             {

@@ -1,4 +1,4 @@
-import { get, post, put, remove } from './admin';
+import { get, open, post, put, remove } from './admin';
 import { query } from './request';
 
 export interface Federation {
@@ -74,6 +74,7 @@ export const sites = {
   },
   conflicts: (from: string, signal: AbortSignal) =>
     get<{ conflicts: Conflict[]; next: string | null }>(`federation/conflicts${query({ from })}`, signal),
+  content: (conflict: Conflict, signal: AbortSignal) => open(`federation/conflicts/content${entry(conflict)}`, signal),
   restore: (conflict: Conflict) => post(`federation/conflicts/restore${entry(conflict)}`),
   drop: (conflict: Conflict) => remove(`federation/conflicts${entry(conflict)}`),
   rules: (bucket: string, signal: AbortSignal) => get<object>(`federation/rules${query({ bucket })}`, signal),

@@ -37,7 +37,11 @@ export function Chart({ kind, history, isInner }: { kind: ChartKind; history: Me
 
   const text = (value: number | null | undefined) => (value == null ? '–' : kind.format(value));
   const timeAt = (index: number) => time(new Date(history.times[index]! * 1000));
-  const figures = columns[0]!.map((v, i) => (v !== null && kind.isSum ? columns.reduce((sum, c) => sum + (c[i] ?? 0), 0) : v));
+  const figures = columns[0]!.map((v, i) => {
+    const all = columns.map(column => column[i]).filter(value => value != null);
+    if (kind.isHighest) return all.length === 0 ? null : Math.max(...all);
+    return v !== null && kind.isSum ? all.reduce((sum, value) => sum + value, 0) : v;
+  });
   const known = figures.filter(v => v !== null);
   const at = cursor ?? figures.length - 1;
   const Heading = isInner ? 'h3' : 'h2';

@@ -11,9 +11,10 @@ export interface Line {
 
 export interface ChartKind {
   title: string;
-  /** The first line gives the large figure, unless the lines add up. */
+  /** The first line gives the large figure, unless the lines add up or the highest counts. */
   lines: Line[];
   isSum?: boolean;
+  isHighest?: boolean;
   format: (value: number) => string;
   /** The axis reaches at least so high, so that a flat line of zeros has a scale. */
   least: number;

@@ -10,6 +10,7 @@ import { Panel } from '../../parts/Panel';
 import { Tag } from '../../parts/State';
 import { Table } from '../../parts/Table';
 import { objectsPath } from '../../routes';
+import { Compare } from './Compare';
 import css from './Sites.module.css';
 
 const Reasons = { concurrent: 'written at two sites', locked: 'removed elsewhere while locked', restored: 'came back with a backup' };
@@ -25,6 +26,7 @@ function Made({ write, isCurrent }: { write: Write; isCurrent?: boolean }) {
 export function Conflicts() {
   const mayChange = useMay()('admin:SiteReplicationOperation');
   const [asked, setAsked] = useState<{ conflict: Conflict; isTaken: boolean } | null>(null);
+  const [compared, setCompared] = useState<Conflict | null>(null);
   const log = useInfiniteQuery({
     queryKey: ['sites', 'conflicts'],
     queryFn: ({ pageParam, signal }) => sites.conflicts(pageParam, signal),
@@ -46,17 +48,17 @@ export function Conflicts() {
     { name: 'Kept beside it', cell: (c: Conflict) => <Made write={c.kept} /> },
     {
       name: <span className="heard">Actions</span>,
-      cell: (conflict: Conflict) =>
-        mayChange && (
-          <div className={css.actions}>
-            <Button onClick={() => setAsked({ conflict, isTaken: true })}>Take the other</Button>
-            {!conflict.is_open && (
-              <Button kind="quiet" onClick={() => setAsked({ conflict, isTaken: false })}>
-                Drop it
-              </Button>
-            )}
-          </div>
-        ),
+      cell: (conflict: Conflict) => (
+        <div className={css.actions}>
+          <Button onClick={() => setCompared(conflict)}>Compare</Button>
+          {mayChange && <Button onClick={() => setAsked({ conflict, isTaken: true })}>Take the other</Button>}
+          {mayChange && !conflict.is_open && (
+            <Button kind="quiet" onClick={() => setAsked({ conflict, isTaken: false })}>
+              Drop it
+            </Button>
+          )}
+        </div>
+      ),
     },
   ];
 
@@ -77,6 +79,7 @@ export function Conflicts() {
           <Button onClick={() => void log.fetchNextPage()}>Show more</Button>
         </p>
       )}
+      {compared !== null && <Compare conflict={compared} onClose={() => setCompared(null)} />}
       {asked !== null && (
         <Ask
           title={`${asked.conflict.bucket}/${asked.conflict.key}`}

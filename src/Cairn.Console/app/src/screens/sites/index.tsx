@@ -15,6 +15,7 @@ import { toast } from '../../parts/toasts';
 import { useSaving } from '../../parts/useSaving';
 import { AddSite } from './AddSite';
 import { Conflicts } from './Conflicts';
+import { Delay } from './Delay';
 import { Rules } from './Rules';
 import { SiteMap } from './SiteMap';
 import { standing, verdict } from './verdict';
@@ -22,6 +23,7 @@ import css from './Sites.module.css';
 
 export default function Sites() {
   const known = useQuery({ queryKey: ['sites'], queryFn: ({ signal }) => sites.read(signal), refetchInterval: 2_000 });
+  const may = useMay();
   const [isAdding, setAdding] = useState(false);
   const add = (
     <Button kind="main" icon={<IconPlus size={18} />} onClick={() => setAdding(true)}>
@@ -57,9 +59,10 @@ export default function Sites() {
                   <Panel title="How far behind">
                     <SiteMap own={now.own} others={now.others} />
                   </Panel>
-                  <Others known={now} onChange={known.refetch} />
+                  {may('admin:Prometheus') && <Delay />}
                 </div>
               )}
+              {now.others.length > 0 && <Others known={now} onChange={known.refetch} />}
               <Conflicts />
               <Rules mode={now.federation.replication_mode} />
             </div>
