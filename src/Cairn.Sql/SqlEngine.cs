@@ -51,9 +51,9 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             _options.QueryTimeout, (worker, stop) => Inspection.RunAsync(sql, worker.ReadTextAsync, stop), cancellationToken));
 
     public Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken) =>
-        FetchAndRunAsync(job, _options.QueryTimeout, async (worker, files, stop) =>
+        FetchAndRunAsync(job, _options.QueryTimeout, async (worker, pruned, files, stop) =>
         {
-            await worker.Views.DefineAsync(job, files, hasPositions: false, stop);
+            await worker.Views.DefineAsync(pruned, files, hasPositions: false, stop);
             bool isPlain = !job.Statement.IsExplain && job.Parameters.Count == 0;
             WorkerRequest request = new(job.Statement.IsExplain ? WorkerAction.Explain : WorkerAction.Query, job.Statement.Sql)
             {
@@ -83,7 +83,8 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     public Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => FetchAndRunAsync(
         job.Query,
         _options.QueryTimeout * ChangeTimeouts,
-        (worker, files, stop) => new FileWriter(worker, _cache, _store, job.Target).ChangeAsync(job, files, stop),
+        (worker, pruned, files, stop) =>
+            new FileWriter(worker, _cache, _store, job.Target).ChangeAsync(job with { Query = pruned }, files, stop),
         cancellationToken);
 
     public async Task<QueryOutput> ReadParquetAsync(Stream file, CancellationToken cancellationToken)
@@ -118,24 +119,35 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         }
     }
 
-    /// <summary>The limit is for both together. No worker is taken while files are fetched.</summary>
+    /// <summary>The limit is for both together. No worker waits while files are fetched.</summary>
     private Task<T> FetchAndRunAsync<T>(
-        QueryJob job, TimeSpan limit, Func<WorkerProcess, FileLease, CancellationToken, Task<T>> work,
+        QueryJob job, TimeSpan limit, Func<WorkerProcess, QueryJob, FileLease, CancellationToken, Task<T>> work,
         CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
         long began = Stopwatch.GetTimestamp();
-        using FileLease files = await FetchAsync(job, limit, cancellationToken);
+        using FileLease files = new(_cache, job.Statement.Columns);
+        QueryJob pruned = await FetchAsync(job, files, limit, cancellationToken);
         return await _readers.RunAsync(
-            limit, Stopwatch.GetElapsedTime(began), (worker, stop) => work(worker, files, stop), cancellationToken);
+            limit, Stopwatch.GetElapsedTime(began), (worker, stop) => work(worker, pruned, files, stop), cancellationToken);
     });
 
-    private async Task<FileLease> FetchAsync(QueryJob job, TimeSpan limit, CancellationToken cancellationToken)
+    /// <returns>The job with only those files and rows that were fetched.</returns>
+    private async Task<QueryJob> FetchAsync(QueryJob job, FileLease files, TimeSpan limit, CancellationToken cancellationToken)
     {
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         stop.CancelAfter(limit);
         try
         {
-            return await _cache.LeaseAsync(job.Scans, job.Statement.Columns, stop.Token);
+            ScanPruning pruning = new(
+                _cache, files, (request, token) => _readers.RunAsync(limit, (worker, end) => worker.CallAsync(request, end), token));
+            List<TableScan> scans = [];
+            foreach (TableScan scan in job.Scans)
+            {
+                scans.Add(await pruning.PruneAsync(scan, stop.Token));
+            }
+
+            await files.FetchAsync(scans, stop.Token);
+            return job with { Scans = scans };
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {

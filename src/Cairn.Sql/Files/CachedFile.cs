@@ -9,8 +9,11 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Sql.Files;
 
-/// <summary>The local copy of a Parquet file. Of a large one it has only the footer and the columns that were asked for.</summary>
-/// <remarks>The rest is holes. A view names only columns that were fetched, so no reader meets one.</remarks>
+/// <summary>The local copy of a Parquet file. Of a large one it has only the footer and the chunks that were asked for.</summary>
+/// <remarks>
+/// Invariant: the rest is holes. A view names only columns and rows that were fetched, so no reader meets one.
+/// Concurrency: fetches take turns. A statement whose bytes are there does not wait for them.
+/// </remarks>
 internal sealed class CachedFile(DataFile file, string path)
 {
     /// <summary>A file up to this size is fetched whole.</summary>
@@ -23,15 +26,15 @@ internal sealed class CachedFile(DataFile file, string path)
     private const long PieceBytes = 16 << 20;
 
     private readonly AsyncLock _fetching = new();
-    private readonly HashSet<string> _columns = [];
-    private ParquetFooter? _footer;
-    private bool _isWhole;
+    private volatile ParquetFooter? _footer;
+    private volatile RangeSet _fetched = RangeSet.Empty;
 
     public string Path => path;
 
+    /// <summary>It is known after the first fetch.</summary>
     public ParquetFooter Footer => _footer!;
 
-    public long LocalBytes { get; private set; }
+    public long LocalBytes => _fetched.SizeBytes;
 
     /// <summary>Statements that use it. The cache's lock guards this and the next.</summary>
     public int Users { get; set; }
@@ -39,58 +42,51 @@ internal sealed class CachedFile(DataFile file, string path)
     public long LastUse { get; set; }
 
     /// <summary>The file has just been written here.</summary>
-    public void SetWhole(ParquetFooter footer) => (_footer, _isWhole, LocalBytes) = (footer, true, file.SizeBytes);
+    public void SetWhole(ParquetFooter footer) => (_fetched, _footer) = (RangeSet.Empty.With(new(0, file.SizeBytes)), footer);
+
+    /// <summary>Whether a fetch has nothing to do. A cleaner of temporary files may have removed the file.</summary>
+    public bool Has(IReadOnlyList<Column>? columns, RowSpan? span) =>
+        _footer is not null && !GetMissing(columns, span).Any() && File.Exists(path);
+
+    /// <summary>What a fetch would have to copy, once the footer is known.</summary>
+    public IEnumerable<ByteRange> GetMissing(IReadOnlyList<Column>? columns, RowSpan? span) => LocalBytes == file.SizeBytes
+        ? []
+        : (columns?.Select(Footer.Find).OfType<ParquetColumn>() ?? Footer.Columns).SelectMany(column => column.GetRanges(span))
+            .Append(new(file.SizeBytes - Footer.SizeBytes, Footer.SizeBytes)).Select(_fetched.FindMissing).OfType<ByteRange>();
 
     /// <param name="store">Has the file.</param>
     /// <param name="columns">Null: all.</param>
-    /// <param name="cancellationToken">What was fetched in part is fetched again.</param>
-    public async Task FetchAsync(ITableStore store, IReadOnlyList<Column>? columns, CancellationToken cancellationToken)
+    /// <param name="span">Null: all rows.</param>
+    /// <param name="cancellationToken">A range that was fetched in part is fetched again.</param>
+    public async Task FetchAsync(ITableStore store, IReadOnlyList<Column>? columns, RowSpan? span, CancellationToken cancellationToken)
     {
         using AsyncLock.Holder turn = await _fetching.AcquireAsync(cancellationToken);
-        // A cleaner of temporary files may have removed it.
         if (_footer is null || !File.Exists(path))
         {
-            (_footer, LocalBytes) = (null, 0);
-            _columns.Clear();
-            await FetchFooterAsync(store, columns is null || file.SizeBytes <= WholeBytes, cancellationToken);
+            _fetched = RangeSet.Empty;
+            await FetchFooterAsync(store, (columns is null && span is null) || file.SizeBytes <= WholeBytes, cancellationToken);
         }
 
-        ParquetColumn[] missing = _isWhole ? []
-            : [.. (columns?.Select(Footer.Find).OfType<ParquetColumn>() ?? Footer.Columns).Where(own => !_columns.Contains(own.Name))];
-        List<(long Start, long End)> joined = [];
-        foreach ((long offset, long length) in missing.SelectMany(column => column.Ranges).Where(range => range.Length > 0).Order())
+        foreach (ByteRange range in RangeSet.Join(GetMissing(columns, span), GapBytes, PieceBytes))
         {
-            if (joined is [.., var last] && offset <= last.End + GapBytes && last.End - last.Start < PieceBytes)
-            {
-                joined[^1] = (last.Start, Math.Max(last.End, offset + length));
-            }
-            else
-            {
-                joined.Add((offset, offset + length));
-            }
+            await CopyAsync(store, range, cancellationToken);
         }
-
-        foreach ((long start, long end) in joined)
-        {
-            await CopyAsync(store, start, end, cancellationToken);
-        }
-
-        _columns.UnionWith(missing.Select(column => column.Name));
     }
 
     private async Task FetchFooterAsync(ITableStore store, bool isWhole, CancellationToken cancellationToken)
     {
         long size = file.SizeBytes, start = isWhole ? 0 : size - FirstTailBytes;
-        await CopyAsync(store, start, size, cancellationToken);
+        await CopyAsync(store, new(start, size - start), cancellationToken);
         try
         {
             using SafeFileHandle local = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            if (size - ParquetFooter.ReadLength(local, size) is var footer && footer < start)
+            int length = ParquetFooter.ReadLength(local, size);
+            if (size - length < start)
             {
-                await CopyAsync(store, footer, start, cancellationToken);
+                await CopyAsync(store, new(size - length, start - (size - length)), cancellationToken);
             }
 
-            (_footer, _isWhole) = (ParquetFooter.From(ParquetFooter.ReadFields(local, size), size), isWhole);
+            _footer = ParquetFooter.From(ParquetFooter.ReadFields(local, size), size) with { SizeBytes = length };
         }
         catch (InvalidDataException failure)
         {
@@ -98,17 +94,17 @@ internal sealed class CachedFile(DataFile file, string path)
         }
     }
 
-    private async Task CopyAsync(ITableStore store, long start, long end, CancellationToken cancellationToken)
+    private async Task CopyAsync(ITableStore store, ByteRange range, CancellationToken cancellationToken)
     {
         await using FileStream local = new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, 0);
-        local.Position = start;
-        if (!await store.CopyToAsync(file.Key, start, end - start, local, cancellationToken))
+        local.Position = range.Offset;
+        if (!await store.CopyToAsync(file.Key, range.Offset, range.Length, local, cancellationToken))
         {
             throw new FileGoneException(file.Key);
         }
 
-        LocalBytes += local.Position == end
-            ? end - start
+        _fetched = local.Position == range.End
+            ? _fetched.With(range)
             : throw new TableException(TableError.Damaged, $"The file {file.Key} is shorter than its manifest says.");
     }
 }

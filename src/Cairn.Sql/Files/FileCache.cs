@@ -2,7 +2,6 @@ using Cairn.Sql.Parquet;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
-using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Sql.Files;
@@ -33,28 +32,7 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
         FileLease lease = new(this, names);
         try
         {
-            List<(CachedFile File, IReadOnlyList<Column>? Columns)> needs = [];
-            foreach (TableScan scan in scans)
-            {
-                IReadOnlyList<Column>? columns = names is null ? null : lease.ColumnsOf(scan);
-                needs.AddRange(scan.Files.Select(rows => (lease.Take(rows.File), columns)));
-                needs.AddRange(
-                    scan.Files.SelectMany(rows => rows.Deletes).Select(file => (lease.Take(file), (IReadOnlyList<Column>?)null)));
-            }
-
-            long leased = 0;
-            await Parallel.ForEachAsync(
-                needs.Distinct(),
-                new ParallelOptions { MaxDegreeOfParallelism = FetchesAtOnce, CancellationToken = cancellationToken },
-                async (need, stop) =>
-                {
-                    await need.File.FetchAsync(store, need.Columns, stop);
-                    if (Interlocked.Add(ref leased, need.File.LocalBytes) > Math.Max(capacityBytes, LeastLeaseBytes))
-                    {
-                        throw new TableException(TableError.Stopped, $"The statement reads more than the {capacityBytes >> 20} MiB of "
-                            + "this node's cache. Name fewer columns or days, or raise the size of the cache.");
-                    }
-                });
+            await lease.FetchAsync(scans, cancellationToken);
             return lease;
         }
         catch
@@ -62,6 +40,42 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
             lease.Dispose();
             throw;
         }
+    }
+
+    /// <summary>Fetches what is missing of files that a lease holds.</summary>
+    public Task FetchAsync(IEnumerable<FileNeed> needs, CancellationToken cancellationToken)
+    {
+        long leased = 0;
+        void Count(FileNeed need)
+        {
+            if (Interlocked.Add(ref leased, need.File.LocalBytes) > Math.Max(capacityBytes, LeastLeaseBytes))
+            {
+                throw new TableException(TableError.Stopped, $"The statement reads more than the {capacityBytes >> 20} MiB of "
+                    + "this node's cache. Name fewer columns or days, or raise the size of the cache.");
+            }
+        }
+
+        List<FileNeed> missing = [];
+        foreach (FileNeed need in needs.Distinct())
+        {
+            if (need.File.Has(need.Columns, need.Span))
+            {
+                Count(need);
+            }
+            else
+            {
+                missing.Add(need);
+            }
+        }
+
+        return missing.Count == 0 ? Task.CompletedTask : Parallel.ForEachAsync(
+            missing,
+            new ParallelOptions { MaxDegreeOfParallelism = FetchesAtOnce, CancellationToken = cancellationToken },
+            async (need, stop) =>
+            {
+                await need.File.FetchAsync(store, need.Columns, need.Span, stop);
+                Count(need);
+            });
     }
 
     /// <summary>Takes in a file that a worker has written, since the next query will want it.</summary>

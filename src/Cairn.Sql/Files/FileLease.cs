@@ -25,6 +25,20 @@ internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) :
         return named.Length > 0 ? named : [scan.Columns.FirstOrDefault(column => column == FixedColumns.Timestamp) ?? scan.Columns[0]];
     }
 
+    /// <summary>Fetches what the views of these scans read: their data files and delete files.</summary>
+    public Task FetchAsync(IReadOnlyList<TableScan> scans, CancellationToken cancellationToken)
+    {
+        List<FileNeed> needs = [];
+        foreach (TableScan scan in scans)
+        {
+            IReadOnlyList<Column>? columns = names is null ? null : ColumnsOf(scan);
+            needs.AddRange(scan.Files.Select(rows => new FileNeed(Take(rows.File), columns, rows.Span)));
+            needs.AddRange(scan.Files.SelectMany(rows => rows.Deletes).Select(file => new FileNeed(Take(file), null, null)));
+        }
+
+        return cache.FetchAsync(needs, cancellationToken);
+    }
+
     public void Dispose()
     {
         cache.Release(_files.Values);

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
 using Microsoft.Win32.SafeHandles;
 
@@ -8,13 +9,20 @@ namespace Cairn.Sql.Parquet;
 
 /// <summary>What the end of a Parquet file says about it. The numbers are those of the fields in parquet.thrift.</summary>
 /// <param name="Rows">Rows in the file.</param>
+/// <param name="Groups">Its row groups, in order.</param>
 /// <param name="Columns">Its top-level columns.</param>
 /// <param name="Signature">Equal for files whose columns have the same names, ids and types.</param>
-internal sealed record ParquetFooter(long Rows, IReadOnlyList<ParquetColumn> Columns, string Signature)
+internal sealed record ParquetFooter(long Rows, IReadOnlyList<RowSpan> Groups, IReadOnlyList<ParquetColumn> Columns, string Signature)
 {
     public const int TrailerBytes = 8;
 
     private const int MaxBytes = 64 << 20;
+
+    // The footers of all cached files are in memory, so long bounds are not kept.
+    private const int MaxBoundBytes = 64;
+
+    /// <summary>The bytes at the end of the file that it was read from.</summary>
+    public int SizeBytes { get; init; }
 
     /// <summary>How many bytes at the end of a file are its footer and trailer.</summary>
     /// <exception cref="InvalidDataException">It is no Parquet file.</exception>
@@ -37,7 +45,21 @@ internal sealed record ParquetFooter(long Rows, IReadOnlyList<ParquetColumn> Col
 
     public static ParquetFooter From(ThriftStruct fields, long sizeBytes)
     {
-        ILookup<string, ThriftStruct> chunks = ChunksOf(fields);
+        List<RowSpan> groups = [];
+        Dictionary<string, List<ParquetChunk>> chunks = [];
+        foreach (ThriftStruct group in fields.GetList<ThriftStruct>(4))
+        {
+            long first = groups is [.., var last] ? last.Last + 1 : 0;
+            groups.Add(group.FindNumber(3) is >= 0 and long rows && rows <= long.MaxValue - first
+                ? new RowSpan(first, first + rows - 1)
+                : throw new InvalidDataException("A row group has no valid number of rows."));
+            foreach (ThriftStruct chunk in ChunksIn(group))
+            {
+                string name = NameOf(chunk);
+                (chunks.GetValueOrDefault(name) ?? (chunks[name] = [])).Add(ReadChunk(chunk, groups[^1], sizeBytes));
+            }
+        }
+
         List<ParquetColumn> columns = [];
         StringBuilder signature = new();
         long descendants = 0;
@@ -47,34 +69,63 @@ internal sealed record ParquetFooter(long Rows, IReadOnlyList<ParquetColumn> Col
             signature.Append(SqlText.Name(name)).AppendJoin(',', Enumerable.Range(1, 9).Select(element.FindNumber));
             if (descendants == 0)
             {
-                columns.Add(new(name, (int?)element.FindNumber(9), [.. chunks[name].SelectMany(chunk => RangesOf(chunk, sizeBytes))]));
+                columns.Add(new(name, (int?)element.FindNumber(9), BoundTypesOf(element), chunks.GetValueOrDefault(name) ?? []));
             }
 
             descendants = Math.Max(0, descendants - 1) + (element.FindNumber(5) ?? 0);
         }
 
-        return new(fields.FindNumber(3) ?? 0, columns, Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(signature.ToString()))));
+        byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(signature.ToString()));
+        return new(fields.FindNumber(3) ?? 0, groups, columns, Convert.ToHexString(hash));
     }
 
     /// <summary>The descriptions of a column's parts in all row groups, by the column's name.</summary>
-    public static ILookup<string, ThriftStruct> ChunksOf(ThriftStruct fields) => fields.GetList<ThriftStruct>(4)
-        .SelectMany(group => group.GetList<ThriftStruct>(1)).Select(chunk => chunk.FindStruct(3)).OfType<ThriftStruct>()
-        .ToLookup(chunk => Encoding.UTF8.GetString(chunk.GetList<byte[]>(3).FirstOrDefault() ?? []));
+    public static ILookup<string, ThriftStruct> ChunksOf(ThriftStruct fields) =>
+        fields.GetList<ThriftStruct>(4).SelectMany(ChunksIn).ToLookup(NameOf);
 
     /// <summary>A column by its field id; by its name in a file that has no ids.</summary>
     public ParquetColumn? Find(Column column) => Columns.FirstOrDefault(own => own.Id == column.Id)
         ?? (Columns.All(own => own.Id is null) ? Columns.FirstOrDefault(own => own.Name == column.Name) : null);
 
-    /// <summary>The pages, and the bloom filter. A range whose end is not known goes to the end of the file.</summary>
-    private static IEnumerable<(long Offset, long Length)> RangesOf(ThriftStruct chunk, long sizeBytes)
+    private static IEnumerable<ThriftStruct> ChunksIn(ThriftStruct group) =>
+        group.GetList<ThriftStruct>(1).Select(chunk => chunk.FindStruct(3)).OfType<ThriftStruct>();
+
+    private static string NameOf(ThriftStruct chunk) => Encoding.UTF8.GetString(chunk.GetList<byte[]>(3).FirstOrDefault() ?? []);
+
+    /// <summary>Another engine may store a column in a different unit or without a sign. Its bounds then have none of our types.</summary>
+    private static string[] BoundTypesOf(ThriftStruct element)
     {
+        const long Int32 = 1, Int64 = 2, Bytes = 6, Repeated = 2;
+        const long Utf8 = 0, Microseconds = 10, Signed32 = 17, Signed64 = 18;
+        ThriftStruct? logical = element.FindStruct(10);
+        return (element.FindNumber(1), element.FindNumber(6)) switch
+        {
+            _ when element.FindNumber(3) == Repeated => [],
+            (Bytes, Utf8) => ["string"],
+            (Int32, Signed32) => ["int", "long"],
+            (Int32, null) when logical is null => ["int", "long"],
+            (Int64, Signed64) => ["long"],
+            (Int64, null) when logical is null => ["long"],
+            (Int64, Microseconds or null) when logical is null || logical.FindStruct(8)?.FindStruct(2)?.FindStruct(2) is not null =>
+                ["timestamp", "timestamptz"],
+            _ => [],
+        };
+    }
+
+    private static ParquetChunk ReadChunk(ThriftStruct chunk, RowSpan rows, long sizeBytes)
+    {
+        // A range whose end is not known goes to the end of the file.
+        ByteRange? Range(long? offset, long? length) => offset is >= 0 and long start && start < sizeBytes
+            ? new ByteRange(start, Math.Clamp(length ?? sizeBytes, 0, sizeBytes - start))
+            : null;
+        byte[]? Bound(int id) => chunk.FindStruct(12)?.FindBytes(id) is { Length: <= MaxBoundBytes } bound ? bound : null;
+
         long pages = chunk.FindNumber(9) ?? 0;
-        (long? Offset, long? Length)[] ranges =
-        [
-            (chunk.FindNumber(11) is > 0 and var dictionary ? Math.Min(dictionary, pages) : pages, chunk.FindNumber(7)),
-            (chunk.FindNumber(14), chunk.FindNumber(15)),
-        ];
-        return ranges.Where(range => range.Offset >= 0 && range.Offset < sizeBytes)
-            .Select(range => (range.Offset!.Value, Math.Clamp(range.Length ?? sizeBytes, 0, sizeBytes - range.Offset.Value)));
+        return new ParquetChunk(
+            rows,
+            Range(chunk.FindNumber(11) is > 0 and var dictionary ? Math.Min(dictionary, pages) : pages, chunk.FindNumber(7)),
+            Range(chunk.FindNumber(14), chunk.FindNumber(15)),
+            Bound(6),
+            Bound(5));
     }
 }

@@ -19,6 +19,9 @@ internal static class ScanSql
     public static string Read(IEnumerable<string> paths) =>
         $"read_parquet([{SqlText.List(paths.Select(SqlText.Text))}], hive_partitioning = false)";
 
+    /// <summary>Whether a column of this name would hide one that DuckDB adds to tell where a row lies.</summary>
+    public static bool IsPositionName(string name) => name.ToLowerInvariant() is "file_row_number" or "file_index";
+
     /// <param name="scan">The table.</param>
     /// <param name="files">Its local files.</param>
     /// <param name="log">SQL for the rows of its log; null if there are none.</param>
@@ -28,8 +31,11 @@ internal static class ScanSql
         IReadOnlyList<Column> columns = files.ColumnsOf(scan);
         string names = SqlText.List(columns.Select(column => SqlText.Name(column.Name)));
         string shown = hasPositions ? $"{names}, {File}, {Position}" : names;
+        // A file with a span is a group of its own. The files before it and behind it stay apart, which keeps the rows in order.
+        int run = 0;
         List<string> parts = [.. scan.Files.Index()
-            .GroupBy(rows => (files.Take(rows.Item.File).Footer.Signature, rows.Item.Deletes.Count > 0))
+            .GroupBy(rows => $"{files.Take(rows.Item.File).Footer.Signature} {rows.Item.Deletes.Count > 0} "
+                + (rows.Item.Span is null ? run : -++run))
             .Select(group => $"SELECT {shown} FROM {Group([.. group], columns, files, hasPositions)}")];
         if (log is not null && scan.HasUniqueIds && parts.Count > 0)
         {
@@ -55,8 +61,9 @@ internal static class ScanSql
         string positions = hasPositions || deletes.Length > 0
             ? $", [{SqlText.List(group.Select(rows => $"{rows.Index}"))}][file_index::BIGINT + 1] AS {File}, file_row_number AS {Position}"
             : "";
-        string select =
-            $"(SELECT {Casts(columns, footer.Find)}{positions} FROM {Read(group.Select(rows => files.Take(rows.Item.File).Path))})";
+        string paths = Read(group.Select(rows => files.Take(rows.Item.File).Path));
+        string where = group[0].Item.Span is var (first, last) ? $" WHERE file_row_number BETWEEN {first} AND {last}" : "";
+        string select = $"(SELECT {Casts(columns, footer.Find)}{positions} FROM {paths}{where})";
         string numbers = SqlText.List(group.Select(rows => $"({SqlText.Text(rows.Item.File.Path)}, {rows.Index})"));
         return deletes.Length == 0 ? select : $"""
             {select} ANTI JOIN (

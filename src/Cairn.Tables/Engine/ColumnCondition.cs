@@ -1,3 +1,5 @@
+using Cairn.Tables.Schemas;
+
 namespace Cairn.Tables.Engine;
 
 /// <summary>A comparison of a column with a constant.</summary>
@@ -5,4 +7,8 @@ namespace Cairn.Tables.Engine;
 /// <param name="Operator">One of =, &lt;, &lt;=, &gt; and &gt;=.</param>
 /// <param name="Kind">text, number (a whole one), time (text that is cast to a date or a timestamp), or parameter.</param>
 /// <param name="Value">The constant, or the number of the parameter.</param>
-public sealed record ColumnCondition(string Column, string Operator, string Kind, string Value);
+public sealed record ColumnCondition(string Column, string Operator, string Kind, string Value)
+{
+    public Column? FindColumn(IReadOnlyList<Column> columns) =>
+        columns.FirstOrDefault(column => column.Name.Equals(Column, StringComparison.OrdinalIgnoreCase));
+}

@@ -3,4 +3,8 @@ using Cairn.Tables.Iceberg;
 namespace Cairn.Tables.Engine;
 
 /// <summary>A data file, with the files that may delete rows of it.</summary>
-public sealed record ScanFile(DataFile File, IReadOnlyList<DataFile> Deletes);
+public sealed record ScanFile(DataFile File, IReadOnlyList<DataFile> Deletes)
+{
+    /// <summary>Only these rows are read; null for all.</summary>
+    public RowSpan? Span { get; init; }
+}

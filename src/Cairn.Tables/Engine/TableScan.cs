@@ -10,4 +10,8 @@ namespace Cairn.Tables.Engine;
 /// <param name="Log">Rows that are in no file yet.</param>
 /// <param name="HasUniqueIds">The last row of an id in the log hides all other rows of that id.</param>
 public sealed record TableScan(
-    string TableId, IReadOnlyList<Column> Columns, IReadOnlyList<ScanFile> Files, IReadOnlyList<LogObject> Log, bool HasUniqueIds);
+    string TableId, IReadOnlyList<Column> Columns, IReadOnlyList<ScanFile> Files, IReadOnlyList<LogObject> Log, bool HasUniqueIds)
+{
+    /// <summary>Rows that fail one of these have no effect on the answer, so the engine may leave them out.</summary>
+    public IReadOnlyList<ColumnCondition> Conditions { get; init; } = [];
+}

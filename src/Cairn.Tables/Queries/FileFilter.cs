@@ -9,25 +9,30 @@ namespace Cairn.Tables.Queries;
 
 /// <summary>Leaves out files whose bounds show that no row meets a condition. In any doubt a file stays.</summary>
 /// <remarks>Floating-point columns are not looked at: SQL puts NaN above all numbers, and bounds leave it out.</remarks>
-internal static class FileFilter
+public static class FileFilter
 {
     public static IReadOnlyList<ScanFile> Apply(
         IReadOnlyList<ScanFile> files, IReadOnlyList<Column> columns, IEnumerable<ColumnCondition> conditions)
     {
         foreach (ColumnCondition condition in conditions)
         {
-            if (columns.FirstOrDefault(column => column.Name.Equals(condition.Column, StringComparison.OrdinalIgnoreCase)) is { } column
-                && FindComparison(column.Type, condition) is { } compare)
+            if (condition.FindColumn(columns) is { } column && FindExclusion(column.Type, condition) is { } isExcluded)
             {
-                // Bounds that equal the constant always keep their file.
                 files = [.. files.Where(scan =>
-                    !(condition.Operator is "=" or "<" or "<=" && compare(scan.File.LowerBounds.GetValueOrDefault(column.Id)) > 0)
-                    && !(condition.Operator is "=" or ">" or ">=" && compare(scan.File.UpperBounds.GetValueOrDefault(column.Id)) < 0))];
+                    !isExcluded(scan.File.LowerBounds.GetValueOrDefault(column.Id), scan.File.UpperBounds.GetValueOrDefault(column.Id)))];
             }
         }
 
         return files;
     }
+
+    /// <summary>Tells from a lower and an upper bound that no value meets the condition; null if bounds cannot tell.</summary>
+    /// <remarks>A bound has Iceberg's binary form, or is null. One that equals the constant excludes nothing.</remarks>
+    public static Func<byte[]?, byte[]?, bool>? FindExclusion(string type, ColumnCondition condition) =>
+        FindComparison(type, condition) is { } compare
+            ? (lower, upper) => (condition.Operator is "=" or "<" or "<=" && compare(lower) > 0)
+                || (condition.Operator is "=" or ">" or ">=" && compare(upper) < 0)
+            : null;
 
     /// <summary>Puts the values of parameters into the conditions that name them.</summary>
     public static IEnumerable<ColumnCondition> Bind(IEnumerable<ColumnCondition> conditions, IReadOnlyList<JsonElement> parameters) =>

@@ -45,9 +45,13 @@ internal sealed class QueryPlanner(TableCore core)
                 ? former
                 : SchemaPlan.Extend(metadata, [.. log.OrderBy(item => item.Written)]);
             SnapshotFiles files = await core.Snapshots.ReadAsync(metadata, past ?? metadata.Current, cancellationToken);
-            IReadOnlyList<ScanFile> chosen = FileFilter.Apply(files.Scans, columns, FileFilter.Bind(table.Conditions, parameters));
+            ColumnCondition[] conditions = [.. FileFilter.Bind(table.Conditions, parameters)];
+            IReadOnlyList<ScanFile> chosen = FileFilter.Apply(files.Scans, columns, conditions);
             return new TableScan(
-                view.State.Id, columns, chosen, log.ConvertAll(item => item.NamedAsIn(metadata)), view.State.Settings.HasUniqueIds);
+                view.State.Id, columns, chosen, log.ConvertAll(item => item.NamedAsIn(metadata)), view.State.Settings.HasUniqueIds)
+            {
+                Conditions = conditions,
+            };
         }), parameters);
 
     private static Snapshot? FindPast(TableReference table, TableMetadata metadata) => table is { Snapshot: null, Time: null }

@@ -94,7 +94,8 @@ public sealed class TableFuzzTests
         Mutations.Run(
             file[^(BitConverter.ToInt32(file.AsSpan(^ParquetFooter.TrailerBytes)) + ParquetFooter.TrailerBytes)..],
             footer => Assert.All(
-                ParquetFooter.From(new ThriftReader(footer).ReadStruct(), file.Length).Columns.SelectMany(column => column.Ranges),
+                ParquetFooter.From(new ThriftReader(footer).ReadStruct(), file.Length).Columns
+                    .SelectMany(column => column.GetRanges(null)),
                 range => Assert.True(range is ( >= 0, >= 0) && range.Offset + range.Length <= file.Length)),
             failure => failure is InvalidDataException);
     }

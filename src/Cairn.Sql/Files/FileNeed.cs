@@ -1,0 +1,10 @@
+using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Sql.Files;
+
+/// <summary>What a statement reads of one file.</summary>
+/// <param name="File">The local copy.</param>
+/// <param name="Columns">Null: all.</param>
+/// <param name="Span">Null: all rows.</param>
+internal sealed record FileNeed(CachedFile File, IReadOnlyList<Column>? Columns, RowSpan? Span);
