@@ -25,6 +25,9 @@ internal sealed class CachedFile(DataFile file, string path)
     private const long GapBytes = 128 << 10;
     private const long PieceBytes = 16 << 20;
 
+    // Another store takes a request for each range, and all of a piece share one time limit.
+    private const int PieceRanges = 32;
+
     private readonly AsyncLock _fetching = new();
     private volatile ParquetFooter? _footer;
     private volatile RangeSet _fetched = RangeSet.Empty;
@@ -42,7 +45,7 @@ internal sealed class CachedFile(DataFile file, string path)
     public long LastUse { get; set; }
 
     /// <summary>The file has just been written here.</summary>
-    public void SetWhole(ParquetFooter footer) => (_fetched, _footer) = (RangeSet.Empty.With(new(0, file.SizeBytes)), footer);
+    public void SetWhole(ParquetFooter footer) => (_fetched, _footer) = (RangeSet.Empty.With([new(0, file.SizeBytes)]), footer);
 
     /// <summary>Whether a fetch has nothing to do. A cleaner of temporary files may have removed the file.</summary>
     public bool Has(IReadOnlyList<Column>? columns, RowSpan? span) =>
@@ -57,7 +60,7 @@ internal sealed class CachedFile(DataFile file, string path)
     /// <param name="store">Has the file.</param>
     /// <param name="columns">Null: all.</param>
     /// <param name="span">Null: all rows.</param>
-    /// <param name="cancellationToken">A range that was fetched in part is fetched again.</param>
+    /// <param name="cancellationToken">A piece that was fetched in part is fetched again.</param>
     public async Task FetchAsync(ITableStore store, IReadOnlyList<Column>? columns, RowSpan? span, CancellationToken cancellationToken)
     {
         using AsyncLock.Holder turn = await _fetching.AcquireAsync(cancellationToken);
@@ -67,23 +70,34 @@ internal sealed class CachedFile(DataFile file, string path)
             await FetchFooterAsync(store, (columns is null && span is null) || file.SizeBytes <= WholeBytes, cancellationToken);
         }
 
+        // Pieces are recorded one by one, so a statement that runs out of time leaves the next one less to fetch.
+        List<ByteRange> piece = [];
+        long pieceBytes = 0;
         foreach (ByteRange range in RangeSet.Join(GetMissing(columns, span), GapBytes, PieceBytes))
         {
-            await CopyAsync(store, range, cancellationToken);
+            piece.Add(range);
+            pieceBytes += range.Length;
+            if (pieceBytes >= PieceBytes || piece.Count == PieceRanges)
+            {
+                await CopyAsync(store, piece, cancellationToken);
+                (piece, pieceBytes) = ([], 0);
+            }
         }
+
+        await (piece.Count > 0 ? CopyAsync(store, piece, cancellationToken) : Task.CompletedTask);
     }
 
     private async Task FetchFooterAsync(ITableStore store, bool isWhole, CancellationToken cancellationToken)
     {
         long size = file.SizeBytes, start = isWhole ? 0 : size - FirstTailBytes;
-        await CopyAsync(store, new(start, size - start), cancellationToken);
+        await CopyAsync(store, [new(start, size - start)], cancellationToken);
         try
         {
             using SafeFileHandle local = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
             int length = ParquetFooter.ReadLength(local, size);
             if (size - length < start)
             {
-                await CopyAsync(store, new(size - length, start - (size - length)), cancellationToken);
+                await CopyAsync(store, [new(size - length, start - (size - length))], cancellationToken);
             }
 
             _footer = ParquetFooter.From(ParquetFooter.ReadFields(local, size), size) with { SizeBytes = length };
@@ -94,17 +108,11 @@ internal sealed class CachedFile(DataFile file, string path)
         }
     }
 
-    private async Task CopyAsync(ITableStore store, ByteRange range, CancellationToken cancellationToken)
+    private async Task CopyAsync(ITableStore store, List<ByteRange> ranges, CancellationToken cancellationToken)
     {
         await using FileStream local = new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, 0);
-        local.Position = range.Offset;
-        if (!await store.CopyToAsync(file.Key, range.Offset, range.Length, local, cancellationToken))
-        {
-            throw new FileGoneException(file.Key);
-        }
-
-        _fetched = local.Position == range.End
-            ? _fetched.With(range)
-            : throw new TableException(TableError.Damaged, $"The file {file.Key} is shorter than its manifest says.");
+        _fetched = await store.CopyRangesAsync(file.Key, ranges, local, cancellationToken)
+            ? _fetched.With(ranges)
+            : throw new FileGoneException(file.Key);
     }
 }

@@ -1,4 +1,4 @@
-using Cairn.Sql.Parquet;
+using Cairn.Tables.Storage;
 
 namespace Cairn.Sql.Files;
 
@@ -34,7 +34,7 @@ internal sealed class RangeSet
         return joined;
     }
 
-    public RangeSet With(ByteRange range) => new(Join(_ranges.Append(range), 0, long.MaxValue));
+    public RangeSet With(IEnumerable<ByteRange> ranges) => new(Join(_ranges.Concat(ranges), 0, long.MaxValue));
 
     /// <summary>The range without those bytes at its start and its end that are there; null if all are there.</summary>
     public ByteRange? FindMissing(ByteRange range)

@@ -1,4 +1,5 @@
 using Cairn.Tables.Engine;
+using Cairn.Tables.Storage;
 
 namespace Cairn.Sql.Parquet;
 

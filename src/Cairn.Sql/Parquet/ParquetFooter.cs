@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Sql.Parquet;

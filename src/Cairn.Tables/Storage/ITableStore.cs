@@ -17,6 +17,23 @@ public interface ITableStore
     /// <summary>Copies a range of an object; false if the object does not exist.</summary>
     Task<bool> CopyToAsync(string key, long offset, long length, Stream destination, CancellationToken cancellationToken);
 
+    /// <summary>Copies ranges of an object to the same positions of a stream that can seek; false if the object does not exist.</summary>
+    async Task<bool> CopyRangesAsync(string key, IReadOnlyList<ByteRange> ranges, Stream destination, CancellationToken cancellationToken)
+    {
+        foreach (ByteRange range in ranges)
+        {
+            destination.Position = range.Offset;
+            if (!await CopyToAsync(key, range.Offset, range.Length, destination, cancellationToken))
+            {
+                return false;
+            }
+
+            range.CheckCopied(key, destination);
+        }
+
+        return true;
+    }
+
     /// <summary>Puts a small object. It is durable on return.</summary>
     /// <returns>Its ETag; null if the condition does not hold, which includes an ETag that is asked of a missing object.</returns>
     Task<string?> PutAsync(string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken);

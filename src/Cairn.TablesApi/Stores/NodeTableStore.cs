@@ -21,6 +21,9 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
     /// <summary>A write that met another one on its key changed nothing and is tried this often.</summary>
     private const int MaxTries = 8;
 
+    // The pipe writes each of its buffers by itself, and a write to a file goes through the thread pool.
+    private const int MaxBufferBytes = 512 << 10;
+
     public string Bucket => bucket;
 
     public async Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken)
@@ -32,20 +35,35 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
         }
 
         byte[] content = new byte[reader.Description.Size];
-        await CopyAsync(reader, 0, content.Length, new MemoryStream(content), cancellationToken);
+        await CopyAsync(key, reader, new(0, content.Length), new MemoryStream(content), cancellationToken);
         return new StoredObject(content, reader.Description.ETag);
     }
 
     public async Task<bool> CopyToAsync(string key, long offset, long length, Stream destination, CancellationToken cancellationToken)
     {
         await using ObjectReader? reader = await OpenAsync(key, cancellationToken);
-        if (reader is not null && offset + length > reader.Description.Size)
+        await (reader is null ? Task.CompletedTask : CopyAsync(key, reader, new(offset, length), destination, cancellationToken));
+        return reader is not null;
+    }
+
+    /// <summary>Opens the object once, since that asks all drives and costs more than a short range.</summary>
+    public async Task<bool> CopyRangesAsync(
+        string key, IReadOnlyList<ByteRange> ranges, Stream destination, CancellationToken cancellationToken)
+    {
+        await using ObjectReader? reader = await OpenAsync(key, cancellationToken);
+        if (reader is null)
         {
-            throw new TableException(TableError.Damaged, $"The object {key} is shorter than its table says.");
+            return false;
         }
 
-        await (reader is null ? Task.CompletedTask : CopyAsync(reader, offset, length, destination, cancellationToken));
-        return reader is not null;
+        foreach (ByteRange range in ranges)
+        {
+            destination.Position = range.Offset;
+            await CopyAsync(key, reader, range, destination, cancellationToken);
+            range.CheckCopied(key, destination);
+        }
+
+        return true;
     }
 
     public Task<string?> PutAsync(string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken)
@@ -81,12 +99,18 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
         }
     }
 
-    private static async Task CopyAsync(ObjectReader reader, long offset, long length, Stream to, CancellationToken cancellationToken)
+    private static async Task CopyAsync(string key, ObjectReader reader, ByteRange range, Stream to, CancellationToken cancellationToken)
     {
-        PipeWriter pipe = PipeWriter.Create(to, new StreamPipeWriterOptions(leaveOpen: true));
+        if (range.End > reader.Description.Size)
+        {
+            throw new TableException(TableError.Damaged, $"The object {key} is shorter than its table says.");
+        }
+
+        int bufferBytes = (int)Math.Clamp(range.Length, 1, MaxBufferBytes);
+        PipeWriter pipe = PipeWriter.Create(to, new StreamPipeWriterOptions(minimumBufferSize: bufferBytes, leaveOpen: true));
         try
         {
-            await reader.CopyToAsync(pipe, offset, length, cancellationToken);
+            await reader.CopyToAsync(pipe, range.Offset, range.Length, cancellationToken);
         }
         finally
         {

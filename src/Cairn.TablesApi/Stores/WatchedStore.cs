@@ -22,6 +22,10 @@ internal sealed class WatchedStore(ITableStore store, TableMetrics metrics) : IT
     public Task<bool> CopyToAsync(string key, long offset, long length, Stream destination, CancellationToken cancellationToken) =>
         CallAsync("get", length, token => store.CopyToAsync(key, offset, length, destination, token), cancellationToken);
 
+    public Task<bool> CopyRangesAsync(
+        string key, IReadOnlyList<ByteRange> ranges, Stream destination, CancellationToken cancellationToken) => CallAsync(
+        "get", ranges.Sum(range => range.Length), token => store.CopyRangesAsync(key, ranges, destination, token), cancellationToken);
+
     public Task<string?> PutAsync(string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken) =>
         CallAsync("put", content.Length, token => store.PutAsync(key, content, condition, token), cancellationToken);
 

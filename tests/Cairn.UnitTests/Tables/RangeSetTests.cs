@@ -1,5 +1,5 @@
 using Cairn.Sql.Files;
-using Cairn.Sql.Parquet;
+using Cairn.Tables.Storage;
 using Xunit;
 
 namespace Cairn.UnitTests.Tables;
@@ -17,7 +17,7 @@ public sealed class RangeSetTests
             for (int step = 0; step < 30; step++)
             {
                 (ByteRange added, ByteRange asked) = (Pick(), Pick());
-                set = set.With(added);
+                set = set.With([added]);
                 Array.Fill(isThere, true, (int)added.Offset, (int)added.Length);
                 int[] holes = [.. Enumerable.Range((int)asked.Offset, (int)asked.Length).Where(offset => !isThere[offset])];
                 Assert.Equal(holes is [] ? null : new ByteRange(holes[0], holes[^1] - holes[0] + 1), set.FindMissing(asked));

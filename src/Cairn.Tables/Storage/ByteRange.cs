@@ -1,0 +1,15 @@
+namespace Cairn.Tables.Storage;
+
+public sealed record ByteRange(long Offset, long Length)
+{
+    public long End => Offset + Length;
+
+    /// <summary>Throws unless a copy that began at the offset has reached the end.</summary>
+    public void CheckCopied(string key, Stream destination)
+    {
+        if (destination.Position != End)
+        {
+            throw new TableException(TableError.Damaged, $"The file {key} is shorter than its manifest says.");
+        }
+    }
+}
