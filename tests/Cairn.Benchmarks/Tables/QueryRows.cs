@@ -4,7 +4,7 @@ using static Cairn.Benchmarks.Tables.TablesArea;
 
 namespace Cairn.Benchmarks.Tables;
 
-/// <summary>The five queries on a loaded table of events, warm and cold.</summary>
+/// <summary>The five queries on a loaded table of events, warm, cold, and as the first of a process.</summary>
 /// <param name="folder">Has the node's drives.</param>
 /// <param name="duck">The limit.</param>
 /// <param name="asked">Names the other databases that take turns with Cairn.</param>
@@ -13,6 +13,7 @@ internal sealed class QueryRows(string folder, EventRows duck, string[] asked)
     private const int WarmUps = 2;
     private const int Runs = 9;
     private const int RivalRuns = 3;
+    private const int FetchRuns = 3;
     private const string Bucket = "cairn-tables";
 
     public async Task MeasureAsync(TablesNode node)
@@ -31,9 +32,10 @@ internal sealed class QueryRows(string folder, EventRows duck, string[] asked)
         }
 
         await node.Process.StopAsync();
+        await MeasureColdAsync(bytesPerMs);
         foreach ((string name, string sql, string needed) in EventRows.Queries)
         {
-            await MeasureColdAsync(name, sql, needed, bytesPerMs);
+            await MeasureFirstAsync(name, sql, CountBytes(needed), bytesPerMs);
         }
     }
 
@@ -68,10 +70,34 @@ internal sealed class QueryRows(string folder, EventRows duck, string[] asked)
         });
     }
 
-    /// <summary>A new process has an empty cache. Its worker is started by another table's query first.</summary>
-    private async Task MeasureColdAsync(string name, string sql, string needed, double bytesPerMs)
+    private double CountBytes(string needed) => (double)duck.Run($"SELECT sum(total_compressed_size)::DOUBLE FROM chunks WHERE {needed}")!;
+
+    /// <summary>A running node whose cached files are removed before each query. Each text is new to it, so it is parsed too.</summary>
+    private async Task MeasureColdAsync(double bytesPerMs)
     {
-        double bytes = (double)duck.Run($"SELECT sum(total_compressed_size)::DOUBLE FROM chunks WHERE {needed}")!;
+        const string CacheSetting = "CAIRN_TABLES_CACHE_DIR";
+        string cache = Directory.CreateDirectory(Path.Combine(folder, "cache")).FullName;
+        Environment.SetEnvironmentVariable(CacheSetting, cache);
+        await using TablesNode node = await TablesNode.StartAsync(Path.Combine(folder, "node"));
+        Environment.SetEnvironmentVariable(CacheSetting, null);
+        foreach ((string name, string sql, string needed) in EventRows.Queries)
+        {
+            double bytes = CountBytes(needed);
+            List<(double, double)> pairs = [];
+            for (int run = 0; run < WarmUps + Runs; run++)
+            {
+                Array.ForEach(Directory.GetFiles(cache, "*.parquet", SearchOption.AllDirectories), File.Delete);
+                pairs.Add((await TimeAsync(() => node.PostAsync("query", new { sql = $"{sql} -- {run}" })),
+                    (bytes / bytesPerMs) + await TimeAsync(() => duck.Run(sql))));
+            }
+
+            Report($"{name}, cold, against fetching {bytes / 1e6:N0} MB and the warm limit", "ms", pairs[WarmUps..]);
+        }
+    }
+
+    /// <summary>A new process also compiles the code that reads files. Its worker is started by another table's query first.</summary>
+    private async Task MeasureFirstAsync(string name, string sql, double bytes, double bytesPerMs)
+    {
         List<(double, double)> pairs = [];
         for (int run = 0; run < 3; run++)
         {
@@ -82,7 +108,7 @@ internal sealed class QueryRows(string folder, EventRows duck, string[] asked)
                 (bytes / bytesPerMs) + await TimeAsync(() => duck.Run(sql))));
         }
 
-        Report($"{name}, cold, against fetching {bytes / 1e6:N0} MB and the warm limit", "ms", pairs);
+        Report($"{name}, cold and the first in its process, against the same", "ms", pairs);
     }
 
     /// <summary>Copies the table's current files out of the store: for each day the newest, which compaction has written.</summary>
@@ -96,14 +122,24 @@ internal sealed class QueryRows(string folder, EventRows duck, string[] asked)
         S3ListedObject[] files = [.. (await store.ListObjectsAsync(Bucket, new S3ListQuery { Prefix = "tables/" }, default)).Objects
             .Where(item => item.Key.EndsWith(".parquet", StringComparison.Ordinal))
             .GroupBy(item => Path.GetDirectoryName(item.Key)).SelectMany(day => day.Count() > 8 ? day.TakeLast(1) : day)];
-        double time = await TimeAsync(() => Parallel.ForEachAsync(files, async (item, stop) =>
+        // The first fetch also compiles code, which would make the limit too easy.
+        double time = double.MaxValue;
+        for (int run = 0; run < FetchRuns; run++)
+        {
+            Array.ForEach(Directory.GetFiles(local), File.Delete);
+            time = Math.Min(time, await TimeAsync(CopyAsync));
+        }
+
+        Console.WriteLine($"{duck.Run($"SELECT count(*) FROM '{local}/*.parquet'"):N0} rows in {files.Length} files of "
+            + $"{files.Sum(item => item.Size) / 1e6:N0} MB, below {local}");
+        Console.WriteLine($"They were fetched in {time:N0} ms.");
+        return (local, files.Sum(item => item.Size) / time);
+
+        Task CopyAsync() => Parallel.ForEachAsync(files, async (item, stop) =>
         {
             using S3Object read = await store.GetObjectAsync(Bucket, item.Key, null, stop);
             await using FileStream copy = File.Create(Path.Combine(local, Path.GetFileName(item.Key)));
             await read.Content.CopyToAsync(copy, stop);
-        }));
-        Console.WriteLine($"{duck.Run($"SELECT count(*) FROM '{local}/*.parquet'"):N0} rows in {files.Length} files of "
-            + $"{files.Sum(item => item.Size) / 1e6:N0} MB, below {local}");
-        return (local, files.Sum(item => item.Size) / time);
+        });
     }
 }
