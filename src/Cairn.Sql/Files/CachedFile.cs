@@ -48,8 +48,9 @@ internal sealed class CachedFile(DataFile file, string path)
     public void SetWhole(ParquetFooter footer) => (_fetched, _footer) = (RangeSet.Empty.With([new(0, file.SizeBytes)]), footer);
 
     /// <summary>Whether a fetch has nothing to do. A cleaner of temporary files may have removed the file.</summary>
+    /// <remarks>A fetch forgets the ranges before it makes the file anew, so the file is looked at first.</remarks>
     public bool Has(IReadOnlyList<Column>? columns, RowSpan? span) =>
-        _footer is not null && !GetMissing(columns, span).Any() && File.Exists(path);
+        _footer is not null && File.Exists(path) && !GetMissing(columns, span).Any();
 
     /// <summary>What a fetch would have to copy, once the footer is known.</summary>
     public IEnumerable<ByteRange> GetMissing(IReadOnlyList<Column>? columns, RowSpan? span) => LocalBytes == file.SizeBytes

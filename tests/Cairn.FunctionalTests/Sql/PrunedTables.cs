@@ -32,16 +32,16 @@ public sealed class PrunedTables : IAsyncLifetime
     /// <summary>A text whose order has nothing to do with that of the rows.</summary>
     public static string IdOf(int n) => $"{(ulong)n * 0x9E3779B97F4A7C15:x16}";
 
-    public async Task LoadAsync(string table)
+    public async Task LoadAsync(string table, int files)
     {
         Random random = new(1);
         ColumnDeclaration[] columns =
             [new("n", "long"), new("small", "int"), .. Enumerable.Range(0, 190).Select(n => new ColumnDeclaration($"empty{n}", "int"))];
         RowInput Row(int n) => new(IdOf(n), DateTimeOffset.UnixEpoch.AddSeconds(n), Encoding.UTF8.GetBytes($$"""
             {"n":{{n}},"small":{{n - 50_000}},"k":{{n % 7}},"name":"é{{n:D6}}","noise":"{{random.GetHexString(220)}}",
-            "rare":{{(n is >= 40_000 and < 40_010 ? "\"x\"" : "null")}},"key":{{n * 2_654_435_761L % 1_000_000_007}},"old":"o{{n:D6}}"}
+            "rare":{{(n is >= 40_000 and < 40_010 ? "\"x\"" : "null")}},"key":{{KeyOf(n)}},"old":"o{{n:D6}}"}
             """));
-        for (int file = 0; file < 4; file++)
+        for (int file = 0; file < files; file++)
         {
             await Writer.Service.Loads.LoadAsync(
                 table, columns, Enumerable.Range(file * FileRows, FileRows).Select(Row).ToAsyncEnumerable(), default);
@@ -50,7 +50,7 @@ public sealed class PrunedTables : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        await LoadAsync("t");
+        await LoadAsync("t", 4);
         await Writer.AskAsync($"DELETE FROM t WHERE n IN (5, {2 * GroupRows}, 40003, 40500)");
         await Writer.Service.Definitions.AlterAsync(
             "t",
@@ -65,4 +65,7 @@ public sealed class PrunedTables : IAsyncLifetime
         await Cold.DisposeAsync();
         await Writer.DisposeAsync();
     }
+
+    /// <summary>The key 7 is in every row group, and the key 8 in two that follow each other. Each other key is in one row.</summary>
+    private static long KeyOf(int n) => n % 3_000 == 1 ? 7 : n is 100 or 20_000 ? 8 : n * 2_654_435_761L % 1_000_000_007;
 }

@@ -36,7 +36,9 @@ public sealed class PruningTests(PrunedTables nodes) : IClassFixture<PrunedTable
     [InlineData("t a WHERE n > 172790 AND k IN (SELECT k FROM t WHERE n < 7)", 8)]
     [InlineData("(FROM t AT (TIMESTAMP => '2200-01-01') WHERE n < 10 UNION ALL BY NAME FROM t WHERE n = 80000) a", 10)]
     [InlineData("(FROM t ORDER BY n DESC LIMIT 3) a WHERE n < 172799", 2)]
-    [InlineData("t a WHERE key = 654435747", 1)]
+    [InlineData("t a WHERE key = 7", 58)]
+    [InlineData("t a WHERE key = 8", 2)]
+    [InlineData("t a WHERE key = 8 AND n > 19000", 1)]
     [InlineData("t a WHERE id = '9'", 0)]
     [InlineData("t a WHERE id = 'late'", 1)]
     public async Task The_answer_is_the_same_with_and_without_pruning(string from, int count) =>
@@ -70,12 +72,37 @@ public sealed class PruningTests(PrunedTables nodes) : IClassFixture<PrunedTable
     [Fact]
     public async Task A_change_on_a_part_of_a_file_hits_the_rows_that_it_names()
     {
-        await nodes.LoadAsync("changed");
+        await nodes.LoadAsync("changed", 4);
         Assert.Equal("{'count':2}", await nodes.Cold.AskAsync("DELETE FROM changed WHERE n BETWEEN 60000 AND 60001"));
         Assert.Equal("{'count':1}", await nodes.Cold.AskAsync("UPDATE changed SET k = 9 WHERE id = $1", IdOf(150_000)));
         Assert.Equal(
             "{'n':59999,'k':2} {'n':60002,'k':5} {'n':150000,'k':9}",
             await nodes.Writer.AskAsync("SELECT n, k FROM changed WHERE n BETWEEN 59999 AND 60002 OR n = 150000 OR k = 9 ORDER BY n"));
+    }
+
+    [Fact]
+    public async Task With_unique_ids_a_row_of_the_log_hides_its_old_row_in_a_part_of_a_file()
+    {
+        await nodes.Writer.Service.Definitions.CreateAsync("single", new() { HasUniqueIds = true }, [], false, default);
+        await nodes.LoadAsync("single", 1);
+        await nodes.Writer.WriteAsync("single", $"{IdOf(20_001)} - {{'n':1}}", $"{IdOf(2)} - {{'n':20002,'k':9}}");
+        Assert.Equal(
+            "{'n':20000,'k':1} {'n':20002,'k':3} {'n':20002,'k':9}",
+            await CompareAsync("SELECT n, k FROM single WHERE n BETWEEN 20000 AND 20002 ORDER BY n, k"));
+    }
+
+    [Fact]
+    public async Task Row_groups_are_fetched_again_after_a_cleaner_has_removed_their_file()
+    {
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("cairn-cleaned-");
+        await using (SqlTables node = new(nodes.Writer.Bucket, options => options with { Folder = folder.FullName }))
+        {
+            Assert.Equal("{'old':'é000001'}", await node.AskAsync("SELECT old FROM t WHERE n = 1 AND noise > ''"));
+            Array.ForEach(folder.GetFiles("*.parquet", SearchOption.AllDirectories), file => file.Delete());
+            Assert.Equal("{'old':'é000002'}", await node.AskAsync("SELECT old FROM t WHERE n = 2 AND noise > ''"));
+        }
+
+        folder.Delete(recursive: true);
     }
 
     [Theory]

@@ -36,6 +36,10 @@ public sealed class TableStoreTests(S3Server server)
         Assert.True(await store.CopyToAsync("a/2", 1_000_000, 1_500_000, part, default));
         Assert.Equal(large[1_000_000..2_500_000], part.ToArray());
         Assert.False(await store.CopyToAsync("a/3", 0, 1, part, default));
+        using MemoryStream sparse = new();
+        Assert.True(await store.CopyRangesAsync("a/2", [new(10, 5), new(2_000_000, 700_000)], sparse, default));
+        Assert.Equal([.. new byte[10], .. large[10..15], .. new byte[2_000_000 - 15], .. large[2_000_000..2_700_000]], sparse.ToArray());
+        Assert.False(await store.CopyRangesAsync("a/3", [new(0, 1)], sparse, default));
         Assert.Equal([("a/2", 3L << 20)], (await store.ListAsync("a/", "a/1", default)).Objects.Select(o => (o.Key, o.SizeBytes)));
         await store.DeleteAsync("a/1", default);
         await store.DeleteAsync("a/1", default);
