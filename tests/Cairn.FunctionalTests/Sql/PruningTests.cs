@@ -116,12 +116,22 @@ public sealed class PruningTests(PrunedTables nodes) : IClassFixture<PrunedTable
     [InlineData("1::DECIMAL(12, 2)", "")]
     [InlineData("1::DOUBLE", "")]
     [InlineData("[1]", "")]
-    public async Task Bounds_count_only_in_the_unit_and_order_of_our_own_types(string value, string types)
+    public async Task Bounds_count_only_in_the_unit_and_order_of_our_own_types(string value, string types) =>
+        Assert.Equal(types, string.Join(' ', (await ReadColumnAsync($"SELECT {value} v")).BoundTypes));
+
+    [Fact]
+    public async Task A_reader_of_one_row_group_gets_the_bloom_filters_of_all()
     {
-        using QueryOutput output = await nodes.Writer.Service.Queries.ExportAsync(new($"SELECT {value} v"), ResultFormat.Parquet, default);
+        ParquetColumn column = await ReadColumnAsync("SELECT 'k' || i % 50 v FROM range(300000) t(i)");
+        Assert.Equal(3, column.Chunks.Count);
+        Assert.Equal([column.Chunks[0].Pages, .. column.Chunks.Select(chunk => chunk.BloomFilter)], column.GetRanges(new(0, 10)));
+    }
+
+    private async Task<ParquetColumn> ReadColumnAsync(string sql)
+    {
+        using QueryOutput output = await nodes.Writer.Service.Queries.ExportAsync(new(sql), ResultFormat.Parquet, default);
         long size = output.Content.Length;
-        ParquetFooter footer = ParquetFooter.From(ParquetFooter.ReadFields(((FileStream)output.Content).SafeFileHandle, size), size);
-        Assert.Equal(types, string.Join(' ', footer.Columns.Single().BoundTypes));
+        return ParquetFooter.From(ParquetFooter.ReadFields(((FileStream)output.Content).SafeFileHandle, size), size).Columns.Single();
     }
 
     private async Task<string> CompareAsync(string sql, params object?[] parameters)
