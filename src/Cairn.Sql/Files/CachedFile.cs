@@ -9,8 +9,11 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Sql.Files;
 
-/// <summary>The local copy of a Parquet file. Of a large one it has only the footer and the columns that were asked for.</summary>
-/// <remarks>The rest is holes. A view names only columns that were fetched, so no reader meets one.</remarks>
+/// <summary>The local copy of a Parquet file. Of a large one it has only the footer and the chunks that were asked for.</summary>
+/// <remarks>
+/// Invariant: the rest is holes. A view names only columns and rows that were fetched, so no reader meets one.
+/// Concurrency: fetches take turns. A statement whose bytes are there does not wait for them.
+/// </remarks>
 internal sealed class CachedFile(DataFile file, string path)
 {
     /// <summary>A file up to this size is fetched whole.</summary>
@@ -22,16 +25,19 @@ internal sealed class CachedFile(DataFile file, string path)
     private const long GapBytes = 128 << 10;
     private const long PieceBytes = 16 << 20;
 
+    // Another store takes a request for each range, and all of a piece share one time limit.
+    private const int PieceRanges = 32;
+
     private readonly AsyncLock _fetching = new();
-    private readonly HashSet<string> _columns = [];
-    private ParquetFooter? _footer;
-    private bool _isWhole;
+    private volatile ParquetFooter? _footer;
+    private volatile RangeSet _fetched = RangeSet.Empty;
 
     public string Path => path;
 
+    /// <summary>It is known after the first fetch.</summary>
     public ParquetFooter Footer => _footer!;
 
-    public long LocalBytes { get; private set; }
+    public long LocalBytes => _fetched.SizeBytes;
 
     /// <summary>Statements that use it. The cache's lock guards this and the next.</summary>
     public int Users { get; set; }
@@ -39,58 +45,63 @@ internal sealed class CachedFile(DataFile file, string path)
     public long LastUse { get; set; }
 
     /// <summary>The file has just been written here.</summary>
-    public void SetWhole(ParquetFooter footer) => (_footer, _isWhole, LocalBytes) = (footer, true, file.SizeBytes);
+    public void SetWhole(ParquetFooter footer) => (_fetched, _footer) = (RangeSet.Empty.With([new(0, file.SizeBytes)]), footer);
+
+    /// <summary>Whether a fetch has nothing to do. A cleaner of temporary files may have removed the file.</summary>
+    /// <remarks>A fetch forgets the ranges before it makes the file anew, so the file is looked at first.</remarks>
+    public bool Has(IReadOnlyList<Column>? columns, RowSpan? span) =>
+        _footer is not null && File.Exists(path) && !GetMissing(columns, span).Any();
+
+    /// <summary>What a fetch would have to copy, once the footer is known.</summary>
+    public IEnumerable<ByteRange> GetMissing(IReadOnlyList<Column>? columns, RowSpan? span) => LocalBytes == file.SizeBytes
+        ? []
+        : (columns?.Select(Footer.Find).OfType<ParquetColumn>() ?? Footer.Columns).SelectMany(column => column.GetRanges(span))
+            .Append(new(file.SizeBytes - Footer.SizeBytes, Footer.SizeBytes)).Select(_fetched.FindMissing).OfType<ByteRange>();
 
     /// <param name="store">Has the file.</param>
     /// <param name="columns">Null: all.</param>
-    /// <param name="cancellationToken">What was fetched in part is fetched again.</param>
-    public async Task FetchAsync(ITableStore store, IReadOnlyList<Column>? columns, CancellationToken cancellationToken)
+    /// <param name="span">Null: all rows.</param>
+    /// <param name="cancellationToken">A piece that was fetched in part is fetched again.</param>
+    public async Task FetchAsync(ITableStore store, IReadOnlyList<Column>? columns, RowSpan? span, CancellationToken cancellationToken)
     {
         using AsyncLock.Holder turn = await _fetching.AcquireAsync(cancellationToken);
-        // A cleaner of temporary files may have removed it.
         if (_footer is null || !File.Exists(path))
         {
-            (_footer, LocalBytes) = (null, 0);
-            _columns.Clear();
-            await FetchFooterAsync(store, columns is null || file.SizeBytes <= WholeBytes, cancellationToken);
+            _fetched = RangeSet.Empty;
+            await FetchFooterAsync(store, (columns is null && span is null) || file.SizeBytes <= WholeBytes, cancellationToken);
         }
 
-        ParquetColumn[] missing = _isWhole ? []
-            : [.. (columns?.Select(Footer.Find).OfType<ParquetColumn>() ?? Footer.Columns).Where(own => !_columns.Contains(own.Name))];
-        List<(long Start, long End)> joined = [];
-        foreach ((long offset, long length) in missing.SelectMany(column => column.Ranges).Where(range => range.Length > 0).Order())
+        // Pieces are recorded one by one, so a statement that runs out of time leaves the next one less to fetch.
+        List<ByteRange> piece = [];
+        long pieceBytes = 0;
+        foreach (ByteRange range in RangeSet.Join(GetMissing(columns, span), GapBytes, PieceBytes))
         {
-            if (joined is [.., var last] && offset <= last.End + GapBytes && last.End - last.Start < PieceBytes)
+            piece.Add(range);
+            pieceBytes += range.Length;
+            if (pieceBytes >= PieceBytes || piece.Count == PieceRanges)
             {
-                joined[^1] = (last.Start, Math.Max(last.End, offset + length));
-            }
-            else
-            {
-                joined.Add((offset, offset + length));
+                await CopyAsync(store, piece, cancellationToken);
+                (piece, pieceBytes) = ([], 0);
             }
         }
 
-        foreach ((long start, long end) in joined)
-        {
-            await CopyAsync(store, start, end, cancellationToken);
-        }
-
-        _columns.UnionWith(missing.Select(column => column.Name));
+        await (piece.Count > 0 ? CopyAsync(store, piece, cancellationToken) : Task.CompletedTask);
     }
 
     private async Task FetchFooterAsync(ITableStore store, bool isWhole, CancellationToken cancellationToken)
     {
         long size = file.SizeBytes, start = isWhole ? 0 : size - FirstTailBytes;
-        await CopyAsync(store, start, size, cancellationToken);
+        await CopyAsync(store, [new(start, size - start)], cancellationToken);
         try
         {
             using SafeFileHandle local = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            if (size - ParquetFooter.ReadLength(local, size) is var footer && footer < start)
+            int length = ParquetFooter.ReadLength(local, size);
+            if (size - length < start)
             {
-                await CopyAsync(store, footer, start, cancellationToken);
+                await CopyAsync(store, [new(size - length, start - (size - length))], cancellationToken);
             }
 
-            (_footer, _isWhole) = (ParquetFooter.From(ParquetFooter.ReadFields(local, size), size), isWhole);
+            _footer = ParquetFooter.From(ParquetFooter.ReadFields(local, size), size) with { SizeBytes = length };
         }
         catch (InvalidDataException failure)
         {
@@ -98,17 +109,11 @@ internal sealed class CachedFile(DataFile file, string path)
         }
     }
 
-    private async Task CopyAsync(ITableStore store, long start, long end, CancellationToken cancellationToken)
+    private async Task CopyAsync(ITableStore store, List<ByteRange> ranges, CancellationToken cancellationToken)
     {
         await using FileStream local = new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, 0);
-        local.Position = start;
-        if (!await store.CopyToAsync(file.Key, start, end - start, local, cancellationToken))
-        {
-            throw new FileGoneException(file.Key);
-        }
-
-        LocalBytes += local.Position == end
-            ? end - start
-            : throw new TableException(TableError.Damaged, $"The file {file.Key} is shorter than its manifest says.");
+        _fetched = await store.CopyRangesAsync(file.Key, ranges, local, cancellationToken)
+            ? _fetched.With(ranges)
+            : throw new FileGoneException(file.Key);
     }
 }
