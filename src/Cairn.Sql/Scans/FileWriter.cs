@@ -160,7 +160,10 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         await worker.RunAsync($"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} ({format})", cancellationToken);
         await using FileStream local = File.OpenRead(worker.OutputPath);
         ThriftStruct fields = ParquetFooter.ReadFields(local.SafeFileHandle, local.Length);
-        ParquetFooter footer = ParquetFooter.From(fields, local.Length);
+        ParquetFooter footer = ParquetFooter.From(fields, local.Length) with
+        {
+            SizeBytes = ParquetFooter.ReadLength(local.SafeFileHandle, local.Length),
+        };
         if (footer.Rows == 0)
         {
             // All rows of the compacted files were deleted.

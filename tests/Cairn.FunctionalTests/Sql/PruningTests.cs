@@ -53,6 +53,18 @@ public sealed class PruningTests(PrunedTables nodes) : IClassFixture<PrunedTable
     public async Task A_search_finds_an_id_at_the_edge_of_a_row_group_unless_it_is_deleted(int n, int count) =>
         Assert.StartsWith($"{{'c':{count},", await CompareAsync(Sums + "t a WHERE id = $1", IdOf(n)), StringComparison.Ordinal);
 
+    // DuckDB tests the cheapest condition first. A version that does not leave out the row group before a span would read a hole.
+    [Theory]
+    [InlineData(Sums + "t a WHERE id = $1 AND k = 1")]
+    [InlineData("SELECT n, noise FROM t WHERE id = $1 ORDER BY timestamp DESC LIMIT 1")]
+    [InlineData("SELECT n, noise FROM t WHERE id = $1 AND rare IS NULL")]
+    [InlineData("SELECT n, noise FROM t WHERE id = $1 AND k IN (SELECT 1)")]
+    public async Task A_search_with_further_conditions_meets_no_hole(string sql)
+    {
+        Assert.NotEmpty(await CompareAsync(sql, IdOf(20_000)));
+        await CompareAsync(sql, IdOf(GroupRows));
+    }
+
     [Fact]
     public Task Rows_come_in_the_same_order() => CompareAsync("SELECT n FROM t WHERE n BETWEEN 86390 AND 86410 AND noise > ''");
 
