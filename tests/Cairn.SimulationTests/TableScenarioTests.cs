@@ -1,6 +1,8 @@
 using System.Text;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
 using Cairn.Testing.Simulation;
@@ -190,6 +192,63 @@ public sealed class TableScenarioTests
         Assert.Empty(_bucket.Keys(StoreKeys.Log));
     });
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(32, false)]
+    public void Only_the_puts_of_few_writers_are_spaced(int writers, bool areSpaced) => _world.Run(async () =>
+    {
+        // This store answers at once.
+        SimTableNode node = new(_world, _bucket, new TableOptions { NodeId = "node", BackupInterval = null });
+        TimeSpan began = _world.Now;
+        await Task.WhenAll(Enumerable.Range(0, writers).Select(async writer =>
+        {
+            for (int round = 0; round < 50; round++)
+            {
+                await WriteAsync(node, $"{writer}-{round}");
+            }
+        }));
+        Assert.Equal(areSpaced, _world.Now - began > TimeSpan.FromMilliseconds(100));
+    });
+
+    [Fact]
+    public void Rows_are_written_without_metadata_that_has_left_the_cache() => _world.Run(async () =>
+    {
+        (SimTableNode node, TableCore other) = (Start("node"), NewCore());
+        await WriteAsync(node, "first");
+        for (int number = 0; number < 7; number++)
+        {
+            (TableState large, _) = await other.EnsureTableAsync(TableName.Parse($"large{number}"), new(), [], default);
+            await other.Roots.EditAsync(large.Id, state => other.Roots.Edit(state).SetProperty("text", new('x', 4 << 20)), default);
+            await node.RunAsync(tables => tables.Definitions.DescribeAsync($"{large.Name}", default));
+        }
+
+        // Whoever reads the file fails now.
+        await _bucket.DeleteAsync((await ReadStateAsync()).Root.Metadata, default);
+        await _world.DelayAsync(TimeSpan.FromSeconds(5));
+        await WriteAsync(node, "second");
+        Assert.Equal(TableError.Damaged, (await Assert.ThrowsAsync<TableException>(node.ReadAllAsync)).Error);
+    });
+
+    [Fact]
+    public void A_newer_snapshot_pushes_the_former_and_its_merged_manifests_out_of_the_caches() => _world.Run(async () =>
+    {
+        (SimTableNode node, TableCore reader) = (Start("node"), NewCore());
+        List<(TableState State, SnapshotFiles Files)> seen = [];
+        while (seen.Count < 2 || seen[^1].Files.Manifests.Count > 1)
+        {
+            await WriteAsync(node, $"r{seen.Count}");
+            await node.RunAsync(tables => tables.FoldAsync("t", default));
+            TableState state = await ReadStateAsync();
+            seen.Add((state, await reader.ReadFilesAsync(state, default)));
+        }
+
+        await _bucket.DeleteAllAsync(_bucket.Keys(StoreKeys.Tables).Where(key => key.EndsWith(".avro", StringComparison.Ordinal)), default);
+        Assert.Same(seen[^1].Files, await reader.ReadFilesAsync(seen[^1].State, default));
+        await Assert.ThrowsAsync<FileGoneException>(() => reader.ReadFilesAsync(seen[^2].State, default));
+        await Assert.ThrowsAsync<FileGoneException>(
+            () => reader.Snapshots.ReadEntriesAsync(seen[^2].State.Metadata, seen[^2].Files.Manifests[0].Manifest, default));
+    });
+
     private SimTableNode Start(string id) => new(_world, _store, new TableOptions { NodeId = id, BackupInterval = null });
 
     private int CountFiles() => _bucket.Keys(StoreKeys.Tables).Count(key => key.EndsWith(".parquet", StringComparison.Ordinal));
@@ -197,7 +256,8 @@ public sealed class TableScenarioTests
     private Task<WriteReceipt> WriteAsync(SimTableNode node, string id, TimeSpan age = default) => node.RunAsync(tables =>
         tables.Writes.WriteAsync("t", [new(id, _world.Root.Time.GetUtcNow() - age, "{\"value\":1}"u8.ToArray())], null, default));
 
-    private Task<TableState> ReadStateAsync() =>
-        new TableCore(new(_bucket, null!, new() { NodeId = "" }, _world.Root.Time, _world.Root.Entropy, _world.Root.Work))
-            .Names.ReadAsync(TableName.Parse("t"), default);
+    private Task<TableState> ReadStateAsync() => NewCore().Names.ReadAsync(TableName.Parse("t"), default);
+
+    private TableCore NewCore() =>
+        new(new(_bucket, null!, new() { NodeId = "" }, _world.Root.Time, _world.Root.Entropy, _world.Root.Work));
 }

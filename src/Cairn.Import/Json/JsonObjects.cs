@@ -64,24 +64,31 @@ internal sealed class JsonObjects(Stream input)
             return null;
         }
 
-        Utf8JsonReader reader = new(_buffer.AsSpan(first.._end), isFinalBlock: false, default);
+        int length = Members.TryScan(_buffer.AsSpan(first.._end));
+        if (length == 0 && (length = ReadStrictly(_buffer.AsSpan(first.._end))) == 0)
+        {
+            return null;
+        }
+
+        int end = first + length, lines = _buffer.AsSpan(_start..end).Count((byte)'\n');
+        long line = _line + _buffer.AsSpan(_start..first).Count((byte)'\n');
+        (_start, _line, _strictLines) = (end, _line + lines, _strictLines + lines);
+        return (line, _buffer.AsMemory(first..end));
+    }
+
+    /// <returns>The length of the object at the start; 0 if it is cut off or not strict JSON.</returns>
+    private int ReadStrictly(ReadOnlySpan<byte> json)
+    {
+        Utf8JsonReader reader = new(json, isFinalBlock: false, default);
         try
         {
-            if (!reader.Read() || !Members.TryRead(ref reader))
-            {
-                return null;
-            }
+            return reader.Read() && Members.TryRead(ref reader) ? (int)reader.BytesConsumed : 0;
         }
         catch (JsonException)
         {
             _isStrict = false;
-            return null;
+            return 0;
         }
-
-        int end = first + (int)reader.BytesConsumed, lines = _buffer.AsSpan(_start..end).Count((byte)'\n');
-        long line = _line + _buffer.AsSpan(_start..first).Count((byte)'\n');
-        (_start, _line, _strictLines) = (end, _line + lines, _strictLines + lines);
-        return (line, _buffer.AsMemory(first..end));
     }
 
     private (long Line, ReadOnlyMemory<byte> Json)? TryRead()

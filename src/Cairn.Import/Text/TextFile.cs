@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 
 namespace Cairn.Import.Text;
 
@@ -7,6 +8,7 @@ namespace Cairn.Import.Text;
 internal sealed partial class TextFile
 {
     private const int BufferBytes = 64 << 10;
+    private const int MaxCharacterBytes = 4;
     private const int Western = 1252;
 
     private readonly Stream _file;
@@ -31,7 +33,7 @@ internal sealed partial class TextFile
             _ => null,
         };
         TextFile text = new(file, known ?? Encoding.UTF8, marked?.Preamble.Length ?? 0);
-        if (text.FindLine(Undecodable()) is not { } line)
+        if (text.IsCleanUtf8() || text.FindLine(Undecodable()) is not { } line)
         {
             return text;
         }
@@ -72,6 +74,35 @@ internal sealed partial class TextFile
     /// <summary>What other code pages give when they are read as this one: rare signs, signs within words, long runs of accents.</summary>
     [GeneratedRegex(@"[\0\x80-\x9F\uFFFFŸƒ†‡ˆ‰˜‚‹›¤¦¨¬¯¶¸]|[À-ÿ]{4}|[a-z][À-ÖØ-ÞŠŽŒ]|[A-Za-z][„“”€£¥¢§©±²³¹¼½¾¿¡«»][a-z]")]
     private static partial Regex NotWestern();
+
+    /// <summary>Looks at the bytes for what Undecodable finds in the text. This is several times as fast as decoding them.</summary>
+    private bool IsCleanUtf8()
+    {
+        _file.Position = _start;
+        byte[] buffer = new byte[BufferBytes];
+        for (int kept = 0; _encoding.CodePage == Encoding.UTF8.CodePage;)
+        {
+            int count = kept + _file.ReadAtLeast(buffer.AsSpan(kept), buffer.Length - kept, throwOnEndOfStream: false);
+            // The last character of a full buffer may be cut, so it goes with the next.
+            int end = count < buffer.Length ? count : buffer.AsSpan().LastIndexOfAnyExceptInRange((byte)0x80, (byte)0xBF);
+            ReadOnlySpan<byte> block = buffer.AsSpan(0, Math.Max(end, count - MaxCharacterBytes));
+            if (block.ContainsAnyExceptInRange((byte)1, (byte)0x7F)
+                && (!Utf8.IsValid(block) || block.Contains((byte)0) || block.IndexOf("\uFFFF"u8) >= 0))
+            {
+                return false;
+            }
+
+            if (count < buffer.Length)
+            {
+                return true;
+            }
+
+            kept = count - block.Length;
+            buffer.AsSpan(block.Length).CopyTo(buffer);
+        }
+
+        return false;
+    }
 
     private long? FindLine(Regex pattern)
     {

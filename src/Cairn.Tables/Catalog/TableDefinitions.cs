@@ -61,7 +61,7 @@ public sealed class TableDefinitions
             view.State.Created,
             Count(metadata, await _core.ReadFilesAsync(view.State, cancellationToken), log),
             [.. metadata.Snapshots.Select(snapshot => new SnapshotDescription(
-                snapshot.Id, DateTimeOffset.FromUnixTimeMilliseconds(snapshot.TimeMs), snapshot.Summary.GetValueOrDefault("operation", ""),
+                snapshot.Id, DateTimeOffset.FromUnixTimeMilliseconds(snapshot.TimeMs), snapshot.Operation,
                 snapshot.Rows))],
             _core.Roots.AddressOf(view.State.Root.Metadata));
     });

@@ -39,6 +39,11 @@ internal sealed class TableNames(TableServiceParts parts, TableRoots roots)
         return state?.IsCalled(name) == true ? Remember(state) : null;
     }
 
+    public async Task<TableOutline?> FindOutlineAsync(TableName name, CancellationToken cancellationToken) =>
+        FindCachedId(name) is { } id && await roots.ReadOutlineAsync(id, cancellationToken) is { } outline && outline.IsCalled(name)
+            ? outline
+            : (await FindAsync(name, cancellationToken))?.Outline;
+
     /// <summary>The id that the object of a name points to, whether or not the name counts.</summary>
     public async Task<string?> FindHolderAsync(TableName name, CancellationToken cancellationToken) =>
         IdIn(await parts.Store.ReadAsync(name.Key, cancellationToken));

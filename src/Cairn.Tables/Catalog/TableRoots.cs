@@ -14,44 +14,34 @@ namespace Cairn.Tables.Catalog;
 /// </remarks>
 internal sealed class TableRoots(TableServiceParts parts)
 {
-    private const long CacheBytes = 96 << 20;
-    private const int ParsedBytesPerByte = 5;
+    private const long StateCacheBytes = 48 << 20;
+    private const long OutlineCacheBytes = 32 << 20;
+
+    // Estimates of memory: for an outline as such, and for each column or lane in it.
+    private const int OutlineBytes = 1536;
+    private const int ItemBytes = 160;
+
     private const int CommitTries = 20;
     private const int Turns = 64;
 
-    private readonly LruCache<TableState> _states = new(CacheBytes);
+    private readonly LruCache<TableState> _states = new(StateCacheBytes);
+    private readonly LruCache<TableOutline> _outlines = new(OutlineCacheBytes);
     private readonly AsyncLock[] _turns = [.. Enumerable.Range(0, Turns).Select(_ => new AsyncLock())];
 
-    /// <summary>The state that this node saw last, however old it is.</summary>
-    public TableState? FindCached(string id) => _states.Find(id);
+    /// <summary>The outline that this node saw last, however old it is.</summary>
+    public TableOutline? FindCached(string id) => _outlines.Find(id);
 
     /// <summary>Null: there is no such root.</summary>
-    public async Task<TableState?> ReadAsync(string id, CancellationToken cancellationToken)
+    public async Task<TableState?> ReadAsync(string id, CancellationToken cancellationToken) =>
+        await FollowAsync(id, await parts.Store.ReadAsync(StoreKeys.Roots + id, cancellationToken), cancellationToken);
+
+    /// <summary>Reads the metadata only if the root has changed. Null: there is no such root.</summary>
+    public async Task<TableOutline?> ReadOutlineAsync(string id, CancellationToken cancellationToken)
     {
-        for (string? missing = null; ;)
-        {
-            if (await parts.Store.ReadAsync(StoreKeys.Roots + id, cancellationToken) is not { } stored)
-            {
-                _states.Remove(id);
-                return null;
-            }
-
-            if (_states.Find(id) is { } known && known.ETag == stored.ETag)
-            {
-                return known;
-            }
-
-            TableRoot root = TableRoot.Decode(stored.Content, StoreKeys.Roots + id);
-            if (await ReadStateAsync(id, root, stored.ETag, cancellationToken) is { } state)
-            {
-                return Remember(state);
-            }
-
-            // Later commits may have removed the file; then the root names another one by now.
-            missing = missing != root.Metadata
-                ? root.Metadata
-                : throw new TableException(TableError.Damaged, $"The metadata file {missing} is missing. Put it back from a copy.");
-        }
+        StoredObject? root = await parts.Store.ReadAsync(StoreKeys.Roots + id, cancellationToken);
+        return _outlines.Find(id) is { } known && known.ETag == root?.ETag ? known
+            : await FollowAsync(id, root, cancellationToken) is { } state ? Remember(state).Outline
+            : null;
     }
 
     /// <summary>Reads the metadata that a root names; null if the file is missing.</summary>
@@ -141,6 +131,32 @@ internal sealed class TableRoots(TableServiceParts parts)
         }
     }
 
+    private async Task<TableState?> FollowAsync(string id, StoredObject? stored, CancellationToken cancellationToken)
+    {
+        for (string? missing = null; stored is not null; stored = await parts.Store.ReadAsync(StoreKeys.Roots + id, cancellationToken))
+        {
+            if (_states.Find(id) is { } known && known.ETag == stored.ETag)
+            {
+                return known;
+            }
+
+            TableRoot root = TableRoot.Decode(stored.Content, StoreKeys.Roots + id);
+            if (await ReadStateAsync(id, root, stored.ETag, cancellationToken) is { } state)
+            {
+                return Remember(state);
+            }
+
+            // Later commits may have removed the file; then the root names another one by now.
+            missing = missing != root.Metadata
+                ? root.Metadata
+                : throw new TableException(TableError.Damaged, $"The metadata file {missing} is missing. Put it back from a copy.");
+        }
+
+        _states.Remove(id);
+        _outlines.Remove(id);
+        return null;
+    }
+
     private async Task<TableState?> SettleAsync(string id, TableRoot ours, CancellationToken cancellationToken)
     {
         TableState? now = await ReadAsync(id, cancellationToken);
@@ -158,5 +174,11 @@ internal sealed class TableRoots(TableServiceParts parts)
         return hasWon ? now : null;
     }
 
-    private TableState Remember(TableState state) => _states.Put(state.Id, state, (long)state.Metadata.Json.Length * ParsedBytesPerByte);
+    private TableState Remember(TableState state)
+    {
+        long outlineBytes = OutlineBytes + ((long)ItemBytes * (state.Metadata.Columns.Count + state.Folded.Count));
+        _outlines.Put(state.Id, state.Outline, outlineBytes);
+        // A state holds the metadata file, and about as much again that was parsed from it.
+        return _states.Put(state.Id, state, outlineBytes + (2L * state.Metadata.Json.Length));
+    }
 }

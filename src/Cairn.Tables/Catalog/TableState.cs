@@ -10,51 +10,59 @@ internal sealed class TableState
 {
     public TableState(string id, TableRoot root, string etag, TableMetadata metadata)
     {
-        (Id, Root, ETag, Metadata) = (id, root, etag, metadata);
+        (Root, Metadata) = (root, metadata);
         IReadOnlyDictionary<string, string> properties = metadata.Properties;
         T? Decode<T>(string name) => properties.TryGetValue(name, out string? json)
             ? JsonText.Decode<T>(Encoding.UTF8.GetBytes(json), $"The property {name} in {root.Metadata}")
             : default;
 
-        Name = TableName.Parse(properties[TableProperties.Name]);
         Created = DateTimeOffset.FromUnixTimeMilliseconds(Decode<long>(TableProperties.Created));
-        Dropped = Decode<long?>(TableProperties.Dropped) is { } time ? DateTimeOffset.FromUnixTimeMilliseconds(time) : null;
-        Settings = Decode<TableSettings>(TableProperties.Settings) ?? new();
-        Folded = Decode<Dictionary<string, long>>(TableProperties.Folded) ?? [];
-        Shape = new RowShape(metadata.Columns);
+        Outline = new TableOutline
+        {
+            Id = id,
+            ETag = etag,
+            Name = TableName.Parse(properties[TableProperties.Name]),
+            Dropped = Decode<long?>(TableProperties.Dropped) is { } time ? DateTimeOffset.FromUnixTimeMilliseconds(time) : null,
+            IsManaged = properties.ContainsKey(TableProperties.Settings),
+            Settings = Decode<TableSettings>(TableProperties.Settings) ?? new(),
+            Folded = Decode<Dictionary<string, long>>(TableProperties.Folded) ?? [],
+            SchemaId = metadata.SchemaId,
+            Shape = new RowShape(metadata.Columns),
+        };
     }
 
-    public string Id { get; }
+    public TableOutline Outline { get; }
+
+    public string Id => Outline.Id;
 
     public TableRoot Root { get; }
 
-    public string ETag { get; }
+    public string ETag => Outline.ETag;
 
     public TableMetadata Metadata { get; }
 
-    public TableName Name { get; }
+    public TableName Name => Outline.Name;
 
     public DateTimeOffset Created { get; }
 
-    public DateTimeOffset? Dropped { get; }
+    public DateTimeOffset? Dropped => Outline.Dropped;
 
     public bool IsPurged => Metadata.Properties.ContainsKey(TableProperties.Purged);
 
-    /// <summary>Cairn writes to it and looks after it. A table that another engine has made is only read.</summary>
-    public bool IsManaged => Metadata.Properties.ContainsKey(TableProperties.Settings);
+    public bool IsManaged => Outline.IsManaged;
 
-    public TableSettings Settings { get; }
+    public TableSettings Settings => Outline.Settings;
 
-    public IReadOnlyDictionary<string, long> Folded { get; }
-
-    public RowShape Shape { get; }
+    public IReadOnlyDictionary<string, long> Folded => Outline.Folded;
 
     public FileTarget Target =>
         new(Metadata.Location, [.. Settings.SortBy.Where(name => Metadata.Columns.Any(column => column.Name == name))]);
 
-    public bool IsCalled(TableName name) => Dropped is null && Name == name;
+    public bool IsCalled(TableName name) => Outline.IsCalled(name);
 
-    public TableState RequireManaged() => IsManaged
-        ? this
-        : throw TableException.Invalid($"Another engine has made the table {Name}, so Cairn only reads it. Change it with that engine.");
+    public TableState RequireManaged()
+    {
+        Outline.RequireManaged();
+        return this;
+    }
 }

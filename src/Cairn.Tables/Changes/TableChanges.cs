@@ -42,10 +42,10 @@ public sealed class TableChanges
         return ChangeAsync(TableName.Parse(table), async state =>
         {
             // A payload is checked before it is merged.
-            new RowBatch(state, _ids).Add(row, _core.Time.GetUtcNow());
+            new RowBatch(state.Outline, _ids).Add(row, _core.Time.GetUtcNow());
             ReadOnlyMemory<byte> old = await FindAsync(new TableView(state, []), id, cancellationToken)
                 ?? throw new TableException(TableError.NotFound, $"The table {table} has no row with this id. Write it instead.");
-            RowBatch batch = new(state, _ids);
+            RowBatch batch = new(state.Outline, _ids);
             batch.Add(RowMerge.Apply(old, row, isPartial), _core.Time.GetUtcNow());
             LogObject[] rows = [LogObject.Hold(_core.Parts.NewId(), batch, state.Metadata.SchemaId)];
             IReadOnlyList<ScanFile> files = FileFilter.Apply(

@@ -44,7 +44,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
 
     /// <summary>Notes rows that this node is about to write.</summary>
     /// <exception cref="TableException">Busy: the table's log is full.</exception>
-    public void Admit(TableState table, RowBatch batch)
+    public void Admit(TableOutline table, RowBatch batch)
     {
         lock (_gate)
         {
@@ -70,7 +70,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
     {
         long began = core.Time.GetTimestamp();
         ILookup<string, LogEntry> listed =
-            LogEntry.Parse(await core.Store.ListAllAsync(StoreKeys.Log, cancellationToken)).ToLookup(entry => entry.TableId);
+            (await LogEntry.ListAsync(core.Store, StoreKeys.Log, cancellationToken)).ToLookup(entry => entry.TableId);
         TimeSpan rest = core.Time.GetElapsedTime(began) * PausePerListing;
         (List<(string Id, LogLevelState Log)> logs, TaskCompletionSource wake) = Note(listed);
         int taken = -1;
@@ -129,7 +129,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
     private async Task LookAtAsync(string id, LogLevelState log, LogEntry[] listed, TimeSpan rest, CancellationToken cancellationToken)
     {
         // An old state at worst makes a fold look due that then finds little to do.
-        if ((core.Roots.FindCached(id) ?? await core.Roots.ReadAsync(id, cancellationToken)) is not { } state)
+        if ((core.Roots.FindCached(id) ?? await core.Roots.ReadOutlineAsync(id, cancellationToken)) is not { } state)
         {
             return;
         }
@@ -146,7 +146,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         if (isOwner && state.Dropped is null)
         {
             // The listing has only the compressed sizes.
-            List<LogObject> objects = await core.Log.LoadAsync(new TableView(state, listed).Unfolded, cancellationToken);
+            List<LogObject> objects = await core.Log.LoadAsync(TableView.ChooseUnfolded(state, listed), cancellationToken);
             (log.Rows, log.SizeBytes) = (objects.Sum(item => (long)item.Header.Rows), objects.Sum(item => (long)item.Header.SizeBytes));
         }
 
@@ -163,7 +163,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         }
     }
 
-    private int RowsOf(TableState table) => table.Settings.BufferSize > 0 ? table.Settings.BufferSize : core.Parts.Options.FoldRows;
+    private int RowsOf(TableOutline table) => table.Settings.BufferSize > 0 ? table.Settings.BufferSize : core.Parts.Options.FoldRows;
 
     private LogLevelState LevelOf(string id) =>
         _logs.TryGetValue(id, out LogLevelState? log) ? log : _logs[id] = new LogLevelState { Since = core.Time.GetTimestamp() };

@@ -8,10 +8,14 @@ namespace Cairn.Tables.Iceberg;
 internal sealed class SnapshotReader(ITableStore store)
 {
     private const long CacheBytes = 64 << 20;
+    private const long NewestCacheBytes = 8 << 20;
     private const int BoundBytes = 160;
 
     private readonly LruCache<IReadOnlyList<ManifestEntry>> _manifests = new(CacheBytes);
     private readonly LruCache<SnapshotFiles> _snapshots = new(CacheBytes);
+
+    // By the location of a table: the sequence number and the manifest list of the newest current snapshot that was read.
+    private readonly LruCache<Tuple<long, string>> _newest = new(NewestCacheBytes);
 
     /// <exception cref="FileGoneException">The snapshot has expired in the meantime.</exception>
     public async Task<SnapshotFiles> ReadAsync(TableMetadata table, Snapshot? snapshot, CancellationToken cancellationToken)
@@ -30,6 +34,11 @@ internal sealed class SnapshotReader(ITableStore store)
         SnapshotFiles files = new(await StoreCalls.MapAsync(
             await ReadListAsync(table, snapshot, cancellationToken),
             async manifest => (manifest, await ReadEntriesAsync(table, manifest, cancellationToken))));
+        if (snapshot == table.Current)
+        {
+            ForgetFormer(table, key, files);
+        }
+
         return _snapshots.Put(key, files, SizeOf(files.Live));
     }
 
@@ -60,6 +69,26 @@ internal sealed class SnapshotReader(ITableStore store)
         return key.StartsWith(StoreKeys.KeyOf(table.Location) + "/", StringComparison.Ordinal) && !key.Split('/').Contains("..")
             ? key
             : throw new TableException(TableError.Damaged, $"The file {path} is not below the table's location {table.Location}.");
+    }
+
+    /// <summary>Every fold makes a snapshot. The former ones would fill the caches, although they are hardly ever read again.</summary>
+    private void ForgetFormer(TableMetadata table, string key, SnapshotFiles files)
+    {
+        Tuple<long, string>? former = _newest.Find(table.Location);
+        if (former?.Item1 > table.LastSequenceNumber)
+        {
+            return;
+        }
+
+        _newest.Put(table.Location, Tuple.Create(table.LastSequenceNumber, key), 2L * key.Length);
+        if (former is not null && _snapshots.Find(former.Item2) is { } old)
+        {
+            _snapshots.Remove(former.Item2);
+            foreach (string path in old.Manifests.Select(one => one.Manifest.Path).Except(files.Manifests.Select(one => one.Manifest.Path)))
+            {
+                _manifests.Remove(StoreKeys.KeyOf(path));
+            }
+        }
     }
 
     private async Task<T> DecodeAsync<T>(string key, Func<byte[], T> decode, CancellationToken cancellationToken)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Cairn.Tables.Schemas;
 
@@ -20,12 +21,7 @@ internal sealed class TableMetadata
         Columns = Schemas[SchemaId];
         SchemaJson = Items(root, "schemas").First(schema => schema.GetProperty("schema-id").GetInt32() == SchemaId).GetRawText();
         Properties = Texts(root, "properties");
-        Snapshots = [.. Items(root, "snapshots").Select(snapshot => new Snapshot(
-            snapshot.GetProperty("snapshot-id").GetInt64(),
-            snapshot.GetProperty("timestamp-ms").GetInt64(),
-            snapshot.TryGetProperty("schema-id", out JsonElement id) && id.ValueKind == JsonValueKind.Number ? id.GetInt32() : null,
-            Text(snapshot, "manifest-list"),
-            Texts(snapshot, "summary")))];
+        Snapshots = [.. Items(root, "snapshots").Select(ReadSnapshot)];
         Refs = root.GetProperty("refs").EnumerateObject()
             .ToDictionary(named => named.Name, named => named.Value.GetProperty("snapshot-id").GetInt64());
         Dictionary<long, Snapshot> byId = Snapshots.ToDictionary(snapshot => snapshot.Id);
@@ -84,6 +80,20 @@ internal sealed class TableMetadata
         return History.Any(entry => entry.TimeMs <= timeMs)
             ? FindSnapshot(History.Last(entry => entry.TimeMs <= timeMs).SnapshotId)
             : Snapshots.LastOrDefault(snapshot => snapshot.TimeMs <= timeMs);
+    }
+
+    private static Snapshot ReadSnapshot(JsonElement snapshot)
+    {
+        JsonElement summary = snapshot.GetProperty("summary");
+        string Summary(string name) => summary.TryGetProperty(name, out JsonElement value) ? value.ToString() : "";
+        long Total(string name) => long.TryParse(Summary(name), CultureInfo.InvariantCulture, out long total) ? total : 0;
+        return new Snapshot(
+            snapshot.GetProperty("snapshot-id").GetInt64(),
+            snapshot.GetProperty("timestamp-ms").GetInt64(),
+            snapshot.TryGetProperty("schema-id", out JsonElement id) && id.ValueKind == JsonValueKind.Number ? id.GetInt32() : null,
+            Text(snapshot, "manifest-list"),
+            Summary("operation"),
+            Total("total-records") - Total("total-position-deletes"));
     }
 
     private static IReadOnlyList<Column> ReadColumns(JsonElement schema) => [.. Items(schema, "fields").Select(field => new Column(

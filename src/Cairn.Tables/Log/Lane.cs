@@ -13,6 +13,9 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
 {
     private const int ObjectBytes = 8 << 20;
 
+    // So many writers share the cost of an object well enough, and need no spacing.
+    private const int LargeGroup = 32;
+
     // Every object costs a put, a delete, and a read on each node that answers queries. This bounds their number under load.
     private static readonly TimeSpan Spacing = TimeSpan.FromMilliseconds(3);
 
@@ -21,16 +24,16 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(3);
 
     private readonly Lock _gate = new();
-    private readonly Queue<(RowBatch Batch, TaskCompletionSource<TableState?> Done)> _waiting = new();
+    private readonly Queue<(RowBatch Batch, TaskCompletionSource<TableOutline?> Done)> _waiting = new();
     private LogEntry? _last;
     private bool _isWriting;
     private (int Count, TaskCompletionSource? HasCome) _expected;
 
     /// <summary>Completes when the rows are durable.</summary>
     /// <returns>The table as it was at some moment during the call; null if it has no root.</returns>
-    public Task<TableState?> AppendAsync(RowBatch batch)
+    public Task<TableOutline?> AppendAsync(RowBatch batch)
     {
-        TaskCompletionSource<TableState?> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<TableOutline?> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
         bool starts;
         lock (_gate)
         {
@@ -57,7 +60,7 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
             long began = core.Time.GetTimestamp();
             try
             {
-                TableState? seen = await WriteInTurnAsync([.. group.Select(waiter => waiter.Batch)]);
+                TableOutline? seen = await WriteInTurnAsync([.. group.Select(waiter => waiter.Batch)]);
                 TaskCompletionSource? gathered = Expect(group.Count);
                 group.ForEach(waiter => waiter.Done.SetResult(seen));
                 if (gathered is not null)
@@ -71,7 +74,7 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
                 group.ForEach(waiter => waiter.Done.SetException(failure));
             }
 
-            if (Spacing - core.Time.GetElapsedTime(began) is { TotalMilliseconds: >= 1 } rest)
+            if (group.Count < LargeGroup && Spacing - core.Time.GetElapsedTime(began) is { TotalMilliseconds: >= 1 } rest)
             {
                 await Task.Delay(rest, core.Time);
             }
@@ -89,9 +92,9 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
         }
     }
 
-    private List<(RowBatch Batch, TaskCompletionSource<TableState?> Done)> TakeGroup()
+    private List<(RowBatch Batch, TaskCompletionSource<TableOutline?> Done)> TakeGroup()
     {
-        List<(RowBatch, TaskCompletionSource<TableState?>)> group = [];
+        List<(RowBatch, TaskCompletionSource<TableOutline?>)> group = [];
         lock (_gate)
         {
             // An object is folded whole, so it has no more rows than one batch may have.
@@ -107,14 +110,14 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
         return group;
     }
 
-    private async Task<TableState?> WriteInTurnAsync(RowBatch[] batches)
+    private async Task<TableOutline?> WriteInTurnAsync(RowBatch[] batches)
     {
         await turns.WaitAsync();
         try
         {
             // The root tells what the names of columns mean now, and whether another node has dropped the table.
-            TableState? seen = await core.Roots.ReadAsync(tableId, CancellationToken.None);
-            await PutAsync(batches, seen?.Metadata.SchemaId);
+            TableOutline? seen = await core.Roots.ReadOutlineAsync(tableId, CancellationToken.None);
+            await PutAsync(batches, seen?.SchemaId);
             return seen;
         }
         finally
@@ -131,8 +134,9 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
         long written = await core.Log.ReadNextTimeAsync(tableId, batches[0], core.Time.GetUtcNow(), CancellationToken.None);
         LogObject item = LogObject.Encode(entry.Key, batches, written, schema);
         _last = null;
-        // Nobody else writes to this lane, so an object that exists is from an earlier try.
-        await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, CancellationToken.None);
+        // Nobody else writes to this lane, so only an earlier try with the same bytes can be there. A condition would prevent nothing,
+        // and would cost the store a second round of syncs.
+        await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.None, CancellationToken.None);
         core.Log.Remember(item);
         _last = entry;
     }

@@ -17,11 +17,29 @@ internal sealed record LogEntry(string TableId, string Lane, long Number, long S
     public static bool IsOfNode(string lane) => lane.StartsWith(NodePrefix, StringComparison.Ordinal);
 
     /// <summary>Leaves out objects that are no log objects by their names.</summary>
-    public static List<LogEntry> Parse(IEnumerable<ListedObject> listed) =>
-    [
-        .. listed.Select(item => item.Key[StoreKeys.Log.Length..].Split('/') is [var table, var lane, { Length: 12 } number]
-            && long.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out long parsed)
-                ? new LogEntry(table, lane, parsed, item.SizeBytes, item.Modified)
-                : null).OfType<LogEntry>(),
-    ];
+    /// <remarks>The logs of a thousand tables have 60,000 objects. So no key outlives its page, and a lane's entries share names.</remarks>
+    public static async Task<List<LogEntry>> ListAsync(ITableStore store, string prefix, CancellationToken cancellationToken)
+    {
+        List<LogEntry> entries = [];
+        await store.ForEachAsync(prefix, item =>
+        {
+            if (Parse(item, entries.LastOrDefault()) is { } entry)
+            {
+                entries.Add(entry);
+            }
+        }, cancellationToken);
+        return entries;
+    }
+
+    private static LogEntry? Parse(ListedObject item, LogEntry? before)
+    {
+        ReadOnlySpan<char> path = item.Key.AsSpan(StoreKeys.Log.Length);
+        Span<Range> parts = stackalloc Range[4];
+        return path.Split(parts, '/') == 3 && path[parts[2]] is { Length: 12 } digits
+            && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long number)
+                ? new(Share(path[parts[0]], before?.TableId), Share(path[parts[1]], before?.Lane), number, item.SizeBytes, item.Modified)
+                : null;
+
+        static string Share(ReadOnlySpan<char> name, string? known) => known is not null && name.SequenceEqual(known) ? known : new(name);
+    }
 }

@@ -15,6 +15,9 @@ namespace Cairn.Tables.Log;
 internal sealed class LogReader(ITableStore store, TableNames names, TableRoots roots)
 {
     private const long CacheBytes = 128 << 20;
+
+    // Estimates of memory beside an object's content: for its header, and for each column in that.
+    private const int HeaderBytes = 320;
     private const int ColumnBytes = 80;
 
     private readonly LruCache<LogObject> _objects = new(CacheBytes);
@@ -36,7 +39,7 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
     {
         for (IEnumerable<LogEntry> confirmed = []; ;)
         {
-            List<LogEntry> listed = LogEntry.Parse(await store.ListAllAsync(StoreKeys.LogOf(id), cancellationToken));
+            List<LogEntry> listed = await LogEntry.ListAsync(store, StoreKeys.LogOf(id), cancellationToken);
             if (await roots.ReadAsync(id, cancellationToken) is not { } state)
             {
                 return null;
@@ -69,7 +72,7 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
     }
 
     public LogObject Remember(LogObject item) =>
-        _objects.Put(item.Identity, item, item.Content.Length + (item.Header.Kinds.Count * ColumnBytes));
+        _objects.Put(item.Identity, item, item.Content.Length + HeaderBytes + (item.Header.Kinds.Count * ColumnBytes));
 
     /// <summary>Removes objects whose rows are in the files.</summary>
     public Task RemoveAsync(IEnumerable<LogEntry> folded, CancellationToken cancellationToken)

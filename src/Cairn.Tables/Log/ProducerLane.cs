@@ -11,7 +11,7 @@ internal static partial class ProducerLane
     private const long MaxSequence = 999_999_999_999;
 
     /// <returns>The table as it was during the call, and whether the batch had been written before.</returns>
-    public static async Task<(TableState? State, bool IsRepeat)> AppendAsync(
+    public static async Task<(TableOutline? State, bool IsRepeat)> AppendAsync(
         TableCore core, string tableId, ProducerBatch producer, RowBatch batch, CancellationToken cancellationToken)
     {
         if (!ValidName().IsMatch(producer.Producer) || producer.Sequence is < 1 or > MaxSequence)
@@ -23,7 +23,7 @@ internal static partial class ProducerLane
         LogEntry entry = new(tableId, LogEntry.ProducerPrefix + producer.Producer, producer.Sequence);
         bool follows = entry.Number == 1
             || await core.Store.CopyToAsync((entry with { Number = entry.Number - 1 }).Key, 0, 1, Stream.Null, cancellationToken);
-        TableState? state = await core.Roots.ReadAsync(tableId, cancellationToken);
+        TableOutline? state = await core.Roots.ReadOutlineAsync(tableId, cancellationToken);
         long folded = state?.Folded.GetValueOrDefault(entry.Lane) ?? 0;
         if (state is not { Dropped: null } || entry.Number <= folded)
         {
@@ -43,7 +43,7 @@ internal static partial class ProducerLane
         }
 
         long written = await core.Log.ReadNextTimeAsync(tableId, batch, core.Time.GetUtcNow(), cancellationToken);
-        LogObject item = LogObject.Encode(entry.Key, [batch], written, state.Metadata.SchemaId);
+        LogObject item = LogObject.Encode(entry.Key, [batch], written, state.SchemaId);
         return (state, await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, cancellationToken) is null);
     }
 

@@ -5,19 +5,8 @@ namespace Cairn.Tables.Log;
 /// <summary>A table at one moment: its state, and the log as it was listed just before.</summary>
 internal sealed class TableView
 {
-    public TableView(TableState state, IReadOnlyList<LogEntry> listed)
-    {
-        (State, Listed) = (state, listed);
-        List<LogEntry> unfolded = [];
-        foreach (IGrouping<string, LogEntry> lane in listed.GroupBy(entry => entry.Lane))
-        {
-            // A listing can pass a number just before it is put, and then meet the next. What follows a gap has to wait.
-            long next = state.Folded.TryGetValue(lane.Key, out long folded) ? folded + 1 : lane.First().Number;
-            unfolded.AddRange(lane.SkipWhile(entry => entry.Number < next).TakeWhile((entry, index) => entry.Number == next + index));
-        }
-
-        Unfolded = unfolded;
-    }
+    public TableView(TableState state, IReadOnlyList<LogEntry> listed) =>
+        (State, Listed, Unfolded) = (state, listed, ChooseUnfolded(state.Outline, listed));
 
     public TableState State { get; }
 
@@ -39,4 +28,17 @@ internal sealed class TableView
     /// <summary>Equal for views with the same rows.</summary>
     public string Fingerprint => $"{State.Root.Metadata} "
         + string.Join(' ', Unfolded.GroupBy(entry => entry.Lane).Select(lane => $"{lane.Key}/{lane.Last().Number}"));
+
+    public static List<LogEntry> ChooseUnfolded(TableOutline table, IEnumerable<LogEntry> listed)
+    {
+        List<LogEntry> unfolded = [];
+        foreach (IGrouping<string, LogEntry> lane in listed.GroupBy(entry => entry.Lane))
+        {
+            // A listing can pass a number just before it is put, and then meet the next. What follows a gap has to wait.
+            long next = table.Folded.TryGetValue(lane.Key, out long folded) ? folded + 1 : lane.First().Number;
+            unfolded.AddRange(lane.SkipWhile(entry => entry.Number < next).TakeWhile((entry, index) => entry.Number == next + index));
+        }
+
+        return unfolded;
+    }
 }

@@ -14,14 +14,23 @@ internal static class StoreCalls
     public static async Task<List<ListedObject>> ListAllAsync(this ITableStore store, string prefix, CancellationToken cancellationToken)
     {
         List<ListedObject> all = [];
-        for (bool hasMore = true; hasMore;)
-        {
-            StorePage page = await store.ListAsync(prefix, all.Count == 0 ? "" : all[^1].Key, cancellationToken);
-            all.AddRange(page.Objects);
-            hasMore = page.HasMore && page.Objects.Count > 0;
-        }
-
+        await store.ForEachAsync(prefix, all.Add, cancellationToken);
         return all;
+    }
+
+    public static async Task ForEachAsync(
+        this ITableStore store, string prefix, Action<ListedObject> take, CancellationToken cancellationToken)
+    {
+        for (string? after = ""; after is not null;)
+        {
+            StorePage page = await store.ListAsync(prefix, after, cancellationToken);
+            foreach (ListedObject item in page.Objects)
+            {
+                take(item);
+            }
+
+            after = page.HasMore && page.Objects.Count > 0 ? page.Objects[^1].Key : null;
+        }
     }
 
     public static Task DeleteAllAsync(this ITableStore store, IEnumerable<string> keys, CancellationToken cancellationToken) =>

@@ -19,6 +19,9 @@ public readonly struct JsonMember
     /// <summary>The value is no object, no list, and no text with escapes.</summary>
     internal bool IsPlain { get; }
 
+    /// <summary>The value is an object or a list that was read strictly and has no escapes, so it needs no second check.</summary>
+    internal bool IsChecked { get; init; }
+
     public ReadOnlySpan<byte> KeyIn(ReadOnlySpan<byte> json) => json.Slice(_keyStart, _keyLength);
 
     public ReadOnlySpan<byte> ValueIn(ReadOnlySpan<byte> json) => json.Slice(_start, _length);

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
 using Cairn.Tables.Catalog;
@@ -10,10 +11,14 @@ namespace Cairn.Tables.Writing;
 
 /// <summary>Checks rows and collects them as lines of the log.</summary>
 /// <remarks>Invariant: every line is valid JSON in valid UTF-8. The worker could not read any other, and the log would be stuck.</remarks>
-internal sealed class RowBatch(TableState table, RowIds ids, ArrayBufferWriter<byte>? buffer = null)
+internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter<byte>? buffer = null)
 {
     // The id's key, the timestamp with its key, and the end of the line.
     private const int FrameBytes = 48;
+
+    // An id of only these needs no escapes. Any other is ASCII once it is escaped.
+    private static readonly SearchValues<char> PlainIdCharacters =
+        SearchValues.Create("-_0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
     private readonly ArrayBufferWriter<byte> _lines = buffer ?? new();
     private readonly Dictionary<string, string> _cleaned = [];
@@ -95,9 +100,13 @@ internal sealed class RowBatch(TableState table, RowIds ids, ArrayBufferWriter<b
     }
 
     /// <summary>An object or a list becomes a text without white space. Its numbers keep every digit, as no parser sees them.</summary>
-    private static int PutChecked(ReadOnlySpan<byte> value, Span<byte> text)
+    private static int PutChecked(ReadOnlySpan<byte> value, bool isChecked, Span<byte> text)
     {
-        CheckValue(value);
+        if (!isChecked)
+        {
+            CheckValue(value);
+        }
+
         if (value[0] == '"')
         {
             return Put(value, text);
@@ -131,13 +140,14 @@ internal sealed class RowBatch(TableState table, RowIds ids, ArrayBufferWriter<b
     {
         _newKinds.Clear();
         string? misfit = null;
-        ReadOnlySpan<byte> payload = row.Payload.Span, idText = JsonEncodedText.Encode(id).EncodedUtf8Bytes;
+        ReadOnlySpan<byte> payload = row.Payload.Span;
+        string idText = id.AsSpan().ContainsAnyExcept(PlainIdCharacters) ? JsonEncodedText.Encode(id).Value : id;
         try
         {
             JsonMembers members = !Utf8.IsValid(payload) ? throw NoObject() : row.Members ?? ReadMembers(payload);
             Span<byte> line = _lines.GetSpan(FrameBytes + idText.Length + ReadKeys(payload, members) + (2 * payload.Length));
             int length = Put("{\"id\":\""u8, line);
-            length += Put(idText, line[length..]);
+            length += Encoding.ASCII.GetBytes(idText, line[length..]);
             length += Put("\",\"timestamp\":"u8, line[length..]);
             time.TryFormat(line[length..], out int digits, provider: CultureInfo.InvariantCulture);
             length += digits;
@@ -149,7 +159,7 @@ internal sealed class RowBatch(TableState table, RowIds ids, ArrayBufferWriter<b
                 {
                     int start = length + Put(key.Start, line[length..]);
                     ReadOnlySpan<byte> value = member.ValueIn(payload);
-                    length = start + (member.IsPlain ? Put(value, line[start..]) : PutChecked(value, line[start..]));
+                    length = start + (member.IsPlain ? Put(value, line[start..]) : PutChecked(value, member.IsChecked, line[start..]));
                     misfit ??= key.FindMisfit(member.Kind, line[start..length]);
                     if ((key.Kinds & member.Kind) == 0)
                     {
@@ -168,8 +178,13 @@ internal sealed class RowBatch(TableState table, RowIds ids, ArrayBufferWriter<b
 
     private JsonMembers ReadMembers(ReadOnlySpan<byte> payload)
     {
-        Utf8JsonReader reader = new(payload);
         _members ??= new();
+        if (_members.TryScan(payload) is > 0 and var length && length == payload.Length)
+        {
+            return _members;
+        }
+
+        Utf8JsonReader reader = new(payload);
         // The last Read throws if anything follows the object.
         return reader.Read() && reader.TokenType == JsonTokenType.StartObject && _members.TryRead(ref reader) && !reader.Read()
             ? _members

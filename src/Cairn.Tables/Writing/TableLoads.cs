@@ -38,7 +38,7 @@ public sealed class TableLoads
         List<RowProblem> misfits = [];
         (long count, long misfitCount, DateTimeOffset now) = (0, 0, _core.Time.GetUtcNow());
         ArrayBufferWriter<byte> filling = new();
-        RowBatch piece = new(state, _ids, filling);
+        RowBatch piece = new(state.Outline, _ids, filling);
         Queue<(Task<IReadOnlyList<DataFile>> Files, ArrayBufferWriter<byte> Buffer)> writing = [];
         await foreach (RowInput row in rows.WithCancellation(cancellationToken))
         {
@@ -85,7 +85,7 @@ public sealed class TableLoads
 
             writing.Enqueue((WritePieceAsync(planned, state, full, files, cancellationToken), filling));
             filling = free ?? new(filling.Capacity);
-            piece = new RowBatch(state, _ids, filling);
+            piece = new RowBatch(state.Outline, _ids, filling);
         }
 
         MetadataEdit? Begin(TableState newest) => Folder.KeepsIdsUnique(planned, newest) ? _core.Roots.Edit(newest) : null;

@@ -27,7 +27,7 @@ public sealed class TableWrites
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _turns = new(LanesAtOnce);
     private readonly LruCache<Lane> _lanes = new(OpenLanes * LaneBytes);
-    private readonly LruCache<Tuple<long, Task<TableState>>> _tables = new(OpenLanes * LaneBytes);
+    private readonly LruCache<Tuple<long, Task<TableOutline>>> _tables = new(OpenLanes * LaneBytes);
     private long _waitingBytes;
 
     internal TableWrites(TableCore core, LogWatch watch, RowIds ids) => (_core, _watch, _ids) = (core, watch, ids);
@@ -63,7 +63,7 @@ public sealed class TableWrites
     private async Task<WriteReceipt?> TryWriteAsync(
         TableName name, IReadOnlyList<RowInput> rows, ProducerBatch? producer, CancellationToken cancellationToken)
     {
-        TableState table = (await OpenAsync(name).WaitAsync(cancellationToken)).RequireManaged();
+        TableOutline table = (await OpenAsync(name).WaitAsync(cancellationToken)).RequireManaged();
         table = _core.Roots.FindCached(table.Id) ?? table;
         if (!table.IsCalled(name))
         {
@@ -81,7 +81,7 @@ public sealed class TableWrites
         }
 
         _watch.Admit(table, batch);
-        (TableState? seen, bool isRepeat) = producer is null
+        (TableOutline? seen, bool isRepeat) = producer is null
             ? (await LaneOf(table.Id).AppendAsync(batch), false)
             : await ProducerLane.AppendAsync(_core, table.Id, producer, batch, cancellationToken);
         if (seen?.IsCalled(name) != true)
@@ -122,7 +122,7 @@ public sealed class TableWrites
     }
 
     /// <summary>Writers that come together share one look at the table, and make it once.</summary>
-    private Task<TableState> OpenAsync(TableName name)
+    private Task<TableOutline> OpenAsync(TableName name)
     {
         lock (_gate)
         {
@@ -132,11 +132,11 @@ public sealed class TableWrites
                     : _tables.Put(name.Key, Tuple.Create(_core.Time.GetTimestamp(), EnsureAsync()), LaneBytes).Item2;
         }
 
-        async Task<TableState> EnsureAsync()
+        async Task<TableOutline> EnsureAsync()
         {
             await Task.Yield();
-            return await _core.Names.FindAsync(name, CancellationToken.None)
-                ?? (await _core.EnsureTableAsync(name, new TableSettings(), [], CancellationToken.None)).State;
+            return await _core.Names.FindOutlineAsync(name, CancellationToken.None)
+                ?? (await _core.EnsureTableAsync(name, new TableSettings(), [], CancellationToken.None)).State.Outline;
         }
     }
 

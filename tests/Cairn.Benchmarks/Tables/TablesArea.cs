@@ -16,19 +16,19 @@ internal sealed class TablesArea(string folder, EventRows duck)
     private string Packed => Path.Combine(folder, "limit.parquet");
 
     /// <param name="args">
-    /// Any of queries, load, rows, folds and many (default: all), and the millions of rows to query (default: 20). With clickhouse or
-    /// postgresql the queries run there too.
+    /// Any of queries, load, rows, folds and many (default: all), and a number: the millions of rows to query (default: 20), or the
+    /// minutes of many (default: 6). With clickhouse or postgresql the queries run there too.
     /// </param>
     public static int Run(string[] args)
     {
         string folder = Directory.CreateDirectory(ServerProcess.PickFolder(Path.GetTempPath())).FullName;
         using EventRows duck = new();
         TablesArea area = new(folder, duck);
-        int days = args.Select(text => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : (int?)null).Max() ?? 20;
+        int? given = args.Select(text => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : (int?)null).Max();
         (string Name, Func<TablesNode, Task> Measure)[] parts =
         [
-            ("queries", node => area.QueryAsync(node, days, args)), ("load", area.LoadAsync), ("rows", WriteAsync),
-            ("folds", area.FoldAsync), ("many", WriteManyAsync),
+            ("queries", node => area.QueryAsync(node, given ?? 20, args)), ("load", area.LoadAsync), ("rows", WriteAsync),
+            ("folds", area.FoldAsync), ("many", node => WriteManyAsync(node, given ?? 6)),
         ];
         try
         {
@@ -84,11 +84,11 @@ internal sealed class TablesArea(string folder, EventRows duck)
         Report("processor time of the node for a row against that of the bare server", "us", costs[3..]);
     }
 
-    private static async Task WriteManyAsync(TablesNode node)
+    private static async Task WriteManyAsync(TablesNode node, int minutes)
     {
         const int Tables = 1_000, Seconds = 30;
         Console.WriteLine($"without tables: {node.Process.ReadResidentMiB():N0} MiB");
-        for (int round = 1; round <= 12; round++)
+        for (int round = 1; round <= minutes * 60 / Seconds; round++)
         {
             (double puts, int rows, long began) = (await node.ReadPutsAsync(), 0, Stopwatch.GetTimestamp());
             await Task.WhenAll(Enumerable.Range(0, Tables).Select(async table =>

@@ -101,6 +101,24 @@ public sealed class FileReadingTests
         Assert.Equal([new("zip", "string"), new("big", "long"), new ColumnDeclaration("n", "double")], imported.Columns);
     }
 
+    [Theory]
+    [InlineData("00")]
+    [InlineData("EFBFBF")]
+    [InlineData("F09F98")]
+    [InlineData("8080808080")]
+    public void Bytes_that_are_no_text_are_found_wherever_a_buffer_ends(string bad)
+    {
+        const int BufferBytes = 64 << 10;
+        for (int place = BufferBytes - 6; place <= BufferBytes + 1; place++)
+        {
+            byte[] start = Encoding.ASCII.GetBytes("{\"a\":1}\n{\"a\":\"".PadRight(place, 'x')), end = "\"}\n"u8.ToArray();
+            Assert.EndsWith("x\U0001F600'}", Read([.. start, .. "\U0001F600"u8, .. end]).Rows, StringComparison.Ordinal);
+            TableException refusal = Assert.Throws<TableException>(
+                () => Read([.. start, .. Convert.FromHexString(bad), .. end], "encoding=utf-8"));
+            Assert.StartsWith("Line 2: this is not text in utf-8", refusal.Message, StringComparison.Ordinal);
+        }
+    }
+
     [Fact]
     public void Local_times_take_the_zone_that_is_named()
     {

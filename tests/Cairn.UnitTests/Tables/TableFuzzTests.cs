@@ -127,7 +127,7 @@ public sealed class TableFuzzTests
             """u8.ToArray(),
             payload =>
             {
-                RowBatch batch = new(table, ids);
+                RowBatch batch = new(table.Outline, ids);
                 batch.Add(new RowInput("id", null, payload), DateTimeOffset.UnixEpoch);
                 LogObject log = LogObject.Decode("key", LogObject.Encode("key", [batch], 0, null).Content);
                 int rows = 0;

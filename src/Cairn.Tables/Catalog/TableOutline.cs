@@ -1,0 +1,35 @@
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Catalog;
+
+/// <summary>The part of a table's state that writers of rows need. Its size does not grow with the table's history.</summary>
+/// <remarks>Purpose: a node takes rows for many more tables than it can keep the whole metadata of.</remarks>
+internal sealed class TableOutline
+{
+    public required string Id { get; init; }
+
+    /// <summary>The ETag of the root.</summary>
+    public required string ETag { get; init; }
+
+    public required TableName Name { get; init; }
+
+    public required DateTimeOffset? Dropped { get; init; }
+
+    /// <summary>Cairn writes to the table and looks after it. A table that another engine has made is only read.</summary>
+    public required bool IsManaged { get; init; }
+
+    public required TableSettings Settings { get; init; }
+
+    /// <summary>For each lane, the number of the last object that is in the files.</summary>
+    public required IReadOnlyDictionary<string, long> Folded { get; init; }
+
+    public required int SchemaId { get; init; }
+
+    public required RowShape Shape { get; init; }
+
+    public bool IsCalled(TableName name) => Dropped is null && Name == name;
+
+    public TableOutline RequireManaged() => IsManaged
+        ? this
+        : throw TableException.Invalid($"Another engine has made the table {Name}, so Cairn only reads it. Change it with that engine.");
+}
