@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 using System.Text;
 
@@ -8,9 +9,17 @@ public static class ColumnName
 {
     private const int MaxLength = 128;
 
+    // Most keys have only these, and every request cleans its keys.
+    private static readonly SearchValues<char> CleanCharacters = SearchValues.Create("_0123456789abcdefghijklmnopqrstuvwxyz");
+
     /// <summary>Lower case; whatever is not a letter or a digit becomes an underscore.</summary>
     public static string Clean(string key)
     {
+        if (key.Length is > 0 and <= MaxLength && !key.AsSpan().ContainsAnyExcept(CleanCharacters))
+        {
+            return key;
+        }
+
         StringBuilder name = new();
         foreach (Rune rune in key.EnumerateRunes().Take(MaxLength))
         {

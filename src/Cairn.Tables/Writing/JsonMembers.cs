@@ -63,6 +63,7 @@ public sealed class JsonMembers
     /// <summary>Reads an object as TryRead does, but faster. It must be strict JSON, and its keys must have no escapes.</summary>
     /// <param name="json">Begins with the object. Anything may follow.</param>
     /// <returns>The object's length. 0: it may be cut off, invalid or only unusual, and TryRead has to decide.</returns>
+    /// <remarks>It is compiled fully at once. Otherwise the first loads would run it in the slow forms that collect a profile.</remarks>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int TryScan(ReadOnlySpan<byte> json)
     {

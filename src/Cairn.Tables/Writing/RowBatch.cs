@@ -21,10 +21,10 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
         SearchValues.Create("-_0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
 
     private readonly ArrayBufferWriter<byte> _lines = buffer ?? new();
-    private readonly Dictionary<string, string> _cleaned = [];
     private readonly HashSet<string> _taken = [];
     private readonly List<PayloadKey> _keys = [];
     private readonly List<(PayloadKey Key, ValueKinds Kind)> _newKinds = [];
+    private Dictionary<string, string>? _cleaned;
     private JsonMembers? _members;
 
     public ReadOnlyMemory<byte> Lines => _lines.WrittenMemory;
@@ -216,10 +216,19 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
 
     private void SetKey(int place, ReadOnlySpan<byte> raw, string key)
     {
-        _keys[place..].ForEach(former => _taken.Remove(former.Name));
+        foreach (PayloadKey former in CollectionsMarshal.AsSpan(_keys)[place..])
+        {
+            _taken.Remove(former.Name);
+        }
+
         _keys.RemoveRange(place, _keys.Count - place);
-        string name =
-            ColumnName.Claim(_cleaned.TryGetValue(key, out string? known) ? known : _cleaned[key] = ColumnName.Clean(key), _taken);
+        string clean = _cleaned?.GetValueOrDefault(key) ?? ColumnName.Clean(key);
+        if (clean != key)
+        {
+            (_cleaned ??= [])[key] = clean;
+        }
+
+        string name = ColumnName.Claim(clean, _taken);
         _keys.Add(new PayloadKey(raw.ToArray(), name, table.Shape.Find(name)));
     }
 }
