@@ -211,6 +211,19 @@ public sealed class TableScenarioTests
     });
 
     [Fact]
+    public void The_backlog_counts_each_row_once_until_it_is_folded() => _world.Run(async () =>
+    {
+        SimTableNode node = Start("node");
+        for (int row = 0; row < 6; row++)
+        {
+            await (row == 3 ? node.RunAsync(tables => tables.FoldAsync("t", default)) : Task.CompletedTask);
+            await WriteAsync(node, $"r{row}");
+            await _world.DelayAsync(TimeSpan.FromSeconds(4));
+            Assert.Equal((row % 3) + 1, await node.RunAsync(tables => Task.FromResult(tables.Backlog.Rows)));
+        }
+    });
+
+    [Fact]
     public void Rows_are_written_without_metadata_that_has_left_the_cache() => _world.Run(async () =>
     {
         (SimTableNode node, TableCore other) = (Start("node"), NewCore());
@@ -244,9 +257,9 @@ public sealed class TableScenarioTests
 
         await _bucket.DeleteAllAsync(_bucket.Keys(StoreKeys.Tables).Where(key => key.EndsWith(".avro", StringComparison.Ordinal)), default);
         Assert.Same(seen[^1].Files, await reader.ReadFilesAsync(seen[^1].State, default));
-        await Assert.ThrowsAsync<FileGoneException>(() => reader.ReadFilesAsync(seen[^2].State, default));
-        await Assert.ThrowsAsync<FileGoneException>(
-            () => reader.Snapshots.ReadEntriesAsync(seen[^2].State.Metadata, seen[^2].Files.Manifests[0].Manifest, default));
+        await Assert.ThrowsAsync<FileGoneException>(() => reader.ReadFilesAsync(seen[^2].State, CancellationToken.None));
+        await Assert.ThrowsAsync<FileGoneException>(() => reader.Snapshots.ReadEntriesAsync(
+            seen[^2].State.Metadata, seen[^2].Files.Manifests[0].Manifest, CancellationToken.None));
     });
 
     private SimTableNode Start(string id) => new(_world, _store, new TableOptions { NodeId = id, BackupInterval = null });

@@ -14,6 +14,9 @@ internal sealed class LogLevelState
     /// <summary>A log whose fold has failed is left alone until then.</summary>
     public long RestsUntil { get; set; } = long.MinValue;
 
+    /// <summary>What the last look has counted, by lane.</summary>
+    public Dictionary<string, LaneCount> Lanes { get; set; } = [];
+
     public int Objects { get; set; }
 
     public long SizeBytes { get; set; }

@@ -71,7 +71,8 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         long began = core.Time.GetTimestamp();
         ILookup<string, LogEntry> listed =
             (await LogEntry.ListAsync(core.Store, StoreKeys.Log, cancellationToken)).ToLookup(entry => entry.TableId);
-        TimeSpan rest = core.Time.GetElapsedTime(began) * PausePerListing;
+        long listedAt = core.Time.GetTimestamp();
+        TimeSpan rest = core.Time.GetElapsedTime(began, listedAt) * PausePerListing;
         (List<(string Id, LogLevelState Log)> logs, TaskCompletionSource wake) = Note(listed);
         int taken = -1;
         await Task.WhenAll(Enumerable.Range(0, FoldsAtOnce).Select(async _ =>
@@ -83,7 +84,9 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
             }
         }));
 
-        TimeSpan pause = (Backlog.Tables == 0 ? IdlePause : BusyPause) + rest;
+        // The rest keeps listings rare, so the time of the folds counts towards it. Otherwise a node that is behind would pause longest.
+        TimeSpan left = rest - core.Time.GetElapsedTime(listedAt);
+        TimeSpan pause = (Backlog.Tables == 0 ? IdlePause : BusyPause) + (left > TimeSpan.Zero ? left : TimeSpan.Zero);
         using ITimer timer = core.Time.CreateTimer(_ => wake.TrySetResult(), null, pause, Timeout.InfiniteTimeSpan);
         using CancellationTokenRegistration stop = cancellationToken.Register(() => wake.TrySetResult());
         await wake.Task;
@@ -145,9 +148,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
             : core.Parts.Options.FoldInterval;
         if (isOwner && state.Dropped is null)
         {
-            // The listing has only the compressed sizes.
-            List<LogObject> objects = await core.Log.LoadAsync(TableView.ChooseUnfolded(state, listed), cancellationToken);
-            (log.Rows, log.SizeBytes) = (objects.Sum(item => (long)item.Header.Rows), objects.Sum(item => (long)item.Header.SizeBytes));
+            await CountAsync(log, TableView.ChooseUnfolded(state, listed), cancellationToken);
         }
 
         // The pause between two rounds counts towards the interval.
@@ -161,6 +162,29 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
             await folder.FoldAsync(id, trigger, cancellationToken);
             (log.Oldest, log.Objects, log.SizeBytes, log.Rows) = (null, 0, 0, 0);
         }
+    }
+
+    /// <summary>A listing has only the compressed sizes, so objects have to be read.</summary>
+    /// <remarks>Each is counted once. Otherwise logs that outgrow the cache would be read from the store in every round.</remarks>
+    private async Task CountAsync(LogLevelState log, List<LogEntry> unfolded, CancellationToken cancellationToken)
+    {
+        Dictionary<string, LaneCount> lanes = [];
+        List<LogEntry> added = [];
+        foreach (IGrouping<string, LogEntry> lane in unfolded.GroupBy(entry => entry.Lane))
+        {
+            LaneCount count = lanes[lane.Key] = log.Lanes.GetValueOrDefault(lane.Key) is { } known && known.First == lane.First()
+                ? known
+                : new LaneCount(lane.First(), 0, 0, 0);
+            added.AddRange(lane.Skip(count.Objects));
+        }
+
+        foreach ((LogEntry entry, LogObject rows) in added.Zip(await core.Log.LoadAsync(added, cancellationToken)))
+        {
+            LaneCount count = lanes[entry.Lane];
+            lanes[entry.Lane] = new(count.First, count.Objects + 1, count.Rows + rows.Header.Rows, count.SizeBytes + rows.Header.SizeBytes);
+        }
+
+        (log.Lanes, log.Rows, log.SizeBytes) = (lanes, lanes.Values.Sum(lane => lane.Rows), lanes.Values.Sum(lane => lane.SizeBytes));
     }
 
     private int RowsOf(TableOutline table) => table.Settings.BufferSize > 0 ? table.Settings.BufferSize : core.Parts.Options.FoldRows;
