@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Cairn.Drives.Index;
 using Cairn.Drives.Os;
 using Cairn.Drives.Reading;
@@ -125,7 +126,7 @@ public sealed class DriveComparison
             _isAtEnd = _page.Count == 0;
         }
 
-        public IReadOnlyList<StoredEntry> Take(byte[] key)
+        public ImmutableArray<StoredEntry> Take(byte[] key)
         {
             if (Next is not { } next || !next.Key.AsSpan().SequenceEqual(key))
             {

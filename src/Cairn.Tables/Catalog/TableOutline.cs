@@ -6,6 +6,11 @@ namespace Cairn.Tables.Catalog;
 /// <remarks>Purpose: a node takes rows for many more tables than it can keep the whole metadata of.</remarks>
 internal sealed class TableOutline
 {
+    private const int BaseBytes = 1536;
+
+    // For each column or lane.
+    private const int ItemBytes = 160;
+
     public required string Id { get; init; }
 
     /// <summary>The ETag of the root.</summary>
@@ -26,6 +31,11 @@ internal sealed class TableOutline
     public required int SchemaId { get; init; }
 
     public required RowShape Shape { get; init; }
+
+    public required int ColumnCount { get; init; }
+
+    /// <summary>An estimate of its memory.</summary>
+    public long SizeBytes => BaseBytes + ((long)ItemBytes * (ColumnCount + Folded.Count));
 
     public bool IsCalled(TableName name) => Dropped is null && Name == name;
 

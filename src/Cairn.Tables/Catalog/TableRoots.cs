@@ -14,13 +14,9 @@ namespace Cairn.Tables.Catalog;
 /// </remarks>
 internal sealed class TableRoots(TableServiceParts parts)
 {
+    public const long OutlineCacheBytes = 32 << 20;
+
     private const long StateCacheBytes = 48 << 20;
-    private const long OutlineCacheBytes = 32 << 20;
-
-    // Estimates of memory: for an outline as such, and for each column or lane in it.
-    private const int OutlineBytes = 1536;
-    private const int ItemBytes = 160;
-
     private const int CommitTries = 20;
     private const int Turns = 64;
 
@@ -176,9 +172,8 @@ internal sealed class TableRoots(TableServiceParts parts)
 
     private TableState Remember(TableState state)
     {
-        long outlineBytes = OutlineBytes + ((long)ItemBytes * (state.Metadata.Columns.Count + state.Folded.Count));
-        _outlines.Put(state.Id, state.Outline, outlineBytes);
+        _outlines.Put(state.Id, state.Outline, state.Outline.SizeBytes);
         // A state holds the metadata file, and about as much again that was parsed from it.
-        return _states.Put(state.Id, state, outlineBytes + (2L * state.Metadata.Json.Length));
+        return _states.Put(state.Id, state, state.Outline.SizeBytes + (2L * state.Metadata.Json.Length));
     }
 }

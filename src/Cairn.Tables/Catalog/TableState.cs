@@ -27,6 +27,7 @@ internal sealed class TableState
             Settings = Decode<TableSettings>(TableProperties.Settings) ?? new(),
             Folded = Decode<Dictionary<string, long>>(TableProperties.Folded) ?? [],
             SchemaId = metadata.SchemaId,
+            ColumnCount = metadata.Columns.Count,
             Shape = new RowShape(metadata.Columns),
         };
     }

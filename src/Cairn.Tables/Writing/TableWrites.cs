@@ -27,7 +27,7 @@ public sealed class TableWrites
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _turns = new(LanesAtOnce);
     private readonly LruCache<Lane> _lanes = new(OpenLanes * LaneBytes);
-    private readonly LruCache<Tuple<long, Task<TableOutline>>> _tables = new(OpenLanes * LaneBytes);
+    private readonly LruCache<Tuple<long, Task<TableOutline>>> _tables = new(TableRoots.OutlineCacheBytes);
     private long _waitingBytes;
 
     internal TableWrites(TableCore core, LogWatch watch, RowIds ids) => (_core, _watch, _ids) = (core, watch, ids);
@@ -135,8 +135,18 @@ public sealed class TableWrites
         async Task<TableOutline> EnsureAsync()
         {
             await Task.Yield();
-            return await _core.Names.FindOutlineAsync(name, CancellationToken.None)
+            TableOutline outline = await _core.Names.FindOutlineAsync(name, CancellationToken.None)
                 ?? (await _core.EnsureTableAsync(name, new TableSettings(), [], CancellationToken.None)).State.Outline;
+            lock (_gate)
+            {
+                // Only now is its size known.
+                if (_tables.Find(name.Key) is { } entry)
+                {
+                    _tables.Put(name.Key, entry, outline.SizeBytes);
+                }
+            }
+
+            return outline;
         }
     }
 

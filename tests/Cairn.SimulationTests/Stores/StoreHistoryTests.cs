@@ -36,6 +36,7 @@ public sealed class StoreHistoryTests
     [InlineData("no-promise", 200)]
     [InlineData("small-quorum", 100)]
     [InlineData("hasty-recovery", 300)]
+    [InlineData("note-at-accept", 200)]
     public void Broken_commit_order_is_caught(string mutation, ulong withinSeeds)
     {
         StoreMutation broken = StoreMutation.Find(mutation)!;

@@ -25,7 +25,6 @@ internal sealed record StoreMutation(string Name)
         new("no-floor") { NeedsLateReads = true, Begin = () => (drive, _) => new FloorlessDrive(drive) },
         new("blind-heal") { Begin = BeginBlindHealing },
         new("small-quorum") { Begin = () => (drive, number) => number == 0 ? new LyingDrive(drive) : drive },
-        new("notes-by-time") { Begin = () => (drive, _) => new TimedNotesDrive(drive) },
         new("note-at-accept") { Begin = () => (drive, _) => new EagerNotesDrive(drive) },
         new("half-joint") { SeesNoJoints = true },
         new("no-fence") { HasNoFence = true },

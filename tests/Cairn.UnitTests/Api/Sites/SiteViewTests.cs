@@ -1,0 +1,46 @@
+using Cairn.Api.Metrics.History;
+using Cairn.Api.Sites;
+using Cairn.Objects.Buckets;
+using Cairn.Security.Identities;
+using Xunit;
+
+namespace Cairn.UnitTests.Api.Sites;
+
+/// <summary>What the admin API shows of conflicts and of the delay of other sites.</summary>
+public sealed class SiteViewTests
+{
+    private const string Tenant = "111122223333";
+
+    [Theory]
+    [InlineData(Tenant, Tenant, 1, true)]
+    [InlineData(Tenant, Tenant, -1, false)]
+    [InlineData("", Tenant, 1, false)]
+    [InlineData(Tenant, "", 1, false)]
+    [InlineData("", "", -1, true)]
+    public void An_account_does_not_inherit_the_conflicts_of_an_earlier_bucket(string caller, string owner, int loggedAfter, bool isVisible)
+    {
+        BucketDescription bucket = new() { Name = "photos", Id = default, Created = DateTimeOffset.UnixEpoch, Owner = owner };
+        Assert.Equal(isVisible, ConflictOperations.IsVisible(Account.Of(caller), bucket, bucket.Created.AddSeconds(loggedAfter)));
+    }
+
+    [Fact]
+    public void Each_site_has_a_line_with_the_longest_delay_that_any_node_measured()
+    {
+        var range = HistoryRange.Plan(1_000_000, 1_000_600, 1_000_600);
+        long[] times = [.. range.ListTimes()];
+        HistoryRow Row(int interval, Dictionary<string, long>? sites) =>
+            new() { Time = times[interval], Seconds = 1, Counts = [], FirstBytes = [], SitesBehindMilliseconds = sites };
+        HistoryRow[] rows =
+        [
+            Row(0, new() { ["north"] = 3000 }).Merge(Row(0, new() { ["north"] = 1000, ["south"] = 500 })),
+            Row(1, new() { ["south"] = 2000 }),
+            Row(1, new() { ["south"] = 4000 }).Merge(Row(1, null)),
+            Row(2, null),
+        ];
+
+        Dictionary<string, double?[]> lines = HistorySeries.Compute([HistorySeries.SitesBehind], range, rows);
+        Assert.Equal(["siteBehindSeconds:north", "siteBehindSeconds:south"], lines.Keys);
+        Assert.Equal([3, null, null], lines["siteBehindSeconds:north"][..3]);
+        Assert.Equal([0.5, 4, null], lines["siteBehindSeconds:south"][..3]);
+    }
+}
