@@ -81,6 +81,16 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         await Running.Members.ChangeAsync(roster => roster.With(Roster.RulesEntry, rules.ToJson()), cancellationToken);
     }
 
+    /// <summary>The ids of the other sites that the rules send a bucket to, and whether a filter holds some objects back.</summary>
+    public async ValueTask<(IReadOnlyList<string> Sites, bool IsFiltered)> FindDestinationsAsync(
+        string bucket, CancellationToken cancellationToken)
+    {
+        RunningSite running = Running;
+        ReplicationRules rules = await running.Rules.FindAsync(bucket, cancellationToken);
+        IEnumerable<SiteMember> others = running.Context.Shares(bucket) ? running.Members.Last.OthersOf(running.Context.Id) : [];
+        return ([.. others.Where(rules.Reaches).Select(other => Roster.NameOf(other.Id))], rules.Filter is not null);
+    }
+
     /// <summary>Has this site compare itself with all others, and each of them that answers with this one.</summary>
     /// <returns>The sites that could not be asked.</returns>
     public async ValueTask<IReadOnlyList<string>> RepairAsync(CancellationToken cancellationToken)

@@ -2,6 +2,7 @@ using System.Text;
 using Cairn.Api.Admin;
 using Cairn.Api.Admin.Operations;
 using Cairn.Api.S3.Errors;
+using Cairn.Api.S3.Listings;
 using Cairn.Client.Admin.Sites;
 using Cairn.Federation;
 using Cairn.Federation.Rules;
@@ -15,6 +16,8 @@ namespace Cairn.Api.Sites;
 /// <summary>The operations of the admin API on sites and their rules.</summary>
 internal static class SiteOperations
 {
+    private const int PageBuckets = 1000;
+
     private static readonly TimeSpan LeavePatience = TimeSpan.FromSeconds(20);
 
     private static readonly S3Error NoSite = new(
@@ -44,6 +47,20 @@ internal static class SiteOperations
 
     public static Task<S3Error?> GetReplicationAsync(AdminCall call, Site site) =>
         call.AnswerAsync(SiteReports.DescribeReplication(site), Json.ReplicationReport);
+
+    public static async Task<S3Error?> ListBucketsAsync(AdminCall call, Site site)
+    {
+        string after = UsageOperations.ReadPrefix(call, "after");
+        BucketPage page = (await VisibleBuckets.ListAsync(call.Request, "", after, PageBuckets, seesAll: true)).OrThrow();
+        List<SharedBucket> buckets = [];
+        foreach (BucketDescription bucket in page.Buckets)
+        {
+            (IReadOnlyList<string> sites, bool isFiltered) = await site.FindDestinationsAsync(bucket.Name, call.Cancellation);
+            buckets.Add(new SharedBucket(bucket.Name, sites, isFiltered));
+        }
+
+        return await call.AnswerAsync(new SharedBucketList(buckets, page.Next), Json.SharedBucketList);
+    }
 
     public static async Task<S3Error?> GetRulesAsync(AdminCall call, Site site)
     {

@@ -47,6 +47,7 @@ internal static class OperationDocuments
             ["GetReplication"] = (null, Sites.ReplicationReport, []),
             ["RemoveSite"] = (null, null, ["site"]),
             ["RepairSites"] = (null, Sites.RepairReceipt, []),
+            ["ListSharedBuckets"] = (null, Sites.SharedBucketList, ["after"]),
             ["GetSiteRules"] = (null, Sites.JsonElement, ["bucket"]),
             ["SetSiteRules"] = (Sites.JsonElement, null, ["bucket"]),
             ["ListConflicts"] = (null, Sites.ConflictList, ["bucket", "prefix", "from"]),

@@ -122,7 +122,7 @@ internal static class UsageOperations
     private static UsageFigures Describe(UsageTotals totals) =>
         new(totals.Bytes, totals.CurrentBytes, totals.Objects, totals.Versions, totals.DeleteMarkers);
 
-    private static string ReadPrefix(AdminCall call, string parameter) =>
+    public static string ReadPrefix(AdminCall call, string parameter) =>
         (call.Query(parameter) ?? "") is var text && Encoding.UTF8.GetByteCount(text) <= LongestPrefixBytes
             ? text
             : throw new S3Exception(S3Error.InvalidArgument.Because($"{parameter}: accepted: {LongestPrefixBytes} bytes at most."));

@@ -15,6 +15,9 @@ public static class SitePaths
     /// <summary>GET: <see cref="ReplicationReport"/>.</summary>
     public const string Replication = Folder + "replication";
 
+    /// <summary>GET with ?after=: <see cref="SharedBucketList"/>.</summary>
+    public const string Buckets = Folder + "buckets";
+
     /// <summary>GET with ?bucket=, ?prefix= and ?from=: <see cref="ConflictList"/>. DELETE with ?bucket=, ?key= and ?id=.</summary>
     public const string Conflicts = Folder + "conflicts";
 

@@ -10,5 +10,6 @@ namespace Cairn.Client.Admin.Sites;
 [JsonSerializable(typeof(JsonElement))]
 [JsonSerializable(typeof(RepairReceipt))]
 [JsonSerializable(typeof(ReplicationReport))]
+[JsonSerializable(typeof(SharedBucketList))]
 [JsonSerializable(typeof(SiteList))]
 public sealed partial class SiteReportJson : JsonSerializerContext;

@@ -75,6 +75,15 @@ it('shows three sites, sets a rule, and removes one that is lost', async () => {
   await page.getByRole('textbox', { name: 'Rules for all buckets' }).fill('{"strategy": "first-write-wins"}');
   await page.getByRole('button', { name: 'Save the rules' }).click();
   await page.getByText('The rules are saved').waitFor();
+  await ask(page, 'PUT', 'nearby');
+  await page.getByRole('textbox', { name: 'Rules of the bucket' }).fill('nearby');
+  await page.keyboard.press('Enter');
+  await page.getByRole('textbox', { name: 'Rules for nearby' }).fill('{"destinations": ["basalt"], "filter": {"prefix": "a/"}}');
+  await page.getByRole('button', { name: 'Save the rules' }).click();
+  const nearby = page.getByRole('region', { name: 'Where buckets go' }).getByRole('row', { name: /^nearby/ });
+  await nearby.getByRole('cell', { name: 'not sent' }).waitFor({ timeout: 30_000 });
+  await nearby.getByRole('cell', { name: /some objects/ }).scrollIntoViewIfNeeded();
+  await picture(page, 'sites-buckets');
   expect(await findings(page)).toEqual([]);
 
   await stores[2]!.end();

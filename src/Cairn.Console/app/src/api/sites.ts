@@ -49,6 +49,13 @@ export interface Conflict {
   is_open: boolean;
 }
 
+export interface SharedBucket {
+  name: string;
+  /** The ids of the sites that it is sent to. */
+  sites: string[];
+  is_filtered: boolean;
+}
+
 export interface Sites {
   federation: Federation;
   /** null: this store is no site. */
@@ -77,6 +84,7 @@ export const sites = {
   content: (conflict: Conflict, signal: AbortSignal) => open(`federation/conflicts/content${entry(conflict)}`, signal),
   restore: (conflict: Conflict) => post(`federation/conflicts/restore${entry(conflict)}`),
   drop: (conflict: Conflict) => remove(`federation/conflicts${entry(conflict)}`),
+  buckets: (signal: AbortSignal) => get<{ buckets: SharedBucket[]; next: string | null }>('federation/buckets', signal),
   rules: (bucket: string, signal: AbortSignal) => get<object>(`federation/rules${query({ bucket })}`, signal),
   setRules: (bucket: string, json: string) => put(`federation/rules${query({ bucket })}`, json),
   repair: () => post<{ unreached: string[] }>('federation/repair'),

@@ -1,17 +1,18 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { sites } from '../../api/sites';
+import { sites, type Other } from '../../api/sites';
 import { useMay } from '../../frame/session';
 import { Failure, Loaded } from '../../parts/Answers';
 import { Button } from '../../parts/Button';
 import { TextArea, TextField } from '../../parts/Field';
 import { Panel } from '../../parts/Panel';
 import { useSaving } from '../../parts/useSaving';
+import { Destinations } from './Destinations';
 import css from './Sites.module.css';
 
 const Example = '{"mode": "quorum", "destinations": ["europe"], "filter": {"prefix": "data/"}, "bytesPerSecond": 10485760}';
 
-export function Rules({ mode }: { mode: string }) {
+export function Rules({ mode, others }: { mode: string; others: Other[] }) {
   const mayChange = useMay()('admin:SiteReplicationOperation');
   const [bucket, setBucket] = useState('');
   const [draft, setDraft] = useState<string | null>(null);
@@ -31,6 +32,7 @@ export function Rules({ mode }: { mode: string }) {
   return (
     <Panel title="What goes where" note={`Without a rule, everything goes everywhere, in mode ${mode}.`}>
       <div className={css.stack}>
+        {others.length > 0 && <Destinations others={others} />}
         <TextField
           label="Rules of the bucket"
           placeholder="all buckets"

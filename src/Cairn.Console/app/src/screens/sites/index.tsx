@@ -64,7 +64,7 @@ export default function Sites() {
               )}
               {now.others.length > 0 && <Others known={now} onChange={known.refetch} />}
               <Conflicts />
-              <Rules mode={now.federation.replication_mode} />
+              <Rules mode={now.federation.replication_mode} others={now.others} />
             </div>
           );
         }}
