@@ -97,7 +97,7 @@ public sealed class ObjectStore : IAsyncDisposable
             registers, _catalog, _settings, new BucketGates(engine), new VacancyCheck(engine), uploadRemover);
         _buckets = new BucketWrites(_catalog, _bucketRemoval);
         SiteRecords site = new(engine, Documents, _catalog, isAlone: parts.Register is null);
-        Replicas = new ReplicaCatalog(engine, Documents, _catalog, _requirement, site)
+        Replicas = new ReplicaCatalog(engine, Documents, _catalog, _buckets, _requirement, site)
         {
             Buckets = new BucketItems(engine, site, _catalog, _settings, _buckets, _bucketRemoval),
         };

@@ -15,6 +15,10 @@ public sealed class SiteSeedTests
         Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
     }
 
+    // The drives of one site refuse a bucket that its catalog still shows, and only other sites write to it afterwards.
+    [Fact]
+    public void A_bucket_that_is_half_deleted_does_not_hold_up_a_site() => SitesRun.Run(new World(1066), SiteMutation.None);
+
     // In seed 3 two nodes note a new bucket at the same time, while its client waits for the other sites.
     [Fact]
     public void So_they_do_where_one_of_them_is_a_cluster()

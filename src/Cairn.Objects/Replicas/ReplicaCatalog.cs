@@ -36,6 +36,7 @@ public sealed class ReplicaCatalog
     private readonly StoreEngine _engine;
     private readonly DocumentCatalog _documents;
     private readonly BucketCatalog _buckets;
+    private readonly BucketWrites _bucketWrites;
     private readonly VersionRequirement _requirement;
     private readonly SiteRecords _records;
     private readonly SlotReader _reader;
@@ -50,10 +51,15 @@ public sealed class ReplicaCatalog
     private long _itemChanges;
 
     internal ReplicaCatalog(
-        StoreEngine engine, DocumentCatalog documents, BucketCatalog buckets, VersionRequirement requirement, SiteRecords records)
+        StoreEngine engine,
+        DocumentCatalog documents,
+        BucketCatalog buckets,
+        BucketWrites bucketWrites,
+        VersionRequirement requirement,
+        SiteRecords records)
     {
         (_engine, _documents, _buckets, _requirement) = (engine, documents, buckets, requirement);
-        _records = records;
+        (_bucketWrites, _records) = (bucketWrites, records);
         _reader = new SlotReader(engine, buckets, _records);
         _walk = new SlotWalk(engine, buckets, _records, _reader);
         ClientWrites = new ObjectWrites(engine, _records);
@@ -185,7 +191,7 @@ public sealed class ReplicaCatalog
 
         RegisterKey key = RegisterNames.OfObject(default, $"{name.Bucket}/{name.Key}/{name.Slot}/{request.State.LatestStamp}");
         using KeyedLock.Holder holder = await _merging.AcquireAsync(key, cancellationToken);
-        await using SlotMerge merge = new(_engine, _records, _reader, request);
+        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites };
         return await merge.RunAsync(cancellationToken);
     }
 

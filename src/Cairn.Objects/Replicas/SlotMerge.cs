@@ -33,6 +33,9 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     private Func<CancellationToken, ValueTask>? _next;
     private StagedWrite? _used;
 
+    /// <summary>Ends the deletion of a bucket that was begun and left.</summary>
+    public required BucketWrites Buckets { get; init; }
+
     public async ValueTask<MergeOutcome> RunAsync(CancellationToken cancellationToken)
     {
         // A promise costs a sync on the drives. A state without its bytes is mostly known already, or needs them fetched first.
@@ -96,6 +99,8 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             _used?.IsKept = false;
         }
 
+        // The drives refuse a bucket that is half deleted, and no client may ever come to end that.
+        await Buckets.ExplainAsync(bucket, written.Error, cancellationToken);
         written.Demand();
         _outcome = isChanged && _outcome == MergeOutcome.Known ? MergeOutcome.Applied : _outcome;
     }
