@@ -1,3 +1,4 @@
+using Cairn.Api.TableAccess;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Api.Audit;
@@ -51,6 +52,9 @@ public sealed class AuditLog : IAsyncDisposable
 
     /// <summary>Null if records go only to a webhook.</summary>
     internal AuditFile? File { get; private set; }
+
+    /// <summary>Records the calls to a process that serves only tables. It belongs to no store, so its records name none.</summary>
+    public Action<TableCallRecord> ForTables(string node, TimeProvider time) => new AuditTrail(this, "", node, time).End;
 
     /// <summary>Writes what waits; to be called when no request is under way any more.</summary>
     public async ValueTask DisposeAsync()

@@ -82,7 +82,7 @@ internal static class AuditRecord
         var json = new Utf8JsonWriter(buffer, Options);
         json.WriteStartObject();
         json.WriteString("version"u8, "1"u8);
-        json.WriteString("deploymentid"u8, trail.Deployment);
+        WriteText(json, "deploymentid"u8, trail.Deployment);
         json.WriteString("node"u8, trail.Node);
         json.WriteString("time"u8, trail.Time.GetUtcNow().UtcDateTime);
         json.WriteString("requestID"u8, requestId);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Cairn.Api.Audit;
 using Cairn.Cli;
 using Cairn.Cluster.Security;
 using Cairn.Server.Composition;
@@ -23,7 +24,19 @@ internal static class TablesCommand
             Notes = "It also reads the variables and the YAML file of MinIODB. cairn server serves tables by itself.",
         };
         ServiceFlags flags = new(command, isOwnProcess: true);
-        command.SetAction((parsed, _) => RunAsync(flags.Read(parsed, ServerCommand.Variables, out var problems), problems));
+        var auditFlags = AuditSettings.All.Where(setting => !setting.IsSecret).ToDictionary(each => each, ServerCommand.BuildOption);
+        auditFlags.Values.ToList().ForEach(command.Add);
+        command.SetAction((parsed, _) =>
+        {
+            ServiceModel model = flags.Read(parsed, ServerCommand.Variables, out IReadOnlyList<string> problems);
+            ServerOptions options = ServerOptions.ReadOnly(
+                AuditSettings.All,
+                setting => auditFlags.TryGetValue(setting, out var flag) ? parsed.GetValue(flag) : null,
+                ServerCommand.Variables.GetValueOrDefault);
+            List<string> all = [.. problems, .. options.Unreadable];
+            AuditOptions? audit = AuditSettings.Read(options, options.ServiceFolder ?? ".", isOnDrive: _ => false, all);
+            return RunAsync(model, all, audit);
+        });
         command.Add(BuildKey());
         return command;
     }
@@ -49,15 +62,15 @@ internal static class TablesCommand
         return command;
     }
 
-    private static async Task<int> RunAsync(ServiceModel model, IReadOnlyList<string> problems)
+    private static async Task<int> RunAsync(ServiceModel model, List<string> problems, AuditOptions? audit)
     {
-        problems.ToList().ForEach(problem => Console.Error.WriteLine($"cairn tables: {problem}"));
+        problems.ForEach(problem => Console.Error.WriteLine($"cairn tables: {problem}"));
         using ILoggerFactory logs = NodeLog.Open(model.LogLevel, model.IsJsonLog);
         try
         {
             return problems.Count > 0
                 ? ExitCodes.Usage
-                : await TableProcess.RunAsync(new TableHostParts(model, new SystemEntropy(), new ThreadPoolScheduler(), logs));
+                : await TableProcess.RunAsync(new TableHostParts(model, new SystemEntropy(), new ThreadPoolScheduler(), logs), audit);
         }
         catch (Exception failure) when (failure is IOException or CertificateException)
         {

@@ -6,6 +6,9 @@ namespace Cairn.Server.Options;
 /// <remarks>Invariant: every setting with a default has a value. Nothing is checked here; see ServerOptionsValidator.</remarks>
 internal sealed class ServerOptions
 {
+    // See: systemd.exec(5), StateDirectory=.
+    private const string StateVariable = "STATE_DIRECTORY";
+
     private readonly Dictionary<Setting, string> _values = [];
     private readonly Dictionary<Setting, string> _files = [];
     private readonly Dictionary<(Setting Setting, string Ending), string> _further = [];
@@ -54,8 +57,7 @@ internal sealed class ServerOptions
         }
 
         var unreadable = new List<string>();
-        // See: systemd.exec(5), StateDirectory=.
-        var options = new ServerOptions(drives) { Unreadable = unreadable, ServiceFolder = environment("STATE_DIRECTORY") };
+        var options = new ServerOptions(drives) { Unreadable = unreadable, ServiceFolder = environment(StateVariable) };
         options.Report(ServerSettings.Drives, string.Join(' ', drives), givenDrives, environment);
         foreach (Setting setting in ServerSettings.All.Where(s => !s.IsPositional))
         {
@@ -85,6 +87,13 @@ internal sealed class ServerOptions
         }
 
         return options;
+    }
+
+    /// <summary>Reads only these settings, for another command than the server. All others have their defaults.</summary>
+    public static ServerOptions ReadOnly(IReadOnlyList<Setting> settings, Func<Setting, string?> flag, Func<string, string?> environment)
+    {
+        HashSet<string> names = [StateVariable, .. settings.SelectMany(setting => setting.EnvironmentNames.Concat(setting.FileNames))];
+        return Read([], flag, name => names.Contains(name) ? environment(name) : null, []);
     }
 
     /// <summary>Reads a secret from its file.</summary>

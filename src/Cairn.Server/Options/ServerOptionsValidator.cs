@@ -94,7 +94,8 @@ internal sealed class ServerOptionsValidator
             ScrubBytesPerSecond = (long)ReadNumber(ServerSettings.ScrubRate, 1, ServerLimits.MaxScrubRate) << 20,
             LifecycleDay = new LifecycleDay(TimeSpan.FromSeconds(
                 ReadNumber(ServerSettings.LifecycleDay, 1, ServerLimits.MaxLifecycleDaySeconds))),
-            Audit = ReadAudit(drives, credentials),
+            Audit = AuditSettings.Read(
+                _options, Path.GetDirectoryName(credentials)!, path => drives.Any(drive => IsInside(path, drive)), _problems),
             OpenId = [.. _options.FindAll(ServerSettings.OpenId).Select(ReadProvider).OfType<OpenIdOptions>()],
             EventTargets = [.. WebhookSettings.Read(_options, _problems.Add), .. BrokerSettings.Read(_options, _problems.Add)],
             Ldap = LdapSettings.Read(_options, Refuse),
@@ -384,53 +385,6 @@ internal sealed class ServerOptionsValidator
         }
 
         return files;
-    }
-
-    private AuditOptions? ReadAudit(string[] drives, string credentialsFile)
-    {
-        AuditRotation? rotation = null;
-        string pace = _options[ServerSettings.AuditRotation]!;
-        if (pace != "off" && !AuditRotation.TryParse(pace, out rotation))
-        {
-            Refuse(ServerSettings.AuditRotation, $"'{pace}' is not understood", null);
-        }
-
-        string? file = _options[ServerSettings.AuditFile] is { } given ? Path.GetFullPath(given) : null;
-        if (drives.Any(drive => file is not null && IsInside(file, drive)))
-        {
-            Refuse(ServerSettings.AuditFile, $"{file} lies on a drive", null);
-        }
-
-        AuditWebhookOptions? webhook = ReadAuditWebhook(credentialsFile);
-        return file is null && webhook is null ? null : new AuditOptions { File = file, Rotation = rotation, Webhook = webhook };
-    }
-
-    private AuditWebhookOptions? ReadAuditWebhook(string credentialsFile)
-    {
-        string? wish = _options[ServerSettings.AuditWebhookEnable] is null
-            ? null
-            : ReadChoice(ServerSettings.AuditWebhookEnable, "on", "off", "true", "false");
-        string? address = _options[ServerSettings.AuditWebhook];
-        if (address is null && wish is "on" or "true")
-        {
-            Refuse(ServerSettings.AuditWebhook, "is missing while the webhook is on", null);
-        }
-
-        if (address is null || wish is "off" or "false")
-        {
-            return null;
-        }
-
-        Uri uri = ReadReceiver(ServerSettings.AuditWebhook);
-        string? token = _options[ServerSettings.AuditWebhookToken];
-        if (token?.Any(c => c is < ' ' or > '~') == true)
-        {
-            Refuse(ServerSettings.AuditWebhookToken, "the token cannot be sent in a header", null);
-        }
-
-        int batch = ReadNumber(ServerSettings.AuditWebhookBatch, 1, AuditWebhookOptions.MaxBatchSize);
-        string queue = _options[ServerSettings.AuditQueue] ?? Path.Combine(Path.GetDirectoryName(credentialsFile)!, ".cairn-audit");
-        return new AuditWebhookOptions(uri, token, batch, Path.GetFullPath(queue));
     }
 
     private OpenIdOptions? ReadProvider(IGrouping<string, (Setting Setting, string Value)> provider) => new OpenIdSettings(provider.Key)

@@ -339,56 +339,6 @@ internal static class ServerSettings
         Default = "86400",
     };
 
-    public static readonly Setting AuditFile = new(
-        "AUDIT_FILE",
-        "file",
-        "Records who did what: one line of JSON for each S3 and admin request. By default nothing is recorded.",
-        "a file in a directory the server may write to, outside the drives");
-
-    public static readonly Setting AuditRotation = new(
-        "AUDIT_ROTATION",
-        "size,period,files",
-        "When the audit file is put aside for a new one, and how many are kept; off leaves that to another program.",
-        Api.Audit.AuditRotation.Accepted)
-    {
-        Default = "100MiB,24h,10",
-    };
-
-    public static readonly Setting AuditWebhook = new(
-        "AUDIT_WEBHOOK", "url", "Sends the same records to an HTTP address, by POST.", "http://... or https://..., without a password")
-    {
-        Aliases = ["MINIO_AUDIT_WEBHOOK_ENDPOINT", "RUSTFS_AUDIT_WEBHOOK_ENDPOINT"],
-    };
-
-    public static readonly Setting AuditWebhookToken = new(
-        "AUDIT_WEBHOOK_TOKEN", "token", "Goes with each request to the audit webhook, as a bearer token.", "printable ASCII")
-    {
-        IsSecret = true,
-        Aliases = ["MINIO_AUDIT_WEBHOOK_AUTH_TOKEN", "RUSTFS_AUDIT_WEBHOOK_AUTH_TOKEN"],
-    };
-
-    public static readonly Setting AuditWebhookBatch = new(
-        "AUDIT_WEBHOOK_BATCH", "records", "How many records a request to the audit webhook carries at most, one a line.", "1 to 10000")
-    {
-        Default = "1",
-        Aliases = ["MINIO_AUDIT_WEBHOOK_BATCH_SIZE", "RUSTFS_AUDIT_WEBHOOK_BATCH_SIZE"],
-    };
-
-    public static readonly Setting AuditQueue = new(
-        "AUDIT_QUEUE_DIR",
-        "directory",
-        "Where records wait for the audit webhook; by default .cairn-audit beside the credentials file.",
-        "a directory for this node alone, outside the drives")
-    {
-        Aliases = ["MINIO_AUDIT_WEBHOOK_QUEUE_DIR", "RUSTFS_AUDIT_WEBHOOK_QUEUE_DIR"],
-    };
-
-    public static readonly Setting AuditWebhookEnable = new(
-        "AUDIT_WEBHOOK_ENABLE", "on|off", "Whether the audit webhook is used; by default if it has an address.", "on, off")
-    {
-        Aliases = ["MINIO_AUDIT_WEBHOOK_ENABLE", "RUSTFS_AUDIT_WEBHOOK_ENABLE", "RUSTFS_AUDIT_ENABLE"],
-    };
-
     public static readonly Setting LogFormat = new(
         "LOG_FORMAT", "plain|json", "The format of the log on standard error.", "plain, json")
     {
@@ -436,10 +386,8 @@ internal static class ServerSettings
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, RootUser, RootPassword, OldRootPassword, CredentialsFile,
         MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
-        ScrubSeconds, ScrubRate, LifecycleDay, AuditFile, AuditRotation, AuditWebhook, AuditWebhookEnable, AuditWebhookToken,
-        AuditWebhookBatch, AuditQueue, .. OpenId, .. LdapSettings.All, .. WebhookSettings.All, .. SiteSettings.All,
-        .. BrokerSettings.All,
-        LogFormat, LogLevel,
+        ScrubSeconds, ScrubRate, LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All, .. WebhookSettings.All,
+        .. SiteSettings.All, .. BrokerSettings.All, LogFormat, LogLevel,
     ];
 
     /// <summary>Every variable that is read, and whether it decides how well data is protected.</summary>

@@ -80,6 +80,8 @@ public sealed class TableHost : IAsyncDisposable
     /// <summary>True once requests are served; false if the store is not fit for tables, or the host was disposed first.</summary>
     public Task<bool> Started { get; private set; } = Task.FromResult(false);
 
+    internal string NodeId => _model.Tables.NodeId;
+
     internal TablePorts Ports { get; }
 
     internal ITableStore Store { get; }

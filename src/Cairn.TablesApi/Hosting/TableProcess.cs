@@ -1,3 +1,4 @@
+using Cairn.Api.Audit;
 using Cairn.Cli;
 using Cairn.TablesApi.Calls;
 using Microsoft.Extensions.Logging;
@@ -11,11 +12,17 @@ public static class TableProcess
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(30);
 
     /// <returns>Success after an orderly stop; Unavailable when the store is not fit for tables.</returns>
-    /// <exception cref="IOException">A port is taken.</exception>
-    public static async Task<int> RunAsync(TableHostParts parts)
+    /// <exception cref="IOException">A port is taken, or the audit log cannot be written.</exception>
+    public static async Task<int> RunAsync(TableHostParts parts, AuditOptions? auditing)
     {
         using StopSignals signals = new();
+        await using AuditLog? audit = AuditLog.Open(auditing, TimeProvider.System, parts.Logs.CreateLogger("Cairn.Audit"));
         await using TableHost host = new(parts);
+        if (audit is not null)
+        {
+            host.Routes.UseAudit(audit.ForTables(host.NodeId, TimeProvider.System));
+        }
+
         await host.StartAsync();
         if (await Task.WhenAny(host.Started, signals.First) == signals.First || !await host.Started)
         {

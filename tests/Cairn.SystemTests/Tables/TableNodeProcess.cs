@@ -28,10 +28,10 @@ internal sealed class TableNodeProcess : IAsyncDisposable
 
     public TableClient Client { get; }
 
-    public async Task StartAsync()
+    public async Task StartAsync(params string[] arguments)
     {
         _process?.Dispose();
-        _process = _program.Start(["tables"]);
+        _process = _program.Start(["tables", .. arguments]);
         _process.OutputDataReceived += (_, line) => _log.Enqueue(line.Data ?? "");
         _process.ErrorDataReceived += (_, line) => _log.Enqueue(line.Data ?? "");
         _process.BeginOutputReadLine();

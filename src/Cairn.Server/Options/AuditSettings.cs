@@ -1,0 +1,91 @@
+using System.Globalization;
+using Cairn.Api.Audit;
+
+namespace Cairn.Server.Options;
+
+/// <summary>The settings of the audit log, which cairn server and cairn tables share.</summary>
+internal static class AuditSettings
+{
+    private static readonly Setting File = new(
+        "AUDIT_FILE",
+        "file",
+        "Records who did what: one line of JSON for each request. By default nothing is recorded.",
+        "a file in a directory the server may write to, outside the drives");
+
+    private static readonly Setting Rotation = new(
+        "AUDIT_ROTATION",
+        "size,period,files",
+        "When the audit file is put aside for a new one, and how many are kept; off leaves that to another program.",
+        AuditRotation.Accepted)
+    {
+        Default = "100MiB,24h,10",
+    };
+
+    private static readonly Setting Webhook = new(
+        "AUDIT_WEBHOOK", "url", "Sends the same records to an HTTP address, by POST.", "http://... or https://..., without a password")
+    {
+        Aliases = ["MINIO_AUDIT_WEBHOOK_ENDPOINT", "RUSTFS_AUDIT_WEBHOOK_ENDPOINT"],
+    };
+
+    private static readonly Setting Token = new(
+        "AUDIT_WEBHOOK_TOKEN", "token", "Goes with each request to the audit webhook, as a bearer token.", "printable ASCII")
+    {
+        IsSecret = true,
+        Aliases = ["MINIO_AUDIT_WEBHOOK_AUTH_TOKEN", "RUSTFS_AUDIT_WEBHOOK_AUTH_TOKEN"],
+    };
+
+    private static readonly Setting Batch = new(
+        "AUDIT_WEBHOOK_BATCH", "records", "How many records a request to the audit webhook carries at most, one a line.", "1 to 10000")
+    {
+        Default = "1",
+        Aliases = ["MINIO_AUDIT_WEBHOOK_BATCH_SIZE", "RUSTFS_AUDIT_WEBHOOK_BATCH_SIZE"],
+    };
+
+    private static readonly Setting Queue = new(
+        "AUDIT_QUEUE_DIR",
+        "directory",
+        "Where records wait for the audit webhook; by default .cairn-audit beside the credentials file, or for cairn tables in the "
+            + "working directory.",
+        "a directory for this node alone, outside the drives")
+    {
+        Aliases = ["MINIO_AUDIT_WEBHOOK_QUEUE_DIR", "RUSTFS_AUDIT_WEBHOOK_QUEUE_DIR"],
+    };
+
+    private static readonly Setting Enable = new(
+        "AUDIT_WEBHOOK_ENABLE", "on|off", "Whether the audit webhook is used; by default if it has an address.", "on, off")
+    {
+        Aliases = ["MINIO_AUDIT_WEBHOOK_ENABLE", "RUSTFS_AUDIT_WEBHOOK_ENABLE", "RUSTFS_AUDIT_ENABLE"],
+    };
+
+    public static IReadOnlyList<Setting> All { get; } = [File, Rotation, Webhook, Enable, Token, Batch, Queue];
+
+    /// <param name="options">As read.</param>
+    /// <param name="stateFolder">Where the queue is by default.</param>
+    /// <param name="isOnDrive">Whether a full path lies on a drive.</param>
+    /// <param name="problems">Gets a sentence for each value that is refused.</param>
+    /// <returns>Null: no destination is set.</returns>
+    public static AuditOptions? Read(ServerOptions options, string stateFolder, Func<string, bool> isOnDrive, List<string> problems)
+    {
+        AuditRotation? rotation = null;
+        string? file = options[File] is { } given ? Path.GetFullPath(given) : null, wish = options[Enable]?.ToUpperInvariant();
+        string pace = options[Rotation]!;
+        Demand(Rotation, pace == "off" || AuditRotation.TryParse(pace, out rotation), $"'{pace}' is not understood");
+        Demand(File, file is null || !isOnDrive(file), $"{file} lies on a drive");
+        Demand(Enable, wish is null or "ON" or "OFF" or "TRUE" or "FALSE", $"'{options[Enable]}' is not a choice");
+        Demand(Webhook, options[Webhook] is not null || wish is not ("ON" or "TRUE"), "is missing while the webhook is on");
+        AuditWebhookOptions? webhook = options[Webhook] is { } address && wish is not ("OFF" or "FALSE") ? ReadWebhook(address) : null;
+        return file is null && webhook is null ? null : new AuditOptions { File = file, Rotation = rotation, Webhook = webhook };
+
+        AuditWebhookOptions ReadWebhook(string text)
+        {
+            Demand(Webhook, AuditWebhookOptions.TryParseAddress(text, out Uri? uri), "the address cannot be used");
+            Demand(Token, options[Token]?.Any(c => c is < ' ' or > '~') != true, "the token cannot be sent in a header");
+            bool isNumber = int.TryParse(options[Batch], NumberStyles.None, CultureInfo.InvariantCulture, out int batch);
+            Demand(Batch, isNumber && batch is >= 1 and <= AuditWebhookOptions.MaxBatchSize, $"'{options[Batch]}' is out of range");
+            return new(uri!, options[Token], batch, Path.GetFullPath(options[Queue] ?? Path.Combine(stateFolder, ".cairn-audit")));
+        }
+
+        void Demand(Setting setting, bool holds, string found) =>
+            problems.AddRange(holds ? [] : [$"{setting.Key}: {found}; accepted: {setting.Accepted}"]);
+    }
+}
