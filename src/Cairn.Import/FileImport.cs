@@ -2,6 +2,7 @@ using Cairn.Import.Grids;
 using Cairn.Import.Json;
 using Cairn.Import.Text;
 using Cairn.Tables;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Writing;
@@ -15,21 +16,30 @@ namespace Cairn.Import;
 /// </remarks>
 public sealed class FileImport(TableService tables, ISqlEngine engine)
 {
+    /// <summary>Whether the rest of a file with this start can be read as it arrives: JSON in UTF-8 needs only one pass.</summary>
+    /// <remarks>A load into a table with unique ids fails if anybody commits meanwhile, so it must not wait for a network.</remarks>
+    public async Task<bool> CanStreamAsync(string table, Stream start, ImportOptions options, CancellationToken cancellationToken) =>
+        FindJson(start, options) is not null && await FindAsync(table, cancellationToken) is not { Settings.HasUniqueIds: true };
+
     /// <param name="table">It is made if it does not exist.</param>
     /// <param name="file">Must be able to seek.</param>
+    /// <param name="rest">What follows the file, if CanStreamAsync has agreed; otherwise null.</param>
     /// <param name="options">What the user has said.</param>
     /// <param name="cancellationToken">The rows may or may not be loaded.</param>
-    public async Task<ImportReport> LoadAsync(string table, Stream file, ImportOptions options, CancellationToken cancellationToken)
+    public async Task<ImportReport> LoadAsync(
+        string table, Stream file, Stream? rest, ImportOptions options, CancellationToken cancellationToken)
     {
         List<string> notes = [];
         KeyValuePair<string, string>[] known = await ReadTypesAsync(table, cancellationToken);
         options = options with { TableTypes = known.ToDictionary() };
         using QueryOutput? parquet = StartsWith(file, "PAR1"u8) ? await engine.ReadParquetAsync(file, cancellationToken) : null;
-        ImportedRows imported = parquet is null ? Read(file, options, notes, cancellationToken) : ParquetRows.Read(parquet, options, notes);
+        ImportedRows imported = parquet is not null ? ParquetRows.Read(parquet, options, notes)
+            : rest is not null ? JsonRows.Read(FindJson(file, options)!.OpenUtf8(), options, notes, rest: rest)
+            : Read(file, options, notes, cancellationToken);
         long? line = null;
         try
         {
-            LoadReceipt receipt = await tables.Loads.LoadAsync(table, imported.Columns, Track().ToAsyncEnumerable(), cancellationToken);
+            LoadReceipt receipt = await tables.Loads.LoadAsync(table, imported.Columns, TrackAsync(), cancellationToken);
             string[] added = [.. (await ReadTypesAsync(table, cancellationToken)).Except(known).Select(type => $"{type.Key} {type.Value}")];
             notes.InsertRange(0, added.Length > 0 ? [$"New columns: {string.Join(", ", added)}."] : []);
             notes.AddRange(receipt.Misfits.Take(3).Select(misfit => $"Row {misfit.Index + 1}: {misfit.Message}"));
@@ -41,9 +51,9 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
             throw Problem.At(line.Value, failure.Message);
         }
 
-        IEnumerable<RowInput> Track()
+        async IAsyncEnumerable<RowInput> TrackAsync()
         {
-            foreach ((long number, RowInput row) in imported.Rows)
+            await foreach ((long number, RowInput row) in imported.Rows.WithCancellation(cancellationToken))
             {
                 line = number;
                 yield return row;
@@ -71,6 +81,9 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
             : GridRows.Read(CsvGrid.Open(text, options.Separator), options, notes, cancellationToken);
     }
 
+    private static TextFile? FindJson(Stream start, ImportOptions options) =>
+        options.Separator is null && TextFile.FindUtf8(start, options.Encoding) is { } text && JsonRows.IsJson(text) ? text : null;
+
     private static bool StartsWith(Stream file, ReadOnlySpan<byte> magic)
     {
         byte[] start = new byte[magic.Length];
@@ -80,16 +93,19 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
         return magic.SequenceEqual(start);
     }
 
-    private async Task<KeyValuePair<string, string>[]> ReadTypesAsync(string table, CancellationToken cancellationToken)
+    private async Task<KeyValuePair<string, string>[]> ReadTypesAsync(string table, CancellationToken cancellationToken) =>
+        [.. ((await FindAsync(table, cancellationToken))?.Columns ?? [])
+            .Where(column => !FixedColumns.IsReserved(column.Name)).Select(column => KeyValuePair.Create(column.Name, column.Type))];
+
+    private async Task<TableDescription?> FindAsync(string table, CancellationToken cancellationToken)
     {
         try
         {
-            return [.. (await tables.Definitions.DescribeAsync(table, cancellationToken)).Columns
-                .Where(column => !FixedColumns.IsReserved(column.Name)).Select(column => KeyValuePair.Create(column.Name, column.Type))];
+            return await tables.Definitions.DescribeAsync(table, cancellationToken);
         }
         catch (TableException failure) when (failure.Error == TableError.NotFound)
         {
-            return [];
+            return null;
         }
     }
 }

@@ -30,7 +30,7 @@ internal static class GridRows
             [.. columns.Where(
                 column => column.Type is not null && column.Name != options.IdColumn && column.Name != options.TimestampColumn)
                 .Select(column => new ColumnDeclaration(column.Name, column.Type!))],
-            Convert(layout, readers, options));
+            Convert(layout, readers, options).ToAsyncEnumerable());
     }
 
     private static ColumnSurvey[] Name(GridLayout layout, ImportOptions options, List<string> notes)

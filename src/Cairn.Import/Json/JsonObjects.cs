@@ -4,7 +4,9 @@ using Cairn.Tables.Writing;
 namespace Cairn.Import.Json;
 
 /// <summary>Finds the objects in a stream of JSON: those of an array, or one after the other as in JSON lines.</summary>
-internal sealed class JsonObjects(Stream input)
+/// <param name="input">The text.</param>
+/// <param name="following">Its continuation, if it has one.</param>
+internal sealed class JsonObjects(Stream input, Stream? following)
 {
     private const int MaxObjectBytes = 64 << 20;
 
@@ -29,7 +31,7 @@ internal sealed class JsonObjects(Stream input)
     public JsonMembers Members { get; } = new();
 
     /// <summary>The next object, which is valid until the next call; null at the end.</summary>
-    public (long Line, ReadOnlyMemory<byte> Json)? Read()
+    public async ValueTask<(long Line, ReadOnlyMemory<byte> Json)?> ReadAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -45,7 +47,7 @@ internal sealed class JsonObjects(Stream input)
                     return null;
                 }
 
-                Fill();
+                await FillAsync(cancellationToken);
             }
         }
         catch (JsonException failure)
@@ -122,7 +124,7 @@ internal sealed class JsonObjects(Stream input)
         return null;
     }
 
-    private void Fill()
+    private async Task FillAsync(CancellationToken cancellationToken)
     {
         int rest = _end - _start;
         byte[] next = rest < _buffer.Length ? _buffer
@@ -130,7 +132,13 @@ internal sealed class JsonObjects(Stream input)
             : throw Problem.At(
                 _line, $"one object has more than {MaxObjectBytes >> 20} MiB. Save the rows as an array, or one on each line.");
         Array.Copy(_buffer, _start, next, 0, rest);
-        int count = input.ReadAtLeast(next.AsSpan(rest), next.Length - rest, throwOnEndOfStream: false);
-        (_buffer, _start, _end, _isAtEnd) = (next, 0, rest + count, rest + count < next.Length);
+        int end = rest + await input.ReadAtLeastAsync(next.AsMemory(rest), next.Length - rest, false, cancellationToken);
+        if (end < next.Length && following is not null)
+        {
+            (input, following) = (following, null);
+            end += await input.ReadAtLeastAsync(next.AsMemory(end), next.Length - end, false, cancellationToken);
+        }
+
+        (_buffer, _start, _end, _isAtEnd) = (next, 0, end, end < next.Length);
     }
 }

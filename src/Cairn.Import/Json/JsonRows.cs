@@ -1,6 +1,8 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 using Cairn.Import.Grids;
 using Cairn.Import.Text;
 using Cairn.Tables;
@@ -10,7 +12,7 @@ using Cairn.Tables.Writing;
 namespace Cairn.Import.Json;
 
 /// <summary>Turns the objects of a JSON file into rows. Their values keep the types that JSON gives them.</summary>
-internal sealed partial class JsonRows(ImportOptions options, List<string> notes)
+internal sealed partial class JsonRows(ImportOptions options, List<string> notes, bool isEncodingChecked)
 {
     private const int MaxNames = 10_000;
 
@@ -33,9 +35,11 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
         return Beginning().IsMatch(head.AsSpan(0, text.ReadBlock(head)));
     }
 
-    public static ImportedRows Read(Stream json, ImportOptions options, List<string> notes, bool mayBeWrapped = true) => new(
+    /// <summary>The text is known to be UTF-8. Its rest, if it has one, is checked row by row.</summary>
+    public static ImportedRows Read(
+        Stream json, ImportOptions options, List<string> notes, bool mayBeWrapped = true, Stream? rest = null) => new(
         [.. options.Types.Select(type => new ColumnDeclaration(type.Key, type.Value))],
-        new JsonRows(options, notes).ReadRows(json, mayBeWrapped, linesBefore: 0));
+        new JsonRows(options, notes, rest is null).ReadRowsAsync(new(json, rest), mayBeWrapped, linesBefore: 0, default));
 
     [GeneratedRegex(@"^(?>\s+|//[^\n]*|/\*.*?\*/)*(\{|\[\s*([\[{\]/""0-9]|\z))", RegexOptions.Singleline)]
     private static partial Regex Beginning();
@@ -84,25 +88,26 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
                 : null;
     }
 
-    private IEnumerable<(long Line, RowInput Row)> ReadRows(Stream json, bool mayBeWrapped, long linesBefore)
+    private async IAsyncEnumerable<(long Line, RowInput Row)> ReadRowsAsync(
+        JsonObjects objects, bool mayBeWrapped, long linesBefore, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        JsonObjects objects = new(json);
-        (long Line, ReadOnlyMemory<byte> Json)? next = objects.Read();
+        (long Line, ReadOnlyMemory<byte> Json)? next = await objects.ReadAsync(cancellationToken);
         if (mayBeWrapped && objects.IsTopLevel && next is var (line, whole) && FindList(whole.Span) is var (name, place))
         {
             byte[] first = whole.ToArray();
-            next = objects.Read();
+            next = await objects.ReadAsync(cancellationToken);
             notes.AddRange(
                 next is null ? [$"The rows are those of the list {Problem.Show(name)}; what stands beside it was left out."] : []);
-            foreach ((long, RowInput) row in next is null
-                ? ReadRows(new MemoryStream(first[place]), false, line - 1 + first.AsSpan(..place.Start).Count((byte)'\n'))
-                : [(line, Convert(first, ReadMembers(first), line))])
+            long before = line - 1 + first.AsSpan(..place.Start).Count((byte)'\n');
+            await foreach ((long, RowInput) row in next is null
+                ? ReadRowsAsync(new(new MemoryStream(first[place]), null), false, before, cancellationToken)
+                : AsyncEnumerable.Repeat((line, Convert(first, ReadMembers(first), line)), 1))
             {
                 yield return row;
             }
         }
 
-        for (; next is var (number, text); next = objects.Read())
+        for (; next is var (number, text); next = await objects.ReadAsync(cancellationToken))
         {
             yield return (linesBefore + number, Convert(text, objects.Members, linesBefore + number));
         }
@@ -117,6 +122,11 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
     {
         (string? id, DateTimeOffset? time, bool hasPayload) = (null, null, false);
         ReadOnlySpan<byte> json = text.Span;
+        if (!isEncodingChecked && !Utf8.IsValid(json))
+        {
+            throw Problem.At(line, "this is not text in utf-8. Save it as UTF-8, or set the option encoding.");
+        }
+
         try
         {
             for ((int index, int place) = (0, 0); index < members.Items.Length; place++)

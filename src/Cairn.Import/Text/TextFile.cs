@@ -33,7 +33,7 @@ internal sealed partial class TextFile
             _ => null,
         };
         TextFile text = new(file, known ?? Encoding.UTF8, marked?.Preamble.Length ?? 0);
-        if (text.IsCleanUtf8() || text.FindLine(Undecodable()) is not { } line)
+        if (text.IsCleanUtf8(isCut: false) || text.FindLine(Undecodable()) is not { } line)
         {
             return text;
         }
@@ -48,6 +48,18 @@ internal sealed partial class TextFile
 
         notes.Add($"Line {line} is not UTF-8, so the file was read as Windows-1252. If that is wrong, set the option encoding.");
         return western;
+    }
+
+    /// <summary>The start of a longer file, which may end within a character. Null unless it is UTF-8.</summary>
+    public static TextFile? FindUtf8(Stream start, Encoding? given)
+    {
+        Span<byte> mark = stackalloc byte[Encoding.UTF8.Preamble.Length];
+        start.Position = 0;
+        start.ReadExactly(mark);
+        TextFile text = mark.SequenceEqual(Encoding.UTF8.Preamble)
+            ? new(start, Encoding.UTF8, mark.Length)
+            : new(start, given ?? Encoding.UTF8, 0);
+        return text.IsCleanUtf8(isCut: true) ? text : null;
     }
 
     public StreamReader OpenReader()
@@ -76,7 +88,7 @@ internal sealed partial class TextFile
     private static partial Regex NotWestern();
 
     /// <summary>Looks at the bytes for what Undecodable finds in the text. This is several times as fast as decoding them.</summary>
-    private bool IsCleanUtf8()
+    private bool IsCleanUtf8(bool isCut)
     {
         _file.Position = _start;
         byte[] buffer = new byte[BufferBytes];
@@ -84,7 +96,9 @@ internal sealed partial class TextFile
         {
             int count = kept + _file.ReadAtLeast(buffer.AsSpan(kept), buffer.Length - kept, throwOnEndOfStream: false);
             // The last character of a full buffer may be cut, so it goes with the next.
-            int end = count < buffer.Length ? count : buffer.AsSpan().LastIndexOfAnyExceptInRange((byte)0x80, (byte)0xBF);
+            int end = count < buffer.Length && !isCut
+                ? count
+                : Math.Max(0, buffer.AsSpan(0, count).LastIndexOfAnyExceptInRange((byte)0x80, (byte)0xBF));
             ReadOnlySpan<byte> block = buffer.AsSpan(0, Math.Max(end, count - MaxCharacterBytes));
             if (block.ContainsAnyExceptInRange((byte)1, (byte)0x7F)
                 && (!Utf8.IsValid(block) || block.Contains((byte)0) || block.IndexOf("\uFFFF"u8) >= 0))

@@ -9,9 +9,11 @@ using Microsoft.AspNetCore.Http;
 namespace Cairn.TablesApi.Calls;
 
 /// <summary>Loads files. A file is put on the local disk first, because it is read more than once.</summary>
+/// <remarks>Of a long JSON file only the start goes there. The rest is read as it arrives, which takes a third less time.</remarks>
 internal sealed class LoadCalls(FileImport import, SqlEngine engine, TableMetrics metrics)
 {
-    private const long MaxFileBytes = 8L << 30;
+    // The encoding of a longer JSON file is chosen by this much.
+    private const long StartBytes = 16 << 20;
 
     // Each holds a piece of its rows in memory, and keeps a processor busy.
     private const int MaxLoads = 4;
@@ -28,7 +30,8 @@ internal sealed class LoadCalls(FileImport import, SqlEngine engine, TableMetric
                 "Send the file itself as the body, and no form: curl --data-binary @FILE, or curl -T FILE -X POST.");
         }
 
-        (long start, long sizeBytes, ImportReport? report) = (Stopwatch.GetTimestamp(), 0, null);
+        (long start, ImportReport? report) = (Stopwatch.GetTimestamp(), null);
+        await using LoadBody body = new(request);
         try
         {
             if (Interlocked.Increment(ref _loads) > MaxLoads)
@@ -36,32 +39,47 @@ internal sealed class LoadCalls(FileImport import, SqlEngine engine, TableMetric
                 throw new TableException(TableError.Busy, $"This node is loading {MaxLoads} files already. Try again when one has ended.");
             }
 
-            await using FileStream file = await engine.OpenTemporaryAsync();
-            await ReceiveAsync(request, file, cancellationToken);
-            (sizeBytes, file.Position) = (file.Length, 0);
-            report = await import.LoadAsync(table, new BufferedStream(file, 64 << 10), options, cancellationToken);
+            report = await ImportAsync(table, body, options, cancellationToken);
             return new(true, $"Loaded {report.Rows} rows into {table}.", report.Rows, report.Notes);
         }
         finally
         {
             Interlocked.Decrement(ref _loads);
             metrics.CountWrite(
-                table, report is not null, int.CreateSaturating(report?.Rows ?? 0), sizeBytes, Stopwatch.GetElapsedTime(start));
+                table, report is not null, int.CreateSaturating(report?.Rows ?? 0), body.Position, Stopwatch.GetElapsedTime(start));
         }
     }
 
-    private static async Task ReceiveAsync(HttpRequest request, FileStream file, CancellationToken cancellationToken)
+    private async Task<ImportReport> ImportAsync(string table, LoadBody body, ImportOptions options, CancellationToken cancellationToken)
+    {
+        await using FileStream file = await engine.OpenTemporaryAsync();
+        await ReceiveAsync(body, file, StartBytes, cancellationToken);
+        if (file.Length < StartBytes || !await import.CanStreamAsync(table, file, options, cancellationToken))
+        {
+            await ReceiveAsync(body, file, long.MaxValue, cancellationToken);
+            return await import.LoadAsync(table, new BufferedStream(file, 64 << 10), rest: null, options, cancellationToken);
+        }
+
+        try
+        {
+            return await import.LoadAsync(table, file, body, options, cancellationToken);
+        }
+        catch (TableException)
+        {
+            // Many clients read no answer before they have sent everything.
+            await body.CopyToAsync(Stream.Null, cancellationToken);
+            throw;
+        }
+    }
+
+    /// <summary>Appends to the file until it has this size or the body ends.</summary>
+    private static async Task ReceiveAsync(LoadBody body, FileStream file, long sizeBytes, CancellationToken cancellationToken)
     {
         byte[] buffer = new byte[1 << 20];
-        for (int count = 1; count > 0;)
+        file.Position = file.Length;
+        for (int count = 1; count > 0 && file.Position < sizeBytes;)
         {
-            if (Math.Max(request.ContentLength ?? 0, file.Position) > MaxFileBytes)
-            {
-                throw new BadHttpRequestException(
-                    $"A file has at most {MaxFileBytes >> 30} GiB. Split it.", StatusCodes.Status413PayloadTooLarge);
-            }
-
-            count = await request.Body.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken);
+            count = await body.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken);
             try
             {
                 await file.WriteAsync(buffer.AsMemory(0, count), cancellationToken);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text;
 using Cairn.FunctionalTests.Hosting;
 using Xunit;
 
@@ -17,10 +18,32 @@ public sealed class LoadTests(S3Server server)
     {
         await using TestTables node = await TestTables.StartAsync(server);
         line ??= $"{{{string.Concat(Enumerable.Repeat("\"id\":null,", 1002))}\"a\":1}}";
-        using HttpRequestMessage request = new(HttpMethod.Post, "/v1/tables/t/load") { Content = new StringContent($"{{}}\n{line}") };
-        request.Headers.Add("X-API-Key", TestTables.WriteKey);
-        using HttpResponseMessage answer = await node.Http.SendAsync(request);
+        using HttpResponseMessage answer = await LoadAsync(node, "", Encoding.UTF8.GetBytes($"{{}}\n{line}"));
         Assert.Matches($"Line 2: .*{cause}", await answer.Content.ReadAsStringAsync());
+    }
+
+    [Theory]
+    [InlineData("utf-8", "", "Loaded 20001 rows")]
+    [InlineData("latin1", "", "Line 20001: this is not text in utf-8. Save it as UTF-8, or set the option encoding.")]
+    [InlineData("latin1", "?encoding=windows-1252", "Loaded 20001 rows")]
+    public async Task A_long_file_whose_last_line_is_the_first_with_an_accent_is_never_misread(string encoding, string query, string said)
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        using HttpResponseMessage answer = await LoadAsync(node, query, Encoding.GetEncoding(encoding).GetBytes(Lines() + "{\"s\":\"é\"}"));
+        Assert.Contains(said, await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        string sums = answer.IsSuccessStatusCode
+            ? "concat_ws(chr(32), count(*), sum(n::INT), sum(length(s)), unicode(max(s)))"
+            : "count(*)";
+        string rows = await node.QueryAsync($"SELECT {sums} v FROM t");
+        Assert.Matches(answer.IsSuccessStatusCode ? @"\b20001 199990000 20000001 233\b" : @"^\D*0\D*$", rows);
+    }
+
+    [Fact]
+    public async Task A_long_file_with_a_mark_is_refused_at_an_early_line_although_its_sender_is_still_sending()
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        using HttpResponseMessage answer = await LoadAsync(node, "", Encoding.UTF8.GetBytes($"\uFEFF{{}}\n{{,}}\n{Lines()}{Lines()}"));
+        Assert.Contains("Line 2: this is not valid JSON", await answer.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -58,5 +81,16 @@ public sealed class LoadTests(S3Server server)
             403, "POST /iceberg/v1/namespaces/default/tables/t", "{'updates': [{'action': 'remove-snapshots'}]}",
                 ("X-API-Key", TestTables.WriteKey));
         await node.ExpectAsync(403, "POST /v1/tables/t/load", "a\nb\n", ("X-API-Key", TestTables.ReadKey));
+    }
+
+    /// <summary>20 MB, which is more than a node receives before it begins to read JSON.</summary>
+    private static string Lines() =>
+        string.Concat(Enumerable.Range(0, 20_000).Select(n => $"{{\"n\":{n},\"s\":\"{new string('x', 1000)}\"}}\n"));
+
+    private static async Task<HttpResponseMessage> LoadAsync(TestTables node, string query, byte[] file)
+    {
+        using HttpRequestMessage request = new(HttpMethod.Post, $"/v1/tables/t/load{query}") { Content = new ByteArrayContent(file) };
+        request.Headers.Add("X-API-Key", TestTables.WriteKey);
+        return await node.Http.SendAsync(request);
     }
 }

@@ -124,7 +124,8 @@ public sealed class FileReadingTests
     {
         ImportOptions options = new() { TimeZone = TimeZoneInfo.CreateCustomTimeZone("East", TimeSpan.FromHours(2), null, null) };
         MemoryStream file = new("id,timestamp\n7,1/18/2024 12:30 AM\n"u8.ToArray());
-        RowInput row = FileImport.Read(file, options, [], CancellationToken.None).Rows.Single().Row;
+        RowInput row = FileImport.Read(file, options, [], CancellationToken.None).Rows
+            .ToBlockingEnumerable(CancellationToken.None).Single().Row;
         Assert.Equal(("7", new DateTimeOffset(2024, 1, 17, 22, 30, 0, TimeSpan.Zero)), (row.Id, row.Timestamp));
     }
 
@@ -136,7 +137,8 @@ public sealed class FileReadingTests
     public void A_timestamp_in_JSON_is_read_as_in_a_request(string text)
     {
         MemoryStream file = new(Encoding.UTF8.GetBytes($$"""{"a":1,"timestamp":"{{text}}","id":7,"id":8}"""));
-        RowInput row = FileImport.Read(file, new(), [], CancellationToken.None).Rows.Single().Row;
+        RowInput row = FileImport.Read(file, new(), [], CancellationToken.None).Rows
+            .ToBlockingEnumerable(CancellationToken.None).Single().Row;
         Assert.True(TimeText.TryParse(text, out DateTimeOffset time));
         Assert.Equal(
             ("7", TimeText.ToMicroseconds(time), """{"a":1,"id":8}"""), (row.Id, TimeText.ToMicroseconds(row.Timestamp!.Value), Show(row)));
@@ -196,7 +198,7 @@ public sealed class FileReadingTests
         List<string> notes = [];
         ImportOptions options = ImportOptions.Parse(name => option.Split('=') is [var given, var value] && given == name ? value : null);
         IEnumerable<string> rows = FileImport.Read(new MemoryStream(file), options, notes, CancellationToken.None).Rows
-            .Select(row => Show(row.Row).Replace('"', '\''));
+            .ToBlockingEnumerable(CancellationToken.None).Select(row => Show(row.Row).Replace('"', '\''));
         return (string.Join(' ', rows), notes);
     }
 }
