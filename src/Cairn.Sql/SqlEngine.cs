@@ -74,10 +74,15 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         TableScan replaced = job.Rows with { Files = job.Replaced, Log = [], HasUniqueIds = false };
         using FileLease files = await _cache.LeaseAsync([job.Rows], null, cancellationToken);
         using FileLease ids = await _cache.LeaseAsync([replaced], [FixedColumns.Id.Name], cancellationToken);
-        return await _writers.RunAsync(
+        IReadOnlyList<DataFile> written = await _writers.RunAsync(
             WriteTimeout,
             (worker, stop) => new FileWriter(worker, _cache, _store, job.Target).WriteAsync(job.Rows, files, replaced, ids, stop),
             cancellationToken);
+
+        // Files that were compacted would fill the cache, although only queries of the past read them again.
+        files.Dispose();
+        _cache.Forget(job.Rows.Files.Select(rows => rows.File));
+        return written;
     });
 
     public Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => FetchAndRunAsync(

@@ -2,7 +2,6 @@ using Cairn.Primitives.Scheduling;
 using Cairn.Sql.Parquet;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 using Microsoft.Win32.SafeHandles;
@@ -14,7 +13,7 @@ namespace Cairn.Sql.Files;
 /// Invariant: the rest is holes. A view names only columns and rows that were fetched, so no reader meets one.
 /// Concurrency: fetches take turns. A statement whose bytes are there does not wait for them.
 /// </remarks>
-internal sealed class CachedFile(DataFile file, string path)
+internal sealed class CachedFile(string key, long sizeBytes, string path)
 {
     /// <summary>A file up to this size is fetched whole.</summary>
     public const long WholeBytes = 4 << 20;
@@ -31,11 +30,13 @@ internal sealed class CachedFile(DataFile file, string path)
     private readonly AsyncLock _fetching = new();
     private volatile ParquetFooter? _footer;
     private volatile RangeSet _fetched = RangeSet.Empty;
+    private volatile bool _wasWrittenHere;
 
     public string Path => path;
 
     /// <summary>It is known after the first fetch.</summary>
-    public ParquetFooter Footer => _footer!;
+    /// <remarks>That of a file from this node is read when it is needed, since most files of folds are never queried.</remarks>
+    public ParquetFooter Footer => _footer ??= ReadLocal(ParquetFooter.Read);
 
     public long LocalBytes => _fetched.SizeBytes;
 
@@ -44,19 +45,21 @@ internal sealed class CachedFile(DataFile file, string path)
 
     public long LastUse { get; set; }
 
+    private bool IsFooterKnown => _wasWrittenHere || _footer is not null;
+
     /// <summary>The file has just been written here.</summary>
-    public void SetWhole(ParquetFooter footer) => (_fetched, _footer) = (RangeSet.Empty.With([new(0, file.SizeBytes)]), footer);
+    public void SetWhole() => (_fetched, _wasWrittenHere) = (RangeSet.Empty.With([new(0, sizeBytes)]), true);
 
     /// <summary>Whether a fetch has nothing to do. A cleaner of temporary files may have removed the file.</summary>
     /// <remarks>A fetch forgets the ranges before it makes the file anew, so the file is looked at first.</remarks>
     public bool Has(IReadOnlyList<Column>? columns, RowSpan? span) =>
-        _footer is not null && File.Exists(path) && !GetMissing(columns, span).Any();
+        File.Exists(path) && IsFooterKnown && !GetMissing(columns, span).Any();
 
     /// <summary>What a fetch would have to copy, once the footer is known.</summary>
-    public IEnumerable<ByteRange> GetMissing(IReadOnlyList<Column>? columns, RowSpan? span) => LocalBytes == file.SizeBytes
+    public IEnumerable<ByteRange> GetMissing(IReadOnlyList<Column>? columns, RowSpan? span) => LocalBytes == sizeBytes
         ? []
         : (columns?.Select(Footer.Find).OfType<ParquetColumn>() ?? Footer.Columns).SelectMany(column => column.GetRanges(span))
-            .Append(new(file.SizeBytes - Footer.SizeBytes, Footer.SizeBytes)).Select(_fetched.FindMissing).OfType<ByteRange>();
+            .Append(new(sizeBytes - Footer.SizeBytes, Footer.SizeBytes)).Select(_fetched.FindMissing).OfType<ByteRange>();
 
     /// <param name="store">Has the file.</param>
     /// <param name="columns">Null: all.</param>
@@ -65,10 +68,10 @@ internal sealed class CachedFile(DataFile file, string path)
     public async Task FetchAsync(ITableStore store, IReadOnlyList<Column>? columns, RowSpan? span, CancellationToken cancellationToken)
     {
         using AsyncLock.Holder turn = await _fetching.AcquireAsync(cancellationToken);
-        if (_footer is null || !File.Exists(path))
+        if (!IsFooterKnown || !File.Exists(path))
         {
-            _fetched = RangeSet.Empty;
-            await FetchFooterAsync(store, (columns is null && span is null) || file.SizeBytes <= WholeBytes, cancellationToken);
+            (_wasWrittenHere, _fetched) = (false, RangeSet.Empty);
+            await FetchFooterAsync(store, (columns is null && span is null) || sizeBytes <= WholeBytes, cancellationToken);
         }
 
         // Pieces are recorded one by one, so a statement that runs out of time leaves the next one less to fetch.
@@ -90,30 +93,34 @@ internal sealed class CachedFile(DataFile file, string path)
 
     private async Task FetchFooterAsync(ITableStore store, bool isWhole, CancellationToken cancellationToken)
     {
-        long size = file.SizeBytes, start = isWhole ? 0 : size - FirstTailBytes;
-        await CopyAsync(store, [new(start, size - start)], cancellationToken);
+        long start = isWhole ? 0 : sizeBytes - FirstTailBytes;
+        await CopyAsync(store, [new(start, sizeBytes - start)], cancellationToken);
+        if (sizeBytes - ReadLocal(ParquetFooter.ReadLength) is var first && first < start)
+        {
+            await CopyAsync(store, [new(first, start - first)], cancellationToken);
+        }
+
+        _footer = ReadLocal(ParquetFooter.Read);
+    }
+
+    private T ReadLocal<T>(Func<SafeFileHandle, long, T> read)
+    {
         try
         {
             using SafeFileHandle local = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            int length = ParquetFooter.ReadLength(local, size);
-            if (size - length < start)
-            {
-                await CopyAsync(store, [new(size - length, start - (size - length))], cancellationToken);
-            }
-
-            _footer = ParquetFooter.From(ParquetFooter.ReadFields(local, size), size) with { SizeBytes = length };
+            return read(local, sizeBytes);
         }
         catch (InvalidDataException failure)
         {
-            throw new TableException(TableError.Damaged, $"The file {file.Key} cannot be read. {failure.Message}", failure);
+            throw new TableException(TableError.Damaged, $"The file {key} cannot be read. {failure.Message}", failure);
         }
     }
 
     private async Task CopyAsync(ITableStore store, List<ByteRange> ranges, CancellationToken cancellationToken)
     {
         await using FileStream local = new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, 0);
-        _fetched = await store.CopyRangesAsync(file.Key, ranges, local, cancellationToken)
+        _fetched = await store.CopyRangesAsync(key, ranges, local, cancellationToken)
             ? _fetched.With(ranges)
-            : throw new FileGoneException(file.Key);
+            : throw new FileGoneException(key);
     }
 }

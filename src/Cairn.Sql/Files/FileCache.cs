@@ -1,4 +1,3 @@
-using Cairn.Sql.Parquet;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
@@ -79,14 +78,15 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     }
 
     /// <summary>Takes in a file that a worker has written, since the next query will want it.</summary>
-    public void Adopt(DataFile file, string path, ParquetFooter footer)
+    public void Adopt(DataFile file, string path)
     {
-        CachedFile cached = new(file, folder.NewCachePath()) { Users = 1 };
+        string key = file.Key;
+        CachedFile cached = new(key, file.SizeBytes, folder.NewCachePath()) { Users = 1 };
         File.Move(path, cached.Path);
-        cached.SetWhole(footer);
+        cached.SetWhole();
         lock (_gate)
         {
-            _files[file.Key] = cached;
+            _files[key] = cached;
         }
 
         Release([cached]);
@@ -94,12 +94,32 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
 
     public CachedFile Use(DataFile file)
     {
+        string key = file.Key;
         lock (_gate)
         {
-            CachedFile cached = _files.GetValueOrDefault(file.Key) ?? (_files[file.Key] = new CachedFile(file, folder.NewCachePath()));
+            CachedFile cached = _files.GetValueOrDefault(key) ?? (_files[key] = new(key, file.SizeBytes, folder.NewCachePath()));
             cached.Users++;
             return cached;
         }
+    }
+
+    /// <summary>Removes those of these files that no statement is using.</summary>
+    public void Forget(IEnumerable<DataFile> files)
+    {
+        List<string> evicted = [];
+        lock (_gate)
+        {
+            foreach (string key in files.Select(file => file.Key))
+            {
+                if (_files.GetValueOrDefault(key) is { Users: 0 } cached)
+                {
+                    _files.Remove(key);
+                    evicted.Add(cached.Path);
+                }
+            }
+        }
+
+        Delete(evicted);
     }
 
     public void Release(IEnumerable<CachedFile> used)
@@ -123,6 +143,8 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
             }
         }
 
-        evicted.Where(File.Exists).ToList().ForEach(File.Delete);
+        Delete(evicted);
     }
+
+    private static void Delete(List<string> paths) => paths.Where(File.Exists).ToList().ForEach(File.Delete);
 }

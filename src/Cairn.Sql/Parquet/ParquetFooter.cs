@@ -9,11 +9,10 @@ using Microsoft.Win32.SafeHandles;
 namespace Cairn.Sql.Parquet;
 
 /// <summary>What the end of a Parquet file says about it. The numbers are those of the fields in parquet.thrift.</summary>
-/// <param name="Rows">Rows in the file.</param>
 /// <param name="Groups">Its row groups, in order.</param>
 /// <param name="Columns">Its top-level columns.</param>
 /// <param name="Signature">Equal for files whose columns have the same names, ids and types.</param>
-internal sealed record ParquetFooter(long Rows, IReadOnlyList<RowSpan> Groups, IReadOnlyList<ParquetColumn> Columns, string Signature)
+internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyList<ParquetColumn> Columns, string Signature)
 {
     public const int TrailerBytes = 8;
 
@@ -43,6 +42,11 @@ internal sealed record ParquetFooter(long Rows, IReadOnlyList<RowSpan> Groups, I
         RandomAccess.Read(file, footer, sizeBytes - footer.Length);
         return new ThriftReader(footer).ReadStruct();
     }
+
+    public static long CountRows(ThriftStruct fields) => fields.FindNumber(3) ?? 0;
+
+    public static ParquetFooter Read(SafeFileHandle file, long sizeBytes) =>
+        From(ReadFields(file, sizeBytes), sizeBytes) with { SizeBytes = ReadLength(file, sizeBytes) };
 
     public static ParquetFooter From(ThriftStruct fields, long sizeBytes)
     {
@@ -77,7 +81,7 @@ internal sealed record ParquetFooter(long Rows, IReadOnlyList<RowSpan> Groups, I
         }
 
         byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(signature.ToString()));
-        return new(fields.FindNumber(3) ?? 0, groups, columns, Convert.ToHexString(hash));
+        return new(groups, columns, Convert.ToHexString(hash));
     }
 
     /// <summary>The descriptions of a column's parts in all row groups, by the column's name.</summary>

@@ -157,14 +157,12 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         string format = $"FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}, "
             + $"STRING_DICTIONARY_PAGE_SIZE_LIMIT {Math.Min(DictionaryBytes, AllDictionaryBytes / columns.Count)}, "
             + $"KV_METADATA {{'iceberg.schema': {SqlText.Text(schema)}}}";
-        await worker.RunAsync($"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} ({format})", cancellationToken);
+        await worker.CallAsync(
+            new WorkerRequest(WorkerAction.Copy, $"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} ({format})"), cancellationToken);
         await using FileStream local = File.OpenRead(worker.OutputPath);
         ThriftStruct fields = ParquetFooter.ReadFields(local.SafeFileHandle, local.Length);
-        ParquetFooter footer = ParquetFooter.From(fields, local.Length) with
-        {
-            SizeBytes = ParquetFooter.ReadLength(local.SafeFileHandle, local.Length),
-        };
-        if (footer.Rows == 0)
+        long count = ParquetFooter.CountRows(fields);
+        if (count == 0)
         {
             // All rows of the compacted files were deleted.
             return;
@@ -179,7 +177,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
 
         string folder = DateTime.UnixEpoch.AddDays(day ?? 0).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
         string name = $"{Guid.CreateVersion7()}{(deletesOf is null ? "" : "-deletes")}.parquet";
-        DataFile file = new($"{target.Location}/data/{folder}/{name}", footer.Rows, local.Length)
+        DataFile file = new($"{target.Location}/data/{folder}/{name}", count, local.Length)
         {
             IsDeletes = deletesOf is not null,
             Day = day,
@@ -188,7 +186,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             UpperBounds = upper,
         };
         await store.UploadAsync(file.Key, local, cancellationToken);
-        cache.Adopt(file, worker.OutputPath, footer);
+        cache.Adopt(file, worker.OutputPath);
         _written.Add(file);
     }
 

@@ -22,6 +22,11 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
                 return new WorkerAnswer { Texts = Read(request.Sql, request, row => row.IsDBNull(0) ? "" : $"{row.GetValue(0)}") };
             }
 
+            if (request.Action == WorkerAction.Copy)
+            {
+                return PendingStatement.Run(connection, request.Sql) is { } message ? Describe(message) with { Position = null } : new();
+            }
+
             // The line break ends a comment at the end of the statement.
             string select = $"{request.Sql}\n";
             isDescribing = true;

@@ -16,7 +16,8 @@ internal sealed class TableRoots(TableServiceParts parts)
 {
     public const long OutlineCacheBytes = 32 << 20;
 
-    private const long StateCacheBytes = 48 << 20;
+    // Holds some thirty tables with a full history. Folds visit all tables in turn, so they fill any size and gain nothing from it.
+    private const long StateCacheBytes = 16 << 20;
     private const int CommitTries = 20;
     private const int Turns = 64;
 

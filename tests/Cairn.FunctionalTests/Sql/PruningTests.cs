@@ -142,8 +142,7 @@ public sealed class PruningTests(PrunedTables nodes) : IClassFixture<PrunedTable
     private async Task<ParquetColumn> ReadColumnAsync(string sql)
     {
         using QueryOutput output = await nodes.Writer.Service.Queries.ExportAsync(new(sql), ResultFormat.Parquet, default);
-        long size = output.Content.Length;
-        return ParquetFooter.From(ParquetFooter.ReadFields(((FileStream)output.Content).SafeFileHandle, size), size).Columns.Single();
+        return ParquetFooter.Read(((FileStream)output.Content).SafeFileHandle, output.Content.Length).Columns.Single();
     }
 
     private async Task<string> CompareAsync(string sql, params object?[] parameters)

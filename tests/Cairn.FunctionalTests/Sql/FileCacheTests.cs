@@ -1,0 +1,74 @@
+using Cairn.Sql.Files;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Sql;
+
+public sealed class FileCacheTests(SqlTables tables) : IClassFixture<SqlTables>
+{
+    [Fact]
+    public async Task Beyond_sixteen_files_with_a_span_the_others_are_fetched_in_full()
+    {
+        // Three row groups, of which only the last and smallest meets the condition.
+        byte[] content = await ExportAsync("SELECT i n, md5(i::TEXT) || md5((-i)::TEXT) noise FROM range(250000) t(i)");
+        ScanFile[] files = [.. Enumerable.Range(0, 18).Select(n => new ScanFile(new($"s3://tables/{n}", 250_000, content.Length), []))];
+        await Task.WhenAll(files.Select(rows => tables.Bucket.PutAsync(rows.File.Key, content, PutCondition.None, default)));
+        Statement statement = await tables.Engine.InspectAsync(
+            "SELECT count(*) c, sum(n - 249990) s, sum(length(noise)) l FROM t WHERE n >= 249990", default);
+        TableScan scan = new("t", [new Column(3, "n", "long"), new Column(4, "noise", "string")], files, [], false)
+        {
+            Conditions = statement.Tables[0].Conditions,
+        };
+
+        long before = tables.Bucket.CopiedBytes;
+        using QueryOutput output = await tables.Engine.QueryAsync(new QueryJob(statement, [scan], []), default);
+        Assert.Equal("""{"c":180,"s":810,"l":11520}""", await new StreamReader(output.Content).ReadLineAsync());
+        Assert.InRange(tables.Bucket.CopiedBytes - before, 2L * content.Length, (3L * content.Length) - 1);
+    }
+
+    [Fact]
+    public async Task A_file_that_was_written_here_knows_the_length_of_its_footer_without_the_store()
+    {
+        byte[] content = await ExportAsync("SELECT 1 n");
+        using ScratchFolder folder = new(Path.GetTempPath());
+        FileCache cache = new(folder, tables.Bucket, 1 << 20);
+        (DataFile file, string path) = (new("s3://tables/not-in-the-store", 1, content.Length), folder.NewCachePath());
+        await File.WriteAllBytesAsync(path, content);
+        cache.Adopt(file, path);
+
+        CachedFile cached = cache.Use(file);
+        await cached.FetchAsync(tables.Bucket, null, null, default);
+        Assert.Equal(BitConverter.ToInt32(content.AsSpan(^8)) + 8, cached.Footer.SizeBytes);
+    }
+
+    [Fact]
+    public async Task Compacted_files_leave_the_cache_and_a_removed_file_is_fetched_again()
+    {
+        DirectoryInfo folder = Directory.CreateTempSubdirectory("cairn-compacted-");
+        await using (SqlTables node = new(tables.Bucket, options => options with { Folder = folder.FullName }))
+        {
+            for (int n = 1; n <= 8; n++)
+            {
+                await node.WriteAsync("small", $"{n} 2024-01-01T00:00:00Z {{'n':{n}}}");
+                await node.Service.FoldAsync("small", default);
+            }
+
+            await node.Service.CompactAsync("small", default);
+            Assert.Single(folder.GetFiles("*.parquet", SearchOption.AllDirectories)).Delete();
+            Assert.Equal("{'s':36}", await node.AskAsync("SELECT sum(n) s FROM small"));
+        }
+
+        folder.Delete(recursive: true);
+    }
+
+    private async Task<byte[]> ExportAsync(string sql)
+    {
+        using QueryOutput output = await tables.Service.Queries.ExportAsync(new(sql), ResultFormat.Parquet, default);
+        byte[] content = new byte[output.Content.Length];
+        await output.Content.ReadExactlyAsync(content);
+        return content;
+    }
+}
