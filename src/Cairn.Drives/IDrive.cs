@@ -124,7 +124,7 @@ public interface IDrive : IAsyncDisposable
 
     /// <summary>
     /// Keeps those of the shards that are on the drive, so that they can be opened until the hold is disposed, whatever
-    /// becomes of the entries that name them.
+    /// becomes of the entries that name them. This is the only way to read a sealed shard that no entry names yet.
     /// </summary>
     ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data, CancellationToken cancellationToken);
 

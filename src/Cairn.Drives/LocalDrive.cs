@@ -343,7 +343,12 @@ public sealed class LocalDrive : IDrive
         _files.Holds.Register(data);
         try
         {
-            row = await _parts.Index.GetAsync(IndexFamily.Shards, ShardRow.Key(data)) ?? _files.Holds.FindRow(data);
+            // A shard loses its seal only after it has got its row, so the seal is looked at first.
+            bool isSealed = _files.TryGetSealed(data, out long length);
+            byte[] key = ShardRow.Key(data);
+            row = await _parts.Index.GetAsync(IndexFamily.Shards, key)
+                ?? _files.Holds.FindRow(data)
+                ?? (isSealed ? new ShardRow { Referrers = [], FileLength = length }.Encode(key) : null);
         }
         catch (DriveIoException e)
         {

@@ -44,7 +44,7 @@ internal sealed class RunningSite : IAsyncDisposable
         Items = new ItemExchange(site, members, Links, Ledger, Intake);
         Comparisons = new Comparisons(site, Links, Items, Intake);
         Backlog = new Backlog(site, Traffic);
-        Writes = new QuorumWrites(site, work, Links, Rules, (members, Ledger, Items), Intake);
+        Writes = new QuorumWrites(this);
         _removals = new RemovalSweep(site, members, Links, Rules);
         _server = new NodeServer(transport with { Logger = site.Logger }, parts.Listener, [CreateService()], parts.Refusals);
     }
@@ -78,6 +78,7 @@ internal sealed class RunningSite : IAsyncDisposable
         _server.Start();
         RestoreSweep restore = new(Context, Members, Links, Rules, Intake, Comparisons);
         ConflictSweep conflicts = new(Context, Rules, Ledger);
+        IntentSweep intents = new(Context, Members, Links, Rules, Writes);
         TimeSpan beat = Context.Options.Heartbeat;
         Work.Loop("Watching the sites", async stopping => await WatchAsync(stopping) ? beat / 4 : beat);
         Work.Loop("Noting changes of buckets and users", async stopping =>
@@ -87,6 +88,7 @@ internal sealed class RunningSite : IAsyncDisposable
         });
         Work.Loop("Forgetting removals", async stopping => Context.IsWorker ? await _removals.StepAsync(stopping) : beat);
         Work.Loop("Sweeping the conflict log", async stopping => Context.IsWorker ? await conflicts.StepAsync(stopping) : beat);
+        Work.Loop("Ending writes of other sites", async stopping => Context.IsWorker ? await intents.StepAsync(stopping) : beat);
         Work.Loop("Catching up after a restore", async stopping =>
         {
             await (Context.IsWorker ? restore.RunIfNeededAsync(stopping) : ValueTask.CompletedTask);
@@ -160,6 +162,7 @@ internal sealed class RunningSite : IAsyncDisposable
     private SiteService CreateService()
     {
         SlotOffer offer = new(Context, Members, Rules, Traffic);
+        Voter voter = new(Context, Work, Items, Intake);
         SiteService service = new(Members, Traffic, Links);
         service.Answer(SiteCalls.Hello, (_, request, _) => ValueTask.FromResult(request));
         service.Answer(SiteCalls.Follow, async (from, request, token) => await offer.FollowAsync(from, request.Body.Generation, token));
@@ -169,7 +172,10 @@ internal sealed class RunningSite : IAsyncDisposable
         service.Answer(SiteCalls.Lookup, offer.LookUpAsync);
         service.Answer(SiteCalls.Verify, offer.LookUpAsync);
         service.Answer(SiteCalls.Bytes, offer.ReadBytesAsync);
-        service.Answer(SiteCalls.Push, Writes.TakeAsync);
+        service.Answer(SiteCalls.IntentBytes, offer.ReadBytesAsync);
+        service.Answer(SiteCalls.Propose, voter.VoteAsync);
+        service.Answer(SiteCalls.Withdraw, voter.WithdrawAsync);
+        service.Answer(SiteCalls.Push, voter.TakeAsync);
         service.Answer(SiteCalls.Items, Items.AnswerAsync);
         service.Answer(SiteCalls.Bury, (_, removals, token) => _removals.BuryAsync(removals, token));
         service.Answer(SiteCalls.Forget, (_, removals, token) => _removals.ForgetAsync(removals, token));

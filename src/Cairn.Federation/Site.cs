@@ -152,7 +152,7 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         }
     }
 
-    async ValueTask<ObjectResult<WriteConfirmation?>> IWriteGuard.AdmitAsync(SlotName name, CancellationToken cancellationToken)
+    async ValueTask<ObjectResult<IWriteVoters?>> IWriteGuard.AdmitAsync(SlotName name, CancellationToken cancellationToken)
     {
         try
         {

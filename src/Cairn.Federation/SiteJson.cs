@@ -31,4 +31,7 @@ namespace Cairn.Federation;
 [JsonSerializable(typeof(SiteCalls.ItemList))]
 [JsonSerializable(typeof(SiteCalls.Burial))]
 [JsonSerializable(typeof(SiteCalls.Verdict))]
+[JsonSerializable(typeof(SiteCalls.Claim))]
+[JsonSerializable(typeof(SiteCalls.VoteAnswer))]
+[JsonSerializable(typeof(SiteCalls.IntentBytesRequest))]
 internal sealed partial class SiteJson : JsonSerializerContext;

@@ -3,6 +3,7 @@ using Cairn.Federation.Members;
 using Cairn.Federation.Rules;
 using Cairn.Federation.Wire;
 using Cairn.Objects.Replicas;
+using Cairn.Objects.Replicas.Intents;
 
 namespace Cairn.Federation.Streams;
 
@@ -33,19 +34,37 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
 
     /// <summary>One attempt, in its turn.</summary>
     public ValueTask<MergeOutcome> MergeAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken) =>
-        TurnsOf(from, state, isForClient: false).RunAsync(() => MergeNowAsync(from, state, drops, cancellationToken), cancellationToken);
+        TurnsOf(from, state, isForClient: false)
+            .RunAsync(() => MergeNowAsync(from, state, drops, intent: null, cancellationToken), cancellationToken);
 
     /// <summary>The same for a client who waits, and so does not queue behind a backlog.</summary>
-    public ValueTask<MergeOutcome> MergeForClientAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken) =>
-        TurnsOf(from, state, isForClient: true).RunAsync(() => MergeNowAsync(from, state, drops, cancellationToken), cancellationToken);
+    public ValueTask<MergeOutcome> MergeForClientAsync(
+        SiteMember from, SlotState state, long drops, KeptIntent? intent, CancellationToken cancellationToken) =>
+        TurnsOf(from, state, isForClient: true)
+            .RunAsync(() => MergeNowAsync(from, state, drops, intent, cancellationToken), cancellationToken);
+
+    /// <summary>Keeps an intent, in the turns of clients.</summary>
+    public ValueTask<IntentVote> VoteAsync(SiteMember from, WriteIntent intent, SiteCalls.Claim claim, CancellationToken token) =>
+        TurnsOf(from, intent.State, isForClient: true).RunAsync(
+            () => site.Replicas.Intents.VoteAsync(
+                intent,
+                new IntentClaim(from.Id, claim.Deadline),
+                claim.Drops,
+                range => ReadBytesAsync(from, SiteCalls.IntentBytes, new(intent.State.Name, range), range.Run, token),
+                token),
+            token);
 
     private Turns TurnsOf(SiteMember from, SlotState state, bool isForClient) => _turns.GetOrAdd(
         (from.Id, state.Writes.Any(write => write.Size > PieceRange.MostBytes), isForClient),
         static kind => new Turns(kind.IsLarge ? LargeAtOnce : SmallAtOnce));
 
-    private async ValueTask<MergeOutcome> MergeNowAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken)
+    private async ValueTask<MergeOutcome> MergeNowAsync(
+        SiteMember from, SlotState state, long drops, KeptIntent? intent, CancellationToken cancellationToken)
     {
-        MergeRequest request = await rules.RequestAsync(state, cancellationToken) with { Source = new Source(this, from), Drops = drops };
+        MergeRequest request = await rules.RequestAsync(state, cancellationToken) with
+        {
+            Source = new Source(this, from), Drops = drops, Intent = intent,
+        };
         MergeOutcome outcome = await site.Replicas.MergeAsync(request, cancellationToken);
         if (outcome == MergeOutcome.Conflict)
         {
@@ -119,15 +138,15 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
         }
     }
 
-    private async ValueTask<ReadOnlyMemory<byte>?> ReadBytesAsync(SiteMember from, SlotName name, PieceRange range, CancellationToken token)
+    private async ValueTask<ReadOnlyMemory<byte>?> ReadBytesAsync<TRequest>(
+        SiteMember from, SiteCall<TRequest, SiteCalls.Nothing> call, TRequest request, PieceRange range, CancellationToken token)
     {
         long started = site.Time.GetTimestamp();
         for (int failures = 1; ; failures++)
         {
             try
             {
-                Parcel<SiteCalls.Nothing> answer =
-                    await links.CallAsync(from, SiteCalls.Bytes, new SiteCalls.BytesRequest(name, range), token);
+                Parcel<SiteCalls.Nothing> answer = await links.CallAsync(from, call, request, token);
                 return answer.Runs is [var bytes] ? bytes : (ReadOnlyMemory<byte>?)null;
             }
             catch (IOException) when (range is not { Piece: 0, Offset: 0 } && site.Time.GetElapsedTime(started) < ResumePatience)
@@ -145,6 +164,6 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
             (await intake.LookUpAsync(from, SiteCalls.Lookup, [new SlotState(name)], cancellationToken))[0];
 
         public ValueTask<ReadOnlyMemory<byte>?> ReadBytesAsync(SlotName name, PieceRange range, CancellationToken cancellationToken) =>
-            intake.ReadBytesAsync(from, name, range, cancellationToken);
+            intake.ReadBytesAsync(from, SiteCalls.Bytes, new SiteCalls.BytesRequest(name, range), range, cancellationToken);
     }
 }

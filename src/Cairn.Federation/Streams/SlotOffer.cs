@@ -119,6 +119,11 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         SiteMember from, Parcel<SiteCalls.LookupRequest> request, CancellationToken token)
     {
         List<SlotName> names = [.. request.Body.Names];
+        if (request.Body.After is { } deadline && names is [var first, ..])
+        {
+            await site.Replicas.FenceAsync(first, deadline, token);
+        }
+
         if (request.Body.WithCurrent && names is [var asked]
             && await site.Replicas.FindCurrentAsync(asked, token) is { } current && current != asked.Slot)
         {
@@ -136,13 +141,20 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         return new(new SiteCalls.Fence(identity.Drops), runs);
     }
 
-    public async ValueTask<Parcel<SiteCalls.Nothing>> ReadBytesAsync(
-        SiteMember from, Parcel<SiteCalls.BytesRequest> request, CancellationToken token)
+    public ValueTask<Parcel<SiteCalls.Nothing>> ReadBytesAsync(
+        SiteMember from, Parcel<SiteCalls.BytesRequest> request, CancellationToken token) =>
+        SendBytesAsync(from, request.Body.Name, name => site.Replicas.ReadBytesAsync(name, request.Body.Range, token), token);
+
+    public ValueTask<Parcel<SiteCalls.Nothing>> ReadBytesAsync(
+        SiteMember from, Parcel<SiteCalls.IntentBytesRequest> request, CancellationToken token) =>
+        SendBytesAsync(from, request.Body.Name, name => site.Replicas.Intents.ReadBytesAsync(name, request.Body.Range, token), token);
+
+    private async ValueTask<Parcel<SiteCalls.Nothing>> SendBytesAsync(
+        SiteMember from, SlotName name, Func<SlotName, ValueTask<ReadOnlyMemory<byte>?>> read, CancellationToken token)
     {
-        (SlotName name, PieceRange range) = request.Body;
         ReplicationRules ofBucket = await rules.FindAsync(name.Bucket, token);
         bool isShared = ofBucket.Reaches(from) && (await site.Replicas.FindSiteAsync(token)).Shares(name.Bucket);
-        ReadOnlyMemory<byte>? bytes = isShared ? await site.Replicas.ReadBytesAsync(name, range, token) : null;
+        ReadOnlyMemory<byte>? bytes = isShared ? await read(name) : null;
         await traffic.AwaitTurnAsync(name.Bucket, ofBucket, bytes?.Length ?? 0, token);
         return new(new SiteCalls.Nothing(), bytes is { } run ? [run] : []);
     }

@@ -1,5 +1,7 @@
 using Cairn.Federation.Items;
 using Cairn.Objects.Replicas;
+using Cairn.Objects.Replicas.Intents;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Federation.Wire;
 
@@ -53,6 +55,16 @@ internal static class SiteCalls
     /// <summary>The site removes the caller, unless it is still comparing itself with it.</summary>
     public static SiteCall<Nothing, Nothing> Leave { get; } = new(14, Json.Nothing, Json.Nothing);
 
+    /// <summary>The site keeps the intent that comes along.</summary>
+    public static SiteCall<Claim, VoteAnswer> Propose { get; } = new(15, Json.Claim, Json.VoteAnswer);
+
+    /// <summary>The caller will not commit the intent that comes along. The verdict: the site has not begun to finish it.</summary>
+    public static SiteCall<Claim, Verdict> Withdraw { get; } = new(16, Json.Claim, Json.Verdict);
+
+    /// <summary>A run of the stored bytes of an intent that the site proposes; none where they are gone.</summary>
+    public static SiteCall<IntentBytesRequest, Nothing> IntentBytes { get; } =
+        new(17, Json.IntentBytesRequest, Json.Nothing) { IsBulk = true };
+
     internal sealed record Nothing;
 
     /// <param name="Generation">Drawn by the follower whenever it begins anew.</param>
@@ -73,14 +85,24 @@ internal static class SiteCalls
 
     /// <param name="Names">The versions.</param>
     /// <param name="WithCurrent">Also the current version of the first one's key, where that is another one.</param>
-    internal sealed record LookupRequest(IReadOnlyList<SlotName> Names, bool WithCurrent);
+    /// <param name="After">First, writes of the first key that are under way end, or are decided again after this time.</param>
+    internal sealed record LookupRequest(IReadOnlyList<SlotName> Names, bool WithCurrent, Ballot? After = null);
 
     /// <param name="Drops">Of the site that merges: see MergeRequest.Drops.</param>
     internal sealed record Fence(long Drops);
 
     /// <param name="Bucket">What was changed, or holds what was.</param>
     /// <param name="Drops">As in Fence.</param>
-    internal sealed record PushRequest(string Bucket, long Drops);
+    /// <param name="Intent">The place of the intent that has the bytes, and is done with this; null: there is none.</param>
+    internal sealed record PushRequest(string Bucket, long Drops, VersionId? Intent = null);
+
+    /// <param name="Deadline">See IntentClaim.</param>
+    /// <param name="Drops">As in Fence.</param>
+    internal sealed record Claim(Ballot Deadline, long Drops);
+
+    internal sealed record VoteAnswer(IntentVote Vote);
+
+    internal sealed record IntentBytesRequest(SlotName Name, IntentRange Range);
 
     internal sealed record BytesRequest(SlotName Name, PieceRange Range);
 

@@ -35,6 +35,7 @@ internal sealed class VersionExpiry(ObjectWrites writes, BucketWrites buckets)
             bucket,
             key,
             verdict.Version.Slot,
+            condition: null,
             state =>
             {
                 isDone = IsAsJudged(state, verdict) && verdict.IsAllowed(state.Slot!, at);

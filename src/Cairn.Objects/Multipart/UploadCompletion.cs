@@ -225,6 +225,7 @@ internal sealed class UploadCompletion(
             bucket,
             upload.Key,
             upload.Record.Target,
+            request.Condition,
             async (state, token) =>
             {
                 ObjectResult<HeldUpload> judge = await uploads.ReadAsync(

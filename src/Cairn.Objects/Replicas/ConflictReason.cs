@@ -14,4 +14,7 @@ public enum ConflictReason : byte
 
     /// <summary>It came back with a backup of this site, and the other sites do not have it.</summary>
     Restored = 3,
+
+    /// <summary>The site that was writing it is gone for good, and the others could not finish it. Its client was not answered.</summary>
+    Unfinished = 4,
 }

@@ -24,6 +24,9 @@ internal sealed record Lineage
 
     public ConflictReason Reason { get; init; }
 
+    /// <summary>Of a kept intent: all but its record. Otherwise empty.</summary>
+    public ReadOnlyMemory<byte> Intent { get; init; }
+
     /// <exception cref="RecordFormatException">Malformed.</exception>
     public static Lineage Read(ReadOnlySpan<byte> field)
     {
@@ -36,6 +39,7 @@ internal sealed record Lineage
             Hidden = SiteVector.ReadIds(ref reader),
             Amended = Amendments.Read(ref reader),
             Reason = (ConflictReason)reader.Byte(),
+            Intent = reader.IsAtEnd ? default : reader.Run().ToArray(),
         };
     }
 
@@ -48,6 +52,11 @@ internal sealed record Lineage
         SiteVector.Write(ref writer, Hidden);
         Amended.Write(ref writer);
         writer.Byte((byte)Reason);
+        if (!Intent.IsEmpty)
+        {
+            writer.Run(Intent.Span);
+        }
+
         return writer.Detach();
     }
 }

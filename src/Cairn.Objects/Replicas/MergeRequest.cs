@@ -1,3 +1,6 @@
+using Cairn.Objects.Commit;
+using Cairn.Objects.Replicas.Intents;
+
 namespace Cairn.Objects.Replicas;
 
 /// <summary>A state of another site, to be merged into this one's.</summary>
@@ -5,8 +8,11 @@ namespace Cairn.Objects.Replicas;
 /// <param name="Choose">Which of several writes is shown. Pure, and the same on all sites.</param>
 public sealed record MergeRequest(SlotState State, Func<IReadOnlyList<SharedWrite>, SharedWrite> Choose)
 {
-    /// <summary>Where the state came from. Null only for a state without writes.</summary>
+    /// <summary>Where the state came from. Null only for a state without writes, or that of the intent.</summary>
     public ISlotSource? Source { get; init; }
+
+    /// <summary>Has the bytes of a write of the state, so that they need not be fetched; null: none has.</summary>
+    public KeptIntent? Intent { get; init; }
 
     /// <summary>SiteIdentity.Drops of this site, from before the other site read the state.</summary>
     public long Drops { get; init; }
@@ -16,4 +22,7 @@ public sealed record MergeRequest(SlotState State, Func<IReadOnlyList<SharedWrit
 
     /// <summary>Writes of this site that go into the conflict log instead of standing; null: none.</summary>
     public Predicate<SharedWrite>? IsDoubted { get; init; }
+
+    /// <summary>Asked under the promise of the object's register. False: nothing is merged.</summary>
+    internal Func<ResolvedRegister, CancellationToken, ValueTask<bool>>? Allows { get; init; }
 }

@@ -3,6 +3,8 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Quorum;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas.Intents;
+using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Replicas;
@@ -11,11 +13,14 @@ namespace Cairn.Objects.Replicas;
 /// <remarks>
 /// In a site, (1) a new null version notes which writes it replaces, so it is read first; (2) a
 /// change of tags or locks notes its time; (3) a removal is remembered before the version goes. A new version with an id of its own
-/// replaces nothing, and stays a blind write.
+/// replaces nothing, and stays a blind write. In the modes quorum and sync, VotedWrite comes first.
 /// Failure: after (3) the version goes even if its writer dies, so any later error is an unknown outcome.
 /// </remarks>
-internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records)
+internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, SlotReader reader, IntentCatalog intents)
 {
+    // Writes of one key take turns from their votes to their commit. Otherwise a younger one would overtake, and the older begin again.
+    private readonly KeyedLock _voting = new();
+
     /// <summary>Null: writes wait for no other site.</summary>
     public IWriteGuard? Guard { get; set; }
 
@@ -30,72 +35,37 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records)
         BucketDescription bucket,
         string key,
         VersionId? slot,
+        WriteCondition? condition,
         Func<ResolvedRegister, MutationDecision> decide,
         CancellationToken cancellationToken) =>
-        MutateAsync(bucket, key, slot, (state, _) => new ValueTask<MutationDecision>(decide(state)), cancellationToken);
+        MutateAsync(bucket, key, slot, condition, (state, _) => new ValueTask<MutationDecision>(decide(state)), cancellationToken);
 
-    /// <summary>As RegisterQuorum.MutateAsync. Also SiteQuorumLost.</summary>
+    /// <summary>As RegisterQuorum.MutateAsync. Also SiteQuorumLost. The decision checks the condition; here it calls for votes.</summary>
     public async ValueTask<ObjectResult<RegisterValue?>> MutateAsync(
         BucketDescription bucket,
         string key,
         VersionId? slot,
+        WriteCondition? condition,
         Func<ResolvedRegister, CancellationToken, ValueTask<MutationDecision>> decide,
         CancellationToken cancellationToken)
     {
-        RegisterKey register = RegisterNames.OfObject(bucket.Id, key);
         ObjectResult<SiteIdentity?> site = records.IsPossible ? await records.FindAsync(cancellationToken) : default;
         if (site.Value?.Shares(bucket.Name) != true)
         {
+            RegisterKey register = RegisterNames.OfObject(bucket.Id, key);
             return site.IsOk ? await engine.Quorum.MutateAsync(register, slot, decide, cancellationToken) : site.Error;
         }
 
-        SlotName name = new(bucket.Name, key, slot ?? VersionId.Null);
-        ObjectResult<WriteConfirmation?> admitted = await AdmitAsync(name, cancellationToken);
-        if (!admitted.IsOk)
-        {
-            return admitted.Error;
-        }
-
-        bool isRemembered = false;
-        ObjectResult<RegisterValue?> written = await engine.Quorum.MutateAsync(
-            register,
-            name.Slot,
-            async (state, token) =>
-            {
-                MutationDecision decision = await decide(state, token);
-                if (decision.Draft?.OwnBirth is { } birth
-                    && (await records.ReadRemovalAsync(name, token)).Knows(new WriteId(site.Value.Id, birth)))
-                {
-                    // A version of another store that is older than its own removal would not stand.
-                    return MutationDecision.Stop(ObjectError.PreconditionFailed);
-                }
-
-                if (decision.Draft is not { Slot: { } target } draft
-                    || (state.Slot?.Slot == target ? state.Slot : state.Current?.Slot == target ? state.Current : null) is not { } present)
-                {
-                    return decision;
-                }
-
-                if (!draft.IsRemoval)
-                {
-                    return MutationDecision.Accept(Stamp(site.Value.Id, draft, present));
-                }
-
-                isRemembered = true;
-                ObjectError error = await records.KeepRemovalAsync(RemovalOf(site.Value.Id, name, present), token); // (3)
-                return error == ObjectError.None ? decision : MutationDecision.Stop(error);
-            },
-            cancellationToken);
-        return !written.IsOk ? (isRemembered ? ObjectError.OutcomeUnknown : written)
-            : admitted.Value is null || await admitted.Value(written.Value?.Slot ?? name.Slot) ? written
-            : ObjectError.OutcomeUnknown;
+        SharedMutation mutation = new(site.Value.Id, bucket, new(bucket.Name, key, slot ?? VersionId.Null), decide, condition is not null);
+        ObjectResult<IWriteVoters?> admitted = await AdmitAsync(mutation.Name, cancellationToken);
+        return admitted.IsOk ? await MutateAsync(mutation, admitted.Value, slot is { IsNull: true }, cancellationToken) : admitted.Error;
     }
 
     /// <summary>For a write that was made before, and is answered now: has other sites hold it as for a new one.</summary>
     /// <returns>False: too few of them are known to have it.</returns>
     public async ValueTask<bool> TryConfirmAsync(SlotName name, CancellationToken cancellationToken) =>
-        await AdmitAsync(name, cancellationToken) is { Error: ObjectError.None, Value: var confirm }
-        && (confirm is null || await confirm(name.Slot));
+        await AdmitAsync(name, cancellationToken) is { Error: ObjectError.None, Value: var voters }
+        && (voters is null || await voters.ConfirmAsync(name.Slot));
 
     /// <summary>Changes a bucket or its settings, together with other sites where the mode asks for that.</summary>
     /// <param name="bucket">Its name.</param>
@@ -108,9 +78,9 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records)
         (Func<T, ObjectError> Read, Func<ObjectError, T> Make) errors,
         CancellationToken cancellationToken)
     {
-        ObjectResult<WriteConfirmation?> admitted = await AdmitAsync(new SlotName(bucket, "", VersionId.Null), cancellationToken);
+        ObjectResult<IWriteVoters?> admitted = await AdmitAsync(new SlotName(bucket, "", VersionId.Null), cancellationToken);
         T result = admitted.IsOk ? await change() : errors.Make(admitted.Error);
-        return errors.Read(result) != ObjectError.None || admitted.Value is null || await admitted.Value(VersionId.Null)
+        return errors.Read(result) != ObjectError.None || admitted.Value is null || await admitted.Value.ConfirmAsync(VersionId.Null)
             ? result
             : errors.Make(ObjectError.OutcomeUnknown);
     }
@@ -119,14 +89,18 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records)
     public static SiteVector VectorOf(ulong own, RegisterValue value, Lineage lineage) =>
         lineage.Vector.With(new WriteId(lineage.Site == 0 ? own : lineage.Site, value.Birth));
 
-    private static SlotState RemovalOf(ulong own, SlotName name, RegisterValue present) => present.Slot.IsNull
+    /// <summary>The value that a draft replaces, changes or removes.</summary>
+    public static RegisterValue? FindPresent(ResolvedRegister state, RegisterDraft draft) =>
+        draft.Slot is not { } slot ? null : state.Slot?.Slot == slot ? state.Slot : state.Current?.Slot == slot ? state.Current : null;
+
+    public static SlotState RemovalOf(ulong own, SlotName name, RegisterValue present) => present.Slot.IsNull
         ? new SlotState(name with { Slot = present.Slot })
         {
             Vector = VectorOf(own, present, VersionRecordCodec.DecodeFields(present.Body.Span).Lineage),
         }
         : new SlotState(name with { Slot = present.Slot }) { IsPurged = true };
 
-    private ValueTask<ObjectResult<WriteConfirmation?>> AdmitAsync(SlotName name, CancellationToken cancellationToken) =>
+    private ValueTask<ObjectResult<IWriteVoters?>> AdmitAsync(SlotName name, CancellationToken cancellationToken) =>
         Guard?.AdmitAsync(name, cancellationToken) ?? default;
 
     private async ValueTask<ObjectResult<RegisterValue>> WriteInSiteAsync(
@@ -138,18 +112,77 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records)
             return site.IsOk ? await engine.Quorum.WriteAsync(register, draft, cancellationToken) : site.Error;
         }
 
-        if (draft.IsRemoval || (draft.Slot is not null && !HasOneNode()))
+        SlotName name = new(bucket.Name, key, draft.Slot ?? VersionId.Null);
+        ObjectResult<IWriteVoters?> admitted = await AdmitAsync(name, cancellationToken);
+        if (!admitted.IsOk)
         {
-            ObjectResult<RegisterValue?> changed = await MutateAsync(
-                bucket, key, draft.Slot, _ => MutationDecision.Accept(draft), cancellationToken);
-            return new ObjectResult<RegisterValue>(changed.Error, changed.Value);
+            return admitted.Error;
         }
 
-        ObjectResult<WriteConfirmation?> admitted = await AdmitAsync(new SlotName(bucket.Name, key, VersionId.Null), cancellationToken);
         ulong own = site.Value.Id;
-        ObjectResult<RegisterValue> written = !admitted.IsOk ? admitted.Error : await engine.Quorum.WriteAsync(
-            register, draft, draft.Slot is null ? null : (plain, present) => Stamp(own, plain, present), cancellationToken);
-        return !written.IsOk || admitted.Value is null || await admitted.Value(written.Value.Slot) ? written : ObjectError.OutcomeUnknown;
+        if (admitted.Value is null && !draft.IsRemoval && (draft.Slot is null || HasOneNode()))
+        {
+            return await engine.Quorum.WriteAsync(
+                register, draft, draft.Slot is null ? null : (plain, present) => Stamp(own, plain, present), cancellationToken);
+        }
+
+        SharedMutation mutation = new(own, bucket, name, (_, _) => new(MutationDecision.Accept(draft)), IsConditional: false);
+        ObjectResult<RegisterValue?> changed = await MutateAsync(mutation, admitted.Value, draft.Slot is not null, cancellationToken);
+        return new ObjectResult<RegisterValue>(changed.Error, changed.Value);
+    }
+
+    private async ValueTask<ObjectResult<RegisterValue?>> MutateAsync(
+        SharedMutation mutation, IWriteVoters? voters, bool replaces, CancellationToken cancellationToken)
+    {
+        if (voters is null)
+        {
+            return await CommitAsync(mutation, cancellationToken);
+        }
+
+        ObjectResult<RegisterValue?> written;
+        using (replaces || mutation.IsConditional
+            ? await _voting.AcquireAsync(RegisterNames.OfObject(mutation.Bucket.Id, mutation.Name.Key), cancellationToken)
+            : (KeyedLock.Holder?)null)
+        {
+            VotedWrite write = new(engine, records, reader, intents, mutation) { Voters = voters, Commit = CommitAsync };
+            written = await write.RunAsync(cancellationToken);
+        }
+
+        return !written.IsOk || await voters.ConfirmAsync(written.Value?.Slot ?? mutation.Name.Slot) ? written : ObjectError.OutcomeUnknown;
+    }
+
+    private async ValueTask<ObjectResult<RegisterValue?>> CommitAsync(SharedMutation mutation, CancellationToken cancellationToken)
+    {
+        (ulong own, SlotName name) = (mutation.Site, mutation.Name);
+        bool isRemembered = false;
+        ObjectResult<RegisterValue?> written = await engine.Quorum.MutateAsync(
+            RegisterNames.OfObject(mutation.Bucket.Id, name.Key),
+            name.Slot,
+            async (state, token) =>
+            {
+                MutationDecision decision = await mutation.Decide(state, token);
+                if (decision.Draft?.OwnBirth is { } birth && (await records.ReadRemovalAsync(name, token)).Knows(new WriteId(own, birth)))
+                {
+                    // A version of another store that is older than its own removal would not stand.
+                    return MutationDecision.Stop(ObjectError.PreconditionFailed);
+                }
+
+                if (decision.Draft is not { } draft || FindPresent(state, draft) is not { } present)
+                {
+                    return decision;
+                }
+
+                if (!draft.IsRemoval)
+                {
+                    return MutationDecision.Accept(Stamp(own, draft, present));
+                }
+
+                isRemembered = true;
+                ObjectError error = await records.KeepRemovalAsync(RemovalOf(own, name, present), token); // (3)
+                return error == ObjectError.None ? decision : MutationDecision.Stop(error);
+            },
+            cancellationToken);
+        return !written.IsOk && isRemembered ? ObjectError.OutcomeUnknown : written;
     }
 
     private bool HasOneNode()

@@ -7,6 +7,7 @@ using Cairn.Objects.Commit;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Quorum;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Replicas.Intents;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Replicas;
@@ -62,14 +63,17 @@ public sealed class ReplicaCatalog
         (_bucketWrites, _records) = (bucketWrites, records);
         _reader = new SlotReader(engine, buckets, _records);
         _walk = new SlotWalk(engine, buckets, _records, _reader);
-        ClientWrites = new ObjectWrites(engine, _records);
-        OwnWrites = new ObjectWrites(engine, _records);
+        Intents = new IntentCatalog(engine, _records, _reader, _walk);
+        ClientWrites = new ObjectWrites(engine, _records, _reader, Intents);
+        OwnWrites = new ObjectWrites(engine, _records, _reader, Intents);
         buckets.Changed = _ => Interlocked.Increment(ref _itemChanges);
         documents.Changed = name => Interlocked.Add(
             ref _itemChanges, Array.Exists(ItemDocuments, prefix => name.StartsWith(prefix, StringComparison.Ordinal)) ? 1 : 0);
     }
 
     public required ISharedItems Buckets { get; init; }
+
+    public IntentCatalog Intents { get; }
 
     /// <summary>Rises when a shared item may have changed, on whichever node. News of another node can get lost.</summary>
     public long ItemChanges => Interlocked.Read(ref _itemChanges);
@@ -130,7 +134,9 @@ public sealed class ReplicaCatalog
         if (change.Bucket == await _records.FindBucketAsync(cancellationToken))
         {
             bool isRemoval = change.Key.StartsWith(SiteRecords.RemovalPrefix, StringComparison.Ordinal);
-            return SiteRecords.Parse(change.Key, isRemoval ? change.Version : VersionId.Null);
+            return change.Key.StartsWith(SiteRecords.IntentPrefix, StringComparison.Ordinal)
+                ? null
+                : SiteRecords.Parse(change.Key, isRemoval ? change.Version : VersionId.Null);
         }
 
         if (!_names.TryGetValue(change.Bucket, out string? bucket))
@@ -144,10 +150,23 @@ public sealed class ReplicaCatalog
 
     /// <summary>The version that a read of the key finds; null: none.</summary>
     public async ValueTask<VersionId?> FindCurrentAsync(SlotName name, CancellationToken cancellationToken) =>
-        await _reader.FindBucketAsync(name.Bucket, cancellationToken) is { } bucket
-            ? (await _engine.Quorum.ReadAsync(RegisterNames.OfObject(bucket.Id, name.Key), null, false, cancellationToken))
-                .Demand().Current?.Slot
-            : null;
+        (await _reader.ReadCurrentAsync(name, cancellationToken))?.Slot;
+
+    /// <summary>Makes every write of a key that is under way on any node either end, or be decided again after a deadline.</summary>
+    /// <exception cref="IOException">Also: that time has not come here.</exception>
+    public async ValueTask FenceAsync(SlotName name, Ballot deadline, CancellationToken cancellationToken)
+    {
+        if (_engine.Clock.Next() <= deadline)
+        {
+            throw new IOException($"{name} may still be written, by this site's clock.");
+        }
+
+        if (await _reader.FindBucketAsync(name.Bucket, cancellationToken) is { } bucket)
+        {
+            RegisterKey register = RegisterNames.OfObject(bucket.Id, name.Key);
+            (await _engine.Quorum.MutateAsync(register, name.Slot, _ => MutationDecision.Nothing, cancellationToken)).Demand();
+        }
+    }
 
     /// <summary>The state of a version as it is now.</summary>
     /// <param name="name">The version.</param>
@@ -195,6 +214,16 @@ public sealed class ReplicaCatalog
         return await merge.RunAsync(cancellationToken);
     }
 
+    /// <summary>Ends an intent that nobody can finish or take back any more. Its write goes into the conflict log.</summary>
+    public async ValueTask AbandonAsync(KeptIntent kept, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(kept);
+        MergeRequest request = new(kept.Intent.State, writes => writes[0]) { Intent = kept };
+        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites };
+        await merge.LogAsync(ConflictReason.Unfinished, cancellationToken);
+        await Intents.DropAsync(kept.Intent, cancellationToken);
+    }
+
     /// <summary>All that this site holds, a page at a time: first the removals, then the versions by bucket and key.</summary>
     /// <returns>The states, perhaps none, and where to go on; null at the end.</returns>
     public ValueTask<(IReadOnlyList<SlotState> States, WalkCursor? Next)> WalkAsync(
@@ -208,7 +237,7 @@ public sealed class ReplicaCatalog
     public async ValueTask FenceAsync(CancellationToken cancellationToken) =>
         await ChangeAsync(site => site! with { Drops = site.Drops + 1 }, cancellationToken);
 
-    /// <summary>Forgets a removal. Only after every site has merged it, and then <see cref="FenceAsync"/>.</summary>
+    /// <summary>Forgets a removal. Only after every site has merged it, and then <see cref="FenceAsync(CancellationToken)"/>.</summary>
     public ValueTask ForgetAsync(SlotState removal, CancellationToken cancellationToken) =>
         _records.DropRemovalAsync(removal, cancellationToken);
 

@@ -10,9 +10,9 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Replicas;
 
-/// <summary>What a site remembers beside its objects: who it is, what was removed, and where conflicts are kept.</summary>
+/// <summary>What a site remembers beside its objects: who it is, what was removed, and where conflicts and intents are kept.</summary>
 /// <remarks>
-/// Removals and conflicts are versions in a bucket that no client can name. So they are healed, moved, listed and noted in the
+/// All of these are versions in a bucket that no client can name. So they are healed, moved, listed and noted in the
 /// change log like all objects. They are named by the bucket's name, and outlive the bucket.
 /// Invariant: a removal says that the writes which it names are gone for ever. It is written before they go.
 /// </remarks>
@@ -23,6 +23,7 @@ internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents,
 
     public const string RemovalPrefix = "r/";
     public const string ConflictPrefix = "c/";
+    public const string IntentPrefix = "i/";
 
     /// <summary>All nodes know sites. Without that the store is none, which costs a write nothing to find out.</summary>
     public bool IsPossible => isAlone || engine.Layout.LeastVersion >= ProtocolRange.WithSites;

@@ -10,7 +10,7 @@ public static class SlotCodec
     private const byte Format = 1;
 
     /// <summary>Ballots of a later time have no date.</summary>
-    private static readonly Ballot Last = Ballot.At(DateTimeOffset.MaxValue);
+    internal static readonly Ballot Last = Ballot.At(DateTimeOffset.MaxValue);
 
     public static byte[] Encode(SlotState state)
     {

@@ -55,6 +55,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             }
             else
             {
+                Reset();
                 RegisterValue? value = await reader.ReadValueAsync(bucket, _name, withInline: false, cancellationToken);
                 MutationDecision decision = await DecideAsync(bucket, value, cancellationToken);
                 _next ??= decision.Draft is null ? null : static _ => ValueTask.CompletedTask;
@@ -70,6 +71,15 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         }
 
         throw new IOException($"{_name} changes too fast to be merged.");
+    }
+
+    /// <summary>Puts the writes of the state into the conflict log, instead of merging it.</summary>
+    public async ValueTask LogAsync(ConflictReason reason, CancellationToken cancellationToken)
+    {
+        foreach (SharedWrite write in _incoming.Writes)
+        {
+            await LogAsync(write, reason, cancellationToken);
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -88,7 +98,10 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             _name.Slot,
             async (state, token) =>
             {
-                MutationDecision decision = await DecideAsync(bucket, state.Slot, token);
+                Reset();
+                MutationDecision decision = request.Allows is null || await request.Allows(state, token)
+                    ? await DecideAsync(bucket, state.Slot, token)
+                    : MutationDecision.Nothing;
                 isChanged = decision.Draft is not null;
                 _used?.IsKept = true;
                 return decision;
@@ -105,11 +118,15 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         _outcome = isChanged && _outcome == MergeOutcome.Known ? MergeOutcome.Applied : _outcome;
     }
 
-    private async ValueTask<MutationDecision> DecideAsync(BucketDescription? bucket, RegisterValue? value, CancellationToken token)
+    // An attempt that is decided again has surely not taken root.
+    private void Reset()
     {
-        // An attempt that is decided again has surely not taken root.
         _used?.IsKept = false;
         (_next, _used) = (null, null);
+    }
+
+    private async ValueTask<MutationDecision> DecideAsync(BucketDescription? bucket, RegisterValue? value, CancellationToken token)
+    {
         HeldSlot held = await reader.CompleteAsync(bucket, _name, value, token); // (1)
         if (_incoming.Writes.Count > 0 && (await records.DemandAsync(token)).Drops != _drops)
         {
@@ -217,7 +234,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     private async ValueTask ReadAgainAsync(CancellationToken cancellationToken)
     {
         _drops = (await records.DemandAsync(cancellationToken)).Drops;
-        _incoming = await request.Source!.ReadStateAsync(_name, cancellationToken);
+        _incoming = request.Source is { } source ? await source.ReadStateAsync(_name, cancellationToken) : new SlotState(_name);
     }
 
     /// <returns>Null: the write is gone, and the state was read again.</returns>
@@ -225,7 +242,8 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     {
         bool isForeign = _incoming.Find(write.Id.Birth) is not null;
         bool isHere = !isForeign;
-        if (isForeign && write.Body is null)
+        HeldWrite? kept = request.Intent is { } intent && intent.Intent.State.Find(write.Id.Birth) is not null ? intent.Held : null;
+        if (isForeign && write.Body is null && kept is null)
         {
             isHere = await reader.ReadAsync(_name, new PieceRange(write.Id.Birth, 0, 0, 0), cancellationToken) is not null;
         }
@@ -245,7 +263,9 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         async Task<ReadOnlyMemory<byte>?> ReadAsync(PieceRange range) =>
             write.Body is { } body ? (ReadOnlyMemory<byte>?)body.Slice((int)range.Offset, range.Count)
             : isHere ? await reader.ReadAsync(_name, range, cancellationToken)
-            : await request.Source!.ReadBytesAsync(_name, range, cancellationToken);
+            : kept is not null && await reader.ReadAsync(kept, range, cancellationToken) is { } bytes ? bytes
+            : request.Source is { } source ? await source.ReadBytesAsync(_name, range, cancellationToken)
+            : (ReadOnlyMemory<byte>?)null;
     }
 
     // (2) An entry that is there already is written again, so that it does not expire just when it is needed.

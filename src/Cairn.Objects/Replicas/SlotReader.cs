@@ -29,6 +29,12 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
         : (await engine.Quorum.ReadAsync(RegisterNames.OfObject(bucket.Id, name.Key), name.Slot, withInline, cancellationToken))
             .Demand().Slot;
 
+    /// <summary>The version that a read of the key finds; null: none.</summary>
+    public async ValueTask<RegisterValue?> ReadCurrentAsync(SlotName name, CancellationToken cancellationToken) =>
+        await FindBucketAsync(name.Bucket, cancellationToken) is { } bucket
+            ? (await engine.Quorum.ReadAsync(RegisterNames.OfObject(bucket.Id, name.Key), null, false, cancellationToken)).Demand().Current
+            : null;
+
     /// <summary>Completes the value of a register with what was removed and what is hidden.</summary>
     public async ValueTask<HeldSlot> CompleteAsync(
         BucketDescription? bucket, SlotName name, RegisterValue? value, CancellationToken cancellationToken) =>
@@ -93,15 +99,21 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
     }
 
     /// <returns>Null: the data is gone, or there is no such run.</returns>
-    public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(HeldWrite held, PieceRange range, CancellationToken cancellationToken)
+    public ValueTask<ReadOnlyMemory<byte>?> ReadAsync(HeldWrite held, PieceRange range, CancellationToken cancellationToken) =>
+        held.Record.Pieces.ElementAtOrDefault(range.Piece) is { } piece
+            ? ReadAsync(held.Register, held.Value, piece, range, cancellationToken)
+            : default;
+
+    /// <returns>Null: the data is gone, or there is no such run.</returns>
+    public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(
+        RegisterKey register, RegisterValue value, DataPiece piece, PieceRange range, CancellationToken cancellationToken)
     {
-        if (held.Record.Pieces.ElementAtOrDefault(range.Piece) is not { } piece
-            || range.Offset < 0 || range.Count < 0 || range.Offset > piece.Size - range.Count)
+        if (range.Offset < 0 || range.Count < 0 || range.Offset > piece.Size - range.Count)
         {
             return null;
         }
 
-        await using ObjectDataReader bytes = engine.Data.Open(held.Register, held.Value, [piece], encryption: null);
+        await using ObjectDataReader bytes = engine.Data.Open(register, value, [piece], encryption: null);
         if (!await bytes.TryHoldAsync(cancellationToken))
         {
             return null;

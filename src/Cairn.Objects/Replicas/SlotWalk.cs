@@ -3,11 +3,12 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Quorum;
+using Cairn.Objects.Replicas.Intents;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Replicas;
 
-/// <summary>Lists what a site holds, a page at a time: removals, conflicts and versions.</summary>
+/// <summary>Lists what a site holds, a page at a time: removals, conflicts, intents and versions.</summary>
 /// <remarks>Failure: IOException where too few drives answer.</remarks>
 internal sealed class SlotWalk(StoreEngine engine, BucketCatalog buckets, SiteRecords records, SlotReader reader)
 {
@@ -71,6 +72,15 @@ internal sealed class SlotWalk(StoreEngine engine, BucketCatalog buckets, SiteRe
             HeldWrite held = new(own, RegisterNames.OfObject(hidden, row.Key), row.Value);
             return new ConflictEntry(name.Bucket, name.Key, held.Write, held.Lineage.Reason, row.Value.Ballot.Time);
         }
+    }
+
+    public async ValueTask<(IReadOnlyList<KeptIntent> Intents, WalkCursor? Next)> ListIntentsAsync(
+        WalkCursor cursor, int limit, CancellationToken cancellationToken)
+    {
+        BucketId hidden = await records.FindBucketAsync(cancellationToken);
+        (List<(string Key, RegisterValue Value)> rows, WalkCursor? next) =
+            await ListAsync(hidden, SiteRecords.IntentPrefix, cursor, limit, cancellationToken);
+        return ([.. rows.Select(row => new KeptIntent(RegisterNames.OfObject(hidden, row.Key), row.Value))], next);
     }
 
     private async ValueTask<(List<(string Key, RegisterValue Value)> Rows, WalkCursor? Next)> ListAsync(

@@ -81,6 +81,7 @@ internal sealed class OriginWriter(
             bucket,
             key,
             origin.Slot,
+            condition: null,
             state => Judge(state.Slot, origin.Slot, origin.Birth) is var error && error != ObjectError.None
                 ? MutationDecision.Stop(error)
                 : MutationDecision.Accept(draft),

@@ -42,6 +42,7 @@ internal sealed class VersionChanger(ObjectWrites writes, BucketWrites buckets)
             bucket,
             key,
             version,
+            condition: null,
             state =>
             {
                 RegisterValue? target = version is null ? state.Current : state.Slot;

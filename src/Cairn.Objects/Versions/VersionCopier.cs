@@ -111,6 +111,7 @@ internal sealed class VersionCopier(
             bucket,
             request.Destination.Key,
             VersionId.Null,
+            request.Destination.Condition,
             state =>
             {
                 // The version that was found may have been replaced since; whatever stands there now must be what the

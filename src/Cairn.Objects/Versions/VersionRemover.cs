@@ -64,6 +64,7 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
                 bucket,
                 key,
                 slot: null,
+                condition,
                 state => Decide(condition, state.Current, draft),
                 cancellationToken);
             (error, made) = (written.Error, written.Value);
@@ -92,6 +93,7 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
             bucket,
             key,
             version,
+            condition,
             state =>
             {
                 wasMarker = state.Slot is not null && VersionRecordCodec.DecodeHead(state.Slot.Body.Span).IsDeleteMarker;

@@ -189,6 +189,7 @@ internal sealed class VersionWriter(
             bucket,
             request.Key,
             slot: null,
+            condition,
             state => Conditions.Evaluate(condition, state.Current) is var error && error != ObjectError.None
                 ? MutationDecision.Stop(error)
                 : MutationDecision.Accept(draft),

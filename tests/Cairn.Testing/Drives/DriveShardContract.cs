@@ -95,6 +95,18 @@ internal static class DriveShardContract
         }
     }
 
+    public static async Task Sealed_shard_can_be_read_while_it_is_held(DriveFixture drive)
+    {
+        DataId data = await drive.SealShardAsync(Bytes(1000));
+        await using (IShardHold hold = await Expect.Ok(drive.Drive.HoldShardsAsync([data], default)))
+        {
+            Expect.Bytes(Bytes(1000), await drive.ReadShardAsync(data));
+        }
+
+        await drive.PutAsync(Key("k"), NullEntry(drive.NextBallot(), "v", data));
+        Expect.Bytes(Bytes(1000), await drive.ReadShardAsync(data));
+    }
+
     public static async Task Sealed_shard_is_invisible_until_it_is_named(DriveFixture drive)
     {
         DataId data = await drive.SealShardAsync(Bytes(1000));

@@ -4,6 +4,7 @@ using Cairn.Federation.Wire;
 using Cairn.Objects.Data;
 using Cairn.Objects.Records;
 using Cairn.Objects.Replicas;
+using Cairn.Objects.Replicas.Intents;
 using Cairn.Primitives.Ids;
 using Xunit;
 
@@ -75,6 +76,16 @@ public sealed class SlotStateTests
         Assert.InRange(refused, 300, 2999);
 
         static int Read(byte[] bytes) => new Parcel<int>(0, Envelope.Read(bytes).Runs).ReadStates().Count;
+    }
+
+    [Fact]
+    public void Damaged_intents_are_refused_or_read_and_never_throw_anything_else()
+    {
+        WriteIntent intent = new(new Ballot(9, 1), Write(new SlotState(Name), 1, 8), Basis: new Ballot(7, 2));
+        byte[] bytes = IntentCodec.Encode(intent);
+        WriteIntent read = IntentCodec.Decode(bytes);
+        Assert.Equal((intent.Id, intent.Basis, Describe(intent.State)), (read.Id, read.Basis, Describe(read.State)));
+        Tables.Mutations.Run(bytes, damaged => IntentCodec.Decode(damaged), failure => failure is InvalidDataException);
     }
 
     /// <summary>All states that three sites go through while they write, remove, tag and hear of each other.</summary>

@@ -90,6 +90,24 @@ internal sealed class SimFederation
             () => "The sites do not come to rest.\n" + open);
     }
 
+    /// <summary>Waits until each write that was voted for is carried out or given up, and the sites have told each other.</summary>
+    public async Task AwaitNoIntentsAsync()
+    {
+        bool hasWaited = false;
+        await AwaitAsync(
+            async () =>
+            {
+                int[] counts = await Task.WhenAll(Sites.Where(site => site.IsUp).Select(CountIntentsAsync));
+                hasWaited |= counts.Sum() > 0;
+                return counts.Sum() == 0;
+            },
+            () => "Intents are never ended.");
+        await (hasWaited ? SettleAsync() : Task.CompletedTask);
+    }
+
+    public static Task<int> CountIntentsAsync(SimSite site) =>
+        site.CallAsync(async store => (await store.Replicas.Intents.ListAsync(WalkCursor.Start, 100, default)).Intents.Count);
+
     public async Task AwaitAsync(Func<Task<bool>> holds, Func<string> failure)
     {
         for (TimeSpan end = World.Now + TimeSpan.FromMinutes(5); !await holds();)

@@ -25,6 +25,8 @@ internal abstract class SimSite(SimNetwork network, int number) : ILogger
 
     public abstract bool IsUp { get; }
 
+    public World World => network.World;
+
     /// <summary>Puts a deliberate fault into each new process.</summary>
     public Action<ObjectStore, SimProcess> Spoil { get; set; } = static (_, _) => { };
 
@@ -32,8 +34,6 @@ internal abstract class SimSite(SimNetwork network, int number) : ILogger
     public Func<IDrive, int, IDrive> Wrap { get; set; } = static (drive, _) => drive;
 
     protected SimNetwork Network => network;
-
-    protected World World => network.World;
 
     protected abstract IEnumerable<SimProcess> Processes { get; }
 

@@ -16,6 +16,9 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
     public static readonly string[] Buckets = [Plain, Plain, Versioned, Mixed, Brief];
     public static readonly string[] Keys = ["a", "b", "c/d"];
 
+    /// <summary>A key that only conditional writes change.</summary>
+    private const string Lock = "lock";
+
     private World World => federation.World;
 
     public async Task RunAsync(TimeSpan end)
@@ -38,14 +41,17 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
     /// <summary>Looks at the null version, and then writes or deletes the key.</summary>
     public async Task<SiteOperation> WriteAsync(SimSite site, string bucket, string key, bool isDelete)
     {
-        string? seen = await LookAsync(site, bucket, key, VersionId.Null);
+        string? seen = await LookAsync(site, bucket, key, key == Lock ? null : VersionId.Null);
+        WriteCondition? condition = key != Lock ? null : new(MustNotExist: seen is null, IfMatch: seen is null ? null : [seen]);
+        isDelete &= condition is null || seen is not null;
         Content[] parts = [.. Enumerable.Range(0, random.Pick([1, 1, 1, 1, 3])).Select(_ => federation.Contents.Create(DrawSize()))];
         Content content = parts.Length == 1 ? parts[0] : federation.Contents.Join(parts);
         SiteOperation operation = history.Begin(site, bucket, key, isDelete ? null : content.ETag);
-        PutRequest request = new() { Bucket = bucket, Key = key };
+        operation.Basis = condition is null ? null : seen;
+        PutRequest request = new() { Bucket = bucket, Key = key, Condition = condition };
         if (isDelete)
         {
-            ObjectResult<DeleteReceipt> deleted = await site.CallAsync(store => store.DeleteAsync(bucket, key, null, null, default));
+            ObjectResult<DeleteReceipt> deleted = await site.CallAsync(store => store.DeleteAsync(bucket, key, null, condition, default));
             (operation.Error, operation.Slot) = (deleted.Error, deleted.Value?.Version);
         }
         else
@@ -66,23 +72,28 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
         operation.Error = federation.Tell(operation.Error);
         operation.End = operation.Error == ObjectError.OutcomeUnknown ? operation.End : World.Now;
         World.Record("client", operation.ToString());
+        history.CheckOutcome(operation);
         if (operation.IsAcknowledged && replaced is not null)
         {
             history.NoteRemoved(replaced, operation);
         }
     }
 
-    private Task StepAsync(SimSite site, string bucket, string key) => random.PickWeighted([8, 4, 4, 2, 2, 2]) switch
+    private Task StepAsync(SimSite site, string bucket, string key) => random.PickWeighted([8, 4, 4, 2, 2, 2, 2]) switch
     {
         0 => WriteAsync(site, bucket, key, isDelete: false),
         1 => WriteAsync(site, bucket, key, isDelete: true),
         2 => LookAsync(site, bucket, key, null),
         3 => PurgeAsync(site, bucket),
         4 => site.CallAsync(store => store.SetTagsAsync(bucket, key, null, [new("t", $"{random.Next(1000)}")], default)),
+        5 => CompeteAsync(random.Pick([Plain, Versioned])),
         _ => ChangeBucketAsync(site, bucket),
     };
 
-    private async Task<string?> LookAsync(SimSite site, string bucket, string key, VersionId? version)
+    private Task CompeteAsync(string bucket) =>
+        Task.WhenAll(Enumerable.Range(0, 2).Select(_ => WriteAsync(random.Pick(federation.Sites), bucket, Lock, random.Chance(0.2))));
+
+    public async Task<string?> LookAsync(SimSite site, string bucket, string key, VersionId? version)
     {
         string[] gone = history.GetGone(site);
         ObjectResult<ObjectDescription> found = await site.CallAsync(store => store.DescribeAsync(bucket, key, version, default));
@@ -99,7 +110,7 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
         string[] gone = history.GetGone(site);
         IReadOnlyList<ObjectDescription> versions = await site.CallAsync(store => SimFederation.ListAsync(store, bucket));
         versions.ToList().ForEach(version => history.CheckShown(site, version.ETag, gone));
-        if (versions.Count > 0 && random.Pick(versions) is var victim)
+        if (versions.Count > 0 && random.Pick(versions) is { Key: not Lock } victim)
         {
             SiteOperation operation = history.Begin(site, bucket, victim.Key, null);
             operation.Slot = victim.Version;
@@ -136,7 +147,7 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
     private Task<ObjectResult<PutReceipt>> UploadAsync(SimSite site, PutRequest request, Content[] parts) =>
         site.CallAsync<ObjectResult<PutReceipt>>(async store =>
     {
-        ObjectResult<UploadDescription> upload = await store.CreateUploadAsync(request, null, null, default);
+        ObjectResult<UploadDescription> upload = await store.CreateUploadAsync(request with { Condition = null }, null, null, default);
         List<CompletedPart> named = [];
         foreach (Content part in upload.IsOk ? parts : [])
         {
@@ -146,6 +157,10 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
         }
 
         return !upload.IsOk ? upload.Error : await store.CompleteUploadAsync(
-            new CompleteRequest { Bucket = request.Bucket, Key = request.Key, UploadId = upload.Value.UploadId, Parts = named }, default);
+            new CompleteRequest
+            {
+                Bucket = request.Bucket, Key = request.Key, UploadId = upload.Value.UploadId, Parts = named, Condition = request.Condition,
+            },
+            default);
     });
 }

@@ -13,7 +13,7 @@ internal sealed class SiteHistory(World world)
     private readonly Dictionary<string, SiteOperation> _removedBy = [];
     private readonly HashSet<(SimSite Site, string ETag)> _goneAt = [];
 
-    /// <summary>Writes that follow each other in time replace each other, wherever they are made.</summary>
+    /// <summary>Writes that follow each other in time replace each other, and conditions are atomic, wherever they are made.</summary>
     public bool IsOrdered { get; set; }
 
     public IReadOnlyList<SiteOperation> Operations => _operations;
@@ -44,9 +44,26 @@ internal sealed class SiteHistory(World world)
             throw world.Fail($"{site.Name} shows again what it has removed: {etag}, by {_removedBy[etag]}");
         }
 
-        if (_operations.Find(operation => operation.ETag == etag) is { IsRefused: true } refused)
+        if (_operations.Find(operation => operation.ETag == etag) is { } put)
         {
-            throw world.Fail($"{site.Name} shows what was refused: {refused}");
+            put.IsSeen = true;
+            CheckOutcome(put);
+        }
+    }
+
+    /// <summary>Call when more is known of an operation's outcome.</summary>
+    public void CheckOutcome(SiteOperation operation)
+    {
+        if (operation is { IsRefused: true, IsSeen: true })
+        {
+            throw world.Fail($"A client has read what was refused: {operation}");
+        }
+
+        SiteOperation[] winners = operation.Basis is null || !IsOrdered ? []
+            : [.. _operations.Where(other => other.Basis == operation.Basis && (other.IsAcknowledged || other.IsSeen))];
+        if (winners.Length > 1)
+        {
+            throw world.Fail($"Two conditional writes have won over {operation.Basis}:\n{string.Join('\n', winners.AsEnumerable())}");
         }
     }
 
@@ -58,7 +75,8 @@ internal sealed class SiteHistory(World world)
         {
             SiteOperation[] others = [.. _operations.Where(other => other != put && other.Bucket == put.Bucket && other.Key == put.Key)];
             string? problem = !shown.Contains(put.ETag!)
-                ? put.IsAcknowledged && !logged.Contains(put.ETag!) && !others.Any(other => MayReplace(other, put)) ? "is lost" : null
+                ? !(put.IsAcknowledged || put.IsSeen) || logged.Contains(put.ETag!) || others.Any(other => MayReplace(other, put)) ? null
+                    : put.IsAcknowledged ? "is lost" : "was seen, and is lost"
                 : put.IsRefused ? "was refused, and is there"
                 : _removedBy.TryGetValue(put.ETag!, out SiteOperation? remover) ? $"came back after {remover}"
                 : IsOrdered && put.IsAcknowledged
@@ -73,5 +91,5 @@ internal sealed class SiteHistory(World world)
     }
 
     private static bool MayReplace(SiteOperation other, SiteOperation put) =>
-        !other.IsRefused && other.End >= put.Start && (other.Slot ?? VersionId.Null) == put.Slot;
+        !other.IsRefused && other.End >= put.Start && (put.Slot is null || (other.Slot ?? VersionId.Null) == put.Slot);
 }

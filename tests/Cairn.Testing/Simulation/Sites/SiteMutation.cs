@@ -14,6 +14,12 @@ internal enum SiteMutation
     /// <summary>A write asks the other sites first, but is answered before they hold it.</summary>
     EarlyAnswer,
 
+    /// <summary>A write is shown at its own site before the others keep it.</summary>
+    CommitFirst,
+
+    /// <summary>Sites vote for a conditional write although they keep a rival.</summary>
+    BlindVotes,
+
     /// <summary>A client is told that nothing happened where the outcome is unknown.</summary>
     TimeoutIsFailure,
 

@@ -32,7 +32,8 @@ internal static class SiteMutations
         store.Replicas.Guard = mutation switch
         {
             SiteMutation.NoVotes => null,
-            SiteMutation.EarlyAnswer => new ImpatientGuard(store.Replicas.Guard!),
+            SiteMutation.EarlyAnswer or SiteMutation.CommitFirst or SiteMutation.BlindVotes =>
+                new CarelessGuard(store.Replicas.Guard!, mutation),
             _ => store.Replicas.Guard,
         };
         HashSet<StreamCheckpoint> written = [];
@@ -98,11 +99,5 @@ internal static class SiteMutations
                     document, JsonSerializer.SerializeToUtf8Bytes(ended, SiteJson.Default.ComparisonCheckpoint), default);
             }
         }
-    }
-
-    private sealed class ImpatientGuard(IWriteGuard inner) : IWriteGuard
-    {
-        public async ValueTask<ObjectResult<WriteConfirmation?>> AdmitAsync(SlotName name, CancellationToken cancellationToken) =>
-            (await inner.AdmitAsync(name, cancellationToken)).Error;
     }
 }

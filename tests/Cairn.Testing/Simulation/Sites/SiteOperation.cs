@@ -24,6 +24,12 @@ internal sealed class SiteOperation(SimSite site, string bucket, string key, Tim
 
     public ObjectError Error { get; set; } = ObjectError.OutcomeUnknown;
 
+    /// <summary>The ETag that it asks the object to have; null without such a condition.</summary>
+    public string? Basis { get; set; }
+
+    /// <summary>A client has read what it writes.</summary>
+    public bool IsSeen { get; set; }
+
     public bool IsAcknowledged => Error == ObjectError.None;
 
     public bool IsRefused => Error is not (ObjectError.None or ObjectError.OutcomeUnknown);

@@ -11,7 +11,7 @@ namespace Cairn.Testing.Simulation.Sites;
 /// <remarks>
 /// Steps: (1) clients write everywhere while links and sites break; (2) perhaps a site is destroyed, or restored from a backup, and
 /// (1) is done again; (3) all sites are cut off from each other, and each writes the same keys; (4) at rest the sites are equal, no
-/// write is lost or back, and no removal is left.
+/// write is lost or back, and no removal or intent is left.
 /// Not checked: drives that fail, users, and filters.
 /// </remarks>
 internal sealed class SitesRun
@@ -50,6 +50,7 @@ internal sealed class SitesRun
         await SetUpAsync();
         SimSite victim = _random.Pick(Sites);
         int fate = _random.PickWeighted([2, 1, 1]);
+        await WriteUndisturbedAsync();
         await ChaosAsync(mayMistime: fate == 0); // (1)
         if (fate > 0)
         {
@@ -84,6 +85,19 @@ internal sealed class SitesRun
         return true;
     });
 
+    // Under faults any write may be refused, so the other checks would pass a site that refuses all.
+    private async Task WriteUndisturbedAsync()
+    {
+        SiteClient client = new(_federation, _history, _random);
+        foreach (string key in SiteClient.Keys)
+        {
+            if (await client.WriteAsync(_random.Pick(Sites), SiteClient.Plain, key, isDelete: false) is { IsAcknowledged: false } put)
+            {
+                throw _world.Fail($"A write fails without any fault: {put}");
+            }
+        }
+    }
+
     private Task WorkAsync(TimeSpan end) => Task.WhenAll(Enumerable.Range(0, 4).Select(
         _ => new SiteClient(_federation, _history, new SimRandom(_random.NextUInt64())).RunAsync(end)));
 
@@ -108,6 +122,7 @@ internal sealed class SitesRun
 
         // In async mode a site takes with it what it has not sent.
         await (_mode == ReplicationMode.Async || isRestored ? _federation.SettleAsync() : Task.CompletedTask);
+        await (_mode == ReplicationMode.Async || isRestored ? Task.CompletedTask : CutOffAsync(victim));
         await (isRestored && _random.Chance(0.7) ? AwaitForgottenAsync() : Task.CompletedTask);
         _logged.UnionWith((await SimFederation.ConflictsOfAsync(victim)).Select(entry => entry.Write.ETag));
         _world.Record(victim.Name, isRestored ? "is restored from its backup" : "is destroyed");
@@ -117,7 +132,27 @@ internal sealed class SitesRun
 
         // A site that has lost its memory votes for what it never saw.
         _history.IsOrdered = false;
+        _federation.Network.Faults.Clear();
         await victim.StartAsync();
+    }
+
+    /// <summary>Cuts a site off in the middle of some writes, and reads there what has become of them.</summary>
+    private async Task CutOffAsync(SimSite site)
+    {
+        await _federation.SettleAsync();
+        SiteClient client = new(_federation, _history, _random);
+        (string Bucket, string Key)[] names =
+            [.. Enumerable.Range(0, 6).Select(number => (_random.Pick([SiteClient.Plain, SiteClient.Versioned]), $"last/{number}"))];
+        List<Task> writes = [];
+        foreach ((string bucket, string key) in names)
+        {
+            writes.Add(client.WriteAsync(site, bucket, key, isDelete: false));
+            await _world.DelayAsync(_random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(10)));
+        }
+
+        _federation.Isolate(site);
+        await Task.WhenAll(writes);
+        await Task.WhenAll(names.Select(name => client.LookAsync(site, name.Bucket, name.Key, null)));
     }
 
     private async Task SplitAsync()
@@ -165,6 +200,7 @@ internal sealed class SitesRun
 
     private async Task CheckAsync()
     {
+        await _federation.AwaitNoIntentsAsync();
         List<string>[] all = [];
         await _federation.AwaitAsync(
             async () => (all = await Task.WhenAll(Sites.Select(SimFederation.DescribeAsync))).All(lines => lines.SequenceEqual(all[0])),

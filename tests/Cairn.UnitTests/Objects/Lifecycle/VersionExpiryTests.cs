@@ -87,7 +87,7 @@ public sealed class VersionExpiryTests
             "bucket", found => found with { Versioning = BucketVersioning.Enabled }, default);
         Assert.True(bucket.IsOk);
         VersionExpiry expiry = new(
-            new ObjectWrites(store.Engine, new SiteRecords(store.Engine, null!, catalog, isAlone: false)),
+            new ObjectWrites(store.Engine, new SiteRecords(store.Engine, null!, catalog, isAlone: false), null!, null!),
             new BucketWrites(catalog, null!));
         await scenario(store, async verdict =>
         {

@@ -43,7 +43,7 @@ export interface Write {
 export interface Conflict {
   bucket: string;
   key: string;
-  reason: 'concurrent' | 'locked' | 'restored';
+  reason: 'concurrent' | 'locked' | 'restored' | 'unfinished';
   kept: Write;
   current: Write | null;
   is_open: boolean;

@@ -13,7 +13,12 @@ import { objectsPath } from '../../routes';
 import { Compare } from './Compare';
 import css from './Sites.module.css';
 
-const Reasons = { concurrent: 'written at two sites', locked: 'removed elsewhere while locked', restored: 'came back with a backup' };
+const Reasons = {
+  concurrent: 'written at two sites',
+  locked: 'removed elsewhere while locked',
+  restored: 'came back with a backup',
+  unfinished: 'left unfinished by a lost site',
+};
 
 function Made({ write, isCurrent }: { write: Write; isCurrent?: boolean }) {
   return (
