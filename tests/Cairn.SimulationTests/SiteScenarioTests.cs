@@ -215,6 +215,21 @@ public sealed class SiteScenarioTests
             a.CallAsync(async store => (await store.Replicas.ListRemovalsAsync(WalkCursor.Start, 10, default)).Removals.Count);
     });
 
+    [Fact]
+    public void Merge_that_is_under_way_while_a_removal_is_forgotten_brings_nothing_back() => Run(2, async (all, a, b) =>
+    {
+        SlotName name = new(Bucket, "removed", default);
+        long drops = (await b.CallAsync(store => store.Replicas.FindSiteAsync(default))).Drops;
+        await PutAsync(all, a, name.Key);
+        SlotState late = await a.CallAsync(store => store.Replicas.ReadAsync(name, 1000, default));
+        await a.CallAsync(store => store.DeleteAsync(Bucket, name.Key, null, null, default));
+        await all.SettleAsync();
+        await all.AwaitAsync(
+            async () => (await b.CallAsync(store => store.Replicas.ReadAsync(name, -1, default))).IsUnknown, () => "The removal stays.");
+        await b.CallAsync(store => store.Replicas.MergeAsync(new MergeRequest(late, writes => writes[0]) { Drops = drops }, default));
+        Assert.Empty(await KeysAsync(b));
+    });
+
     private static void Run(
         int sites, Func<SimFederation, SimSite, SimSite, Task> scenario, Func<int, SiteOptions, SiteOptions>? adjust = null)
     {

@@ -36,6 +36,19 @@ public sealed class ChangeLogTests
         Assert.Equal(follower with { IsNew = false }, await FollowAsync(store, Me));
     });
 
+    // A write whose coordinator died is finished by others, under its old ballot.
+    [Fact]
+    public void Change_that_is_noted_after_younger_ones_were_told_is_told_too() => StoreFixture.Run(async store =>
+    {
+        await FollowAsync(store, Me);
+        await store.PutAsync("young");
+        ObjectChange young = Assert.Single(await ReadAllAsync(store, Me));
+        Ballot old = Ballot.At(young.Ballot.Time - TimeSpan.FromMinutes(1));
+        ChangeNote late = new(RegisterKey.Of(RegisterSpace.Objects, young.Bucket, "old"u8), VersionId.Null, old, ChangeKind.Put);
+        Assert.Equal(DriveFault.None, await store.Drives[0].Inner.AddNotesAsync([late], default));
+        Assert.Equal(["young", "old"], (await ReadAllAsync(store, Me)).Select(change => change.Key));
+    });
+
     [Fact]
     public void Versions_and_delete_markers_are_told_by_their_ids() => StoreFixture.Run(async store =>
     {
