@@ -1,5 +1,6 @@
 using Cairn.Federation.Rules;
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Replicas;
 using Cairn.Objects.Replicas.Intents;
 using Cairn.Objects.Versions;
@@ -35,6 +36,26 @@ public sealed class SiteVoteTests
 
         await all.AwaitNoIntentsAsync();
         Assert.Empty(await SimFederation.ConflictsOfAsync(all.Sites[0]));
+    });
+
+    [Fact]
+    public void Site_that_has_missed_the_purge_of_a_version_does_not_build_on_it() => Run(3, async (all, late) =>
+    {
+        await late.CallAsync(
+            store => store.UpdateBucketAsync(Bucket, found => found with { Versioning = BucketVersioning.Enabled }, default));
+        PutReceipt purged = (await all.PutAsync(late, Put, all.Contents.Create(100))).Demand();
+        await all.SettleAsync();
+
+        // The purge is not pushed, and the log takes longer to tell of it than the next write does.
+        (await all.Sites[1].CallAsync(async store =>
+        {
+            store.Replicas.Guard = null;
+            return await store.DeleteAsync(Bucket, Key, purged.Version, null, default);
+        })).Demand();
+        all.Network.Faults.CutBoth(late.Address, all.Sites[2].Address);
+        PutRequest replace = Put with { Condition = new WriteCondition(MustNotExist: false, [purged.ETag]) };
+        Assert.NotNull(await SimFederation.ReadAsync(late, Bucket, Key));
+        Assert.Equal(ObjectError.NoSuchKey, (await all.PutAsync(late, replace, all.Contents.Create(8))).Error);
     });
 
     [Fact]

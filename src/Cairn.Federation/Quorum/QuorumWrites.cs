@@ -52,7 +52,7 @@ internal sealed class QuorumWrites(RunningSite running)
         return await voters.AskAsync() ? new ObjectResult<IWriteVoters?>(ObjectError.None, voters) : ObjectError.SiteQuorumLost; // (1)
     }
 
-    /// <summary>Merges what another site knows of a version, and of the current version of its key.</summary>
+    /// <summary>Merges what another site knows of a version, and of the versions of its key that are current there and here.</summary>
     /// <param name="other">The site.</param>
     /// <param name="name">The version; without a key, only buckets and users are merged.</param>
     /// <param name="after">See LookupRequest.</param>
@@ -60,25 +60,26 @@ internal sealed class QuorumWrites(RunningSite running)
     /// <returns>That site's SiteIdentity.Drops; null: something cannot be merged now.</returns>
     public async ValueTask<long?> LearnAsync(SiteMember other, SlotName name, Ballot? after, CancellationToken stopping)
     {
-        long drops = (await Site.Replicas.FindSiteAsync(stopping)).Drops;
-        SiteCalls.LookupRequest request = new(name.Key.Length == 0 ? [] : [name], WithCurrent: true, after);
-        Parcel<SiteCalls.Fence> answer =
-            await WithinAsync(AskPatience, token => running.Links.CallAsync(other, SiteCalls.Lookup, request, token), stopping);
-        SlotState[] states = [.. answer.ReadStates().Where(state => !state.IsUnknown)];
-        return await WithinAsync<long?>(
-            PatienceFor(states),
-            async token =>
+        // The version that is current here may have been purged there, and then the one below it, too.
+        for (SlotName? current = await FindCurrentAsync(name, stopping); ;)
+        {
+            long drops = (await Site.Replicas.FindSiteAsync(stopping)).Drops;
+            SlotName[] names = name.Key.Length == 0 ? [] : [.. new[] { name, current ?? name }.Distinct()];
+            SiteCalls.LookupRequest request = new(names, WithCurrent: true, after);
+            Parcel<SiteCalls.Fence> answer =
+                await WithinAsync(AskPatience, token => running.Links.CallAsync(other, SiteCalls.Lookup, request, token), stopping);
+            SlotState[] states = [.. answer.ReadStates().Where(state => !state.IsUnknown)];
+            if (!await WithinAsync(PatienceFor(states), token => MergeAsync(other, states, drops, token), stopping))
             {
-                await running.Items.FetchAsync(other, token);
-                bool isKnown = true;
-                foreach (SlotState state in states)
-                {
-                    isKnown &= await running.Intake.MergeForClientAsync(other, state, drops, intent: null, token) <= MergeOutcome.Conflict;
-                }
+                return null;
+            }
 
-                return isKnown ? answer.Body.Drops : null;
-            },
-            stopping);
+            current = Array.Exists(states, state => state.IsPurged) ? await FindCurrentAsync(name, stopping) : null;
+            if (current is not { } found || names.Contains(found))
+            {
+                return after is not null && await IsBehindAsync(states, stopping) ? null : answer.Body.Drops;
+            }
+        }
     }
 
     /// <exception cref="IOException">Also: the time is over.</exception>
@@ -94,5 +95,35 @@ internal sealed class QuorumWrites(RunningSite running)
         {
             throw new IOException($"Another site did not answer within {limit.TotalSeconds:0} s.");
         }
+    }
+
+    private async ValueTask<SlotName?> FindCurrentAsync(SlotName name, CancellationToken token) =>
+        name.Key.Length > 0 && await Site.Replicas.FindCurrentAsync(name, token) is { } slot ? name with { Slot = slot } : null;
+
+    private async ValueTask<bool> MergeAsync(SiteMember other, SlotState[] states, long drops, CancellationToken token)
+    {
+        await running.Items.FetchAsync(other, token);
+        bool isKnown = true;
+        foreach (SlotState state in states)
+        {
+            isKnown &= await running.Intake.MergeForClientAsync(other, state, drops, intent: null, token)
+                is not (MergeOutcome.BucketMissing or MergeOutcome.DateAhead);
+        }
+
+        return isKnown;
+    }
+
+    /// <summary>The other site shows a version that is purged here. It has not told what lies below, which a condition may need.</summary>
+    private async ValueTask<bool> IsBehindAsync(SlotState[] states, CancellationToken token)
+    {
+        foreach (SlotState state in states.Where(state => !state.Name.Slot.IsNull && state.Writes.Count > 0))
+        {
+            if ((await Site.Replicas.ReadAsync(state.Name, -1, token)).IsPurged)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 }

@@ -4,6 +4,7 @@ using Cairn.Federation.Wire;
 using Cairn.Objects;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Replicas;
+using Cairn.Objects.Replicas.Intents;
 
 namespace Cairn.Federation.Streams;
 
@@ -124,15 +125,15 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
             await site.Replicas.FenceAsync(first, deadline, token);
         }
 
-        if (request.Body.WithCurrent && names is [var asked]
-            && await site.Replicas.FindCurrentAsync(asked, token) is { } current && current != asked.Slot)
+        if (request.Body.WithCurrent && names is [var asked, ..]
+            && await site.Replicas.FindCurrentAsync(asked, token) is { } current && !names.Exists(name => name.Slot == current))
         {
             names.Add(asked with { Slot = current });
         }
 
         SiteIdentity identity = await site.Replicas.FindSiteAsync(token);
         List<ReadOnlyMemory<byte>> runs = [];
-        foreach (SlotName name in names.TakeWhile((_, index) => index < 2 || runs.Sum(run => run.Length) < BatchBytes))
+        foreach (SlotName name in names.TakeWhile((_, index) => index < 3 || runs.Sum(run => run.Length) < BatchBytes))
         {
             SlotState state = identity.Shares(name.Bucket) ? await site.Replicas.ReadAsync(name, -1, token) : new SlotState(name);
             runs.Add(SlotCodec.Encode(await rules.OfferAsync(state, from, token)));
@@ -141,23 +142,28 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         return new(new SiteCalls.Fence(identity.Drops), runs);
     }
 
-    public ValueTask<Parcel<SiteCalls.Nothing>> ReadBytesAsync(
-        SiteMember from, Parcel<SiteCalls.BytesRequest> request, CancellationToken token) =>
-        SendBytesAsync(from, request.Body.Name, name => site.Replicas.ReadBytesAsync(name, request.Body.Range, token), token);
-
-    public ValueTask<Parcel<SiteCalls.Nothing>> ReadBytesAsync(
-        SiteMember from, Parcel<SiteCalls.IntentBytesRequest> request, CancellationToken token) =>
-        SendBytesAsync(from, request.Body.Name, name => site.Replicas.Intents.ReadBytesAsync(name, request.Body.Range, token), token);
-
-    private async ValueTask<Parcel<SiteCalls.Nothing>> SendBytesAsync(
-        SiteMember from, SlotName name, Func<SlotName, ValueTask<ReadOnlyMemory<byte>?>> read, CancellationToken token)
+    public async ValueTask<Parcel<SiteCalls.Nothing>> ReadBytesAsync(
+        SiteMember from, Parcel<SiteCalls.BytesRequest> request, CancellationToken token)
     {
-        ReplicationRules ofBucket = await rules.FindAsync(name.Bucket, token);
-        bool isShared = ofBucket.Reaches(from) && (await site.Replicas.FindSiteAsync(token)).Shares(name.Bucket);
-        ReadOnlyMemory<byte>? bytes = isShared ? await read(name) : null;
-        await traffic.AwaitTurnAsync(name.Bucket, ofBucket, bytes?.Length ?? 0, token);
+        (SlotName name, PieceRange range) = request.Body;
+        ReadOnlyMemory<byte>? bytes = await GetsAsync(from, name, token) ? await site.Replicas.ReadBytesAsync(name, range, token) : null;
+        await traffic.AwaitTurnAsync(name.Bucket, await rules.FindAsync(name.Bucket, token), bytes?.Length ?? 0, token);
         return new(new SiteCalls.Nothing(), bytes is { } run ? [run] : []);
     }
+
+    /// <summary>Not throttled: a client waits, and an intent has a deadline.</summary>
+    public async ValueTask<Parcel<SiteCalls.Nothing>> ReadBytesAsync(
+        SiteMember from, Parcel<SiteCalls.IntentBytesRequest> request, CancellationToken token)
+    {
+        (SlotName name, IntentRange range) = request.Body;
+        ReadOnlyMemory<byte>? bytes =
+            await GetsAsync(from, name, token) ? await site.Replicas.Intents.ReadBytesAsync(name, range, token) : null;
+        traffic.NoteSent(from, bytes?.Length ?? 0, 0);
+        return new(new SiteCalls.Nothing(), bytes is { } run ? [run] : []);
+    }
+
+    private async ValueTask<bool> GetsAsync(SiteMember other, SlotName name, CancellationToken token) =>
+        (await rules.FindAsync(name.Bucket, token)).Reaches(other) && (await site.Replicas.FindSiteAsync(token)).Shares(name.Bucket);
 
     private static string FollowerOf(SiteMember other, ulong generation) =>
         $"{FollowerPrefix}{Roster.NameOf(other.Id)}:{Roster.NameOf(generation)}";

@@ -62,8 +62,7 @@ internal static class SiteCalls
     public static SiteCall<Claim, Verdict> Withdraw { get; } = new(16, Json.Claim, Json.Verdict);
 
     /// <summary>A run of the stored bytes of an intent that the site proposes; none where they are gone.</summary>
-    public static SiteCall<IntentBytesRequest, Nothing> IntentBytes { get; } =
-        new(17, Json.IntentBytesRequest, Json.Nothing) { IsBulk = true };
+    public static SiteCall<IntentBytesRequest, Nothing> IntentBytes { get; } = new(17, Json.IntentBytesRequest, Json.Nothing);
 
     internal sealed record Nothing;
 

@@ -54,6 +54,13 @@ public sealed class IntentCatalog
             return IntentVote.Yes;
         }
 
+        if (intent.State.Writes.Count > 0
+            && await _reader.FindBucketAsync(intent.State.Name.Bucket, cancellationToken) is { } bucket
+            && bucket.Owner != intent.State.Owner)
+        {
+            return IntentVote.No;
+        }
+
         RegisterKey register = await RegisterOfAsync(intent, cancellationToken);
         await using StagedWrite staged = new(_engine.Data, register, intent.Id);
         SharedWrite write = intent.State.Writes.SingleOrDefault() ?? new SharedWrite(default, VersionRecord.DeleteMarker, default);
@@ -67,12 +74,15 @@ public sealed class IntentCatalog
             OwnBirth = intent.Place.IsNull ? null : intent.Place.Birth,
         };
         IntentVote vote = default;
-        await ChangeAsync(intent, async (kept, token) =>
+        ObjectResult<RegisterValue?> written = await TryChangeAsync(intent, async (kept, token) =>
         {
+            staged.IsKept = false;
             vote = await IsRivalAsync(kept, intent, token) ? IntentVote.Rival : IntentVote.Yes;
             staged.IsKept = vote == IntentVote.Yes && kept?.Intent.Id != intent.Id;
             return staged.IsKept ? fresh : vote == IntentVote.Yes ? kept!.DraftWith([.. kept.Claims.Union([claim])]) : null;
         }, cancellationToken);
+        staged.IsKept &= written.Error is ObjectError.None or ObjectError.OutcomeUnknown;
+        written.Demand();
         return vote;
 
         async Task<ReadOnlyMemory<byte>?> ReadAsync(PieceRange run) => write.Body is { } body
@@ -135,15 +145,14 @@ public sealed class IntentCatalog
     public async ValueTask<ReadOnlyMemory<byte>?> ReadBytesAsync(SlotName name, IntentRange range, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(range);
-        if (range is { DataShards: 0 } or { Run.Count: > PieceRange.MostBytes }
-            || await _reader.FindBucketAsync(name.Bucket, cancellationToken) is not { } bucket)
+        RegisterKey? home = range.IsKept ? await _records.RegisterOfAsync(SiteRecords.IntentPrefix, name, cancellationToken)
+            : await _reader.FindBucketAsync(name.Bucket, cancellationToken) is { } bucket ? RegisterNames.OfObject(bucket.Id, name.Key)
+            : null;
+        if (home is not { } register || range is { DataShards: 0 } or { Run.Count: > PieceRange.MostBytes })
         {
             return null;
         }
 
-        RegisterKey register = range.IsKept
-            ? await _records.RegisterOfAsync(SiteRecords.IntentPrefix, name, cancellationToken)
-            : RegisterNames.OfObject(bucket.Id, name.Key);
         RegisterValue unnamed = new() { Slot = name.Slot, Birth = range.Run.Birth, Ballot = range.Run.Birth };
         DataPiece piece = new(range.Piece, range.Size, new ErasureCode(range.DataShards, range.ParityShards));
         return await _reader.ReadAsync(register, unnamed, piece, range.Run, cancellationToken);
@@ -196,17 +205,21 @@ public sealed class IntentCatalog
     private ValueTask<RegisterKey> RegisterOfAsync(WriteIntent intent, CancellationToken cancellationToken) =>
         _records.RegisterOfAsync(SiteRecords.IntentPrefix, intent.State.Name, cancellationToken);
 
-    /// <summary>Decides, under a promise, what becomes of whatever is kept in an intent's place. No draft: it stays.</summary>
     private async ValueTask ChangeAsync(
+        WriteIntent intent, Func<KeptIntent?, CancellationToken, ValueTask<RegisterDraft?>> decide, CancellationToken cancellationToken) =>
+        (await TryChangeAsync(intent, decide, cancellationToken)).Demand();
+
+    /// <summary>Decides, under a promise, what becomes of whatever is kept in an intent's place. No draft: it stays.</summary>
+    private async ValueTask<ObjectResult<RegisterValue?>> TryChangeAsync(
         WriteIntent intent, Func<KeptIntent?, CancellationToken, ValueTask<RegisterDraft?>> decide, CancellationToken cancellationToken)
     {
         RegisterKey register = await RegisterOfAsync(intent, cancellationToken);
-        (await _engine.Quorum.MutateAsync(
+        return await _engine.Quorum.MutateAsync(
             register,
             intent.Place,
             async (state, token) => await decide(state.Slot is null ? null : new KeptIntent(register, state.Slot), token) is { } draft
                 ? MutationDecision.Accept(draft)
                 : MutationDecision.Nothing,
-            cancellationToken)).Demand();
+            cancellationToken);
     }
 }

@@ -27,6 +27,9 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
     private (WriteIntent Intent, RegisterDraft Draft, Ballot Deadline)? _voted;
     private bool _isCommitted;
 
+    // A removal counts from the moment in which it is remembered, even if the attempt that decided it loses.
+    private bool _hasRemoved;
+
     public required IWriteVoters Voters { get; init; }
 
     /// <summary>Carries out a mutation at this site alone.</summary>
@@ -63,7 +66,6 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
             return error;
         }
 
-        bool isProposed = _wanted is not null;
         if (_wanted is var (intent, draft))
         {
             (error, Ballot deadline) = await Voters.ProposeAsync(intent); // (2)
@@ -76,8 +78,15 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
             return written;
         }
 
-        if (isProposed && !await Voters.WithdrawAsync()) // (4)
+        if (_hasRemoved)
         {
+            return written.IsOk && _wanted is null ? written : ObjectError.OutcomeUnknown;
+        }
+
+        if (_voted is { Draft.Staged: var staged } && !await Voters.WithdrawAsync()) // (4)
+        {
+            // Callers keep the data of an unknown outcome. But if others finish this write, they do so with their own copies.
+            await (staged is null ? ValueTask.CompletedTask : engine.Data.DiscardAsync(staged));
             return ObjectError.OutcomeUnknown;
         }
 
@@ -114,7 +123,7 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
             if (_voted is var (intent, voted, deadline) && Fits(intent, voted, draft, known)
                 && await intents.MayCommitAsync(intent, deadline, state, token))
             {
-                _isCommitted = true;
+                (_isCommitted, _hasRemoved) = (true, draft.IsRemoval);
                 return MutationDecision.Accept(
                     draft.IsRemoval ? draft : draft with { Slot = intent.State.Name.Slot, OwnBirth = intent.State.Writes[0].Id.Birth });
             }
