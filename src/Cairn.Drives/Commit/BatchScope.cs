@@ -24,7 +24,7 @@ internal sealed class BatchScope(
     private readonly Dictionary<IndexKey, byte[]?> _preloaded = [];
     private readonly List<ReadOnlyMemory<byte>> _wanted = [];
     private readonly Stack<UndoStep> _undo = new();
-    private bool _hasNotes;
+    private readonly List<ChangeNote> _notes = [];
 
     public DriveStanding Standing => standing;
 
@@ -51,7 +51,7 @@ internal sealed class BatchScope(
         DroppedFiles.Clear();
         NamedFiles.Clear();
         SizeBytes = 0;
-        _hasNotes = false;
+        _notes.Clear();
     }
 
     /// <summary>Reads what operations are about to look at: together, because that takes a fraction of the time.</summary>
@@ -245,18 +245,18 @@ internal sealed class BatchScope(
         _undo.Push(UndoStep.OfList(NamedFiles));
     }
 
-    /// <summary>Notes a change for the change log.</summary>
+    /// <summary>Notes a change for the change log. The last step of an operation: Rollback does not take notes back.</summary>
     public void AddNote(ChangeNote note)
     {
         byte[] key = NoteRow.Key(note.Ballot);
         Put(IndexFamily.System, key, NoteRow.Encode(key, note));
-        _hasNotes = true;
+        _notes.Add(note);
     }
 
     public void ClearNote(Ballot change)
     {
         Delete(IndexFamily.System, NoteRow.Key(change));
-        _hasNotes = true;
+        _notes.Add(new ChangeNote(default, default, change, ChangeKind.None));
     }
 
     /// <summary>Puts all changes into a batch that is about to be written; <see cref="EndWrite"/> or
@@ -294,9 +294,9 @@ internal sealed class BatchScope(
     {
         cache.EndChange(_changedHeads);
         pending.NoteWritten(_changedHeads);
-        if (_hasNotes)
+        if (_notes.Count > 0)
         {
-            notes.NoteWritten(_rows);
+            notes.NoteWritten(_notes);
         }
     }
 

@@ -31,29 +31,23 @@ internal sealed class ChangeNotes(IDriveIndex index)
     // Null: nobody scans.
     private List<ChangeNote>? _meanwhile;
 
-    /// <summary>A batch with these rows is durable.</summary>
-    public void NoteWritten(Dictionary<IndexKey, byte[]?> rows)
+    /// <summary>A batch is durable that has written these notes, and cleared those of the kind None.</summary>
+    public void NoteWritten(List<ChangeNote> written)
     {
         lock (_gate)
         {
             bool areSomeCleared = false;
-            foreach ((IndexKey key, byte[]? row) in rows)
+            foreach (ChangeNote note in written)
             {
-                if (key.Family != IndexFamily.System || !NoteRow.IsKey(key.Bytes.Span))
+                if (note.Kind != ChangeKind.None)
                 {
-                    continue;
-                }
-
-                if (row is not null)
-                {
-                    ChangeNote note = NoteRow.Decode(key.Bytes.Span, row);
                     _meanwhile?.Add(note);
                     Add(note);
                 }
-                else if (Find(NoteRow.BallotOf(key.Bytes.Span)) is >= 0 and int place)
+                else if (Find(note.Ballot) is >= 0 and int place)
                 {
                     // Marked first, so that the others move once for the whole batch.
-                    _notes[place] = _notes[place] with { Kind = ChangeKind.None };
+                    _notes[place] = note;
                     areSomeCleared = true;
                 }
             }
@@ -132,7 +126,7 @@ internal sealed class ChangeNotes(IDriveIndex index)
             return;
         }
 
-        int place = Find(note.Ballot);
+        int place = _notes.Count > 0 && _notes[^1].Ballot < note.Ballot ? ~_notes.Count : Find(note.Ballot);
         if (place >= 0)
         {
             _notes[place] = note;

@@ -81,10 +81,8 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
         bool isSealed = true;
         if (isFollowed)
         {
-            isSealed = await TrySealAsync(
-                [.. noted.SelectMany(page => page.Value ?? []).DistinctBy(note => note.Ballot).OrderBy(note => note.Ballot)],
-                state.Trimmed,
-                stopping);
+            List<ChangeNote> all = noted.Select(page => page.Value ?? []).Aggregate(new List<ChangeNote>(), Unite);
+            isSealed = await TrySealAsync(all, state.Trimmed, stopping);
             _pause = PauseAt(Math.Max(0, _last - state.Followers.Min(follower => follower.Position)));
             await log.GiveUpLapsedAsync(state, _last, stopping);
         }
@@ -259,6 +257,20 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
 
     private static bool IsAsked(DriveHandle drive) =>
         drive.State is DriveState.Online or DriveState.Recovering && !drive.Timing.IsAside;
+
+    /// <summary>Two lists in the order of their ballots, as one. It costs less than to hash and sort them.</summary>
+    private static List<ChangeNote> Unite(List<ChangeNote> left, IReadOnlyList<ChangeNote> right)
+    {
+        List<ChangeNote> both = new(Math.Max(left.Count, right.Count));
+        for (int l = 0, r = 0; l < left.Count || r < right.Count;)
+        {
+            int order = l == left.Count ? 1 : r == right.Count ? -1 : left[l].Ballot.CompareTo(right[r].Ballot);
+            both.Add(order <= 0 ? left[l] : right[r]);
+            (l, r) = (order <= 0 ? l + 1 : l, order >= 0 ? r + 1 : r);
+        }
+
+        return both;
+    }
 
     private static List<ChangeNote> Cut(List<ChangeNote> notes)
     {

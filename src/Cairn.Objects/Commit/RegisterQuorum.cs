@@ -47,23 +47,26 @@ internal sealed class RegisterQuorum
         WriteAsync(key, draft, amend: null, cancellationToken);
 
     /// <summary>
-    /// The same, with a draft that is amended by the value that it replaces, if there is one. Only writers of this process are kept
+    /// The same, with a draft that is amended first, by a step that may read the register. Only writers of this process are kept
     /// from coming in between, so it serves a store of one node, and saves it the sync of a promise.
     /// </summary>
     public async ValueTask<ObjectResult<RegisterValue>> WriteAsync(
-        RegisterKey key, RegisterDraft draft, Func<RegisterDraft, RegisterValue, RegisterDraft>? amend, CancellationToken cancellationToken)
+        RegisterKey key,
+        RegisterDraft draft,
+        Func<RegisterKey, RegisterDraft, CancellationToken, ValueTask<ObjectResult<RegisterDraft>>>? amend,
+        CancellationToken cancellationToken)
     {
         using CommitSender.Admission admission = await _engine.Commits.AdmitAsync(cancellationToken);
         using KeyedLock.Holder holder = await _locks.AcquireAsync(key, cancellationToken);
         if (amend is not null)
         {
-            ObjectResult<ResolvedRegister> read = await ReadAsync(key, draft.Slot, withInline: false, cancellationToken);
-            if (!read.IsOk)
+            ObjectResult<RegisterDraft> amended = await amend(key, draft, cancellationToken);
+            if (!amended.IsOk)
             {
-                return read.Error;
+                return amended.Error;
             }
 
-            draft = read.Value.Slot is { } present ? amend(draft, present) : draft;
+            draft = amended.Value;
         }
 
         for (int attempt = 0; attempt < _engine.Options.MaxAttempts; attempt++)

@@ -119,14 +119,12 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
             return admitted.Error;
         }
 
-        ulong own = site.Value.Id;
         if (admitted.Value is null && !draft.IsRemoval && (draft.Slot is null || HasOneNode()))
         {
-            return await engine.Quorum.WriteAsync(
-                register, draft, draft.Slot is null ? null : (plain, present) => Stamp(own, plain, present), cancellationToken);
+            return await engine.Quorum.WriteAsync(register, draft, draft.Slot is null ? null : StampAsync, cancellationToken);
         }
 
-        SharedMutation mutation = new(own, bucket, name, (_, _) => new(MutationDecision.Accept(draft)), IsConditional: false);
+        SharedMutation mutation = new(site.Value.Id, bucket, name, (_, _) => new(MutationDecision.Accept(draft)), IsConditional: false);
         ObjectResult<RegisterValue?> changed = await MutateAsync(mutation, admitted.Value, draft.Slot is not null, cancellationToken);
         return new ObjectResult<RegisterValue>(changed.Error, changed.Value);
     }
@@ -183,6 +181,19 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
             },
             cancellationToken);
         return !written.IsOk && isRemembered ? ObjectError.OutcomeUnknown : written;
+    }
+
+    // The identity is read again: it changes before the first merge of a foreign write, and that merge waits for this write.
+    private async ValueTask<ObjectResult<RegisterDraft>> StampAsync(RegisterKey register, RegisterDraft draft, CancellationToken token)
+    {
+        ObjectResult<SiteIdentity?> site = await records.FindAsync(token);
+        if (site.Value is not { HasOnlyOwnWrites: false } mixed)
+        {
+            return site.IsOk ? draft : site.Error;
+        }
+
+        ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(register, draft.Slot, withInline: false, token);
+        return !read.IsOk ? read.Error : read.Value.Slot is { } present ? Stamp(mixed.Id, draft, present) : draft;
     }
 
     private bool HasOneNode()

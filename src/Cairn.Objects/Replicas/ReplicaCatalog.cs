@@ -35,7 +35,6 @@ public sealed class ReplicaCatalog
     private static readonly string[] ItemDocuments = ["buckets/", "identities", SharedDocumentPrefix];
 
     private readonly StoreEngine _engine;
-    private readonly DocumentCatalog _documents;
     private readonly BucketCatalog _buckets;
     private readonly BucketWrites _bucketWrites;
     private readonly VersionRequirement _requirement;
@@ -59,7 +58,7 @@ public sealed class ReplicaCatalog
         VersionRequirement requirement,
         SiteRecords records)
     {
-        (_engine, _documents, _buckets, _requirement) = (engine, documents, buckets, requirement);
+        (_engine, _buckets, _requirement) = (engine, buckets, requirement);
         (_bucketWrites, _records) = (bucketWrites, records);
         _reader = new SlotReader(engine, buckets, _records);
         _walk = new SlotWalk(engine, buckets, _records, _reader);
@@ -111,9 +110,9 @@ public sealed class ReplicaCatalog
 
         ObjectResult<BucketDescription> hidden = await _buckets.PutAsync(new NewBucket(SiteRecords.BucketName), cancellationToken);
         _ = hidden.Error == ObjectError.BucketAlreadyExists ? null : hidden.Demand();
-        ulong id = _engine.Environment.Entropy.NextUInt64() | 1;
-        return await ChangeAsync(
-            known => (known ?? new SiteIdentity(id, [])) with { LocalBuckets = [.. localBuckets.Union(known?.LocalBuckets ?? [])] },
+        SiteIdentity first = new(_engine.Environment.Entropy.NextUInt64() | 1, []) { HasOnlyOwnWrites = true };
+        return await _records.ChangeAsync(
+            known => (known ?? first) with { LocalBuckets = [.. localBuckets.Union(known?.LocalBuckets ?? [])] },
             cancellationToken);
     }
 
@@ -235,7 +234,7 @@ public sealed class ReplicaCatalog
 
     /// <summary>The first step of forgetting removals: all merges that are under way have to read their states again.</summary>
     public async ValueTask FenceAsync(CancellationToken cancellationToken) =>
-        await ChangeAsync(site => site! with { Drops = site.Drops + 1 }, cancellationToken);
+        await _records.ChangeAsync(site => site! with { Drops = site.Drops + 1 }, cancellationToken);
 
     /// <summary>Forgets a removal. Only after every site has merged it, and then <see cref="FenceAsync(CancellationToken)"/>.</summary>
     public ValueTask ForgetAsync(SlotState removal, CancellationToken cancellationToken) =>
@@ -285,9 +284,4 @@ public sealed class ReplicaCatalog
             cancellationToken)).Demand();
         return isGone;
     }
-
-    private async ValueTask<SiteIdentity> ChangeAsync(Func<SiteIdentity?, SiteIdentity> change, CancellationToken cancellationToken) =>
-        (await _documents.UpdateAsync(
-            SiteIdentity.Document, document => change(document?.Decode(SiteIdentity.Decode)).Encode(), cancellationToken))
-        .OrNone().Demand()!.Decode(SiteIdentity.Decode);
 }

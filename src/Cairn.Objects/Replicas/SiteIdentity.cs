@@ -12,6 +12,9 @@ public sealed record SiteIdentity(ulong Id, IReadOnlyList<string> LocalBuckets)
     /// <summary>Rises before removals are forgotten. A state that was read at another site before that must be read again.</summary>
     public long Drops { get; init; }
 
+    /// <summary>No null version knows of a write of another site yet. So a new one need not read what it replaces.</summary>
+    public bool HasOnlyOwnWrites { get; init; }
+
     public bool Shares(string bucket) => bucket != SiteRecords.BucketName && !LocalBuckets.Contains(bucket);
 
     internal static SiteIdentity Decode(ReadOnlyMemory<byte> content) =>

@@ -39,6 +39,12 @@ internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents,
     public async ValueTask<SiteIdentity> DemandAsync(CancellationToken cancellationToken) =>
         (await FindAsync(cancellationToken)).Demand() ?? throw new IOException("This store is no site.");
 
+    /// <exception cref="IOException">It may or may not be changed.</exception>
+    public async ValueTask<SiteIdentity> ChangeAsync(Func<SiteIdentity?, SiteIdentity> change, CancellationToken cancellationToken) =>
+        (await documents.UpdateAsync(
+            SiteIdentity.Document, document => change(document?.Decode(SiteIdentity.Decode)).Encode(), cancellationToken))
+        .OrNone().Demand()!.Decode(SiteIdentity.Decode);
+
     /// <exception cref="IOException">As DemandAsync.</exception>
     public async ValueTask<BucketId> FindBucketAsync(CancellationToken cancellationToken) =>
         (await buckets.FindAsync(BucketName, cancellationToken)).Demand().Id;

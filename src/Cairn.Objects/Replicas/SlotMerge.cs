@@ -128,12 +128,18 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     private async ValueTask<MutationDecision> DecideAsync(BucketDescription? bucket, RegisterValue? value, CancellationToken token)
     {
         HeldSlot held = await reader.CompleteAsync(bucket, _name, value, token); // (1)
-        if (_incoming.Writes.Count > 0 && (await records.DemandAsync(token)).Drops != _drops)
+        SiteIdentity site = await records.DemandAsync(token);
+        if (_incoming.Writes.Count > 0 && site.Drops != _drops)
         {
             return Later(ReadAgainAsync);
         }
 
         SlotState merged = held.State.Merge(_incoming);
+        if (site.HasOnlyOwnWrites && merged.Vector.Latest.Any(write => write.Site != site.Id))
+        {
+            return Later(async later => await records.ChangeAsync(known => known! with { HasOnlyOwnWrites = false }, later));
+        }
+
         if (merged.Writes.Count > 0 && Refuse(bucket) is { } refusal)
         {
             _outcome = refusal;

@@ -18,7 +18,9 @@ internal static class SitesArea
 {
     private const int Objects = 20_000;
     private const int Clients = 64;
-    private const int WarmUpRounds = 2;
+
+    /// <summary>On two cores, three nodes take about a minute and a half of load until their code is compiled for good.</summary>
+    private const int WarmUpRounds = 4;
 
     /// <summary>The log is written after the last answer, and its time has to count.</summary>
     private static readonly TimeSpan MergeTime = TimeSpan.FromSeconds(1);

@@ -53,25 +53,24 @@ public sealed class ChangeNotesTests
     private static async Task WriteAsync(CountingIndex index, ChangeNotes notes, int first, int count, bool isRemoved)
     {
         IndexBatch batch = new();
-        Dictionary<IndexKey, byte[]?> rows = [];
+        List<ChangeNote> written = [];
         for (int number = first; number < first + count; number++)
         {
             byte[] key = NoteRow.Key(BallotOf(number));
             RegisterKey register = RegisterKey.Of(RegisterSpace.Objects, new BucketId(1), "k"u8);
-            byte[] row = NoteRow.Encode(key, new ChangeNote(register, VersionId.Null, BallotOf(number), ChangeKind.Put));
-            rows[new IndexKey(IndexFamily.System, key)] = isRemoved ? null : row;
+            written.Add(new ChangeNote(register, VersionId.Null, BallotOf(number), isRemoved ? ChangeKind.None : ChangeKind.Put));
             if (isRemoved)
             {
                 batch.Delete(IndexFamily.System, key);
             }
             else
             {
-                batch.Put(IndexFamily.System, key, row);
+                batch.Put(IndexFamily.System, key, NoteRow.Encode(key, written[^1]));
             }
         }
 
         await index.WriteAsync(batch);
-        notes.NoteWritten(rows);
+        notes.NoteWritten(written);
     }
 
     private sealed class CountingIndex(IDriveIndex inner) : IDriveIndex
