@@ -65,11 +65,8 @@ internal static class ConflictOperations
     {
         (BucketDescription bucket, ConflictEntry entry) = await FindAsync(call);
         await DemandReadingAsync(call, bucket, entry);
-        ObjectResult<ObjectReader> opened = await call.Services.Store.OpenAsync(
-            ReplicaCatalog.ConflictBucket,
-            ReplicaCatalog.ConflictKeyOf(entry.Bucket, entry.Key),
-            new VersionId(entry.Write.Id.Birth),
-            call.Cancellation);
+        ObjectResult<ObjectReader> opened =
+            await call.Services.Store.OpenAsync(ReplicaCatalog.ConflictBucket, entry.KeptKey, entry.KeptVersion, call.Cancellation);
         await using ObjectReader? reader = opened.Value;
         if ((opened.IsOk ? EncryptionHeaders.Open(call.Request, reader!.Description) : opened.Error.ToS3()) is { } refused)
         {
@@ -102,8 +99,8 @@ internal static class ConflictOperations
             new CopyRequest
             {
                 SourceBucket = ReplicaCatalog.ConflictBucket,
-                SourceKey = ReplicaCatalog.ConflictKeyOf(entry.Bucket, entry.Key),
-                SourceVersion = new VersionId(entry.Write.Id.Birth),
+                SourceKey = entry.KeptKey,
+                SourceVersion = entry.KeptVersion,
                 Destination = new PutRequest
                 {
                     Bucket = bucket.Name,
@@ -133,10 +130,7 @@ internal static class ConflictOperations
     private static async Task DemandReadingAsync(AdminCall call, BucketDescription bucket, ConflictEntry entry)
     {
         ObjectDescription kept = (await call.Services.Store.DescribeAsync(
-            ReplicaCatalog.ConflictBucket,
-            ReplicaCatalog.ConflictKeyOf(entry.Bucket, entry.Key),
-            new VersionId(entry.Write.Id.Birth),
-            call.Cancellation)).OrThrow();
+            ReplicaCatalog.ConflictBucket, entry.KeptKey, entry.KeptVersion, call.Cancellation)).OrThrow();
         call.Request.StoredSource = StoredObject.Of(kept, await BucketLookup.LoadAsync(call.Request, bucket.Name), call.Request.Options);
         await call.DemandAsync(bucket.Name, entry.Key, version: null, "s3:GetObject");
         call.Request.StoredSource = null;

@@ -15,16 +15,17 @@ internal sealed class WriteVoters(RunningSite running, Electorate electorate, Sl
     /// <summary>From the last vote to the commit: enough for drives that are slow.</summary>
     private static readonly TimeSpan CommitPatience = TimeSpan.FromSeconds(5);
 
-    // The first question to each site. Its answer has that site's SiteIdentity.Drops.
-    private readonly ConcurrentDictionary<ulong, Task<long?>> _asked = new();
+    // The first question to each site, and SiteIdentity.Drops of those that have answered it.
+    private readonly ConcurrentDictionary<ulong, Task<bool>> _asked = new();
+    private readonly ConcurrentDictionary<ulong, long> _drops = new();
 
     // The last proposal, and what each site that was sent it has answered; null: nothing.
     private (WriteIntent Intent, Ballot Deadline, Poll Poll)? _proposal;
     private ConcurrentDictionary<SiteMember, IntentVote?> _votes = new();
 
     /// <summary>Merges what enough of the sites know of the key.</summary>
-    public ValueTask<bool> AskAsync() => new Poll(running, electorate, async (other, token) =>
-        await (_asked[other.Id] = running.Writes.LearnAsync(other, name, after: null, token).AsTask()) is not null).DecideAsync();
+    public ValueTask<bool> AskAsync() =>
+        new Poll(running, electorate, (other, token) => _asked[other.Id] = AskAsync(other, token)).DecideAsync();
 
     public async ValueTask<ObjectResult<Ballot>> ProposeAsync(WriteIntent intent)
     {
@@ -41,9 +42,9 @@ internal sealed class WriteVoters(RunningSite running, Electorate electorate, Sl
             }
 
             // Only what was heard before the commit can fence the intent.
-            await (_asked.TryGetValue(other.Id, out Task<long?>? asked) ? Task.WhenAny(asked) : Task.CompletedTask);
-            Dictionary<ulong, long> heard = GetDrops();
-            long fence = (Volatile.Read(ref heardBefore) ?? heard).GetValueOrDefault(other.Id, -1);
+            await (_asked.TryGetValue(other.Id, out Task<bool>? asked) ? Task.WhenAny(asked) : Task.CompletedTask);
+            long heard = _drops.GetValueOrDefault(other.Id, -1);
+            long fence = Volatile.Read(ref heardBefore)?.GetValueOrDefault(other.Id, -1) ?? heard;
             Parcel<SiteCalls.Claim> request = new(new(deadline, fence), [encoded]);
             votes[other] = null;
             votes[other] = (await CallAsync(other, SiteCalls.Propose, request, patience, stopping)).Vote;
@@ -54,7 +55,7 @@ internal sealed class WriteVoters(RunningSite running, Electorate electorate, Sl
         });
         _proposal = (intent, deadline, poll);
         bool isGranted = await poll.DecideAsync();
-        Volatile.Write(ref heardBefore, GetDrops());
+        Volatile.Write(ref heardBefore, new(_drops.ToArray()));
         return isGranted ? deadline
             : votes.Values.Contains(IntentVote.Rival) ? ObjectError.Conflict
             : ObjectError.SiteQuorumLost;
@@ -82,7 +83,7 @@ internal sealed class WriteVoters(RunningSite running, Electorate electorate, Sl
         try
         {
             // Only what was heard before the state is read can fence it. A site without that asks for the state again.
-            Dictionary<ulong, long> drops = GetDrops();
+            Dictionary<ulong, long> drops = new(_drops.ToArray());
             await running.Ledger.RefreshAsync(running.Work.Stopping);
             VersionId? place = _proposal?.Intent.Place;
             SlotState state = name.Key.Length == 0 ? new(name) : await running.Context.Replicas.ReadAsync(
@@ -102,8 +103,8 @@ internal sealed class WriteVoters(RunningSite running, Electorate electorate, Sl
         }
     }
 
-    private Dictionary<ulong, long> GetDrops() =>
-        _asked.Where(asked => asked.Value.IsCompletedSuccessfully).ToDictionary(asked => asked.Key, asked => asked.Value.Result ?? -1);
+    private async Task<bool> AskAsync(SiteMember other, CancellationToken token) =>
+        await running.Writes.LearnAsync(other, name, after: null, token) is { } drops && _drops.TryAdd(other.Id, drops);
 
     private async ValueTask<TAnswer> CallAsync<TRequest, TAnswer>(
         SiteMember other, SiteCall<TRequest, TAnswer> call, Parcel<TRequest> request, TimeSpan limit, CancellationToken stopping) =>

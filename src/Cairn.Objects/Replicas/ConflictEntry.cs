@@ -1,3 +1,5 @@
+using Cairn.Primitives.Ids;
+
 namespace Cairn.Objects.Replicas;
 
 /// <summary>A write in the conflict log, with its bytes.</summary>
@@ -6,4 +8,10 @@ namespace Cairn.Objects.Replicas;
 /// <param name="Write">The write.</param>
 /// <param name="Reason">Why it is not the object.</param>
 /// <param name="Logged">When it was last put there.</param>
-public sealed record ConflictEntry(string Bucket, string Key, SharedWrite Write, ConflictReason Reason, DateTimeOffset Logged);
+public sealed record ConflictEntry(string Bucket, string Key, SharedWrite Write, ConflictReason Reason, DateTimeOffset Logged)
+{
+    /// <summary>Where ReplicaCatalog.ConflictBucket has it.</summary>
+    public string KeptKey => $"{SiteRecords.ConflictPrefix}{Bucket}/{Key}";
+
+    public VersionId KeptVersion => new(Write.Id.Birth);
+}

@@ -20,7 +20,7 @@ namespace Cairn.Objects.Replicas;
 /// </remarks>
 public sealed class ReplicaCatalog
 {
-    /// <summary>The bucket whose keys <see cref="ConflictKeyOf"/> gives; it is read like any other.</summary>
+    /// <summary>Holds the entries of the conflict log; it is read like any other.</summary>
     public const string ConflictBucket = SiteRecords.BucketName;
 
     /// <summary>Followed by the bucket's name, @ and its owner: the item that says that a bucket exists.</summary>
@@ -88,8 +88,6 @@ public sealed class ReplicaCatalog
 
     /// <summary>For lifecycle rules and the like, which wait for no other site.</summary>
     internal ObjectWrites OwnWrites { get; }
-
-    public static string ConflictKeyOf(string bucket, string key) => $"{SiteRecords.ConflictPrefix}{bucket}/{key}";
 
     /// <summary>Makes the store a site, unless it is one. There is no way back to programs that know no sites.</summary>
     /// <param name="localBuckets">Never to be shared, beside those that were named before.</param>
@@ -269,7 +267,7 @@ public sealed class ReplicaCatalog
             return false;
         }
 
-        VersionId slot = new(entry.Write.Id.Birth);
+        VersionId slot = entry.KeptVersion;
         bool isGone = false;
         (await _engine.Quorum.MutateAsync(
             await _records.RegisterOfAsync(SiteRecords.ConflictPrefix, name, cancellationToken),

@@ -24,6 +24,7 @@ public sealed class PrometheusTests
         await promtool.CallAsync("check", "config", "--syntax-only", "prometheus.yml");
         await promtool.CallAsync("check", "rules", "cairn.rules.yml", "sites.rules.yml");
         await promtool.CallAsync("test", "rules", RepositoryFolder.Source("Operation", "alerts.test.yml"));
+        await promtool.CallAsync("test", "rules", RepositoryFolder.Source("Sites", "alerts.test.yml"));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using Amazon.S3;
+using Amazon.S3.Model;
 using Cairn.SystemTests.Chaos;
 using Cairn.SystemTests.Harness;
 
@@ -37,6 +38,7 @@ public sealed class GatewayTests
         Assert.Contains(
             "AccessDenied", await deployment.CurlAsync(0, "-XPOST", "http://localhost:9000/api/cluster/leave"), StringComparison.Ordinal);
         await CheckMetricsAsync(deployment);
+        await CompeteAsync([one, two, three]);
 
         Array.ForEach([0, 1], other => deployment.Network.Cut(2, other));
         AmazonS3Exception refused = await Assert.ThrowsAsync<AmazonS3Exception>(() => three.WriteAsync("test", "minority", "never"));
@@ -53,6 +55,28 @@ public sealed class GatewayTests
         Assert.Matches("leaving|failed", (await AskAsync(deployment, "nodes")).GetProperty("nodes")[2].GetProperty("state").GetString());
 
         AmazonS3Client Connect(int node) => S3Clients.Create(TestEndpoint.Of(nodes[node]));
+    }
+
+    // Large enough for files on the drives, which the voters read before any version names them.
+    private static async Task CompeteAsync(AmazonS3Client[] sites)
+    {
+        string?[] written = await Task.WhenAll(sites.Select(async (site, number) =>
+        {
+            string text = new((char)('a' + number), 1_500_000);
+            try
+            {
+                await site.PutObjectAsync(
+                    new PutObjectRequest { BucketName = "test", Key = "lock", ContentBody = text, IfNoneMatch = "*" });
+                return text;
+            }
+            catch (AmazonS3Exception lost) when (lost.StatusCode is HttpStatusCode.PreconditionFailed or HttpStatusCode.Conflict)
+            {
+                return null;
+            }
+        }));
+        int winner = Array.IndexOf(written, Assert.Single(written.OfType<string>()));
+        Assert.Equal(written[winner], await sites[winner].ReadAsync("test", "lock"));
+        await sites[winner].DeleteObjectAsync("test", "lock");
     }
 
     private static async Task<JsonElement> AskAsync(GatewayDeployment deployment, string what)

@@ -90,7 +90,7 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
         _ => ChangeBucketAsync(site, bucket),
     };
 
-    private Task CompeteAsync(string bucket) =>
+    private Task<SiteOperation[]> CompeteAsync(string bucket) =>
         Task.WhenAll(Enumerable.Range(0, 2).Select(_ => WriteAsync(random.Pick(federation.Sites), bucket, Lock, random.Chance(0.2))));
 
     public async Task<string?> LookAsync(SimSite site, string bucket, string key, VersionId? version)

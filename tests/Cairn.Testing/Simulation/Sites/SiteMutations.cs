@@ -69,8 +69,7 @@ internal static class SiteMutations
         {
             foreach (ConflictEntry entry in (await store.Replicas.ListConflictsAsync("", WalkCursor.Start, 100, default)).Entries)
             {
-                string key = ReplicaCatalog.ConflictKeyOf(entry.Bucket, entry.Key);
-                await store.DeleteAsync(ReplicaCatalog.ConflictBucket, key, new(entry.Write.Id.Birth), null, default);
+                await store.DeleteAsync(ReplicaCatalog.ConflictBucket, entry.KeptKey, entry.KeptVersion, null, default);
             }
         }
         else if (mutation == SiteMutation.TrustedBackup)

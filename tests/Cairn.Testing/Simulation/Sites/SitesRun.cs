@@ -220,8 +220,7 @@ internal sealed class SitesRun
 
             foreach (ConflictEntry entry in await SimFederation.ConflictsOfAsync(site))
             {
-                string key = ReplicaCatalog.ConflictKeyOf(entry.Bucket, entry.Key);
-                await CheckBytesAsync(site, ReplicaCatalog.ConflictBucket, key, new VersionId(entry.Write.Id.Birth), entry.Write.ETag);
+                await CheckBytesAsync(site, ReplicaCatalog.ConflictBucket, entry.KeptKey, entry.KeptVersion, entry.Write.ETag);
                 _logged.Add(entry.Write.ETag);
             }
         }
