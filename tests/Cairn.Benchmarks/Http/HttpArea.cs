@@ -38,6 +38,8 @@ internal static class HttpArea
         new CostRow("large-put", new NodeLoad("put", 64 << 20, Clients: 4, Objects: 24)),
         new CostRow("large-get", new NodeLoad("get", 64 << 20, Clients: 4, Objects: 8)),
         new CostRow("multipart-put", new NodeLoad("put", 64 << 20, Clients: 8, Objects: 24) { PartBytes = 16 << 20 }),
+        new WarmCostRow("warm-put", "put"),
+        new WarmCostRow("warm-get", "get"),
     ];
 
     private static string Usage =>

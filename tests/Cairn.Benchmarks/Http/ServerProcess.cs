@@ -50,10 +50,10 @@ internal sealed class ServerProcess : IAsyncDisposable
     }
 
     /// <summary>Starts a node on four drives; those of an earlier node are used again when the folder exists.</summary>
-    public static Task<ServerProcess> StartCairnAsync(string folder)
+    public static Task<ServerProcess> StartCairnAsync(string folder, string? program = null)
     {
         int port = FindPort();
-        return StartAsync(Cairn, SingleNode(port, folder), port, folder);
+        return StartAsync(program ?? Cairn, SingleNode(port, folder), port, folder);
     }
 
     /// <summary>Starts a node on four drives that speaks HTTPS.</summary>

@@ -13,11 +13,12 @@ namespace Cairn.Benchmarks.Sites;
 /// Three nodes of four drives: a plain one and two sites. While PUTs are measured the second site stands still, so that the figure is
 /// the cost of the write and the log; what waits for it is then the backlog. The plain node and the site take their PUTs at
 /// the same time, so that a busy machine slows both alike. The first rounds warm up.
+/// With "mixed" behind the number of rounds, the second site has written too, so that the first reads what each PUT replaces.
 /// </remarks>
 internal static class SitesArea
 {
     private const int Objects = 20_000;
-    private const int Clients = 64;
+    private const string Put = "--op put --size 4KiB --clients 64 --warmup 0s --duration 10m --keep";
 
     /// <summary>On two cores, three nodes take about a minute and a half of load until their code is compiled for good.</summary>
     private const int WarmUpRounds = 4;
@@ -32,7 +33,8 @@ internal static class SitesArea
         string folder = ServerProcess.PickFolder(Path.GetTempPath());
         try
         {
-            RunAsync(folder, arguments is [string rounds] ? int.Parse(rounds, CultureInfo.InvariantCulture) : 5).GetAwaiter().GetResult();
+            int rounds = arguments is [string first, ..] ? int.Parse(first, CultureInfo.InvariantCulture) : 5;
+            RunAsync(folder, rounds, isMixed: arguments is [_, "mixed"]).GetAwaiter().GetResult();
             return 0;
         }
         finally
@@ -41,7 +43,7 @@ internal static class SitesArea
         }
     }
 
-    private static async Task RunAsync(string folder, int rounds)
+    private static async Task RunAsync(string folder, int rounds, bool isMixed)
     {
         string[] addresses = [$"127.0.0.1:{ServerProcess.FindPort()}", $"127.0.0.1:{ServerProcess.FindPort()}"];
         await using ServerProcess alone = await StartAsync("alone");
@@ -51,6 +53,7 @@ internal static class SitesArea
         using AdminClient sender = new(OptionsOf(first)), receiver = new(OptionsOf(second));
         await Task.WhenAll(MakeBucketsAsync(alone), MakeBucketsAsync(first));
         await AwaitAsync(sender, to => to is { Pending: 0, LastCompared: not null });
+        await (isMixed ? MixAsync(second, sender) : Task.CompletedTask);
         List<(string Row, double Value)> figures = [];
         for (int round = 0; round < WarmUpRounds + rounds; round++)
         {
@@ -58,7 +61,7 @@ internal static class SitesArea
             second.Signal("STOP");
             foreach (string bucket in Buckets)
             {
-                double[] costs = await Task.WhenAll(PutAsync(alone, bucket, Objects), PutAsync(first, bucket, Objects));
+                double[] costs = await Task.WhenAll(PutAsync(alone, bucket), PutAsync(first, bucket));
                 (double plain, double site) = (costs[0], costs[1]);
                 figures.Add(($"PUT in a {bucket} bucket, processor time against no site", site / plain));
                 figures.Add(($"PUT in a {bucket} bucket of a site, us", site));
@@ -101,15 +104,21 @@ internal static class SitesArea
             "versioned", "versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8.ToArray(), default);
     }
 
-    /// <returns>Processor time of the node for each, in microseconds.</returns>
-    private static async Task<double> PutAsync(ServerProcess node, string bucket, int count)
+    private static async Task MixAsync(ServerProcess second, AdminClient first)
     {
-        using S3Client client = new(OptionsOf(node));
+        using S3Client client = new(OptionsOf(second));
+        await client.PutObjectAsync("plain", "foreign", Content, default);
+        await AwaitAsync(first, from => from.EventsReceived > 0);
+    }
+
+    /// <returns>Processor time of the node for each, in microseconds.</returns>
+    private static async Task<double> PutAsync(ServerProcess node, string bucket)
+    {
         TimeSpan before = node.ReadProcessorTime();
-        await Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = Clients }, async (_, token) =>
-            await client.PutObjectAsync(bucket, $"{Guid.NewGuid():N}", Content, token));
+        LoadReport report =
+            await LoadGenerator.RunAsync(node, $"{Put} --bucket {bucket} --objects {Objects} --prefix {Guid.NewGuid():N}/");
         await Task.Delay(MergeTime);
-        return (node.ReadProcessorTime() - before).TotalMicroseconds / count;
+        return (node.ReadProcessorTime() - before).TotalMicroseconds / report.Operations;
     }
 
     private static async Task<List<(string, double)>> MeasureLagsAsync(ServerProcess first, ServerProcess second)
