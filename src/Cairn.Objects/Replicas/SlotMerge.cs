@@ -266,11 +266,12 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         await (isForeign ? ReadAgainAsync(cancellationToken) : ValueTask.CompletedTask);
         return null;
 
+        // A copy here may have lost some of its pieces already, and then the rest is fetched.
         async Task<ReadOnlyMemory<byte>?> ReadAsync(PieceRange range) =>
             write.Body is { } body ? (ReadOnlyMemory<byte>?)body.Slice((int)range.Offset, range.Count)
-            : isHere ? await reader.ReadAsync(_name, range, cancellationToken)
+            : isHere && await reader.ReadAsync(_name, range, cancellationToken) is { } own ? own
             : kept is not null && await reader.ReadAsync(kept, range, cancellationToken) is { } bytes ? bytes
-            : request.Source is { } source ? await source.ReadBytesAsync(_name, range, cancellationToken)
+            : isForeign && request.Source is { } source ? await source.ReadBytesAsync(_name, range, cancellationToken)
             : (ReadOnlyMemory<byte>?)null;
     }
 

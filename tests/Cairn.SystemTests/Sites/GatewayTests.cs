@@ -57,16 +57,18 @@ public sealed class GatewayTests
         AmazonS3Client Connect(int node) => S3Clients.Create(TestEndpoint.Of(nodes[node]));
     }
 
-    // Large enough for files on the drives, which the voters read before any version names them.
     private static async Task CompeteAsync(AmazonS3Client[] sites)
     {
+        // Large enough for files on the drives, which the voters read before any version names them.
+        PutObjectResponse first = await sites[0].PutObjectAsync(
+            new PutObjectRequest { BucketName = "test", Key = "lock", ContentBody = new string('x', 1_500_000), IfNoneMatch = "*" });
         string?[] written = await Task.WhenAll(sites.Select(async (site, number) =>
         {
-            string text = new((char)('a' + number), 1_500_000);
+            string text = $"of site {number}";
             try
             {
                 await site.PutObjectAsync(
-                    new PutObjectRequest { BucketName = "test", Key = "lock", ContentBody = text, IfNoneMatch = "*" });
+                    new PutObjectRequest { BucketName = "test", Key = "lock", ContentBody = text, IfMatch = first.ETag });
                 return text;
             }
             catch (AmazonS3Exception lost) when (lost.StatusCode is HttpStatusCode.PreconditionFailed or HttpStatusCode.Conflict)
