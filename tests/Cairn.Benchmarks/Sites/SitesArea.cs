@@ -20,7 +20,7 @@ internal static class SitesArea
     private const int Objects = 20_000;
     private const string Put = "--op put --size 4KiB --clients 64 --warmup 0s --duration 10m --keep";
 
-    /// <summary>On two cores, three nodes take about a minute and a half of load until their code is compiled for good.</summary>
+    /// <summary>On two cores, nodes take about a minute of load until their code is compiled for good.</summary>
     private const int WarmUpRounds = 4;
 
     /// <summary>The log is written after the last answer, and its time has to count.</summary>
@@ -50,35 +50,15 @@ internal static class SitesArea
         await using ServerProcess first = await StartAsync("first", "--federation", "on", "--site-address", addresses[0]);
         await using ServerProcess second = await StartAsync(
             "second", "--federation", "on", "--site-address", addresses[1], "--site-seeds", addresses[0]);
-        using AdminClient sender = new(OptionsOf(first)), receiver = new(OptionsOf(second));
+        using AdminClient sender = new(OptionsOf(first));
         await Task.WhenAll(MakeBucketsAsync(alone), MakeBucketsAsync(first));
         await AwaitAsync(sender, to => to is { Pending: 0, LastCompared: not null });
         await (isMixed ? MixAsync(second, sender) : Task.CompletedTask);
-        List<(string Row, double Value)> figures = [];
-        for (int round = 0; round < WarmUpRounds + rounds; round++)
-        {
-            long before = (await AwaitAsync(receiver, _ => true)).EventsReceived;
-            second.Signal("STOP");
-            foreach (string bucket in Buckets)
-            {
-                double[] costs = await Task.WhenAll(PutAsync(alone, bucket), PutAsync(first, bucket));
-                (double plain, double site) = (costs[0], costs[1]);
-                figures.Add(($"PUT in a {bucket} bucket, processor time against no site", site / plain));
-                figures.Add(($"PUT in a {bucket} bucket of a site, us", site));
-            }
-
-            second.Signal("CONT");
-            long begun = (await AwaitAsync(receiver, to => to.EventsReceived > before)).EventsReceived;
-            (Stopwatch clock, TimeSpan sent, TimeSpan taken) =
-                (Stopwatch.StartNew(), first.ReadProcessorTime(), second.ReadProcessorTime());
-            long events = (await AwaitAsync(receiver, to => to.EventsReceived >= before + (2 * Objects))).EventsReceived - begun;
-            figures.Add(("backlog, events a second", events / clock.Elapsed.TotalSeconds));
-            figures.Add(("backlog, us an event at the sender", (first.ReadProcessorTime() - sent).TotalMicroseconds / events));
-            figures.Add(("backlog, us an event at the receiver", (second.ReadProcessorTime() - taken).TotalMicroseconds / events));
-            await AwaitAsync(receiver, to => to.Pending == 0);
-            figures.RemoveRange(0, round < WarmUpRounds ? figures.Count : 0);
-        }
-
+        second.Signal("STOP");
+        List<(string Row, double Value)> figures = await MeasurePutsAsync(alone, first, rounds);
+        figures.Add(("changes that wait for the other site then", (await AwaitAsync(sender, _ => true)).Pending));
+        second.Signal("CONT");
+        figures.AddRange(await MeasureBacklogAsync(first, second, rounds));
         DestinationReport all = await AwaitAsync(sender, to => to.Pending == 0);
         figures.Add(("bytes sent for an object of 4,096", (double)all.BytesSent / all.EventsReplicated));
         figures.AddRange(await MeasureLagsAsync(first, second));
@@ -102,6 +82,45 @@ internal static class SitesArea
         await Task.WhenAll(Buckets.Select(bucket => client.CreateBucketAsync(bucket, default)));
         await client.PutBucketSettingAsync(
             "versioned", "versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8.ToArray(), default);
+    }
+
+    private static async Task<List<(string, double)>> MeasurePutsAsync(ServerProcess alone, ServerProcess site, int rounds)
+    {
+        List<(string, double)> figures = [];
+        for (int round = 0; round < WarmUpRounds + rounds; round++)
+        {
+            foreach (string bucket in Buckets)
+            {
+                double[] costs = await Task.WhenAll(PutAsync(alone, bucket), PutAsync(site, bucket));
+                figures.Add(($"PUT in a {bucket} bucket, processor time against no site", costs[1] / costs[0]));
+                figures.Add(($"PUT in a {bucket} bucket of a site, us", costs[1]));
+            }
+
+            figures.RemoveRange(0, round < WarmUpRounds ? figures.Count : 0);
+        }
+
+        return figures;
+    }
+
+    private static async Task<List<(string, double)>> MeasureBacklogAsync(ServerProcess first, ServerProcess second, int rounds)
+    {
+        using AdminClient receiver = new(OptionsOf(second));
+        List<(string, double)> figures = [];
+        long begun = 0;
+        for (int round = 0; round < WarmUpRounds + rounds; round++)
+        {
+            (Stopwatch clock, TimeSpan sent, TimeSpan taken) =
+                (Stopwatch.StartNew(), first.ReadProcessorTime(), second.ReadProcessorTime());
+            long end = (round + 1L) * Buckets.Length * Objects;
+            long events = (await AwaitAsync(receiver, from => from.EventsReceived >= end)).EventsReceived - begun;
+            figures.Add(("backlog, events a second", events / clock.Elapsed.TotalSeconds));
+            figures.Add(("backlog, us an event at the sender", (first.ReadProcessorTime() - sent).TotalMicroseconds / events));
+            figures.Add(("backlog, us an event at the receiver", (second.ReadProcessorTime() - taken).TotalMicroseconds / events));
+            figures.RemoveRange(0, round < WarmUpRounds ? figures.Count : 0);
+            begun += events;
+        }
+
+        return figures;
     }
 
     private static async Task MixAsync(ServerProcess second, AdminClient first)
