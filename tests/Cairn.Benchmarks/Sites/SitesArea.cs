@@ -56,7 +56,7 @@ internal static class SitesArea
         await (isMixed ? MixAsync(second, sender) : Task.CompletedTask);
         second.Signal("STOP");
         List<(string Row, double Value)> figures = await MeasurePutsAsync(alone, first, rounds);
-        figures.Add(("changes that wait for the other site then", (await AwaitAsync(sender, _ => true)).Pending));
+        figures.Add(("changes that wait for the other site then", (await AwaitAsync(sender, _ => true)).Pending ?? 0));
         second.Signal("CONT");
         figures.AddRange(await MeasureBacklogAsync(first, second, rounds));
         DestinationReport all = await AwaitAsync(sender, to => to.Pending == 0);
