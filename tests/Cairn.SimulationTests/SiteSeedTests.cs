@@ -19,6 +19,10 @@ public sealed class SiteSeedTests
     [Fact]
     public void A_bucket_that_is_half_deleted_does_not_hold_up_a_site() => SitesRun.Run(new World(1066), SiteMutation.None);
 
+    // A site stands still in the last steps of a deletion, which the others have heard of by then.
+    [Fact]
+    public void A_bucket_whose_deletion_was_broken_off_goes_everywhere() => SitesRun.Run(new World(2090), SiteMutation.None);
+
     // In seed 3 two nodes note a new bucket at the same time, while its client waits for the other sites.
     [Fact]
     public void So_they_do_where_one_of_them_is_a_cluster()

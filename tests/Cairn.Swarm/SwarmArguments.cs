@@ -38,7 +38,7 @@ internal sealed record SwarmArguments
             {
                 "--seeds" when isNumber => arguments with { Seeds = (ulong)number },
                 "--start" when isNumber => arguments with { Start = (ulong)number },
-                "--trace" when isNumber => arguments with { Trace = number },
+                "--trace" when isNumber && number > 0 => arguments with { Trace = number },
                 "--workload" when value is "store" or "origins" or "links" or "elastic" or "drive" or "members" or "cluster"
                     or "elastic-cluster" or "documents" or "tables" or "sites" or "cluster-sites" => arguments with { Workload = value },
                 "--mutation" when StoreMutation.Find(value) is { } mutation => arguments with { Mutation = mutation },

@@ -43,6 +43,13 @@ internal sealed class BucketItems(
         // Asked afterwards: a bucket that is ending loses its settings first, which must not pass for a change of them.
         IReadOnlyList<BucketEntry> later = await new BucketWalk(engine.Quorum).TryListAsync(cancellationToken)
             ?? throw new IOException("Too few drives answer to list the buckets.");
+
+        // Other sites hear that such a bucket is gone. If its deletion was broken off, it would be listed here until the next start.
+        foreach (BucketEntry ending in later.Where(entry => entry.Demand().State == BucketState.Ending))
+        {
+            await removal.SettleAsync(ending.Name, cancellationToken);
+        }
+
         var living =
             later.Select(entry => entry.Demand()).Where(record => record.State != BucketState.Ending).ToLookup(record => record.Id);
         Dictionary<string, SharedItem> items = new(StringComparer.Ordinal);

@@ -113,7 +113,7 @@ internal sealed class SitesRun
         if (isRestored)
         {
             // What the others have at the time of the backup is all that the backup has, so none of it is lost with the restore.
-            await _federation.SettleAsync();
+            await AwaitSentAsync();
             victim.Kill(losesPower: true);
             backup = victim.BackUp();
             await victim.StartAsync();
@@ -121,7 +121,7 @@ internal sealed class SitesRun
         }
 
         // In async mode a site takes with it what it has not sent.
-        await (_mode == ReplicationMode.Async || isRestored ? _federation.SettleAsync() : Task.CompletedTask);
+        await (_mode == ReplicationMode.Async || isRestored ? AwaitSentAsync() : Task.CompletedTask);
         await (_mode == ReplicationMode.Async || isRestored ? Task.CompletedTask : CutOffAsync(victim));
         await (isRestored && _random.Chance(0.7) ? AwaitForgottenAsync() : Task.CompletedTask);
         _logged.UnionWith((await SimFederation.ConflictsOfAsync(victim)).Select(entry => entry.Write.ETag));
@@ -198,14 +198,26 @@ internal sealed class SitesRun
         _ => inOrder.LastOrDefault(),
     };
 
-    private async Task CheckAsync()
+    // The status counts a change only once the log has it, and after a start the log may wait some seconds for its turn.
+    private async Task AwaitSentAsync()
     {
-        await _federation.AwaitNoIntentsAsync();
+        await _federation.SettleAsync();
+        await AwaitEqualAsync();
+    }
+
+    private Task AwaitEqualAsync()
+    {
         List<string>[] all = [];
-        await _federation.AwaitAsync(
+        return _federation.AwaitAsync(
             async () => (all = await Task.WhenAll(Sites.Select(SimFederation.DescribeAsync))).All(lines => lines.SequenceEqual(all[0])),
             () => "The sites differ.\n" + string.Join('\n', all.SelectMany(
                 (lines, number) => lines.Where(line => !all.All(other => other.Contains(line))).Select(line => $"site{number}: {line}"))));
+    }
+
+    private async Task CheckAsync()
+    {
+        await _federation.AwaitNoIntentsAsync();
+        await AwaitEqualAsync();
         HashSet<string> shown = [];
         foreach (SimSite site in Sites)
         {
