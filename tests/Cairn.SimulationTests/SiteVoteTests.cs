@@ -59,6 +59,17 @@ public sealed class SiteVoteTests
     });
 
     [Fact]
+    public void Condition_holds_at_a_site_that_lacks_the_version_yet() => Run(3, async (all, origin) =>
+    {
+        SimSite late = all.Sites[2];
+        all.Network.Faults.CutBoth(origin.Address, late.Address);
+        PutReceipt first = (await all.PutAsync(origin, Create, all.Contents.Create(100))).Demand();
+        Assert.Null(await SimFederation.ReadAsync(late, Bucket, Key));
+        PutRequest replace = Put with { Condition = new WriteCondition(MustNotExist: false, [first.ETag]) };
+        Assert.Equal(ObjectError.None, (await all.PutAsync(late, replace, all.Contents.Create(8))).Error);
+    });
+
+    [Fact]
     public void Many_writers_of_one_key_all_succeed() => Run(3, async (all, _) => Assert.All(
         await Task.WhenAll(Enumerable.Range(0, 60).Select(number => all.PutAsync(all.Sites[number % 3], Put, all.Contents.Create(100)))),
         put => Assert.Equal(ObjectError.None, put.Error)));

@@ -125,9 +125,11 @@ internal sealed class UploadCompletion(
             return planned.Error;
         }
 
-        ObjectResult<ResolvedRegister> before = await registers.ReadAsync( // (3)
-            upload.Object, slot: null, withInline: false, cancellationToken);
-        ObjectError error = before.Error != ObjectError.None
+        ObjectError error = request.Condition is null ? ObjectError.None
+            : (await writes.CatchUpAsync(request.Bucket, request.Key, cancellationToken)).Error;
+        ObjectResult<ResolvedRegister> before = error != ObjectError.None ? error
+            : await registers.ReadAsync(upload.Object, slot: null, withInline: false, cancellationToken); // (3)
+        error = before.Error != ObjectError.None
             ? before.Error
             : Conditions.Evaluate(request.Condition, before.Value!.Current);
         if (error != ObjectError.None)

@@ -61,6 +61,14 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
         return admitted.IsOk ? await MutateAsync(mutation, admitted.Value, slot is { IsNull: true }, cancellationToken) : admitted.Error;
     }
 
+    /// <summary>Merges what the sites that a write would wait for know of its key.</summary>
+    /// <returns>Whether there are any; or SiteQuorumLost.</returns>
+    public async ValueTask<ObjectResult<bool>> CatchUpAsync(string bucket, string key, CancellationToken cancellationToken)
+    {
+        ObjectResult<IWriteVoters?> admitted = await AdmitAsync(new SlotName(bucket, key, VersionId.Null), cancellationToken);
+        return new ObjectResult<bool>(admitted.Error, admitted.Value is not null);
+    }
+
     /// <summary>For a write that was made before, and is answered now: has other sites hold it as for a new one.</summary>
     /// <returns>False: too few of them are known to have it.</returns>
     public async ValueTask<bool> TryConfirmAsync(SlotName name, CancellationToken cancellationToken) =>

@@ -109,6 +109,13 @@ internal sealed class VersionWriter(
         ObjectError error = request.Origin is not null ? await origins.CheckAsync(bucket, register, request.Origin, cancellationToken)
             : request.Condition is not null ? await CheckAsync(register, request.Condition, cancellationToken)
             : ObjectError.None;
+        if (error != ObjectError.None && request is { Origin: null, Condition: { } condition })
+        {
+            // This site may not have the version yet that another one has answered for.
+            ObjectResult<bool> learnt = await writes.CatchUpAsync(bucket.Name, request.Key, cancellationToken);
+            error = !learnt.IsOk ? learnt.Error : learnt.Value ? await CheckAsync(register, condition, cancellationToken) : error;
+        }
+
         return error == ObjectError.None && request.Quota > 0 ? await quotas.CheckAsync(bucket.Id, size, request.Quota) : error;
     }
 
