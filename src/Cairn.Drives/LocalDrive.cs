@@ -34,14 +34,14 @@ public sealed class LocalDrive : IDrive
     private volatile bool _isPendingKnown;
     private bool _isSwept;
 
-    private LocalDrive(LocalDriveParts parts, DriveStanding standing)
+    private LocalDrive(LocalDriveParts parts, DriveStanding standing, NoteBundles bundles)
     {
         _parts = parts;
         _standing = standing;
         _files = new ShardFiles(parts.Files, parts.Scheduler) { OnFault = Report };
         _space = new SpaceGuard(parts.Files, parts.Time, parts.Options);
         _heads = new HeadCache(parts.Options.CachedHeads);
-        _committer = new Committer(parts, _heads, standing, _files, _space) { OnFault = Report };
+        _committer = new Committer(parts, _heads, standing, _files, _space, bundles) { OnFault = Report };
     }
 
     public DriveId Id => _standing.Id;
@@ -84,7 +84,7 @@ public sealed class LocalDrive : IDrive
                 await parts.Index.WriteAsync(batch);
             }
 
-            LocalDrive drive = new(parts, standing);
+            LocalDrive drive = new(parts, standing, await NoteBundles.LoadAsync(parts.Index));
             drive._committer.Start();
             parts.Scheduler.Start(drive.SweepAsync);
             return drive;
@@ -472,15 +472,19 @@ public sealed class LocalDrive : IDrive
     {
         try
         {
+            IndexBatch batch = new();
+            _committer.Notes.Bundles.Unbundle(batch);
             if (_isSwept && await _files.TryTidyAsync())
             {
-                IndexBatch batch = new();
                 batch.Put(IndexFamily.System, SystemRow.CleanKey, SystemRow.EncodeMark(SystemRow.CleanKey));
                 if (!_committer.Pending.IsEmpty)
                 {
                     batch.Put(IndexFamily.System, SystemRow.PendingKey, SystemRow.EncodeMark(SystemRow.PendingKey));
                 }
+            }
 
+            if (!batch.IsEmpty)
+            {
                 await _parts.Index.WriteAsync(batch);
             }
         }

@@ -107,7 +107,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _reader = new VersionReader(registers, data, _catalog, _keys);
         KeyVersions versions = new(registers);
         _origins = new OriginWriter(registers, writes, versions, _buckets, _requirement, engine.Clock, engine.Environment.Time);
-        _writer = new VersionWriter(registers, writes, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock);
+        _writer = new VersionWriter(writes, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock);
         _remover = new VersionRemover(writes, _buckets, engine.Environment.Time);
         _copier = new VersionCopier(writes, _buckets, _reader, _writer, _keys, _requirement);
         _changer = new VersionChanger(writes, _buckets);
@@ -122,7 +122,7 @@ public sealed class ObjectStore : IAsyncDisposable
         UploadWithdrawal withdrawal = new(registers, versions, _uploads, uploadRemover);
         _uploadReader = new UploadReader(_catalog, _uploads, _keys);
         _parts = new PartWriter(registers, data, _buckets, _uploads, _keys, quotas);
-        _completion = new UploadCompletion(registers, writes, engine.Clock, _origins, _buckets, _uploads, withdrawal, uploadRemover, quotas)
+        _completion = new UploadCompletion(writes, engine.Clock, _origins, _buckets, _uploads, withdrawal, uploadRemover, quotas)
         {
             SmallestPart = parts.SmallestPart,
         };

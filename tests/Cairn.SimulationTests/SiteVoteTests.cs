@@ -58,15 +58,20 @@ public sealed class SiteVoteTests
         Assert.Equal(ObjectError.NoSuchKey, (await all.PutAsync(late, replace, all.Contents.Create(8))).Error);
     });
 
-    [Fact]
-    public void Condition_holds_at_a_site_that_lacks_the_version_yet() => Run(3, async (all, origin) =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Condition_holds_at_a_site_that_lacks_the_version_yet(bool isInParts) => Run(3, async (all, origin) =>
     {
         SimSite late = all.Sites[2];
         all.Network.Faults.CutBoth(origin.Address, late.Address);
         PutReceipt first = (await all.PutAsync(origin, Create, all.Contents.Create(100))).Demand();
         Assert.Null(await SimFederation.ReadAsync(late, Bucket, Key));
         PutRequest replace = Put with { Condition = new WriteCondition(MustNotExist: false, [first.ETag]) };
-        Assert.Equal(ObjectError.None, (await all.PutAsync(late, replace, all.Contents.Create(8))).Error);
+        Content content = all.Contents.Create(8);
+        ObjectResult<PutReceipt> second =
+            await (isInParts ? SiteClient.UploadAsync(late, all.World.Random, replace, [content]) : all.PutAsync(late, replace, content));
+        Assert.Equal(ObjectError.None, second.Error);
     });
 
     [Fact]

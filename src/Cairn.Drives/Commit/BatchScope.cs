@@ -39,7 +39,7 @@ internal sealed class BatchScope(
     /// <summary>Sealed shards that the batch gives their first referrer.</summary>
     public List<DataId> NamedFiles { get; } = [];
 
-    public bool IsEmpty => _changedHeads.Count == 0 && _rows.Count == 0;
+    public bool IsEmpty => _changedHeads.Count == 0 && _rows.Count == 0 && !notes.Bundles.HasChanges;
 
     public void Clear()
     {
@@ -52,6 +52,7 @@ internal sealed class BatchScope(
         NamedFiles.Clear();
         SizeBytes = 0;
         _notes.Clear();
+        notes.Bundles.BeginBatch();
     }
 
     /// <summary>Reads what operations are about to look at: together, because that takes a fraction of the time.</summary>
@@ -248,15 +249,25 @@ internal sealed class BatchScope(
     /// <summary>Notes a change for the change log. The last step of an operation: Rollback does not take notes back.</summary>
     public void AddNote(ChangeNote note)
     {
-        byte[] key = NoteRow.Key(note.Ballot);
-        Put(IndexFamily.System, key, NoteRow.Encode(key, note));
-        _notes.Add(note);
+        if (notes.Bundles.TryAdd(note))
+        {
+            SizeBytes += note.Key.Encoded.Length + (2 * Ballot.Size);
+        }
+        else
+        {
+            byte[] key = NoteRow.Key(note.Ballot);
+            Put(IndexFamily.System, key, NoteRow.Encode(key, note));
+            _notes.Add(note);
+        }
     }
 
     public void ClearNote(Ballot change)
     {
-        Delete(IndexFamily.System, NoteRow.Key(change));
-        _notes.Add(new ChangeNote(default, default, change, ChangeKind.None));
+        if (!notes.Bundles.TryClear(change))
+        {
+            Delete(IndexFamily.System, NoteRow.Key(change));
+            _notes.Add(new ChangeNote(default, default, change, ChangeKind.None));
+        }
     }
 
     /// <summary>Puts all changes into a batch that is about to be written; <see cref="EndWrite"/> or
@@ -265,6 +276,7 @@ internal sealed class BatchScope(
     {
         cache.BeginChange(_changedHeads);
         standing.WriteBounds(batch);
+        notes.Bundles.BeginWrite(batch);
         foreach ((RegisterKey key, RegisterHead? head) in _changedHeads)
         {
             if (head is null)
@@ -294,6 +306,7 @@ internal sealed class BatchScope(
     {
         cache.EndChange(_changedHeads);
         pending.NoteWritten(_changedHeads);
+        notes.Bundles.EndWrite();
         if (_notes.Count > 0)
         {
             notes.NoteWritten(_notes);

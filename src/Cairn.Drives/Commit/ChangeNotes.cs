@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Cairn.Drives.Index;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;
@@ -7,31 +6,34 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
-/// <summary>The drive's notes for the change log, of which the oldest are in memory.</summary>
+/// <summary>The drive's notes for the change log: those in bundles, and those with rows of their own.</summary>
 /// <remarks>
-/// Purpose: notes live for a second or so and are asked for several times a second. A cursor over the index would have its
-/// buffer drained each time.
-/// Invariants: all notes of the index up to _bound are here. What is written during a scan is kept beside, since the scan may not
-/// have seen it. A note that was dropped during a scan may come back, and is told once more: followers stand repetitions.
+/// Purpose: notes are asked for several times a second. A cursor over the index would have its buffer drained each time, so the
+/// oldest of the single notes are in memory.
+/// Invariants: all single notes of the index up to _bound are here. What is written during a scan is kept beside, since the scan may
+/// not have seen it. A note that was dropped during a scan may come back, and so does one that is both single and in a bundle. It is
+/// told once more: followers stand repetitions.
 /// Concurrency: changed by the committer, asked by anyone.
 /// </remarks>
-internal sealed class ChangeNotes(IDriveIndex index)
+internal sealed class ChangeNotes(IDriveIndex index, NoteBundles bundles)
 {
-    /// <summary>Some MiB. More of them wait only while the log cannot be written.</summary>
+    /// <summary>Of the single notes: some MiB.</summary>
     internal const int MostInMemory = 16_384;
 
     private static readonly Ballot Last = new(ulong.MaxValue, ulong.MaxValue);
 
     private readonly Lock _gate = new();
 
-    // In the order of their ballots, in which they nearly come. A tree, or sorting for each question, cost a small PUT 3 %.
+    // In the order of their ballots.
     private readonly List<ChangeNote> _notes = [];
     private Ballot _bound = Ballot.Zero;
 
     // Null: nobody scans.
     private List<ChangeNote>? _meanwhile;
 
-    /// <summary>A batch is durable that has written these notes, and cleared those of the kind None.</summary>
+    public NoteBundles Bundles => bundles;
+
+    /// <summary>A batch is durable that has written these single notes, and cleared those of the kind None.</summary>
     public void NoteWritten(List<ChangeNote> written)
     {
         lock (_gate)
@@ -44,7 +46,7 @@ internal sealed class ChangeNotes(IDriveIndex index)
                     _meanwhile?.Add(note);
                     Add(note);
                 }
-                else if (Find(note.Ballot) is >= 0 and int place)
+                else if (OrderedNotes.Find(_notes, note.Ballot) is >= 0 and int place)
                 {
                     // Marked first, so that the others move once for the whole batch.
                     _notes[place] = note;
@@ -65,10 +67,17 @@ internal sealed class ChangeNotes(IDriveIndex index)
     /// <exception cref="DriveIoException">The device failed.</exception>
     public async ValueTask<IReadOnlyList<ChangeNote>> ListAsync(Ballot after, int limit)
     {
+        List<ChangeNote> single = await ListSingleAsync(after, limit);
+        List<ChangeNote> bundled = bundles.Take(after, limit);
+        return single.Count == 0 ? bundled : OrderedNotes.Take(OrderedNotes.Unite(single, bundled), after, limit);
+    }
+
+    private async ValueTask<List<ChangeNote>> ListSingleAsync(Ballot after, int limit)
+    {
         bool isFirst;
         lock (_gate)
         {
-            List<ChangeNote> taken = Take(after, limit);
+            List<ChangeNote> taken = OrderedNotes.Take(_notes, after, limit);
             if (taken.Count == limit || _bound == Last)
             {
                 return taken;
@@ -108,16 +117,6 @@ internal sealed class ChangeNotes(IDriveIndex index)
         }
     }
 
-    private List<ChangeNote> Take(Ballot after, int limit)
-    {
-        int place = Find(after);
-        int first = place < 0 ? ~place : place + 1;
-        return _notes.GetRange(first, Math.Min(limit, _notes.Count - first));
-    }
-
-    /// <returns>The place of the note; where there is none, the complement of the place that it would have.</returns>
-    private int Find(Ballot ballot) => CollectionsMarshal.AsSpan(_notes).BinarySearch(new Wanted(ballot));
-
     // The newest have to go: the oldest are asked for first.
     private void Add(ChangeNote note)
     {
@@ -126,7 +125,7 @@ internal sealed class ChangeNotes(IDriveIndex index)
             return;
         }
 
-        int place = _notes.Count > 0 && _notes[^1].Ballot < note.Ballot ? ~_notes.Count : Find(note.Ballot);
+        int place = OrderedNotes.Find(_notes, note.Ballot);
         if (place >= 0)
         {
             _notes[place] = note;
@@ -163,10 +162,5 @@ internal sealed class ChangeNotes(IDriveIndex index)
         }
 
         return true;
-    }
-
-    private readonly record struct Wanted(Ballot Ballot) : IComparable<ChangeNote>
-    {
-        public int CompareTo(ChangeNote other) => Ballot.CompareTo(other.Ballot);
     }
 }

@@ -40,7 +40,7 @@ internal sealed class Committer : IAsyncDisposable
     private long _queuedBytes;
 
     public Committer(
-        LocalDriveParts parts, HeadCache heads, DriveStanding standing, ShardFiles files, SpaceGuard space)
+        LocalDriveParts parts, HeadCache heads, DriveStanding standing, ShardFiles files, SpaceGuard space, NoteBundles bundles)
     {
         _index = parts.Index;
         _scheduler = parts.Scheduler;
@@ -49,7 +49,7 @@ internal sealed class Committer : IAsyncDisposable
         _files = files;
         _space = space;
         Pending = new PendingSlots(parts.Time);
-        Notes = new ChangeNotes(parts.Index);
+        Notes = new ChangeNotes(parts.Index, bundles);
         _scope = new BatchScope(parts.Index, heads, standing, files, Pending, Notes);
         _queue = Channel.CreateBounded<DriveOperation>(new BoundedChannelOptions(_options.MaxQueuedOperations)
         {

@@ -27,8 +27,6 @@ internal static class NoteRow
     /// <summary>Where the notes behind a ballot begin.</summary>
     public static byte[] LowerBound(Ballot after) => Key(after.Next);
 
-    public static bool IsKey(ReadOnlySpan<byte> key) => key.Length == 1 + Ballot.Size && key[0] == Prefix;
-
     public static Ballot BallotOf(ReadOnlySpan<byte> key) => Ballot.Read(key[1..]);
 
     public static byte[] Encode(ReadOnlySpan<byte> key, ChangeNote note)

@@ -77,11 +77,10 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
             return false;
         }
 
-        bool isFollowed = state.Followers.Count > 0;
         bool isSealed = true;
-        if (isFollowed)
+        if (state.Followers.Count > 0)
         {
-            List<ChangeNote> all = noted.Select(page => page.Value ?? []).Aggregate(new List<ChangeNote>(), Unite);
+            List<ChangeNote> all = noted.Select(page => page.Value ?? []).Aggregate(new List<ChangeNote>(), OrderedNotes.Unite);
             isSealed = await TrySealAsync(all, state.Trimmed, stopping);
             _pause = PauseAt(Math.Max(0, _last - state.Followers.Min(follower => follower.Position)));
             await log.GiveUpLapsedAsync(state, _last, stopping);
@@ -90,10 +89,8 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
         // (5)
         Task<DriveFault>[] drops = [.. drives.Select((drive, index) =>
         {
-            Ballot[] done =
-            [
-                .. (noted[index].Value ?? []).Select(note => note.Ballot).Where(ballot => !isFollowed || _known.Contains(ballot)),
-            ];
+            IEnumerable<Ballot> all = (noted[index].Value ?? []).Select(note => note.Ballot);
+            Ballot[] done = [.. isSealed ? all : all.Where(_known.Contains)];
             return done.Length == 0 ? Task.FromResult(DriveFault.None) : drive.ClearNotesAsync(done).AsTask();
         })];
 
@@ -148,29 +145,23 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
     // (3) and (4)
     private async ValueTask<bool> TrySealAsync(List<ChangeNote> notes, long trimmed, CancellationToken stopping)
     {
-        notes.RemoveAll(note => _known.Contains(note.Ballot));
-        while (notes.Count > 0)
+        // Each step learns more of what the log has: to find its end, the last segment is read.
+        for (notes.RemoveAll(IsKnown); notes.Count > 0; notes.RemoveAll(IsKnown))
         {
-            if ((!_isEnd || _last < trimmed) && !await TryFindEndAsync(trimmed, stopping))
+            long? trimmedSince = _isEnd && _last >= trimmed ? await TryAppendAsync(_last + 1, Cut(notes), stopping)
+                : await TryFindEndAsync(trimmed, stopping) ? trimmed
+                : null;
+            if (trimmedSince is null)
             {
                 return false;
             }
 
-            // To find the end, the last segment was read.
-            notes.RemoveAll(note => _known.Contains(note.Ballot));
-            if (notes.Count > 0)
-            {
-                if (await TryAppendAsync(_last + 1, Cut(notes), stopping) is not { } trimmedSince)
-                {
-                    return false;
-                }
-
-                trimmed = trimmedSince;
-                notes.RemoveAll(note => _known.Contains(note.Ballot));
-            }
+            trimmed = trimmedSince.Value;
         }
 
         return true;
+
+        bool IsKnown(ChangeNote note) => _known.Contains(note.Ballot);
     }
 
     /// <returns>What is trimmed by then; null: ask again later.</returns>
@@ -257,20 +248,6 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
 
     private static bool IsAsked(DriveHandle drive) =>
         drive.State is DriveState.Online or DriveState.Recovering && !drive.Timing.IsAside;
-
-    /// <summary>Two lists in the order of their ballots, as one. It costs less than to hash and sort them.</summary>
-    private static List<ChangeNote> Unite(List<ChangeNote> left, IReadOnlyList<ChangeNote> right)
-    {
-        List<ChangeNote> both = new(Math.Max(left.Count, right.Count));
-        for (int l = 0, r = 0; l < left.Count || r < right.Count;)
-        {
-            int order = l == left.Count ? 1 : r == right.Count ? -1 : left[l].Ballot.CompareTo(right[r].Ballot);
-            both.Add(order <= 0 ? left[l] : right[r]);
-            (l, r) = (order <= 0 ? l + 1 : l, order >= 0 ? r + 1 : r);
-        }
-
-        return both;
-    }
 
     private static List<ChangeNote> Cut(List<ChangeNote> notes)
     {

@@ -39,7 +39,6 @@ namespace Cairn.Objects.Multipart;
 /// have no upload, which is how UploadSweep knows them.
 /// </remarks>
 internal sealed class UploadCompletion(
-    RegisterQuorum registers,
     ObjectWrites writes,
     HybridClock clock,
     OriginWriter origins,
@@ -125,25 +124,14 @@ internal sealed class UploadCompletion(
             return planned.Error;
         }
 
-        ObjectError error = request.Condition is null ? ObjectError.None
-            : (await writes.CatchUpAsync(request.Bucket, request.Key, cancellationToken)).Error;
-        ObjectResult<ResolvedRegister> before = error != ObjectError.None ? error
-            : await registers.ReadAsync(upload.Object, slot: null, withInline: false, cancellationToken); // (3)
-        error = before.Error != ObjectError.None
-            ? before.Error
-            : Conditions.Evaluate(request.Condition, before.Value!.Current);
+        ObjectResult<RegisterValue?> before = await writes.CheckAsync(bucket, upload.Key, request.Condition, cancellationToken); // (3)
+        ObjectError error = before.IsOk ? await uploads.KeepKeyAsync(upload) : before.Error;
         if (error != ObjectError.None)
         {
             return error;
         }
 
-        error = await uploads.KeepKeyAsync(upload);
-        if (error != ObjectError.None)
-        {
-            return error;
-        }
-
-        if (before.Value!.Current is { } current)
+        if (before.Value is { } current)
         {
             clock.Observe(current.Birth);
         }
@@ -238,21 +226,13 @@ internal sealed class UploadCompletion(
                         judge.IsOk || judge.Error == ObjectError.NoSuchUpload ? ObjectError.Conflict : judge.Error);
                 }
 
-                if (draft.OwnBirth is { } birth)
-                {
-                    return OriginWriter.Judge(state.Slot, upload.Record.Target, birth) is var present && present != ObjectError.None
-                        ? MutationDecision.Stop(present)
-                        : MutationDecision.Accept(draft);
-                }
-
                 // The attempt's version id is as old as the attempt. Below a younger version it would be acknowledged and
                 // never be current, although nothing was written after it: a new attempt gets a younger id.
-                if (upload.Record.Target is { IsNull: false } target && state.Current?.Birth > target.Birth)
-                {
-                    return MutationDecision.Stop(ObjectError.Conflict);
-                }
-
-                ObjectError error = Conditions.Evaluate(request.Condition, state.Current);
+                bool isOvertaken = upload.Record.Target is { IsNull: false } target && state.Current?.Birth > target.Birth;
+                ObjectError error = draft.OwnBirth is { } birth ? OriginWriter.Judge(state.Slot, upload.Record.Target, birth)
+                    : isOvertaken ? ObjectError.Conflict
+                    : ObjectError.None;
+                error = error != ObjectError.None ? error : Conditions.Evaluate(request.Condition, state.Current);
                 return error != ObjectError.None ? MutationDecision.Stop(error) : MutationDecision.Accept(draft);
             },
             CancellationToken.None);

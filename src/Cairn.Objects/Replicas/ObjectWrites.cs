@@ -61,12 +61,28 @@ internal sealed class ObjectWrites(StoreEngine engine, SiteRecords records, Slot
         return admitted.IsOk ? await MutateAsync(mutation, admitted.Value, slot is { IsNull: true }, cancellationToken) : admitted.Error;
     }
 
-    /// <summary>Merges what the sites that a write would wait for know of its key.</summary>
-    /// <returns>Whether there are any; or SiteQuorumLost.</returns>
-    public async ValueTask<ObjectResult<bool>> CatchUpAsync(string bucket, string key, CancellationToken cancellationToken)
+    /// <summary>Checks a condition ahead of its write, which decides again. It saves work for a write that would be refused.</summary>
+    /// <returns>The current version, if any; or why the condition fails, ReadQuorumLost or SiteQuorumLost.</returns>
+    public async ValueTask<ObjectResult<RegisterValue?>> CheckAsync(
+        BucketDescription bucket, string key, WriteCondition? condition, CancellationToken cancellationToken)
     {
-        ObjectResult<IWriteVoters?> admitted = await AdmitAsync(new SlotName(bucket, key, VersionId.Null), cancellationToken);
-        return new ObjectResult<bool>(admitted.Error, admitted.Value is not null);
+        ObjectResult<RegisterValue?> here = await CheckHereAsync();
+        if (here.IsOk || condition is null)
+        {
+            return here;
+        }
+
+        // This site may not have the version yet that another one has answered for. Admission merges what the voters know.
+        ObjectResult<IWriteVoters?> admitted = await AdmitAsync(new SlotName(bucket.Name, key, VersionId.Null), cancellationToken);
+        return !admitted.IsOk ? admitted.Error : admitted.Value is null ? here : await CheckHereAsync();
+
+        async ValueTask<ObjectResult<RegisterValue?>> CheckHereAsync()
+        {
+            ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(
+                RegisterNames.OfObject(bucket.Id, key), slot: null, withInline: false, cancellationToken);
+            ObjectError error = read.IsOk ? Conditions.Evaluate(condition, read.Value.Current) : read.Error;
+            return error == ObjectError.None ? new ObjectResult<RegisterValue?>(error, read.Value!.Current) : error;
+        }
     }
 
     /// <summary>For a write that was made before, and is answered now: has other sites hold it as for a new one.</summary>

@@ -21,7 +21,6 @@ namespace Cairn.Objects.Versions;
 /// hangs up would leave bytes that no version names.
 /// </remarks>
 internal sealed class VersionWriter(
-    RegisterQuorum registers,
     ObjectWrites writes,
     DataStore data,
     BucketWrites buckets,
@@ -107,15 +106,8 @@ internal sealed class VersionWriter(
         BucketDescription bucket, RegisterKey register, PutRequest request, long size, CancellationToken cancellationToken)
     {
         ObjectError error = request.Origin is not null ? await origins.CheckAsync(bucket, register, request.Origin, cancellationToken)
-            : request.Condition is not null ? await CheckAsync(register, request.Condition, cancellationToken)
+            : request.Condition is not null ? (await writes.CheckAsync(bucket, request.Key, request.Condition, cancellationToken)).Error
             : ObjectError.None;
-        if (error != ObjectError.None && request is { Origin: null, Condition: { } condition })
-        {
-            // This site may not have the version yet that another one has answered for.
-            ObjectResult<bool> learnt = await writes.CatchUpAsync(bucket.Name, request.Key, cancellationToken);
-            error = !learnt.IsOk ? learnt.Error : learnt.Value ? await CheckAsync(register, condition, cancellationToken) : error;
-        }
-
         return error == ObjectError.None && request.Quota > 0 ? await quotas.CheckAsync(bucket.Id, size, request.Quota) : error;
     }
 
@@ -169,14 +161,6 @@ internal sealed class VersionWriter(
         return written.IsOk
             ? Descriptions.Receipt(written.Value, record, bucket.ShowsVersions())
             : await buckets.ExplainAsync(bucket, written.Error, CancellationToken.None);
-    }
-
-    private async ValueTask<ObjectError> CheckAsync(
-        RegisterKey register, WriteCondition condition, CancellationToken cancellationToken)
-    {
-        ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
-            register, slot: null, withInline: false, cancellationToken);
-        return read.Error != ObjectError.None ? read.Error : Conditions.Evaluate(condition, read.Value!.Current);
     }
 
     private async ValueTask<ObjectResult<RegisterValue>> CommitAsync(

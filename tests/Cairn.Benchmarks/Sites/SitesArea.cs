@@ -10,18 +10,20 @@ namespace Cairn.Benchmarks.Sites;
 
 /// <summary>What being a site costs a small PUT, how fast a backlog drains, and how late changes arrive.</summary>
 /// <remarks>
-/// Three nodes of four drives: a plain one and two sites. While PUTs are measured the second site stands still, so that the figure is
-/// the cost of the write and the log; what waits for it is then the backlog. The plain node and the site take their PUTs at
-/// the same time, so that a busy machine slows both alike. The first rounds warm up.
-/// With "mixed" behind the number of rounds, the second site has written too, so that the first reads what each PUT replaces.
+/// Two sites of one node and four drives. The arguments are a number of rounds and the parts to run; without any, puts and backlog.
+/// puts: the second site stands still, so that the figure is the cost of the write and the log. A store without sites takes its PUTs at
+/// the same time, so that a busy machine slows both alike.
+/// mixed: the same after the second site has written too, so that the first reads what each PUT replaces.
+/// backlog: the second site returns after many PUTs; then single PUTs show the lag.
 /// </remarks>
 internal static class SitesArea
 {
     private const int Objects = 20_000;
     private const string Put = "--op put --size 4KiB --clients 64 --warmup 0s --duration 10m --keep";
 
-    /// <summary>On two cores, nodes take about a minute of load until their code is compiled for good.</summary>
-    private const int WarmUpRounds = 4;
+    /// <summary>On two cores, a site compiles code for over two minutes of load: some of it runs only once a second.</summary>
+    private const int PutWarmUpRounds = 8;
+    private const int BacklogWarmUpRounds = 3;
 
     /// <summary>The log is written after the last answer, and its time has to count.</summary>
     private static readonly TimeSpan MergeTime = TimeSpan.FromSeconds(1);
@@ -30,20 +32,30 @@ internal static class SitesArea
 
     public static int Run(string[] arguments)
     {
-        string folder = ServerProcess.PickFolder(Path.GetTempPath());
-        try
+        int rounds = arguments is [string first, ..] ? int.Parse(first, CultureInfo.InvariantCulture) : 5;
+        foreach (string part in arguments.Length > 1 ? arguments[1..] : ["puts", "backlog"])
         {
-            int rounds = arguments is [string first, ..] ? int.Parse(first, CultureInfo.InvariantCulture) : 5;
-            RunAsync(folder, rounds, isMixed: arguments is [_, "mixed"]).GetAwaiter().GetResult();
-            return 0;
+            if (part is not ("puts" or "mixed" or "backlog"))
+            {
+                Console.Error.WriteLine($"There is no part {part}. Name puts, mixed or backlog behind the number of rounds.");
+                return 2;
+            }
+
+            string folder = ServerProcess.PickFolder(Path.GetTempPath());
+            try
+            {
+                RunAsync(folder, rounds, part).GetAwaiter().GetResult();
+            }
+            finally
+            {
+                Directory.Delete(folder, recursive: true);
+            }
         }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+
+        return 0;
     }
 
-    private static async Task RunAsync(string folder, int rounds, bool isMixed)
+    private static async Task RunAsync(string folder, int rounds, string part)
     {
         string[] addresses = [$"127.0.0.1:{ServerProcess.FindPort()}", $"127.0.0.1:{ServerProcess.FindPort()}"];
         await using ServerProcess alone = await StartAsync("alone");
@@ -53,15 +65,12 @@ internal static class SitesArea
         using AdminClient sender = new(OptionsOf(first));
         await Task.WhenAll(MakeBucketsAsync(alone), MakeBucketsAsync(first));
         await AwaitAsync(sender, to => to is { Pending: 0, LastCompared: not null });
-        await (isMixed ? MixAsync(second, sender) : Task.CompletedTask);
+        await (part == "mixed" ? MixAsync(second, sender) : Task.CompletedTask);
         second.Signal("STOP");
-        List<(string Row, double Value)> figures = await MeasurePutsAsync(alone, first, rounds);
-        figures.Add(("changes that wait for the other site then", (await AwaitAsync(sender, _ => true)).Pending ?? 0));
-        second.Signal("CONT");
-        figures.AddRange(await MeasureBacklogAsync(first, second, rounds));
-        DestinationReport all = await AwaitAsync(sender, to => to.Pending == 0);
-        figures.Add(("bytes sent for an object of 4,096", (double)all.BytesSent / all.EventsReplicated));
-        figures.AddRange(await MeasureLagsAsync(first, second));
+        List<(string Row, double Value)> figures = part == "backlog"
+            ? [.. await MeasureBacklogAsync(first, second, rounds), .. await MeasureLagsAsync(first, second)]
+            : await MeasurePutsAsync(alone, first, rounds);
+        figures.Add(("changes that wait for the other site in the end", (await AwaitAsync(sender, _ => true)).Pending ?? 0));
         foreach (IGrouping<string, double> row in figures.GroupBy(figure => figure.Row, figure => figure.Value))
         {
             Spread spread = Spread.Of(row);
@@ -86,28 +95,37 @@ internal static class SitesArea
 
     private static async Task<List<(string, double)>> MeasurePutsAsync(ServerProcess alone, ServerProcess site, int rounds)
     {
-        List<(string, double)> figures = [];
-        for (int round = 0; round < WarmUpRounds + rounds; round++)
+        List<(string Bucket, double Alone, double Site)> pairs = [];
+        for (int round = 0; round < PutWarmUpRounds + rounds; round++)
         {
             foreach (string bucket in Buckets)
             {
                 double[] costs = await Task.WhenAll(PutAsync(alone, bucket), PutAsync(site, bucket));
-                figures.Add(($"PUT in a {bucket} bucket, processor time against no site", costs[1] / costs[0]));
-                figures.Add(($"PUT in a {bucket} bucket of a site, us", costs[1]));
+                pairs.AddRange(round < PutWarmUpRounds ? [] : [(bucket, costs[0], costs[1])]);
             }
-
-            figures.RemoveRange(0, round < WarmUpRounds ? figures.Count : 0);
         }
 
-        return figures;
+        // The two nodes compact their indexes in different rounds. That moves single pairs by a third, and the sum hardly at all.
+        return
+        [
+            .. pairs.Select(pair => ($"PUT in a {pair.Bucket} bucket, processor time against no site", pair.Site / pair.Alone)),
+            ("the same for the sum of all rounds", pairs.Sum(pair => pair.Site) / pairs.Sum(pair => pair.Alone)),
+            .. pairs.Select(pair => ($"PUT in a {pair.Bucket} bucket of a site, us", pair.Site)),
+        ];
     }
 
     private static async Task<List<(string, double)>> MeasureBacklogAsync(ServerProcess first, ServerProcess second, int rounds)
     {
-        using AdminClient receiver = new(OptionsOf(second));
+        for (int batch = 0; batch < (BacklogWarmUpRounds + rounds) * Buckets.Length; batch++)
+        {
+            await PutAsync(first, Buckets[batch % Buckets.Length]);
+        }
+
+        second.Signal("CONT");
+        using AdminClient sender = new(OptionsOf(first)), receiver = new(OptionsOf(second));
         List<(string, double)> figures = [];
         long begun = 0;
-        for (int round = 0; round < WarmUpRounds + rounds; round++)
+        for (int round = 0; round < BacklogWarmUpRounds + rounds; round++)
         {
             (Stopwatch clock, TimeSpan sent, TimeSpan taken) =
                 (Stopwatch.StartNew(), first.ReadProcessorTime(), second.ReadProcessorTime());
@@ -116,11 +134,12 @@ internal static class SitesArea
             figures.Add(("backlog, events a second", events / clock.Elapsed.TotalSeconds));
             figures.Add(("backlog, us an event at the sender", (first.ReadProcessorTime() - sent).TotalMicroseconds / events));
             figures.Add(("backlog, us an event at the receiver", (second.ReadProcessorTime() - taken).TotalMicroseconds / events));
-            figures.RemoveRange(0, round < WarmUpRounds ? figures.Count : 0);
+            figures.RemoveRange(0, round < BacklogWarmUpRounds ? figures.Count : 0);
             begun += events;
         }
 
-        return figures;
+        DestinationReport all = await AwaitAsync(sender, to => to.Pending == 0);
+        return [.. figures, ("bytes sent for an object of 4,096", (double)all.BytesSent / all.EventsReplicated)];
     }
 
     private static async Task MixAsync(ServerProcess second, AdminClient first)

@@ -24,7 +24,7 @@ public sealed class ChangeNotesTests
     private static async Task ReadBacklogAsync(World world)
     {
         await using CountingIndex index = new(await SimIndex.OpenAsync(new SimDisk(world, "disk").Mount(), world.Root));
-        ChangeNotes notes = new(index);
+        ChangeNotes notes = new(index, new NoteBundles());
         Assert.Empty(await notes.ListAsync(Ballot.Zero, 1));
         for (int first = 1; first <= Count; first += 1024)
         {

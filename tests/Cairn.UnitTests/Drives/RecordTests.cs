@@ -67,8 +67,13 @@ public sealed class RecordTests
 
     private static readonly ChangeNote Note = new(Register, new VersionId(Early), Late, ChangeKind.Removal);
 
+    private static readonly List<ChangeNote> Bundle = [Note, new(Register, VersionId.Null, Early, ChangeKind.Put)];
+
     public static TheoryData<string> Rows =>
-        ["head", "version", "version-excluding", "version-alone", "shard-inline", "shard-file", "journal", "identity", "floor", "note"];
+    [
+        "head", "version", "version-excluding", "version-alone", "shard-inline", "shard-file", "journal", "identity", "floor", "note",
+        "note-bundle",
+    ];
 
     [Theory]
     [MemberData(nameof(Rows))]
@@ -152,6 +157,7 @@ public sealed class RecordTests
             "shard-file" => (shard, File1.Encode(shard)),
             "journal" => (journal, JournalRow.Encode(journal, Late)),
             "note" => (NoteRow.Key(Late), NoteRow.Encode(NoteRow.Key(Late), Note)),
+            "note-bundle" => (NoteBundleRow.Key(258), NoteBundleRow.Encode(NoteBundleRow.Key(258), Bundle)),
             "identity" => (SystemRow.IdentityKey, SystemRow.EncodeIdentity(Drive, true)),
             _ => (SystemRow.FloorKey, SystemRow.EncodeBallot(SystemRow.FloorKey, Late)),
         };
@@ -196,6 +202,9 @@ public sealed class RecordTests
                 break;
             case "note":
                 Assert.Equal(Note, NoteRow.Decode(key, row));
+                break;
+            case "note-bundle":
+                Assert.Equal(Bundle, NoteBundleRow.Decode(key, row));
                 break;
             case "identity":
                 Assert.True(SystemRow.DecodeIdentity(row).IsRecovering);

@@ -57,7 +57,7 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
         else
         {
             ObjectResult<PutReceipt> put =
-                await (parts.Length == 1 ? federation.PutAsync(site, request, content) : UploadAsync(site, request, parts));
+                await (parts.Length == 1 ? federation.PutAsync(site, request, content) : UploadAsync(site, random, request, parts));
             (operation.Error, operation.Slot) = (put.Error, put.Value?.Version);
         }
 
@@ -144,14 +144,14 @@ internal sealed class SiteClient(SimFederation federation, SiteHistory history, 
                 store => store.UpdateBucketSettingsAsync(bucket, found => found.With("policy", text[0] < '5' ? text : null), default)));
     }
 
-    private Task<ObjectResult<PutReceipt>> UploadAsync(SimSite site, PutRequest request, Content[] parts) =>
+    public static Task<ObjectResult<PutReceipt>> UploadAsync(SimSite site, SimRandom random, PutRequest request, Content[] parts) =>
         site.CallAsync<ObjectResult<PutReceipt>>(async store =>
     {
         ObjectResult<UploadDescription> upload = await store.CreateUploadAsync(request with { Condition = null }, null, null, default);
         List<CompletedPart> named = [];
         foreach (Content part in upload.IsOk ? parts : [])
         {
-            using SimBody body = new(World, random, part, breaks: false);
+            using SimBody body = new(site.World, random, part, breaks: false);
             named.Add(new CompletedPart(named.Count + 1, part.ETag, null));
             await store.PutPartAsync(request.Bucket, request.Key, upload.Value!.UploadId, named.Count, body, default);
         }

@@ -1,0 +1,42 @@
+using System.Runtime.InteropServices;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Drives.Registers;
+
+/// <summary>Work on lists of notes that are in the order of their ballots.</summary>
+/// <remarks>Notes come nearly in that order. A tree, a hash table, or sorting for each question, cost a small PUT 3 %.</remarks>
+public static class OrderedNotes
+{
+    /// <summary>Two lists as one, with each ballot once.</summary>
+    public static List<ChangeNote> Unite(List<ChangeNote> left, IReadOnlyList<ChangeNote> right)
+    {
+        // The lists are mostly the same. With some room to spare, a page need not double into the heap of large objects.
+        List<ChangeNote> both = new(Math.Max(left.Count, right.Count) * 5 / 4);
+        for (int l = 0, r = 0; l < left.Count || r < right.Count;)
+        {
+            int order = l == left.Count ? 1 : r == right.Count ? -1 : left[l].Ballot.CompareTo(right[r].Ballot);
+            both.Add(order <= 0 ? left[l] : right[r]);
+            (l, r) = (order <= 0 ? l + 1 : l, order >= 0 ? r + 1 : r);
+        }
+
+        return both;
+    }
+
+    /// <returns>The place of the note; where there is none, the complement of the place that it would have.</returns>
+    internal static int Find(List<ChangeNote> notes, Ballot ballot) => notes.Count == 0 || notes[^1].Ballot < ballot
+        ? ~notes.Count
+        : CollectionsMarshal.AsSpan(notes).BinarySearch(new Wanted(ballot));
+
+    /// <summary>A copy of the first notes behind a ballot.</summary>
+    internal static List<ChangeNote> Take(List<ChangeNote> notes, Ballot after, int limit)
+    {
+        int place = Find(notes, after);
+        int first = place < 0 ? ~place : place + 1;
+        return notes.GetRange(first, Math.Min(limit, notes.Count - first));
+    }
+
+    private readonly record struct Wanted(Ballot Ballot) : IComparable<ChangeNote>
+    {
+        public int CompareTo(ChangeNote other) => Ballot.CompareTo(other.Ballot);
+    }
+}
