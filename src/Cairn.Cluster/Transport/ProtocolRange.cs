@@ -46,8 +46,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes keep what other sites need to know of a write. No other messages.</summary>
     public const byte WithSites = 12;
 
+    /// <summary>The first version whose nodes read compressed segments of the change log. No other messages.</summary>
+    public const byte WithPackedSegments = 13;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithSites);
+    public static ProtocolRange Current => new(1, WithPackedSegments);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)

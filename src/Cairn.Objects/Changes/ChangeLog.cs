@@ -57,7 +57,7 @@ public sealed class ChangeLog
         _documents = documents;
         _requirement = requirement;
         _isAlone = isAlone;
-        Segments = new ChangeSegments(engine);
+        Segments = new ChangeSegments(engine, isAlone);
         News = new ChangeNews(engine, peers);
         Own = new OwnFollowers(engine, this);
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Quorum;
@@ -10,7 +11,7 @@ namespace Cairn.Objects.Changes;
 
 /// <summary>The pieces that the change log consists of: registers in a space of their own, named by rising numbers.</summary>
 /// <remarks>Invariants: a segment never changes. From the first that was not trimmed to the last none is missing.</remarks>
-internal sealed class ChangeSegments(StoreEngine engine)
+internal sealed class ChangeSegments(StoreEngine engine, bool isAlone)
 {
     private const int RemovedAtOnce = 16;
 
@@ -19,6 +20,7 @@ internal sealed class ChangeSegments(StoreEngine engine)
         long number, IReadOnlyList<ChangeNote> changes, CancellationToken cancellationToken)
     {
         byte[] body = ChangeSegmentCodec.Encode(changes);
+        body = isAlone || engine.Layout.LeastVersion >= ProtocolRange.WithPackedSegments ? ChangeSegmentCodec.Pack(body) : body;
         return (await engine.Quorum.MutateAsync(
             KeyOf(number),
             VersionId.Null,

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
 
@@ -7,6 +8,17 @@ namespace Cairn.Objects.Records;
 internal static class ChangeSegmentCodec
 {
     private const byte Format = 1;
+    private const byte PackedFormat = 2;
+    private const string Name = "segment of the change log";
+
+    /// <summary>Bytes. A shorter segment is not worth packing.</summary>
+    private const int LeastPacked = 1024;
+
+    /// <summary>Bytes, far above the largest segment.</summary>
+    private const int MostUnpacked = 1 << 20;
+
+    /// <summary>Brotli's quickest, with a window that spans a whole segment.</summary>
+    private const int Quality = 1, Window = 16;
 
     public static byte[] Encode(IReadOnlyList<ChangeNote> changes)
     {
@@ -24,11 +36,42 @@ internal static class ChangeSegmentCodec
         return writer.Detach();
     }
 
+    /// <summary>Compresses an encoded segment, where that makes it shorter.</summary>
+    /// <remarks>Ballots and keys are much alike. Unpacked, a long backlog made the drives' indexes cost a small PUT 5 % more.</remarks>
+    public static byte[] Pack(byte[] plain)
+    {
+        byte[] packed = plain.Length < LeastPacked ? [] : GC.AllocateUninitializedArray<byte>(plain.Length - (plain.Length / 16));
+        if (packed.Length == 0 || !BrotliEncoder.TryCompress(plain, packed, out int size, Quality, Window))
+        {
+            return plain;
+        }
+
+        RecordWriter writer = new(stackalloc byte[512]);
+        writer.Byte(PackedFormat);
+        writer.Number(plain.Length);
+        writer.Run(packed.AsSpan(0, size));
+        return writer.Detach();
+    }
+
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
     public static IReadOnlyList<ChangeNote> Decode(ReadOnlySpan<byte> record)
     {
         RecordReader reader = new(record);
-        reader.Format("segment of the change log", Format);
+        return DecodePlain(reader.Format(Name, PackedFormat) == PackedFormat ? Unpack(reader.Number(), reader.Run()) : record);
+    }
+
+    private static byte[] Unpack(long size, ReadOnlySpan<byte> packed)
+    {
+        byte[] plain = size <= MostUnpacked ? new byte[size] : throw RecordFormatException.Malformed("a packed segment is too long");
+        return BrotliDecoder.TryDecompress(packed, plain, out int written) && written == size
+            ? plain
+            : throw RecordFormatException.Malformed("a segment cannot be unpacked");
+    }
+
+    private static ChangeNote[] DecodePlain(ReadOnlySpan<byte> record)
+    {
+        RecordReader reader = new(record);
+        reader.Format(Name, Format);
         ChangeNote[] changes = new ChangeNote[reader.Count()];
         for (int index = 0; index < changes.Length; index++)
         {

@@ -101,7 +101,8 @@ public sealed class ReplicaCatalog
             return site;
         }
 
-        if (site is null && await _requirement.EnsureEverywhereAsync(ProtocolRange.WithSites, cancellationToken) is { } problem)
+        // More than sites need: their logs grow long while one of them is away.
+        if (site is null && await _requirement.EnsureEverywhereAsync(ProtocolRange.WithPackedSegments, cancellationToken) is { } problem)
         {
             throw new IOException(problem);
         }

@@ -73,7 +73,7 @@ public sealed class RecordCodecTests
         byte known = kind switch
         {
             "bucket" => BucketRecordCodec.Format,
-            "part" or "document" or "changes" => 1,
+            "part" or "document" => 1,
             _ => 2,
         };
         byte[] newer = [.. Encode(kind)];
