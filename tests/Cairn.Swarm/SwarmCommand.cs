@@ -10,16 +10,14 @@ internal static class SwarmCommand
 {
     private const int FailuresShown = 20;
     private const int TraceWindow = 60;
+    private const int SeedsOfALine = 200;
 
     public static int Run(SwarmArguments arguments)
     {
         bool isHunt = arguments.MutationName != StoreMutation.None.Name;
         long started = Stopwatch.GetTimestamp();
         (SortedDictionary<ulong, SimulationFailure> failures, ulong seeds) = SeedSweep.Run(
-            arguments.Start,
-            arguments.Seeds,
-            isHunt ? 1 : FailuresShown,
-            seed => SeedRunner.Run(seed, arguments, TraceWindow));
+            arguments.Start, arguments.Seeds, isHunt ? 1 : FailuresShown, seed => RunAndTell(seed, arguments, started));
         TimeSpan elapsed = Stopwatch.GetElapsedTime(started);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
@@ -30,6 +28,25 @@ internal static class SwarmCommand
         return isHunt
             ? (failures.Count > 0 ? 0 : 3)
             : (failures.Count == 0 ? 0 : 1);
+    }
+
+    // A search can take hours, and may be stopped before its end.
+    private static void RunAndTell(ulong seed, SwarmArguments arguments, long started)
+    {
+        if (seed > arguments.Start && (seed - arguments.Start) % SeedsOfALine == 0)
+        {
+            Console.Error.WriteLine($"at seed {seed} after {(int)Stopwatch.GetElapsedTime(started).TotalSeconds} s");
+        }
+
+        try
+        {
+            SeedRunner.Run(seed, arguments, TraceWindow);
+        }
+        catch (SimulationFailure failure)
+        {
+            Console.Error.WriteLine($"seed {seed} fails: {failure.Reason.Split('\n')[0]}");
+            throw;
+        }
     }
 
     private static void ShowOutcomes()
