@@ -14,7 +14,7 @@ namespace Cairn.Objects.Replicas;
 /// were forgotten since the state was read: if so, ask for it again; (2) every write that stands and is not shown goes into the
 /// conflict log; (3) the bytes of the write to be shown are staged; (4) the register takes it, with the vector. Where no write
 /// stands, (5) the removal is remembered, and then the register is emptied.
-/// What takes long, (2) and (3), is done between two attempts, so no writer waits for a slow link.
+/// What takes long, (2) and (3), is done before or between attempts, so no writer waits for a slow link.
 /// Failure: IOException. Each step is durable and harmless by itself, so a merge may be cut off anywhere and done again.
 /// </remarks>
 internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotReader reader, MergeRequest request) : IAsyncDisposable
@@ -49,6 +49,12 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
 
             engine.Clock.Observe(_incoming.LatestStamp);
             BucketDescription? bucket = await reader.FindBucketAsync(_name.Bucket, cancellationToken);
+            if (attempt == 0 && bucket is not null && _incoming.Writes is [{ Body: not null } brought])
+            {
+                // Nearly always it is the write to be shown. Staged ahead, it needs one promise instead of two.
+                await StageAsync(RegisterNames.OfObject(bucket.Id, _name.Key), brought, cancellationToken);
+            }
+
             if (isPromised && bucket is not null)
             {
                 await MutateAsync(bucket, cancellationToken);
