@@ -31,7 +31,7 @@ internal static class BackupCheck
     public static IAsyncEnumerable<byte[]> ReadAsync(
         BucketArchive archive, SavedVersion version, BackupProgress progress, CancellationToken cancellationToken) =>
         version.Problem is not null
-            ? throw new BackupException($"It was never saved: {version.Problem}")
+            ? throw new BackupException($"It was never saved: {version.Problem}") { IsContentLost = true }
             : version.Blocks.ToAsyncEnumerable().Select(async (BlockAddress block, CancellationToken _) =>
             {
                 byte[] content = await archive.ReadBlockAsync(block, cancellationToken);

@@ -136,10 +136,7 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             SavedVersion[] wanted = [.. pair.Saved.Where(version => version.IsThereAt(options.Time))];
             if (wanted.Length > 0 && options.WithVersions)
             {
-                // An older version that was never saved must not keep the newer ones away.
-                SavedVersion[] unread = [.. wanted[..^1].Where(version => version.Problem is not null)];
-                Array.ForEach(unread, version => progress.Fail(pair.Key, $"Version {version.Id} was not saved: {version.Problem}"));
-                await ReplayAsync(pair, [.. wanted.Except(unread)], cancellationToken);
+                await ReplayAsync(pair, wanted, cancellationToken);
             }
             else if (wanted is [.., { IsDeleteMarker: false } current])
             {
@@ -168,19 +165,41 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         && await target.ReadAsync(listed, takeBlock: null, cancellationToken) is { } headers && version.HasHeaders(headers);
 
     /// <summary>Writes the versions of a key in their order. Those that the target has must be the first of them.</summary>
+    /// <remarks>A version whose bytes are lost is named and left out: it must not keep the newer ones away.</remarks>
     private async Task ReplayAsync(KeyPair pair, SavedVersion[] wanted, CancellationToken cancellationToken)
     {
-        if (pair.Listed.Length > wanted.Length || !await pair.Listed.Zip(wanted).ToAsyncEnumerable()
-            .AllAsync(async (both, token) => await HasContentAsync(both.First, both.Second, token), cancellationToken))
+        int matched = 0;
+        foreach (SavedVersion version in wanted)
+        {
+            try
+            {
+                if (matched == pair.Listed.Length)
+                {
+                    await WriteAsync(pair, version, cancellationToken);
+                }
+                else if (await HasContentAsync(pair.Listed[matched], version, cancellationToken))
+                {
+                    matched++;
+                }
+                else
+                {
+                    // This throws if an earlier restore had to leave the version out.
+                    _ = await BackupCheck.ReadAsync(archive, version, progress, cancellationToken).CountAsync(cancellationToken);
+                    break;
+                }
+            }
+            catch (BackupException lost) when (lost.IsContentLost && progress.FailureCount < MostFailures)
+            {
+                progress.Fail($"{pair.Key} of {BackupTime.Format(version.Modified)}", lost.Message);
+            }
+        }
+
+        if (matched < pair.Listed.Length)
         {
             throw new RefusedException("The bucket has other versions of this key. Restore into a new bucket, or leave out --versions.");
         }
 
-        Interlocked.Add(ref _equalCount, pair.Listed.Length == wanted.Length ? 1 : 0);
-        foreach (SavedVersion version in wanted[pair.Listed.Length..])
-        {
-            await WriteAsync(pair, version, cancellationToken);
-        }
+        Interlocked.Add(ref _equalCount, matched == wanted.Length ? 1 : 0);
     }
 
     /// <summary>Compares the bytes where the ETags differ, as they do after an upload in other parts.</summary>

@@ -111,9 +111,11 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
     {
         string name = PackFolder + block.Pack;
         byte[] bytes = await files.ReadAsync(name, block.Offset, block.Length, cancellationToken)
-            ?? throw new BackupException($"{name} is missing from the backup.");
+            ?? throw Lost("is missing from the backup.");
         return key.TryOpen(name, block.Offset, bytes)
-            ?? throw new BackupException($"{name} is damaged, cut short or not the file that was written (at byte {block.Offset}).");
+            ?? throw Lost($"is damaged, cut short or not the file that was written (at byte {block.Offset}).");
+
+        BackupException Lost(string problem) => new($"{name} {problem}") { IsContentLost = true };
     }
 
     public async Task<T> ReadRecordAsync<T>(BlockAddress block, JsonTypeInfo<T> type, CancellationToken cancellationToken) =>

@@ -62,6 +62,23 @@ public sealed class BackupDamageTests
     }
 
     [Fact]
+    public async Task A_damaged_version_is_named_and_keeps_no_newer_one_away_also_in_a_second_restore()
+    {
+        BackupBench bench = await FillAsync();
+        Catalogue catalogue = new(bench.Archive, (await bench.ReadRunAsync()).Layers);
+        KeyHistory same = await catalogue.ReadAsync("same", Token).FirstAsync(Token);
+        BlockAddress second = same.Versions[1].Blocks[0];
+        bench.Files.Content[bench.Archive.PackFolder + second.Pack][second.Offset] ^= 1;
+        MemoryBucket target = new(bench.Kill);
+        for (int restore = 0; restore < 2; restore++)
+        {
+            await bench.RestoreAsync(new() { Prefix = "same", NewPrefix = "same", WithVersions = true, IsApplied = true }, target);
+            Assert.Equal(["same=secret 0", "same=secret 2"], target.Describe(withVersions: true));
+            Assert.Equal(1, bench.Progress.FailureCount);
+        }
+    }
+
+    [Fact]
     public async Task The_parser_answers_garbage_behind_a_valid_seal_with_its_own_error()
     {
         BackupBench bench = await FillAsync();
