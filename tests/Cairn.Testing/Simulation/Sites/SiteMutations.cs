@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Cairn.Federation;
+using Cairn.Federation.Members;
 using Cairn.Federation.Streams;
 using Cairn.Objects;
 using Cairn.Objects.Documents;
@@ -19,7 +20,7 @@ internal static class SiteMutations
 
         foreach (SimSite site in federation.Sites)
         {
-            site.Spoil = (store, process) => Spoil(mutation, store, process);
+            site.Spoil = (store, process) => Spoil(mutation, store, process, federation.World);
             if (mutation is SiteMutation.LateNotes or SiteMutation.OneDrive)
             {
                 site.Wrap = (drive, place) => new WrongNotesDrive(drive, place, mutation, federation.World);
@@ -27,7 +28,7 @@ internal static class SiteMutations
         }
     }
 
-    private static void Spoil(SiteMutation mutation, ObjectStore store, SimProcess process)
+    private static void Spoil(SiteMutation mutation, ObjectStore store, SimProcess process, World world)
     {
         store.Replicas.Guard = mutation switch
         {
@@ -45,7 +46,7 @@ internal static class SiteMutations
                 await Task.Delay(TimeSpan.FromMilliseconds(50), process.Time);
                 try
                 {
-                    await StepAsync(mutation, store, written);
+                    await StepAsync(mutation, store, world, written);
                 }
                 catch (Exception failure) when (failure is IOException or ObjectDisposedException)
                 {
@@ -56,7 +57,7 @@ internal static class SiteMutations
         });
     }
 
-    private static async Task StepAsync(SiteMutation mutation, ObjectStore store, HashSet<StreamCheckpoint> written)
+    private static async Task StepAsync(SiteMutation mutation, ObjectStore store, World world, HashSet<StreamCheckpoint> written)
     {
         if (mutation == SiteMutation.GracePeriod)
         {
@@ -74,7 +75,10 @@ internal static class SiteMutations
         }
         else if (mutation == SiteMutation.TrustedBackup)
         {
-            await store.Documents.UpdateAsync("sites/standing", _ => """{"burials":1000000,"forgotten":{}}"""u8.ToArray(), default);
+            // The count runs with the time, so it is above whatever others remember. A fixed one would look like a restore itself.
+            byte[] standing =
+                JsonSerializer.SerializeToUtf8Bytes(Standing.First with { Burials = world.Now.Ticks }, SiteJson.Default.Standing);
+            await store.Documents.UpdateAsync("sites/standing", _ => standing, default);
         }
         else if (mutation == SiteMutation.EarlyCheckpoint)
         {
