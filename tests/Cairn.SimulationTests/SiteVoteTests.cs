@@ -26,7 +26,7 @@ public sealed class SiteVoteTests
     [InlineData(5)]
     public void Of_conditional_writes_at_all_sites_exactly_one_wins(int sites) => Run(sites, async (all, _) =>
     {
-        for (int round = 0; round < 5; round++)
+        for (int round = 0; round < 40; round++)
         {
             ObjectResult<PutReceipt>[] puts = await Task.WhenAll(
                 all.Sites.Select(site => all.PutAsync(site, Create with { Key = $"{round}" }, all.Contents.Create(100))));

@@ -17,8 +17,8 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
     /// <summary>Each attempt that fails has met another writer of the key, who has mostly got through.</summary>
     private const int MostAttempts = 8;
 
-    /// <summary>Pauses grow with the time that an attempt takes, but not with that of a large transfer.</summary>
-    private static readonly TimeSpan LongestRound = TimeSpan.FromSeconds(1);
+    /// <summary>Pauses grow with the time that an attempt takes, up to this.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(4);
 
     private readonly RegisterKey _register = RegisterNames.OfObject(mutation.Bucket.Id, mutation.Name.Key);
 
@@ -38,21 +38,20 @@ internal sealed class VotedWrite(StoreEngine engine, SiteRecords records, SlotRe
     public async ValueTask<ObjectResult<RegisterValue?>> RunAsync(CancellationToken cancellationToken)
     {
         TimeProvider time = engine.Environment.Time;
-        for (int attempt = 1; attempt <= MostAttempts; attempt++)
+        for (int attempt = 1; ; attempt++)
         {
             long started = time.GetTimestamp();
-            if (await TryAsync(cancellationToken) is { } written)
+            ObjectResult<RegisterValue?>? written = await TryAsync(cancellationToken);
+            if (written is not null || attempt == MostAttempts)
             {
-                return written;
+                return written ?? ObjectError.Conflict;
             }
 
-            // Rivals that have each got some votes must not meet again.
+            // Rivals that have each got some votes must not meet again. The more they are, the longer the pauses have to be.
             double share = engine.Environment.Entropy.NextUInt64() % 1024 / 1024.0;
-            TimeSpan round = TimeSpan.FromTicks(Math.Min(time.GetElapsedTime(started).Ticks, LongestRound.Ticks));
-            await Task.Delay(round * attempt * share, time, cancellationToken);
+            long most = Math.Min(time.GetElapsedTime(started).Ticks << (attempt - 1), LongestPause.Ticks);
+            await Task.Delay(TimeSpan.FromTicks(most) * share, time, cancellationToken);
         }
-
-        return ObjectError.Conflict;
     }
 
     /// <returns>Null: another writer was in the way, and nothing has happened.</returns>
