@@ -142,8 +142,8 @@ public sealed class TcpNodeListener : INodeListener
 
     private async Task ShakeHandsAsync(Socket socket, IPAddress peer)
     {
-        using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-        timeout.CancelAfter(_options.HandshakeTimeout);
+        using CancellationTokenSource limit = new(_options.HandshakeTimeout, _options.Time);
+        using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, limit.Token);
         StreamConnection? connection = null;
         try
         {

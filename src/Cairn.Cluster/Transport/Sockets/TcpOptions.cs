@@ -6,6 +6,9 @@ public sealed record TcpOptions
     /// <summary>For a connection to prove that it is a node's: slow ones must not hold their places.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>Measures <see cref="HandshakeTimeout"/>.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Connections that have not proved anything yet, at once; more are closed unheard.</summary>
     public int MaxHandshakes { get; init; } = 64;
 

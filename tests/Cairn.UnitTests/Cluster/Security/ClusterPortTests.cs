@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Threading.Channels;
 using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Security;
 using Cairn.Cluster.Transport;
@@ -71,7 +72,8 @@ public sealed class ClusterPortTests
     [Fact]
     public async Task Silent_connections_take_only_their_places_and_leave_them()
     {
-        TcpOptions options = new() { HandshakeTimeout = TimeSpan.FromMilliseconds(500), MaxHandshakesPerPeer = 4 };
+        HeldTimers timers = new();
+        TcpOptions options = new() { Time = timers, MaxHandshakesPerPeer = 4 };
         await using TcpEnds node = TcpEnds.Start(Good, new ServedDrives([]), options);
         List<TcpClient> crowd = [];
         for (int i = 0; i < 50; i++)
@@ -79,8 +81,10 @@ public sealed class ClusterPortTests
             crowd.Add(await KnockAsync(node));
         }
 
-        await WaitForRefusalsAsync(node, 50);
+        await WaitForRefusalsAsync(node, 46);
         Assert.Equal(46, node.Refusals.CountOf(TransportFault.Refused));
+        await timers.FireAsync(4);
+        await WaitForRefusalsAsync(node, 50);
         Assert.Equal(4, node.Refusals.CountOf(TransportFault.Slow));
         await ExpectGoodNodeGetsInAsync(node);
         crowd.ForEach(client => client.Dispose());
@@ -308,5 +312,25 @@ public sealed class ClusterPortTests
         }
 
         return count;
+    }
+
+    /// <summary>Timers that fire only when the test says so, however slow the machine is.</summary>
+    private sealed class HeldTimers : TimeProvider
+    {
+        private readonly Channel<Action> _made = Channel.CreateUnbounded<Action>();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            _made.Writer.TryWrite(() => callback(state));
+            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+        }
+
+        public async Task FireAsync(int count)
+        {
+            for (int i = 0; i < count; i++)
+            {
+                (await _made.Reader.ReadAsync(Token))();
+            }
+        }
     }
 }
