@@ -86,7 +86,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _catalog = new BucketCatalog(registers, engine.Environment, parts.Peers);
         _requirement = new VersionRequirement(engine, parts.Register);
         Documents = new DocumentCatalog(engine, parts.Peers, _requirement);
-        Changes = new ChangeLog(engine, Documents, _requirement, parts.Peers, isAlone: parts.Register is null);
+        Changes = new ChangeLog(engine, Documents, _requirement, parts.Peers);
         engine.Commits.KindOf = Changes.KindOf;
         engine.Commits.IsFollowed = Changes.IsFollowedAsync;
         _settings = new BucketSettingsCatalog(_catalog, Documents);
@@ -96,7 +96,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _bucketRemoval = new BucketRemoval(
             registers, _catalog, _settings, new BucketGates(engine), new VacancyCheck(engine), uploadRemover);
         _buckets = new BucketWrites(_catalog, _bucketRemoval);
-        SiteRecords site = new(engine, Documents, _catalog, isAlone: parts.Register is null);
+        SiteRecords site = new(engine, Documents, _catalog, _requirement);
         Replicas = new ReplicaCatalog(engine, Documents, _catalog, _buckets, _requirement, site)
         {
             Buckets = new BucketItems(engine, site, _catalog, _settings, _buckets, _bucketRemoval),

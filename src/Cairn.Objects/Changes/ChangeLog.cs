@@ -46,18 +46,16 @@ public sealed class ChangeLog
     private readonly StoreEngine _engine;
     private readonly DocumentCatalog _documents;
     private readonly VersionRequirement _requirement;
-    private readonly bool _isAlone;
 
     // When it was last in vain to ask who follows; 0: it was not.
     private long _failed;
 
-    internal ChangeLog(StoreEngine engine, DocumentCatalog documents, VersionRequirement requirement, ICachePeers? peers, bool isAlone)
+    internal ChangeLog(StoreEngine engine, DocumentCatalog documents, VersionRequirement requirement, ICachePeers? peers)
     {
         _engine = engine;
         _documents = documents;
         _requirement = requirement;
-        _isAlone = isAlone;
-        Segments = new ChangeSegments(engine, isAlone);
+        Segments = new ChangeSegments(engine, requirement);
         News = new ChangeNews(engine, peers);
         Own = new OwnFollowers(engine, this);
     }
@@ -75,7 +73,7 @@ public sealed class ChangeLog
     internal OwnFollowers Own { get; }
 
     /// <summary>Every node knows the log, so that somebody may follow it.</summary>
-    internal bool IsPossible => _isAlone || _engine.Layout.LeastVersion >= ProtocolRange.WithChanges;
+    internal bool IsPossible => _requirement.IsMet(ProtocolRange.WithChanges);
 
     /// <summary>Has every node agree that there can be followers; there is no way back to programs that know none.</summary>
     /// <returns>Null: there can. Otherwise, in a sentence, what is in the way and what to do.</returns>
@@ -295,7 +293,7 @@ public sealed class ChangeLog
         !IsPossible || key.Space != RegisterSpace.Objects ? ChangeKind.None
         : isRemoval ? ChangeKind.Removal
         : VersionRecordCodec.IsDeleteMarker(body.Span) ? ChangeKind.DeleteMarker
-        : isAmendment && (_isAlone || _engine.Layout.LeastVersion >= ProtocolRange.WithUsage) ? ChangeKind.Amendment
+        : isAmendment && _requirement.IsMet(ProtocolRange.WithUsage) ? ChangeKind.Amendment
         : ChangeKind.Put;
 
     /// <summary>Whether a change that began before the call is to be noted.</summary>

@@ -4,6 +4,7 @@ using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Quorum;
+using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
@@ -11,7 +12,7 @@ namespace Cairn.Objects.Changes;
 
 /// <summary>The pieces that the change log consists of: registers in a space of their own, named by rising numbers.</summary>
 /// <remarks>Invariants: a segment never changes. From the first that was not trimmed to the last none is missing.</remarks>
-internal sealed class ChangeSegments(StoreEngine engine, bool isAlone)
+internal sealed class ChangeSegments(StoreEngine engine, VersionRequirement requirement)
 {
     private const int RemovedAtOnce = 16;
 
@@ -20,7 +21,7 @@ internal sealed class ChangeSegments(StoreEngine engine, bool isAlone)
         long number, IReadOnlyList<ChangeNote> changes, CancellationToken cancellationToken)
     {
         byte[] body = ChangeSegmentCodec.Encode(changes);
-        body = isAlone || engine.Layout.LeastVersion >= ProtocolRange.WithPackedSegments ? ChangeSegmentCodec.Pack(body) : body;
+        body = requirement.IsMet(ProtocolRange.WithPackedSegments) ? ChangeSegmentCodec.Pack(body) : body;
         return (await engine.Quorum.MutateAsync(
             KeyOf(number),
             VersionId.Null,

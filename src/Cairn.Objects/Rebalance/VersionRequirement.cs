@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Quorum;
@@ -27,19 +28,25 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
     /// <summary>A node looks for a new layout as soon as it is asked.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
+    private ILayoutRegister? Register => register;
+
+    /// <summary>Whether every node knows a version of the messages, by the layout that this node works by. A look into memory.</summary>
+    [MemberNotNullWhen(false, nameof(Register))]
+    public bool IsMet(byte version) => Register is null || engine.Layout.LeastVersion >= version;
+
     /// <param name="version">Of the messages between nodes: the first one whose programs know the records.</param>
     /// <param name="cancellationToken">The demand may have been agreed on.</param>
     /// <returns>Null when such records may be written; otherwise, in a sentence, what is in the way and what to do.</returns>
     public async ValueTask<string?> EnsureAsync(byte version, CancellationToken cancellationToken)
     {
-        if (register is null || engine.Layout.LeastVersion >= version) // (1)
+        if (IsMet(version)) // (1)
         {
             return null;
         }
 
         for (int attempt = 0; attempt < MostAttempts; attempt++)
         {
-            if (await register.ReadAsync(cancellationToken) is not { } layout)
+            if (await Register.ReadAsync(cancellationToken) is not { } layout)
             {
                 break;
             }
@@ -49,12 +56,12 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
                 return null;
             }
 
-            if (FindObstacle(layout, await register.AskAsync(cancellationToken), version) is { } obstacle) // (2)
+            if (FindObstacle(layout, await Register.AskAsync(cancellationToken), version) is { } obstacle) // (2)
             {
                 return obstacle;
             }
 
-            if (await register.TryChangeAsync(layout, layout.Demand(version), cancellationToken)) // (3)
+            if (await Register.TryChangeAsync(layout, layout.Demand(version), cancellationToken)) // (3)
             {
                 return null;
             }
@@ -71,21 +78,21 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
             return problem;
         }
 
-        if (register is null)
+        if (Register is null)
         {
             return null;
         }
 
         TimeProvider time = engine.Environment.Time;
         long started = time.GetTimestamp();
-        if (await register.ReadAsync(cancellationToken) is not { } layout)
+        if (await Register.ReadAsync(cancellationToken) is not { } layout)
         {
             return NoMajority;
         }
 
         while (true)
         {
-            IReadOnlyList<NodeStanding> standings = await register.AskAsync(cancellationToken);
+            IReadOnlyList<NodeStanding> standings = await Register.AskAsync(cancellationToken);
             string? late = NodesOf(layout).FirstOrDefault(
                 node => !standings.Any(standing => standing.Node == node && standing.Epoch >= layout.Epoch));
             if (late is null)
@@ -104,10 +111,10 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
 
     /// <summary>The same, and demands nothing: steps (1) and (2).</summary>
     public async ValueTask<string?> FindObstacleAsync(byte version, CancellationToken cancellationToken) =>
-        register is null || engine.Layout.LeastVersion >= version ? null
-            : await register.ReadAsync(cancellationToken) is not { } layout ? "Too few of the nodes that vote on the layout answer."
+        IsMet(version) ? null
+            : await Register.ReadAsync(cancellationToken) is not { } layout ? NoMajority
             : layout.LeastVersion >= version ? null
-            : FindObstacle(layout, await register.AskAsync(cancellationToken), version);
+            : FindObstacle(layout, await Register.AskAsync(cancellationToken), version);
 
     /// <summary>Whether versions and uploads may have fields.</summary>
     public async ValueTask<bool> AllowsFieldsAsync(CancellationToken cancellationToken) =>

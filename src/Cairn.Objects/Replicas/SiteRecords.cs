@@ -5,6 +5,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Quorum;
+using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
@@ -16,7 +17,7 @@ namespace Cairn.Objects.Replicas;
 /// change log like all objects. They are named by the bucket's name, and outlive the bucket.
 /// Invariant: a removal says that the writes which it names are gone for ever. It is written before they go.
 /// </remarks>
-internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents, BucketCatalog buckets, bool isAlone)
+internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents, BucketCatalog buckets, VersionRequirement requirement)
 {
     /// <summary>Sorts before every name that S3 allows, so listings of buckets begin behind it.</summary>
     public const string BucketName = "#sites";
@@ -26,7 +27,7 @@ internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents,
     public const string IntentPrefix = "i/";
 
     /// <summary>All nodes know sites. Without that the store is none, which costs a write nothing to find out.</summary>
-    public bool IsPossible => isAlone || engine.Layout.LeastVersion >= ProtocolRange.WithSites;
+    public bool IsPossible => requirement.IsMet(ProtocolRange.WithSites);
 
     /// <returns>Null where the store is no site; or ReadQuorumLost.</returns>
     public async ValueTask<ObjectResult<SiteIdentity?>> FindAsync(CancellationToken cancellationToken)

@@ -4,10 +4,12 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Locks;
+using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
 using Cairn.Objects.Replicas;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
+using Cairn.UnitTests.Objects.Rebalance;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Lifecycle;
@@ -86,8 +88,9 @@ public sealed class VersionExpiryTests
         ObjectResult<BucketDescription> bucket = await catalog.UpdateAsync(
             "bucket", found => found with { Versioning = BucketVersioning.Enabled }, default);
         Assert.True(bucket.IsOk);
+        VersionRequirement requirement = new(store.Engine, new LayoutOfOne(store.Engine.Layout));
         VersionExpiry expiry = new(
-            new ObjectWrites(store.Engine, new SiteRecords(store.Engine, null!, catalog, isAlone: false), null!, null!),
+            new ObjectWrites(store.Engine, new SiteRecords(store.Engine, null!, catalog, requirement), null!, null!),
             new BucketWrites(catalog, null!));
         await scenario(store, async verdict =>
         {

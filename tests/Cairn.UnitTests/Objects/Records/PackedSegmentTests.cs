@@ -3,10 +3,12 @@ using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Changes;
+using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation;
 using Cairn.UnitTests.Objects.Commit;
+using Cairn.UnitTests.Objects.Rebalance;
 using Cairn.UnitTests.Tidy;
 using Xunit;
 
@@ -71,7 +73,8 @@ public sealed class PackedSegmentTests
     public void Segments_are_packed_only_when_every_node_reads_them(byte version, byte format) => QuorumFixture.Run(4, async store =>
     {
         store.Engine.TakeLayout(store.Engine.Layout.Demand(version), []);
-        Assert.Equal(ObjectError.None, await new ChangeSegments(store.Engine, isAlone: false).CreateAsync(1, Changes, default));
+        ChangeSegments segments = new(store.Engine, new VersionRequirement(store.Engine, new LayoutOfOne(store.Engine.Layout)));
+        Assert.Equal(ObjectError.None, await segments.CreateAsync(1, Changes, default));
         RegisterKey first = RegisterKey.Of(RegisterSpace.Changes, default, "0000000000000001"u8);
         Assert.Equal(format, (await store.Engine.Quorum.ReadAsync(first, VersionId.Null, false, default)).Demand().Slot!.Body.Span[0]);
     });
