@@ -169,7 +169,7 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
     private async Task ReplayAsync(KeyPair pair, SavedVersion[] wanted, CancellationToken cancellationToken)
     {
         int matched = 0;
-        foreach (SavedVersion version in wanted)
+        foreach ((int index, SavedVersion version) in wanted.Index())
         {
             try
             {
@@ -179,12 +179,18 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
                 }
                 else if (await HasContentAsync(pair.Listed[matched], version, cancellationToken))
                 {
+                    // The target may have an equal later version in the place of one that was left out.
+                    if (pair.Listed.Length - matched < wanted.Length - index
+                        && Array.FindIndex(wanted, index + 1, later => later.Size == version.Size) >= 0)
+                    {
+                        await DemandContentAsync(version, cancellationToken);
+                    }
+
                     matched++;
                 }
                 else
                 {
-                    // This throws if an earlier restore had to leave the version out.
-                    _ = await BackupCheck.ReadAsync(archive, version, progress, cancellationToken).CountAsync(cancellationToken);
+                    await DemandContentAsync(version, cancellationToken);
                     break;
                 }
             }
@@ -201,6 +207,10 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
 
         Interlocked.Add(ref _equalCount, matched == wanted.Length ? 1 : 0);
     }
+
+    /// <exception cref="BackupException">The bytes are lost, so an earlier restore had to leave the version out.</exception>
+    private async Task DemandContentAsync(SavedVersion version, CancellationToken cancellationToken) =>
+        _ = await BackupCheck.ReadAsync(archive, version, progress, cancellationToken).CountAsync(cancellationToken);
 
     /// <summary>Compares the bytes where the ETags differ, as they do after an upload in other parts.</summary>
     private async Task<bool> HasContentAsync(S3ListedVersion listed, SavedVersion version, CancellationToken cancellationToken)

@@ -99,6 +99,12 @@ public sealed class BackupTests
         ForeignProgram stranger = ProgramFor(node, new() { ["BACKUP_KEY"] = Convert.ToBase64String(SHA256.HashData([])) });
         AssertFails(await stranger.RunAsync(["backup", "run", vault, "full", .. endpoint]), 1, "The key is wrong");
 
+        await cairn.CallAsync("backup", "prune", vault, "--keep", "1d");
+        Assert.Contains("photos", (await cairn.CallAsync("backup", "list", vault)).Output, StringComparison.Ordinal);
+        await cairn.CallAsync(["backup", "restore", vault, "photos", "--to", "whole", "--settings", "--apply", .. endpoint]);
+        Assert.Equal(
+            (await client.DescribeObjectAsync("photos", "a", Token))!.ETag, (await client.DescribeObjectAsync("whole", "a", Token))!.ETag);
+
         await cairn.CallAsync("backup", "verify", vault);
         S3ListedObject pack = (await client.ListObjectsAsync("vault", new S3ListQuery(), Token)).Objects.MaxBy(file => file.Size)!;
         await client.PutObjectAsync("vault", pack.Key, new byte[pack.Size], Token);

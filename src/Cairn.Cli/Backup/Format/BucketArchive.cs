@@ -111,7 +111,9 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
     {
         string name = PackFolder + block.Pack;
         byte[] bytes = await files.ReadAsync(name, block.Offset, block.Length, cancellationToken)
-            ?? throw Lost("is missing from the backup.");
+            ?? throw (await files.ListAsync(RunFolder, cancellationToken).AnyAsync(cancellationToken)
+                ? Lost("is missing from the backup.")
+                : new BackupException($"{name} is missing, and so is the rest of the backup. Bring its disk back, and try again."));
         return key.TryOpen(name, block.Offset, bytes)
             ?? throw Lost($"is damaged, cut short or not the file that was written (at byte {block.Offset}).");
 

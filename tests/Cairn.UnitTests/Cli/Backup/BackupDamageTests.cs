@@ -79,6 +79,35 @@ public sealed class BackupDamageTests
     }
 
     [Fact]
+    public async Task A_second_restore_does_not_take_an_equal_later_version_for_the_damaged_one()
+    {
+        BackupBench bench = new(isVersioned: true);
+        bench.Bucket.Write("key", "equal");
+        bench.Bucket.Write("key", "equal");
+        await bench.RunAsync();
+        BlockAddress first = await FindFirstBlockAsync(bench, "key");
+        bench.Files.Content[bench.Archive.PackFolder + first.Pack][first.Offset] ^= 1;
+        MemoryBucket target = new(bench.Kill);
+        for (int restore = 0; restore < 2; restore++)
+        {
+            await bench.RestoreAsync(new() { WithVersions = true, IsApplied = true }, target);
+            Assert.Equal(["key=equal"], target.Describe(withVersions: true));
+            Assert.Equal(1, bench.Progress.FailureCount);
+        }
+    }
+
+    [Fact]
+    public async Task Content_is_not_given_up_while_the_whole_backup_is_away()
+    {
+        BackupBench bench = await FillAsync();
+        BlockAddress first = await FindFirstBlockAsync(bench, "same");
+        Assert.True(bench.Files.Content.Remove(bench.Archive.PackFolder + first.Pack, out _));
+        Assert.True((await Assert.ThrowsAsync<BackupException>(() => bench.Archive.ReadBlockAsync(first, Token))).IsContentLost);
+        bench.Files.Content.Clear();
+        Assert.False((await Assert.ThrowsAsync<BackupException>(() => bench.Archive.ReadBlockAsync(first, Token))).IsContentLost);
+    }
+
+    [Fact]
     public async Task The_parser_answers_garbage_behind_a_valid_seal_with_its_own_error()
     {
         BackupBench bench = await FillAsync();
@@ -126,6 +155,10 @@ public sealed class BackupDamageTests
         Assert.DoesNotContain(bench.Files.Content.Values, file => Encoding.ASCII.GetString(file).Contains("secret"));
         Assert.Throws<BackupException>(() => new BucketArchive(bench.Files, bench.Archive.Key, "../up"));
     }
+
+    private static async Task<BlockAddress> FindFirstBlockAsync(BackupBench bench, string key) =>
+        (await new Catalogue(bench.Archive, (await bench.ReadRunAsync()).Layers).ReadAsync(key, Token).FirstAsync(Token))
+        .Versions[0].Blocks[0];
 
     private static async Task<BackupBench> FillAsync()
     {
