@@ -192,6 +192,19 @@ public sealed class TableScenarioTests
         Assert.Empty(_bucket.Keys(StoreKeys.Log));
     });
 
+    [Fact]
+    public void Slow_listings_do_not_keep_rows_in_the_log_for_many_intervals() => _world.Run(async () =>
+    {
+        _store.LogListingDelay = TimeSpan.FromSeconds(20);
+        SimTableNode node = Start("node");
+        for (int row = 0; row < 60; row++)
+        {
+            await WriteAsync(node, $"r{row}");
+            await _world.DelayAsync(TimeSpan.FromSeconds(10));
+            Assert.InRange(_bucket.Keys(StoreKeys.Log).Length, 0, 12);
+        }
+    });
+
     [Theory]
     [InlineData(1, true)]
     [InlineData(32, false)]

@@ -72,7 +72,10 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         ILookup<string, LogEntry> listed =
             (await LogEntry.ListAsync(core.Store, StoreKeys.Log, cancellationToken)).ToLookup(entry => entry.TableId);
         long listedAt = core.Time.GetTimestamp();
+
+        // The logs grow during the rest, and with them the next listing. Without a limit, each round could be longer than the last.
         TimeSpan rest = core.Time.GetElapsedTime(began, listedAt) * PausePerListing;
+        rest = rest < core.Parts.Options.FoldInterval ? rest : core.Parts.Options.FoldInterval;
         (List<(string Id, LogLevelState Log)> logs, TaskCompletionSource wake) = Note(listed);
         int taken = -1;
         await Task.WhenAll(Enumerable.Range(0, FoldsAtOnce).Select(async _ =>

@@ -14,6 +14,9 @@ internal sealed class SimTableStore(World world, MemoryBucket bucket, TableMutat
     /// <summary>The share of calls that fail, and also of those that are slow.</summary>
     public double FaultRate { get; set; }
 
+    /// <summary>What a listing of the logs of all tables takes beside the call.</summary>
+    public TimeSpan LogListingDelay { get; set; }
+
     public Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken) => CallAsync("read", key, () =>
         mutation == TableMutation.EarlyRoot && _formerRoots.TryGetValue(key, out var former) && former.Root is not null
         && world.Now - former.Replaced < TimeSpan.FromMilliseconds(100)
@@ -45,8 +48,11 @@ internal sealed class SimTableStore(World world, MemoryBucket bucket, TableMutat
     public Task UploadAsync(string key, Stream content, CancellationToken cancellationToken) =>
         throw new NotSupportedException("The model of the engine puts its files.");
 
-    public Task<StorePage> ListAsync(string prefix, string after, CancellationToken cancellationToken) =>
-        CallAsync("list", prefix, () => bucket.ListAsync(prefix, after, CancellationToken.None));
+    public async Task<StorePage> ListAsync(string prefix, string after, CancellationToken cancellationToken)
+    {
+        await (LogListingDelay > TimeSpan.Zero && prefix == StoreKeys.Log ? world.DelayAsync(LogListingDelay) : Task.CompletedTask);
+        return await CallAsync("list", prefix, () => bucket.ListAsync(prefix, after, CancellationToken.None));
+    }
 
     public Task DeleteAsync(string key, CancellationToken cancellationToken) => CallAsync("delete", key, async () =>
     {
