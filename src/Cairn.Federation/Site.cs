@@ -4,6 +4,7 @@ using Cairn.Federation.Reporting;
 using Cairn.Federation.Rules;
 using Cairn.Federation.Wire;
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Replicas;
 
 namespace Cairn.Federation;
@@ -16,6 +17,8 @@ namespace Cairn.Federation;
 /// </remarks>
 public sealed class Site : IWriteGuard, IAsyncDisposable
 {
+    private const int PageBuckets = 1000;
+
     /// <summary>The log takes a moment to show a write, so a backlog counts as empty when it was so for this long.</summary>
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(1.5);
 
@@ -126,7 +129,8 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
     public async ValueTask LeaveAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
         RunningSite running = Running;
-        SiteMember heir = (await AwaitDrainedAsync(limit, needsAll: false, cancellationToken))
+        HashSet<ulong> heirs = await FindHeirsAsync(running, cancellationToken);
+        SiteMember heir = (await AwaitDrainedAsync(limit, heirs, cancellationToken))
             .FirstOrDefault(other => other.State == SiteState.Active)?.Member
             ?? throw new IOException(
                 "No other site has all that this one holds yet. Stop writing here, see that one is active, and try again.");
@@ -148,7 +152,7 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         {
             running.Members.IsLeaving = true;
             await TellAllAsync(SiteCalls.Hello, running.Members.Last.OthersOf(running.Context.Id));
-            await AwaitDrainedAsync(limit, needsAll: true, CancellationToken.None);
+            await AwaitDrainedAsync(limit, anyOf: null, CancellationToken.None);
         }
     }
 
@@ -192,19 +196,46 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         _running = running;
     }
 
-    /// <returns>The connected sites for which nothing has waited for a while.</returns>
+    /// <summary>The sites that the rules send all objects to. For others nothing waits, although they lack some.</summary>
+    private async ValueTask<HashSet<ulong>> FindHeirsAsync(RunningSite running, CancellationToken cancellationToken)
+    {
+        List<SiteMember> heirs = [.. running.Members.Last.OthersOf(running.Context.Id)];
+        for (string? after = ""; after is not null && heirs.Count > 0;)
+        {
+            BucketPage page = (await _parts.Store.ListBucketsAsync("", after, PageBuckets, cancellationToken)).Demand();
+            foreach (string bucket in page.Buckets.Select(bucket => bucket.Name).Where(running.Context.Shares))
+            {
+                ReplicationRules rules = await running.Rules.FindAsync(bucket, cancellationToken);
+                heirs.RemoveAll(other => rules.Filter is not null || !rules.Reaches(other));
+                if (heirs.Count == 0)
+                {
+                    throw new IOException($"No other site has all that this one holds: the rules keep objects of the bucket {bucket} back. "
+                        + "Let one site have everything, run 'cairn admin site repair', and try again. To give those objects up, "
+                        + "run 'cairn admin site remove' at another site.");
+                }
+            }
+
+            after = page.Next;
+        }
+
+        return [.. heirs.Select(heir => heir.Id)];
+    }
+
+    /// <summary>Waits for all connected sites, or for one of those that are named.</summary>
+    /// <returns>Those of them for which nothing has waited for a while.</returns>
     private async ValueTask<IReadOnlyList<MemberStatus>> AwaitDrainedAsync(
-        TimeSpan limit, bool needsAll, CancellationToken cancellationToken)
+        TimeSpan limit, HashSet<ulong>? anyOf, CancellationToken cancellationToken)
     {
         long started = Time.GetTimestamp();
         Dictionary<ulong, long> busy = [];
         while (true)
         {
-            MemberStatus[] connected = [.. GetStatus().Others.Where(other => other.Breaker != BreakerState.Open)];
+            MemberStatus[] connected =
+                [.. GetStatus().Others.Where(other => other.Breaker != BreakerState.Open && anyOf?.Contains(other.Member.Id) != false)];
             Array.ForEach(connected, other =>
                 busy[other.Member.Id] = other.Pending == 0 ? busy.GetValueOrDefault(other.Member.Id, started) : Time.GetTimestamp());
             MemberStatus[] drained = [.. connected.Where(other => Time.GetElapsedTime(busy[other.Member.Id]) >= Calm)];
-            if (drained.Length == connected.Length || (!needsAll && drained.Length > 0) || Time.GetElapsedTime(started) >= limit)
+            if (drained.Length == connected.Length || (anyOf is not null && drained.Length > 0) || Time.GetElapsedTime(started) >= limit)
             {
                 return drained;
             }

@@ -3,6 +3,7 @@ using Cairn.Federation.Reporting;
 using Cairn.Federation.Rules;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Locks;
 using Cairn.Objects.Replicas;
 using Cairn.Objects.Versions;
 using Cairn.Testing.Simulation;
@@ -34,6 +35,110 @@ public sealed class SiteScenarioTests
         await all.SettleAsync();
         Assert.Equal(["early", "usual"], await KeysAsync(b));
     });
+
+    [Fact]
+    public void Writes_after_a_clock_was_set_back_arrive_once_its_lead_has_passed() => Run(2, async (all, a, b) =>
+    {
+        a.Skew = TimeSpan.FromMinutes(1);
+        await PutAsync(all, a, "early");
+        a.Skew = TimeSpan.Zero;
+        await PutAsync(all, a, "later");
+        TimeSpan corrected = all.World.Now;
+        await all.AwaitAsync(async () => (await KeysAsync(b)).Length == 2, () => "They never arrive.");
+        Assert.InRange((all.World.Now - corrected).TotalSeconds, 45, 65);
+    });
+
+    [Fact]
+    public void Sites_with_the_slowest_heartbeat_exchange_and_tell_a_failure_in_the_time_that_is_set() => Run(
+        2,
+        async (all, a, b) =>
+        {
+            await PutAsync(all, a, "key");
+            await all.SettleAsync();
+            Assert.Equal(["key"], await KeysAsync(b));
+            b.Kill(losesPower: true);
+            TimeSpan killed = all.World.Now;
+            await all.AwaitAsync(async () => (await SimFederation.StatusOfAsync(a)).Others[0].State == SiteState.Failed, () => "Active.");
+            Assert.InRange((all.World.Now - killed).TotalSeconds, 29, 41);
+        },
+        (_, options) => options with { Heartbeat = TimeSpan.FromSeconds(10), FailureAfter = TimeSpan.FromSeconds(40) });
+
+    [Fact]
+    public void Site_does_not_leave_while_the_rules_keep_objects_from_the_sites_that_are_there() => Run(3, async (all, a, b) =>
+    {
+        await SetRulesAsync(all, """{"filter": {"prefix": "data/"}}""", true);
+        await PutAsync(all, a, "only here");
+        await all.SettleAsync();
+        Assert.Contains("objects of the bucket bucket", await TryLeaveAsync(), StringComparison.Ordinal);
+
+        await SetRulesAsync(all, """{"destinations": ["site1"]}""", true);
+        await b.StopAsync();
+        Assert.Contains("No other site has all", await TryLeaveAsync(), StringComparison.Ordinal);
+
+        await all.StartAsync();
+        Assert.Empty(await a.AskAsync((_, site) => site.RepairAsync(default)));
+        await all.SettleAsync();
+        Assert.Null(await TryLeaveAsync());
+        Assert.Equal(["only here"], await KeysAsync(b));
+
+        Task<string?> TryLeaveAsync() => a.AskAsync(async (_, site) =>
+            (await Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromSeconds(10), default).AsTask()))?.Message);
+    });
+
+    [Fact]
+    public void Site_that_stops_first_hands_over_what_waits() => Run(2, async (all, a, b) =>
+    {
+        await PutAsync(all, a, "last");
+        await a.StopAsync();
+        Assert.Equal(["last"], await KeysAsync(b));
+        Assert.Equal(SiteState.Leaving, (await SimFederation.StatusOfAsync(b)).Others[0].State);
+    });
+
+    [Fact]
+    public void Comparison_comes_by_itself_and_brings_what_a_former_filter_kept_back() => Run(
+        2,
+        async (all, a, b) =>
+        {
+            await SetRulesAsync(all, """{"filter": {"prefix": "data/"}}""", true);
+            await PutAsync(all, a, "other");
+            await all.SettleAsync();
+            await SetRulesAsync(all, "{}", true);
+            Assert.Empty(await KeysAsync(b));
+            await all.AwaitAsync(async () => await KeysAsync(b) is ["other"], () => "The sites never compare.");
+        },
+        (_, options) => options with { ComparePeriod = TimeSpan.FromMinutes(1) });
+
+    [Fact]
+    public void Compression_is_on_between_regions_only() => Run(
+        3,
+        async (all, a, _) =>
+        {
+            PutRequest request = new() { Bucket = Bucket, Key = "key" };
+            await Task.WhenAll(Enumerable.Range(0, 50).Select(number =>
+                all.PutAsync(a, request with { Key = $"{new string('k', 500)}{number}" }, all.Contents.Create(8))));
+            await all.SettleAsync();
+            Assert.Equal([false, true], (await SimFederation.StatusOfAsync(a)).Others.Select(other => other.Counts.BytesSaved > 10_000));
+        },
+        (number, options) => options with { Region = number < 2 ? "east" : "west" });
+
+    [Theory]
+    [InlineData("last-write-wins", 0)]
+    [InlineData("vector-clock-merge", 1)]
+    public void Old_entries_leave_the_conflict_log_unless_the_strategy_keeps_them(string strategy, int left) => Run(
+        2,
+        async (all, a, b) =>
+        {
+            all.CutAll();
+            await Task.WhenAll(PutAsync(all, a, "k"), PutAsync(all, b, "k"));
+            all.Network.Faults.Clear();
+            await all.SettleAsync();
+            Assert.Single(await SimFederation.ConflictsOfAsync(a));
+            await PutAsync(all, a, "k");
+            await SetRulesAsync(all, $$"""{"strategy": "{{strategy}}"}""", true);
+            await all.World.DelayAsync(TimeSpan.FromSeconds(30));
+            Assert.Equal(left, (await SimFederation.ConflictsOfAsync(a)).Count);
+        },
+        (_, options) => options with { ConflictsKept = TimeSpan.FromSeconds(9) });
 
     [Fact]
     public void Sites_that_cannot_reach_each_other_exchange_through_a_third() => Run(3, async (all, a, b) =>
@@ -134,20 +239,27 @@ public sealed class SiteScenarioTests
             (await SimFederation.StatusOfAsync(b)).Problems, problem => problem.Contains("different accounts", StringComparison.Ordinal));
     });
 
-    [Fact]
-    public void Version_that_is_locked_here_and_removed_there_is_kept_in_the_conflict_log() => Run(2, async (all, a, b) =>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Version_that_is_locked_here_and_removed_there_is_kept_in_the_conflict_log(bool isHeld) => Run(2, async (all, a, b) =>
     {
         await a.CallAsync(store => store.CreateBucketAsync(new NewBucket("vault") { HasLock = true }, default));
         PutReceipt put = (await all.PutAsync(a, new PutRequest { Bucket = "vault", Key = "k" }, all.Contents.Create(8))).Demand();
         await all.SettleAsync();
         all.CutAll();
-        (await b.CallAsync(store => store.SetLegalHoldAsync("vault", "k", put.Version, true, default))).Demand();
+        Retention retention = new(RetentionMode.Compliance, SimTime.Epoch.AddYears(1));
+        (await b.CallAsync(store => isHeld
+            ? store.SetLegalHoldAsync("vault", "k", put.Version, true, default)
+            : store.SetRetentionAsync("vault", "k", put.Version, retention, false, default))).Demand();
         (await a.CallAsync(store => store.DeleteAsync("vault", "k", put.Version, null, default))).Demand();
         all.Network.Faults.Clear();
         await all.SettleAsync();
         Assert.Null(await SimFederation.ReadAsync(b, "vault", "k"));
         ConflictEntry kept = Assert.Single(await SimFederation.ConflictsOfAsync(b));
         Assert.Equal((ConflictReason.Locked, put.ETag), (kept.Reason, kept.Write.ETag));
+        Assert.False(await b.CallAsync(store => store.Replicas.ExpireAsync(kept, liftsLocks: false, default)));
+        Assert.Equal(isHeld, await b.CallAsync(store => store.Replicas.ExpireAsync(kept, liftsLocks: true, default)));
     });
 
     [Fact]

@@ -118,8 +118,21 @@ internal static class ConflictOperations
     {
         (BucketDescription bucket, ConflictEntry entry) = await FindAsync(call);
         await call.DemandAsync(bucket.Name, entry.Key, version: null, "s3:DeleteObject");
+
+        // The locks of an entry cannot be changed, so dropping it takes the rights to lift them.
+        ObjectDescription kept = await DescribeAsync(call, entry);
+        if (entry.Write.HasLegalHold)
+        {
+            await call.DemandAsync(bucket.Name, entry.Key, version: null, "s3:PutObjectLegalHold");
+        }
+
+        if (kept.Retention?.AllowsRemoval(call.Request.Time.GetUtcNow(), bypassesGovernance: false) == false)
+        {
+            await call.DemandAsync(bucket.Name, entry.Key, version: null, "s3:BypassGovernanceRetention");
+        }
+
         call.AnswerNothing();
-        return await call.Services.Store.Replicas.ExpireAsync(entry, call.Cancellation) ? null : StillOpen;
+        return await call.Services.Store.Replicas.ExpireAsync(entry, liftsLocks: true, call.Cancellation) ? null : StillOpen;
     }
 
     /// <summary>Entries outlive their bucket, and do not say whose it was. In the next one only the store's account sees them.</summary>
@@ -129,12 +142,15 @@ internal static class ConflictOperations
     // Conditions on tags are about the kept write, not about the object that is shown in its place.
     private static async Task DemandReadingAsync(AdminCall call, BucketDescription bucket, ConflictEntry entry)
     {
-        ObjectDescription kept = (await call.Services.Store.DescribeAsync(
-            ReplicaCatalog.ConflictBucket, entry.KeptKey, entry.KeptVersion, call.Cancellation)).OrThrow();
+        ObjectDescription kept = await DescribeAsync(call, entry);
         call.Request.StoredSource = StoredObject.Of(kept, await BucketLookup.LoadAsync(call.Request, bucket.Name), call.Request.Options);
         await call.DemandAsync(bucket.Name, entry.Key, version: null, "s3:GetObject");
         call.Request.StoredSource = null;
     }
+
+    private static async Task<ObjectDescription> DescribeAsync(AdminCall call, ConflictEntry entry) =>
+        (await call.Services.Store.DescribeAsync(ReplicaCatalog.ConflictBucket, entry.KeptKey, entry.KeptVersion, call.Cancellation))
+        .OrThrow();
 
     private static WalkCursor ReadCursor(string? text)
     {

@@ -35,10 +35,10 @@ internal sealed class ConflictSweep(SiteContext site, RuleBook rules, ItemLedger
             {
                 SlotState nothing = new(new SlotName(entry.Bucket, entry.Key, VersionId.Null));
                 await site.Replicas.MergeAsync(await rules.RequestAsync(nothing, cancellationToken), cancellationToken);
-                if (site.Time.GetUtcNow() - entry.Logged > site.Options.ConflictsKept && !entry.Write.HasLegalHold
+                if (site.Time.GetUtcNow() - entry.Logged > site.Options.ConflictsKept
                     && (await rules.FindAsync(entry.Bucket, cancellationToken)).Strategy != ConflictStrategy.VectorClockMerge)
                 {
-                    await site.Replicas.ExpireAsync(entry, cancellationToken);
+                    await site.Replicas.ExpireAsync(entry, liftsLocks: false, cancellationToken);
                 }
             }
         }

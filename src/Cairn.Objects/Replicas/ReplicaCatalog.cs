@@ -255,14 +255,18 @@ public sealed class ReplicaCatalog
             : null;
 
     /// <summary>
-    /// Removes an entry of the conflict log, unless its write still stands and so may yet be shown, or is under retention.
+    /// Removes an entry of the conflict log, unless its write still stands and so may yet be shown, or is locked.
     /// </summary>
+    /// <param name="entry">As it was read.</param>
+    /// <param name="liftsLocks">A legal hold and a retention in governance mode do not count.</param>
+    /// <param name="cancellationToken">It may or may not be gone.</param>
     /// <returns>Whether it is gone.</returns>
-    public async ValueTask<bool> ExpireAsync(ConflictEntry entry, CancellationToken cancellationToken)
+    public async ValueTask<bool> ExpireAsync(ConflictEntry entry, bool liftsLocks, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(entry);
         SlotName name = new(entry.Bucket, entry.Key, VersionId.Null);
-        if (entry.Write.Record.Fields.Retention?.AllowsRemoval(_engine.Environment.Time.GetUtcNow(), bypassesGovernance: true) == false
+        if ((entry.Write.HasLegalHold && !liftsLocks)
+            || entry.Write.Record.Fields.Retention?.AllowsRemoval(_engine.Environment.Time.GetUtcNow(), liftsLocks) == false
             || (await ReadAsync(name, -1, cancellationToken)).Find(entry.Write.Id.Birth) is not null)
         {
             return false;

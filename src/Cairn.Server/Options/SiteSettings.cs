@@ -92,8 +92,23 @@ internal static class SiteSettings
         Default = "2", Aliases = ["RS3GW_REPLICATION_FACTOR"],
     };
 
+    private static readonly Setting Heartbeat = new(
+        "SITE_HEARTBEAT_SECONDS", "seconds", "How often this site greets each other one.", "1 to 10")
+    {
+        Default = "1",
+    };
+
+    private static readonly Setting FailedAfter = new(
+        "SITE_FAILED_AFTER_SECONDS",
+        "seconds",
+        "How long another site may be silent before it is shown as failed, and its link is made anew.",
+        "5 to 300, and at least three heartbeats")
+    {
+        Default = "15",
+    };
+
     public static IReadOnlyList<Setting> All { get; } =
-        [Enable, Name, Address, Port, Seeds, Region, Priority, Secret, Certificates, Mode, Factor];
+        [Enable, Name, Address, Port, Seeds, Region, Priority, Secret, Certificates, Mode, Factor, Heartbeat, FailedAfter];
 
     /// <returns>Null: the store is no site.</returns>
     public static SiteModel? Read(ServerOptions options, ListenAddress api, Action<Setting, string, string?> refuse)
@@ -109,6 +124,7 @@ internal static class SiteSettings
         int port = options[Port] is not null ? ReadNumber(Port, 1, ushort.MaxValue) : own is [var only] ? only.Port : DefaultPort;
         Demand(Secret, options[Secret] is not { } secret || secret.Trim().Length >= LeastSecret);
         Demand(Mode, Enum.TryParse(options[Mode], ignoreCase: true, out ReplicationMode mode) && options[Mode]!.All(char.IsAsciiLetter));
+        int beat = ReadNumber(Heartbeat, 1, 10);
         SiteOptions site = new()
         {
             Name = ReadName(Name),
@@ -118,6 +134,8 @@ internal static class SiteSettings
             Priority = ReadNumber(Priority, 0, ushort.MaxValue),
             Mode = mode,
             Factor = ReadNumber(Factor, 1, 64),
+            Heartbeat = TimeSpan.FromSeconds(beat),
+            FailureAfter = TimeSpan.FromSeconds(ReadNumber(FailedAfter, Math.Clamp(3 * beat, 5, 30), 300)),
             Version = ProgramVersion.Text,
         };
         return new SiteModel(site, new ListenAddress(site.Addresses.All(address => address.Host == $"{api.Host}") ? api.Host : null, port))

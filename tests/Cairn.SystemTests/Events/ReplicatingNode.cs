@@ -8,7 +8,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Events;
 
 /// <summary>A node with a bucket "photos", and the ways to make it replicate.</summary>
-internal sealed class ReplicatingNode(ProcessNode node) : IAsyncDisposable
+internal sealed class ReplicatingNode(ProcessNode node, bool ownsNode = true) : IAsyncDisposable
 {
     public const string Bucket = "photos";
 
@@ -79,6 +79,6 @@ internal sealed class ReplicatingNode(ProcessNode node) : IAsyncDisposable
         Client.Dispose();
         Admin.Dispose();
         Sdk.Dispose();
-        return node.DisposeAsync();
+        return ownsNode ? node.DisposeAsync() : ValueTask.CompletedTask;
     }
 }

@@ -7,7 +7,7 @@ using static Cairn.SystemTests.Events.ReplicatingNode;
 
 namespace Cairn.SystemTests.Events;
 
-/// <summary>Replication rules between real nodes, and to a bad server. Not checked: another node of a cluster taking over.</summary>
+/// <summary>Replication rules between real nodes, and to a bad server.</summary>
 public sealed class ReplicationTests
 {
     private const string Changes =
@@ -56,6 +56,25 @@ public sealed class ReplicationTests
         string all = $"answer:4 large:{large.Length} old: old:2 old:1 ü +&:3";
         Assert.Equal((all, all), (await here.ListAsync(), await there.ListAsync()));
         Assert.DoesNotContain(here.Node.SecretKey, here.Node.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Another_node_of_a_cluster_goes_on_when_the_one_that_sends_is_lost()
+    {
+        await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(3, 1);
+        ProcessNode[] nodes = [.. cluster.Nodes.OrderBy(node => node.Endpoint.Authority, StringComparer.Ordinal)];
+        await using ReplicatingNode here = new(nodes[2], ownsNode: false), there = await StartAsync(isVersioned: false);
+        await here.Client.CreateBucketAsync(Bucket, Token);
+        await here.SetRulesAsync(Rule(await here.AddTargetAsync(there.Node.Endpoint), ""));
+        await here.PutAsync("before", "1");
+        await Eventually.HoldsAsync(() => there.HasAsync("before"));
+
+        await there.Node.KillAsync();
+        await here.PutAsync("waiting", "22");
+        await nodes[0].KillAsync();
+        await there.Node.StartAsync();
+        await here.PutAsync("later", "333");
+        await Eventually.HoldsAsync(async () => await there.ListAsync() == "before:1 later:3 waiting:2");
     }
 
     [Fact]

@@ -51,6 +51,8 @@ public sealed class TwoSitesTests
             Assert.Equal(key == "own key", answer.ObjectLockLegalHoldStatus == "ON");
         }
 
+        await CheckSettingsTravelAsync(north, south);
+
         // The paths of the cluster module need a signature here, and give way to a bucket of their name.
         using HttpClient http = new();
         Uri status = new(north.Endpoint, "/api/cluster/status");
@@ -102,6 +104,81 @@ public sealed class TwoSitesTests
         await CallAsync(south, "leave");
         await AwaitHealthyAsync(north, sites: 1);
         Assert.Equal("new", await there.ReadAsync("work", "meanwhile"));
+    }
+
+    [Fact]
+    public async Task Sites_with_a_secret_shut_out_one_without_it_and_a_request_can_ask_to_wait_for_all()
+    {
+        await using ProcessNode north = await StartWithSecretAsync("north", _northPort);
+        await using ProcessNode south = await StartWithSecretAsync("south", _southPort, _northPort);
+        await using ProcessNode stranger = await StartAsync("stranger", FreePorts.Pick(), _northPort);
+        using AdminClient outside = Administer(stranger);
+        await Eventually.HoldsAsync(async () =>
+            (await outside.GetFederationAsync(default)).Problems.Any(problem => problem.Contains("secret", StringComparison.Ordinal)));
+        await AwaitHealthyAsync(north, sites: 2);
+
+        using S3Client here = new(TestEndpoint.Of(north).ToOptions()), there = new(TestEndpoint.Of(south).ToOptions());
+        await here.CreateBucketAsync("work", default);
+        await AwaitEqualAsync(north, south);
+        await PutAsync("x-rs3gw-consistency", "sync");
+        Assert.NotNull(await there.DescribeObjectAsync("work", "sync", default));
+        Assert.Equal("InvalidArgument", (await Assert.ThrowsAsync<S3Exception>(() => PutAsync("x-cairn-replication", "all"))).Code);
+        await south.KillAsync();
+        await PutAsync("x-cairn-replication", "async");
+        Assert.Equal(503, (int)(await Assert.ThrowsAsync<S3Exception>(() => PutAsync("x-cairn-replication", "quorum"))).Status);
+
+        Task PutAsync(string header, string mode) => here.PutObjectAsync("work", mode, new byte[1], [new(header, mode)], default);
+
+        static Task<ProcessNode> StartWithSecretAsync(string name, int port, params int[] seeds) => ProcessNode.StartNewAsync(new()
+        {
+            DriveCount = 1,
+            Environment = new Dictionary<string, string>(EnvironmentOf(name, [port], port, seeds))
+            {
+                ["CAIRN_SITE_SECRET"] = "what two of three sites know",
+            },
+        });
+    }
+
+    [Fact]
+    public async Task Dropping_a_locked_entry_of_the_conflict_log_takes_the_rights_to_lift_its_locks()
+    {
+        await using ProcessNode north = await StartAsync("north", _northPort);
+        await using ProcessNode south = await StartAsync("south", _southPort, _northPort);
+        using AmazonS3Client here = S3Clients.Create(TestEndpoint.Of(north), retries: 2);
+        using AmazonS3Client there = S3Clients.Create(TestEndpoint.Of(south), retries: 2);
+        await here.PutBucketAsync(new PutBucketRequest { BucketName = "vault", ObjectLockEnabledForBucket = true });
+        string version = (await here.WriteAsync("vault", "key", "kept")).VersionId;
+        await AwaitEqualAsync(north, south);
+        await south.KillAsync();
+        await here.PutObjectLegalHoldAsync(new() { BucketName = "vault", Key = "key", LegalHold = new() { Status = "ON" } });
+        await here.PutObjectRetentionAsync(new()
+        {
+            BucketName = "vault", Key = "key", Retention = new() { Mode = "GOVERNANCE", RetainUntilDate = DateTime.UtcNow.AddDays(1) },
+        });
+        await north.KillAsync();
+        await south.StartAsync();
+        await there.DeleteObjectAsync("vault", "key", version);
+        await north.StartAsync();
+        await AwaitEqualAsync(north, south);
+
+        using AdminClient root = Administer(north);
+        string id = Assert.Single((await root.ListConflictsAsync("", "", default)).Conflicts).Kept.Id;
+        foreach (string lacking in (string[])["PutObjectLegalHold", "BypassGovernanceRetention"])
+        {
+            string policy = $$"""
+                {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "admin:SiteReplicationOperation"},
+                    {"Effect": "Allow", "Action": "s3:*", "Resource": "*"},
+                    {"Effect": "Deny", "Action": "s3:{{lacking}}", "Resource": "*"}]}
+                """;
+            await root.PutPolicyAsync(lacking, Encoding.UTF8.GetBytes(policy), default);
+            KeyReceipt key = await root.AddUserAsync(new UserRequest { Name = lacking, Policies = [lacking] }, default);
+            using AdminClient user = new(new TestEndpoint(north.Endpoint, key.AccessKey!, key.SecretKey!).ToOptions());
+            AdminException denied = await Assert.ThrowsAsync<AdminException>(() => user.DropConflictAsync("vault", "key", id, default));
+            Assert.Equal("AccessDenied", denied.Code);
+        }
+
+        await root.DropConflictAsync("vault", "key", id, default);
+        Assert.Empty((await root.ListConflictsAsync("", "", default)).Conflicts);
     }
 
     [Fact]
@@ -160,6 +237,35 @@ public sealed class TwoSitesTests
         await here.WriteAsync("plain", "from the north", "three");
         Assert.Equal(4, (await AwaitEqualAsync(north[1], south)).Count);
         Assert.Equal("three", await there.ReadAsync("plain", "from the north"));
+    }
+
+    private static async Task CheckSettingsTravelAsync(ProcessNode from, ProcessNode to)
+    {
+        const string Statement = """ "Effect": "Allow", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::vault/open/*" """;
+        using AmazonS3Client here = S3Clients.Create(TestEndpoint.Of(from)), there = S3Clients.Create(TestEndpoint.Of(to));
+        using AdminClient first = Administer(from), second = Administer(to);
+        using HttpClient anybody = new();
+        await here.WriteAsync("vault", "open/key", "for all");
+        await here.PutBucketPolicyAsync("vault", $$"""{"Version": "2012-10-17", "Statement": [{ {{Statement}}, "Principal": "*"}]}""");
+        await Eventually.HoldsAsync(async () => await AskAsync() == HttpStatusCode.OK);
+        await here.DeleteBucketTaggingAsync("vault");
+        await here.DeleteBucketPolicyAsync("vault");
+        await Eventually.HoldsAsync(async () => await AskAsync() == HttpStatusCode.Forbidden
+            && await Record.ExceptionAsync(() => there.GetBucketTaggingAsync(new GetBucketTaggingRequest { BucketName = "vault" }))
+                is AmazonS3Exception { ErrorCode: "NoSuchTagSet" });
+
+        await first.PutPolicyAsync(
+            "open", Encoding.UTF8.GetBytes($$"""{"Version": "2012-10-17", "Statement": [{ {{Statement}} }]}"""), default);
+        await first.AddGroupAsync(new GroupRequest { Name = "readers", Policies = ["open"] }, default);
+        AccountReceipt account = await first.AddAccountAsync("tenant", default);
+        await Eventually.HoldsAsync(async () => await second.ListGroupsAsync(default) is [{ Name: "readers", Policies: ["open"] }]
+            && (await second.ListAccountsAsync(default)).Any(known => known.Id == account.Id));
+
+        async Task<HttpStatusCode> AskAsync()
+        {
+            using HttpResponseMessage answer = await anybody.GetAsync(new Uri(to.Endpoint, "/vault/open/key"));
+            return answer.StatusCode;
+        }
     }
 
     // The right to see the sites is not the right to read objects.

@@ -31,6 +31,34 @@ public sealed class ServerOptionsTests
     }
 
     [Fact]
+    public void A_site_takes_its_settings_under_both_names()
+    {
+        _environment["RS3GW_CLUSTER_ENABLED"] = "true";
+        _environment["RS3GW_CLUSTER_PORT"] = "7001";
+        _environment["CAIRN_SITE_REGION"] = "eu";
+        _environment["CAIRN_SITE_PRIORITY"] = "3";
+        _environment["CAIRN_SITE_HEARTBEAT_SECONDS"] = "5";
+        _environment["CAIRN_SITE_FAILED_AFTER_SECONDS"] = "20";
+        var site = Accept().Site!.Options;
+        Assert.Equal(
+            (null, "127.0.0.1:7001", "eu", 3, 5.0, 20.0),
+            (site.Name, $"{site.Addresses[0]}", site.Region, site.Priority, site.Heartbeat.TotalSeconds, site.FailureAfter.TotalSeconds));
+    }
+
+    [Theory]
+    [InlineData("CAIRN_SITE", "two words")]
+    [InlineData("CAIRN_SITE_SEEDS", "no-port")]
+    [InlineData("CAIRN_SITE_SECRET", "short")]
+    [InlineData("CAIRN_REPLICATION_MODE", "1")]
+    [InlineData("CAIRN_SITE_HEARTBEAT_SECONDS", "0")]
+    [InlineData("CAIRN_SITE_FAILED_AFTER_SECONDS", "4")]
+    public void A_site_does_not_start_with_a_bad_value(string name, string value)
+    {
+        (_environment["CAIRN_FEDERATION"], _environment[name]) = ("on", value);
+        Assert.Contains(name, Assert.Single(Refuse()), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Links_begin_with_an_address_without_a_path()
     {
         _environment["MINIO_SERVER_URL"] = "https://s3.example.com";

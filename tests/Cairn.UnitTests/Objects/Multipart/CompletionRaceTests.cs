@@ -157,6 +157,27 @@ public sealed class CompletionRaceTests
         seeds: 15);
 
     [Fact]
+    public void Of_two_conditional_completions_with_versions_of_another_store_one_wins() => StoreFixture.Run(
+        async fixture =>
+        {
+            await fixture.SetVersioningAsync(BucketVersioning.Enabled);
+            List<(string Upload, CompletedPart[] Parts)> rivals = [];
+            foreach (int number in (int[])[1, 2])
+            {
+                VersionOrigin origin = new(new Guid(number, 0, 0, new byte[8]), SimTime.Epoch.AddDays(-number));
+                string upload = (await fixture.Store.CreateUploadAsync(
+                    StoreFixture.Request(Key) with { Origin = origin }, null, null, default)).Demand().UploadId;
+                rivals.Add((upload, [await fixture.PutPartAsync(Key, upload, 1, StoreFixture.Bytes(100, 1))]));
+            }
+
+            ObjectError[] errors = await Task.WhenAll(rivals.Select(rival => CompleteIfAbsentAsync(fixture, rival.Upload, rival.Parts)));
+
+            Assert.Single(errors, ObjectError.None);
+            Assert.Single(errors, ObjectError.PreconditionFailed);
+        },
+        seeds: 5);
+
+    [Fact]
     public void Of_two_conditional_completions_one_wins_and_the_other_upload_stays() => StoreFixture.Run(
         async fixture =>
         {
