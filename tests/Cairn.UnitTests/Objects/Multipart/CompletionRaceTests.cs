@@ -164,7 +164,7 @@ public sealed class CompletionRaceTests
             List<(string Upload, CompletedPart[] Parts)> rivals = [];
             foreach (int number in (int[])[1, 2])
             {
-                VersionOrigin origin = new(new Guid(number, 0, 0, new byte[8]), SimTime.Epoch.AddDays(-number));
+                VersionOrigin origin = new(new Guid(StoreFixture.Bytes(16, number)), SimTime.Epoch.AddDays(-number));
                 string upload = (await fixture.Store.CreateUploadAsync(
                     StoreFixture.Request(Key) with { Origin = origin }, null, null, default)).Demand().UploadId;
                 rivals.Add((upload, [await fixture.PutPartAsync(Key, upload, 1, StoreFixture.Bytes(100, 1))]));
