@@ -17,6 +17,12 @@ internal sealed class RunningSite : IAsyncDisposable
 {
     private static readonly TimeSpan ItemPause = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>Of loops without work. The backlog is read so often, and leaving relies on that.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>Then a link is made anew, perhaps to another node of that site.</summary>
+    private static readonly TimeSpan SilenceLimit = TimeSpan.FromSeconds(15);
+
     private readonly NodeServer _server;
     private readonly RemovalSweep _removals;
     private volatile Dictionary<ulong, SiteWatch> _watches = [];
@@ -33,7 +39,7 @@ internal sealed class RunningSite : IAsyncDisposable
             Entropy = parts.Environment.Entropy,
             Scheduler = parts.Environment.Work,
             Logger = NullLogger.Instance,
-            Options = new LinkOptions { SilenceLimit = site.Options.FailureAfter },
+            Options = new LinkOptions { SilenceLimit = SilenceLimit },
         };
         Traffic = new Traffic(site, members);
         Links = new SiteLinks(site, members, Traffic, address => new NodeLink(address, parts.Transport, transport));
@@ -79,20 +85,19 @@ internal sealed class RunningSite : IAsyncDisposable
         RestoreSweep restore = new(Context, Members, Links, Rules, Intake, Comparisons);
         ConflictSweep conflicts = new(Context, Rules, Ledger);
         IntentSweep intents = new(Context, Members, Links, Rules, Writes);
-        TimeSpan beat = Context.Options.Heartbeat;
-        Work.Loop("Watching the sites", async stopping => await WatchAsync(stopping) ? beat / 4 : beat);
+        Work.Loop("Watching the sites", async stopping => await WatchAsync(stopping) ? Pause / 4 : Pause);
         Work.Loop("Noting changes of buckets and users", async stopping =>
         {
             await Ledger.RefreshAsync(stopping);
             return ItemPause;
         });
-        Work.Loop("Forgetting removals", async stopping => Context.IsWorker ? await _removals.StepAsync(stopping) : beat);
-        Work.Loop("Sweeping the conflict log", async stopping => Context.IsWorker ? await conflicts.StepAsync(stopping) : beat);
-        Work.Loop("Ending writes of other sites", async stopping => Context.IsWorker ? await intents.StepAsync(stopping) : beat);
+        Work.Loop("Forgetting removals", async stopping => Context.IsWorker ? await _removals.StepAsync(stopping) : Pause);
+        Work.Loop("Sweeping the conflict log", async stopping => Context.IsWorker ? await conflicts.StepAsync(stopping) : Pause);
+        Work.Loop("Ending writes of other sites", async stopping => Context.IsWorker ? await intents.StepAsync(stopping) : Pause);
         Work.Loop("Catching up after a restore", async stopping =>
         {
             await (Context.IsWorker ? restore.RunIfNeededAsync(stopping) : ValueTask.CompletedTask);
-            return beat;
+            return Pause;
         });
         foreach (NodeAddress seed in Context.Options.Seeds.Except(Context.Options.Addresses))
         {

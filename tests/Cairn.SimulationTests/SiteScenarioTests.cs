@@ -95,6 +95,19 @@ public sealed class SiteScenarioTests
     });
 
     [Fact]
+    public void Site_that_leaves_waits_for_its_last_write_whatever_the_heartbeat_is() => Run(
+        2,
+        async (all, a, b) =>
+        {
+            await SetRulesAsync(all, """{"bytesPerSecond": 100000}""", true);
+            await PutAsync(all, a, "last", size: 1_500_000);
+            Assert.Null(await a.AskAsync(
+                (_, site) => Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromMinutes(1), default).AsTask())));
+            Assert.Equal(["last"], await KeysAsync(b));
+        },
+        (_, options) => options with { Heartbeat = TimeSpan.FromSeconds(10), FailureAfter = TimeSpan.FromSeconds(40) });
+
+    [Fact]
     public void Comparison_comes_by_itself_and_brings_what_a_former_filter_kept_back() => Run(
         2,
         async (all, a, b) =>

@@ -181,7 +181,7 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
                 {
                     // The target may have an equal later version in the place of one that was left out.
                     if (pair.Listed.Length - matched < wanted.Length - index
-                        && Array.FindIndex(wanted, index + 1, later => later.Size == version.Size) >= 0)
+                        && Array.FindIndex(wanted, index + 1, later => later.ETag == version.ETag) >= 0)
                     {
                         await DemandContentAsync(version, cancellationToken);
                     }

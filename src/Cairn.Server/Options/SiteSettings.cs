@@ -93,7 +93,10 @@ internal static class SiteSettings
     };
 
     private static readonly Setting Heartbeat = new(
-        "SITE_HEARTBEAT_SECONDS", "seconds", "How often this site greets each other one.", "1 to 10")
+        "SITE_HEARTBEAT_SECONDS",
+        "seconds",
+        "How often this site greets each other one.",
+        "1 to 10; above 5, raise the time to failure too")
     {
         Default = "1",
     };
@@ -101,7 +104,7 @@ internal static class SiteSettings
     private static readonly Setting FailedAfter = new(
         "SITE_FAILED_AFTER_SECONDS",
         "seconds",
-        "How long another site may be silent before it is shown as failed, and its link is made anew.",
+        "How long another site may be silent before it is shown as failed.",
         "5 to 300, and at least three heartbeats")
     {
         Default = "15",
