@@ -69,20 +69,17 @@ public sealed class SiteScenarioTests
         await SetRulesAsync(all, """{"filter": {"prefix": "data/"}}""", true);
         await PutAsync(all, a, "only here");
         await all.SettleAsync();
-        Assert.Contains("objects of the bucket bucket", await TryLeaveAsync(), StringComparison.Ordinal);
+        Assert.Contains("objects of the bucket bucket", await TryLeaveAsync(a), StringComparison.Ordinal);
 
         await SetRulesAsync(all, """{"destinations": ["site1"]}""", true);
         await b.StopAsync();
-        Assert.Contains("No other site has all", await TryLeaveAsync(), StringComparison.Ordinal);
+        Assert.Contains("No other site has all", await TryLeaveAsync(a), StringComparison.Ordinal);
 
         await all.StartAsync();
         Assert.Empty(await a.AskAsync((_, site) => site.RepairAsync(default)));
         await all.SettleAsync();
-        Assert.Null(await TryLeaveAsync());
+        Assert.Null(await TryLeaveAsync(a));
         Assert.Equal(["only here"], await KeysAsync(b));
-
-        Task<string?> TryLeaveAsync() => a.AskAsync(async (_, site) =>
-            (await Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromSeconds(10), default).AsTask()))?.Message);
     });
 
     [Fact]
@@ -101,8 +98,7 @@ public sealed class SiteScenarioTests
         {
             await SetRulesAsync(all, """{"bytesPerSecond": 100000}""", true);
             await PutAsync(all, a, "last", size: 1_500_000);
-            Assert.Null(await a.AskAsync(
-                (_, site) => Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromMinutes(1), default).AsTask())));
+            Assert.Null(await TryLeaveAsync(a));
             Assert.Equal(["last"], await KeysAsync(b));
         },
         (_, options) => options with { Heartbeat = TimeSpan.FromSeconds(10), FailureAfter = TimeSpan.FromSeconds(40) });
@@ -371,6 +367,10 @@ public sealed class SiteScenarioTests
 
     private static async Task PutAsync(SimFederation all, SimSite site, string key, int size = 100) =>
         (await all.PutAsync(site, new PutRequest { Bucket = Bucket, Key = key }, all.Contents.Create(size))).Demand();
+
+    /// <returns>Why it could not; null: it has left.</returns>
+    private static Task<string?> TryLeaveAsync(SimSite leaver) => leaver.AskAsync(async (_, site) =>
+        (await Record.ExceptionAsync(() => site.LeaveAsync(TimeSpan.FromSeconds(30), default).AsTask()))?.Message);
 
     private static async Task<string[]> KeysAsync(SimSite site) =>
         [.. (await site.CallAsync(store => SimFederation.ListAsync(store, Bucket))).Select(version => version.Key)];
