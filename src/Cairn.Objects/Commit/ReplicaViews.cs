@@ -451,10 +451,12 @@ internal sealed class ReplicaViews(
     }
 
     /// <summary>The value under the ballot that the drives have promised.</summary>
+    /// <remarks>It counts, so nothing was chosen above it. It says so, and a write that it has outbid can be begun again.</remarks>
     public Proposal ToProposal(ValueGroup group, Ballot ballot) =>
         Proposal.Again(key, group.Entry, DataShardsOf(group.Entry), ballot) with
         {
             ExcludesYounger = HasNothingYounger(group.Entry.Birth),
+            AloneSince = group.Entry.AloneSince ?? (group.Entry.IsRemoved ? null : group.Ballot.Next),
         };
 
     /// <summary>The value with the inline shards that came along with the views.</summary>

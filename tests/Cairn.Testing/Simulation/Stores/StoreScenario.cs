@@ -15,10 +15,13 @@ internal sealed class StoreScenario
 
     private readonly SimRandom _random;
 
-    private StoreScenario(World world, int drives, StoreMutation mutation)
+    private StoreScenario(World world, StoreShape shape, StoreMutation mutation)
     {
         World = world;
-        Store = new SimStore(world, StoreShape.Of(drives), mutation);
+        Store = new SimStore(world, shape, mutation)
+        {
+            Elasticity = shape.Spares.Count > 0 ? new SimElasticity(world, shape, mutation) : null,
+        };
         _random = SimRandom.Named(world.Seed, "scenario");
     }
 
@@ -33,14 +36,21 @@ internal sealed class StoreScenario
     /// <param name="steps">Are told one by one.</param>
     /// <param name="seeds">How many schedules.</param>
     /// <param name="wrap">Puts a fault between the store and a drive.</param>
-    public static void Run(int drives, Func<StoreScenario, Task> steps, int seeds = 20, Func<IDrive, IDrive>? wrap = null)
+    public static void Run(int drives, Func<StoreScenario, Task> steps, int seeds = 20, Func<IDrive, IDrive>? wrap = null) =>
+        Run(StoreShape.Of(drives), steps, seeds, wrap is null ? StoreMutation.None : StoreMutation.Of(wrap));
+
+    /// <summary>The same on four drives and a spare, with several coordinators and a layout that the steps can change.</summary>
+    public static void RunElastic(Func<StoreScenario, Task> steps, int seeds) =>
+        Run(StoreShape.Of(4, spares: 1), steps, seeds, StoreMutation.None);
+
+    private static void Run(StoreShape shape, Func<StoreScenario, Task> steps, int seeds, StoreMutation mutation)
     {
         for (int seed = 0; seed < seeds; seed++)
         {
             var world = new World((ulong)seed);
             world.Run(async () =>
             {
-                var scenario = new StoreScenario(world, drives, wrap is null ? StoreMutation.None : StoreMutation.Of(wrap));
+                var scenario = new StoreScenario(world, shape, mutation);
                 await scenario.Store.StartAsync();
                 ObjectResult<BucketDescription> made = await scenario.Store.CallAsync(
                     store => store.CreateBucketAsync(Bucket, CancellationToken.None));
