@@ -36,7 +36,8 @@ public record RegisterView(
         return later.Promised == Promised;
     }
 
-    /// <summary>The drive shows nothing of the slot, and may have forgotten something younger than the ballot there.</summary>
+    /// <summary>The drive shows nothing of the slot up to the ballot, and may have forgotten a removal from that ballot on.</summary>
+    /// <remarks>What it shows above the ballot may have come after the forgetting.</remarks>
     public virtual bool MayHaveForgotten(VersionId slot, Ballot ballot)
     {
         if (Floor < ballot)
@@ -46,7 +47,7 @@ public record RegisterView(
 
         foreach (RegisterEntry entry in Entries)
         {
-            if (entry.Slot == slot)
+            if (entry.Slot == slot && entry.Ballot <= ballot)
             {
                 return false;
             }

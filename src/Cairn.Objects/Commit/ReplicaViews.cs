@@ -363,7 +363,7 @@ internal sealed class ReplicaViews(
     /// A drive that accepts a pending value again under a higher ballot no longer shows the lower one. When that attempt
     /// to make it certain failed, and another value lies between the two ballots, the same value stands in two groups:
     /// the drives of the higher one may have been among those that chose it under the lower one. And one that has forgotten a
-    /// removal shows nothing.
+    /// removal shows nothing, or what came later.
     /// </remarks>
     private PositionSet PossibleVotersOf(ValueGroup group, List<ValueGroup> groups)
     {

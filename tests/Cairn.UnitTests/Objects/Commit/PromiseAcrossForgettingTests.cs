@@ -13,12 +13,16 @@ public sealed class PromiseAcrossForgettingTests
 {
     private static readonly RegisterDraft Removal = new() { Slot = VersionId.Null, IsRemoval = true };
 
+    private static readonly RegisterDraft Second = new() { Slot = VersionId.Null, Body = PlainRecords.Encode("two") };
+
     // Regression: drive 0 promised while the delete waited for its commit there. Then the commit came, all forgot, and the
-    // others promised. The delete was held to be a leftover, and what it had removed to count.
+    // others promised. The delete was held to be a leftover, and what it had removed to count. The same happened where drives
+    // showed the beginning of a later put, which was taken for proof that they had forgotten nothing.
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void What_was_removed_before_is_not_decided_on(bool isConditional) => QuorumFixture.Run(3, async store =>
+    [InlineData(false, 3, 0)]
+    [InlineData(true, 3, 0)]
+    [InlineData(false, 4, 2)]
+    public void What_was_removed_is_not_decided_on(bool isConditional, int drives, int puts) => QuorumFixture.Run(drives, async store =>
     {
         RegisterKey key = QuorumFixture.Key("a");
         FaultyDrive[] way = WayTo(store, key);
@@ -31,7 +35,8 @@ public sealed class PromiseAcrossForgettingTests
             ? (await store.Quorum.MutateAsync(key, VersionId.Null, _ => MutationDecision.Accept(Removal), default)).IsOk
             : (await store.Quorum.WriteAsync(key, Removal, default)).IsOk);
         await store.DelayAsync(TimeSpan.FromMilliseconds(50));
-        far.Clock.Observe(store.Engine.Clock.Next());
+        Proposal later = Proposal.Of(key, Second, store.Engine.Clock.Next());
+        far.Clock.Observe(later.Ballot);
         Array.ForEach(way[1..], drive => drive.Hang("Prepare"));
         string? seen = "?";
         Task<ObjectResult<RegisterValue?>> mutation = far.Quorum.MutateAsync(
@@ -47,6 +52,11 @@ public sealed class PromiseAcrossForgettingTests
         slow.Release();
         await store.DelayAsync(TimeSpan.FromMilliseconds(200));
         await DemandForgottenAsync(store, key);
+        foreach (int position in Enumerable.Range(1, puts))
+        {
+            Assert.True((await way[position].Inner.AcceptAsync(later.RequestFor(position), default)).Value.IsAccepted);
+        }
+
         Array.ForEach(way, drive => drive.Release());
         Assert.Equal(ObjectError.PreconditionFailed, (await mutation).Error);
         Assert.Null(seen);
@@ -71,8 +81,7 @@ public sealed class PromiseAcrossForgettingTests
         way[0].Miss(("Accept", 1));
         TaskCompletionSource gate = new();
         Array.ForEach(way[1..3], drive => LoseAnswer(drive, gate.Task));
-        RegisterDraft draft = new() { Slot = VersionId.Null, Body = PlainRecords.Encode("two") };
-        Task<ObjectResult<RegisterValue>> put = far.Quorum.WriteAsync(key, draft, default).AsTask();
+        Task<ObjectResult<RegisterValue>> put = far.Quorum.WriteAsync(key, Second, default).AsTask();
         await store.DelayAsync(TimeSpan.FromMilliseconds(50));
         drives[0].Refuse = _ => DriveFault.Io;
         Assert.Equal("two", await store.ReadTextAsync(key));

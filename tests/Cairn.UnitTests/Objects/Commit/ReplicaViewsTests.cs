@@ -9,17 +9,25 @@ namespace Cairn.UnitTests.Objects.Commit;
 public sealed class ReplicaViewsTests
 {
     /// <summary>
-    /// A removal was chosen by the first three. The next removal reached the first two only, and an attempt to make the
+    /// A value was chosen by the first three. The next value reached the first two only, and an attempt to make the
     /// first one certain again the other two. The value before it, which drive 3 still holds, must not come back.
     /// </summary>
     [Fact]
     public void A_chosen_value_counts_although_a_drive_raised_it_above_a_competitor()
     {
+        RegisterEntry raised = Value(20) with { Ballot = At(40) };
+        Judge(SlotCertainty.MaybeChosen, At(20), [Value(30), Value(20)], [Value(30), Value(20)], [raised], [raised, Committed(10)]);
+    }
+
+    // The same with two removals. The third drive shows nothing below the later one, so it may have had that and forgotten it.
+    [Fact]
+    public void A_removal_counts_where_a_drive_shows_only_what_came_later()
+    {
         RegisterEntry put = Value(10) with { IsCommitted = true };
         RegisterEntry removal = Value(20) with { IsRemoved = true, Body = default };
         RegisterEntry next = Value(30) with { IsRemoved = true, Body = default };
         RegisterEntry raised = removal with { Ballot = At(40) };
-        Judge(SlotCertainty.MaybeChosen, At(20), [next, removal], [next, removal], [raised], [raised, put]);
+        Judge(SlotCertainty.MaybeChosen, At(30), [next, removal], [next, removal], [raised], [raised, put]);
     }
 
     [Fact]
