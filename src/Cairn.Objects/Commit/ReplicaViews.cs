@@ -374,10 +374,10 @@ internal sealed class ReplicaViews(
         }
 
         // A drive that promised early shows a removal that waits for its commit; it came, and all drives forgot it, before
-        // the next one promised.
+        // the next one promised. Somebody may have begun to accept it again under a higher ballot since.
         foreach (int position in group.Entry.IsRemoved ? Voting : default)
         {
-            voters = _views[position]!.MayHaveForgotten(group.Entry.Slot, group.Ballot) ? voters.With(position) : voters;
+            voters = _views[position]!.MayHaveForgotten(group.Entry.Slot, group.LowestBallot) ? voters.With(position) : voters;
         }
 
         return voters;

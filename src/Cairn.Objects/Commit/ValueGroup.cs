@@ -16,6 +16,9 @@ internal sealed class ValueGroup(RegisterEntry entry)
 
     public Ballot Ballot => Entry.Ballot;
 
+    /// <summary>The lowest ballot under which a drive holds the value.</summary>
+    public Ballot LowestBallot { get; private set; } = entry.Ballot;
+
     /// <summary>The value under the highest ballot under which a drive knows that it was chosen; null when none does.</summary>
     public RegisterEntry? Committed { get; private set; }
 
@@ -38,6 +41,7 @@ internal sealed class ValueGroup(RegisterEntry entry)
 
     public void Add(HeldEntry held)
     {
+        LowestBallot = held.Entry.Ballot;
         Holders = Holders.With(held.Position);
         Committed ??= held.Entry.IsCommitted ? held.Entry : null;
         if (held.IsVoting)

@@ -17,52 +17,58 @@ public sealed class PromiseAcrossForgettingTests
 
     // Regression: drive 0 promised while the delete waited for its commit there. Then the commit came, all forgot, and the
     // others promised. The delete was held to be a leftover, and what it had removed to count. The same happened where drives
-    // showed the beginning of a later put, which was taken for proof that they had forgotten nothing.
+    // showed the beginning of a later put, which was taken for proof that they had forgotten nothing; and where one
+    // showed the delete under a higher ballot, up to which the others had not forgotten.
     [Theory]
-    [InlineData(false, 3, 0)]
-    [InlineData(true, 3, 0)]
-    [InlineData(false, 4, 2)]
-    public void What_was_removed_is_not_decided_on(bool isConditional, int drives, int puts) => QuorumFixture.Run(drives, async store =>
-    {
-        RegisterKey key = QuorumFixture.Key("a");
-        FaultyDrive[] way = WayTo(store, key);
-        await using StoreEngine far = store.Compose(store.Engine.Layout, way);
-        Assert.True((await store.WriteAsync(key, "one")).IsOk);
-        await store.SettleAsync();
-        FaultyDrive slow = store.DrivesOf(key)[0];
-        slow.Hang("Commit");
-        Assert.True(isConditional
-            ? (await store.Quorum.MutateAsync(key, VersionId.Null, _ => MutationDecision.Accept(Removal), default)).IsOk
-            : (await store.Quorum.WriteAsync(key, Removal, default)).IsOk);
-        await store.DelayAsync(TimeSpan.FromMilliseconds(50));
-        Proposal later = Proposal.Of(key, Second, store.Engine.Clock.Next());
-        far.Clock.Observe(later.Ballot);
-        Array.ForEach(way[1..], drive => drive.Hang("Prepare"));
-        string? seen = "?";
-        Task<ObjectResult<RegisterValue?>> mutation = far.Quorum.MutateAsync(
-            key,
-            VersionId.Null,
-            state =>
-            {
-                seen = state.Current is null ? null : PlainRecords.TextOf(state.Current.Body);
-                return MutationDecision.Stop(ObjectError.PreconditionFailed);
-            },
-            default).AsTask();
-        await store.DelayAsync(TimeSpan.FromMilliseconds(50));
-        slow.Release();
-        await store.DelayAsync(TimeSpan.FromMilliseconds(200));
-        await DemandForgottenAsync(store, key);
-        foreach (int position in Enumerable.Range(1, puts))
+    [InlineData(false, 3, 0, false)]
+    [InlineData(true, 3, 0, false)]
+    [InlineData(false, 4, 2, false)]
+    [InlineData(false, 4, 1, true)]
+    public void What_was_removed_before_is_not_decided_on(bool isConditional, int drives, int takers, bool isSameDelete) =>
+        QuorumFixture.Run(drives, async store =>
         {
-            Assert.True((await way[position].Inner.AcceptAsync(later.RequestFor(position), default)).Value.IsAccepted);
-        }
+            RegisterKey key = QuorumFixture.Key("a");
+            FaultyDrive[] way = WayTo(store, key);
+            await using StoreEngine far = store.Compose(store.Engine.Layout, way);
+            Assert.True((await store.WriteAsync(key, "one")).IsOk);
+            await store.SettleAsync();
+            FaultyDrive slow = store.DrivesOf(key)[0];
+            slow.Hang("Commit");
+            Assert.True(isConditional
+                ? (await store.Quorum.MutateAsync(key, VersionId.Null, _ => MutationDecision.Accept(Removal), default)).IsOk
+                : (await store.Quorum.WriteAsync(key, Removal, default)).IsOk);
+            await store.DelayAsync(TimeSpan.FromMilliseconds(50));
+            RegisterView waiting = (await slow.Inner.PrepareAsync(key, store.Engine.Clock.Next(), null, default)).Value.View!;
+            RegisterEntry delete = Assert.Single(waiting.Entries, entry => entry is { IsRemoved: true, IsCommitted: false });
+            Ballot next = store.Engine.Clock.Next();
+            Proposal later = isSameDelete ? Proposal.Again(key, delete, 0, next) : Proposal.Of(key, Second, next);
+            far.Clock.Observe(later.Ballot);
+            Array.ForEach(way[1..], drive => drive.Hang("Prepare"));
+            string? seen = "?";
+            Task<ObjectResult<RegisterValue?>> mutation = far.Quorum.MutateAsync(
+                key,
+                VersionId.Null,
+                state =>
+                {
+                    seen = state.Current is null ? null : PlainRecords.TextOf(state.Current.Body);
+                    return MutationDecision.Stop(ObjectError.PreconditionFailed);
+                },
+                default).AsTask();
+            await store.DelayAsync(TimeSpan.FromMilliseconds(50));
+            slow.Release();
+            await store.DelayAsync(TimeSpan.FromMilliseconds(200));
+            await DemandForgottenAsync(store, key);
+            foreach (int position in Enumerable.Range(1, takers))
+            {
+                Assert.True((await way[position].Inner.AcceptAsync(later.RequestFor(position), default)).Value.IsAccepted);
+            }
 
-        Array.ForEach(way, drive => drive.Release());
-        Assert.Equal(ObjectError.PreconditionFailed, (await mutation).Error);
-        Assert.Null(seen);
-        await store.SettleAsync();
-        Assert.Null(await store.ReadTextAsync(key));
-    });
+            Array.ForEach(way, drive => drive.Release());
+            Assert.Equal(ObjectError.PreconditionFailed, (await mutation).Error);
+            Assert.Null(seen);
+            await store.SettleAsync();
+            Assert.Null(await store.ReadTextAsync(key));
+        });
 
     // Regression: as above, for the writer of a put whose answers were lost: it has been read and removed meanwhile. What it
     // had superseded was brought back, or its writer was told that it was surely not written.
