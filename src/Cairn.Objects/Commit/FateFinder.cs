@@ -148,6 +148,12 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
                 cancellationToken);
         }
 
+        // The same removal under a higher ballot, which counts because drives may have forgotten it. It may be this one, or another's.
+        if (proposal.IsRemoved && winner.Ballot > proposal.Ballot && proposal.IsSameValue(winner.Entry))
+        {
+            return (ProposalFate.Unknown, default);
+        }
+
         AcceptRound again = await settler.WriteBackAsync(views, winner, ballot, cancellationToken);
         return (again.IsChosen ? ProposalFate.Dead : ProposalFate.Unknown, again.Highest);
     }

@@ -109,6 +109,39 @@ public sealed class FateFinderTests
         Assert.Equal(1, decisions);
     });
 
+    // Regression: two drives take the delete, and on one somebody accepts it again. The last drive has missed the version, so it
+    // counts as one that may have forgotten the delete. Its writer then made it certain, and was told that nothing was written.
+    [Fact]
+    public void A_delete_that_its_writer_makes_certain_is_not_reported_as_failed() => QuorumFixture.Run(4, async store =>
+    {
+        RegisterKey key = QuorumFixture.Key("a");
+        FaultyDrive[] drives = store.DrivesOf(key);
+        await store.WriteAsync(key, "older", isVersion: true);
+        await store.SettleAsync();
+        drives[3].Refuse = operation => operation == "Accept" ? DriveFault.Io : DriveFault.None;
+        VersionId slot = (await store.WriteAsync(key, "one", isVersion: true)).Value!.Slot;
+        await store.SettleAsync();
+        FaultyDrive[] way = [.. drives.Select(drive => new FaultyDrive(drive.Inner))];
+        await using StoreEngine far = store.Compose(store.Engine.Layout, way);
+        Array.ForEach(way[2..], drive => drive.Miss(("Accept", 1)));
+        Task? raised = null;
+        way[0].Travel = () => way[0].CallsOf("Prepare") > 1 && way[0].CallsOf("Accept") == 1
+            ? raised ??= RaiseRemovalAsync(drives[0], key, slot)
+            : Task.CompletedTask;
+        var deletion = await far.Quorum.MutateAsync(
+            key, slot, _ => MutationDecision.Accept(new RegisterDraft { Slot = slot, IsRemoval = true }), default);
+        Assert.NotNull(raised);
+        await raised;
+        Assert.Equal(ObjectError.OutcomeUnknown, deletion.Error);
+    });
+
+    private static async Task RaiseRemovalAsync(FaultyDrive drive, RegisterKey key, VersionId slot)
+    {
+        RegisterEntry removal = (await drive.Inner.ReadAsync(key, slot, false, default)).Value.Entries.Single(entry => entry.IsRemoved);
+        AcceptRequest again = new(key, removal with { Ballot = removal.Ballot.Next });
+        Assert.True((await drive.Inner.AcceptAsync(again, default)).Value.IsAccepted);
+    }
+
     private static async Task PromiseAsync(FaultyDrive[] drives, RegisterKey key, Ballot ballot)
     {
         foreach (FaultyDrive drive in drives)
