@@ -46,6 +46,19 @@ internal static unsafe partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "nice")]
     public static partial int LowerPriority(int steps);
 
+    /// <summary>Has the C library give its free pages back to the system. Only glibc has the call.</summary>
+    public static void TrimHeap()
+    {
+        try
+        {
+            _ = MallocTrim(0);
+        }
+        catch (EntryPointNotFoundException)
+        {
+            // musl gives them back by itself.
+        }
+    }
+
     /// <summary>fdatasync: content, and the length with it.</summary>
     /// <exception cref="DriveIoException">What was written since the last sync may be lost.</exception>
     public static void SyncContent(SafeFileHandle handle)
@@ -220,6 +233,9 @@ internal static unsafe partial class LinuxCalls
         public readonly byte* Start = start;
         public readonly nuint Length = length;
     }
+
+    [LibraryImport("libc", EntryPoint = "malloc_trim")]
+    private static partial int MallocTrim(nuint kept);
 
     [LibraryImport("libc", EntryPoint = "access")]
     private static partial int Access(byte* path, int permissions);

@@ -1,11 +1,19 @@
+using System.Diagnostics;
+using Cairn.Drives.Os;
+
 namespace Cairn.Drives.Index.RocksDb;
 
 /// <summary>What all indexes of a process share: memory.</summary>
 /// <remarks>Ownership: whoever opens indexes with it disposes it after them.</remarks>
 public sealed class RocksDbEnvironment : IDisposable
 {
+    // A trim takes up to a fifth of a second, and the pages that it frees have to be faulted in again.
+    private const int TrimPauseSeconds = 60;
+
+    private long _nextTrim;
+
     /// <param name="sizes">Null: the defaults.</param>
-    /// <exception cref="Os.DriveIoException">RocksDB's library is missing.</exception>
+    /// <exception cref="DriveIoException">RocksDB's library is missing.</exception>
     public RocksDbEnvironment(RocksDbSizes? sizes = null)
     {
         RocksDbLibrary.Load();
@@ -16,6 +24,17 @@ public sealed class RocksDbEnvironment : IDisposable
     internal nint Cache { get; private set; }
 
     internal RocksDbSizes Sizes { get; }
+
+    /// <summary>Gives the memory of flushed write buffers back to the system, at most once a minute. It blocks.</summary>
+    /// <remarks>The C library keeps what is freed between blocks of the cache, in each of its arenas.</remarks>
+    internal void ReleaseFreedMemory()
+    {
+        (long due, long now) = (Volatile.Read(ref _nextTrim), Stopwatch.GetTimestamp());
+        if (now >= due && Interlocked.CompareExchange(ref _nextTrim, now + (TrimPauseSeconds * Stopwatch.Frequency), due) == due)
+        {
+            LinuxCalls.TrimHeap();
+        }
+    }
 
     public void Dispose()
     {

@@ -28,7 +28,7 @@ internal sealed class RocksDbIndex : IDriveIndex
     private readonly RocksDbBuffer _buffer;
     private readonly IndexLog _log;
     private readonly List<IndexChange>[]? _unstored;
-    private readonly long _bufferBytes;
+    private readonly RocksDbEnvironment _environment;
     private readonly DriveThreads _threads;
     private readonly DriveThreads _writeThread;
     private readonly DevicePace _readPace = DevicePace.ForReads();
@@ -48,7 +48,7 @@ internal sealed class RocksDbIndex : IDriveIndex
         _log = opening.Log;
         _unstored = opening.Unstored;
         WasLossy = opening.WasLossy;
-        _bufferBytes = opening.Sizes.BufferBytes;
+        _environment = opening.Environment;
         _threads = threads;
         _writeThread = writeThread;
         _closed = closed;
@@ -399,7 +399,7 @@ internal sealed class RocksDbIndex : IDriveIndex
     private async ValueTask MakeRoomAsync()
     {
         // By what was written, not by what waits: cursors drain as well, and do not collect, which would hold them up.
-        if (_uncollectedBytes >= _bufferBytes)
+        if (_uncollectedBytes >= _environment.Sizes.BufferBytes)
         {
             // Two buffers at most: while one is drained the other one fills.
             await _drain;
@@ -435,6 +435,7 @@ internal sealed class RocksDbIndex : IDriveIndex
                 _handle.Flush();
                 _log.DropBefore(newest);
                 _packs.Drop(emptied);
+                _environment.ReleaseFreedMemory();
             }));
         }
         catch (DriveIoException)

@@ -29,7 +29,7 @@ internal sealed class RocksDbOpening
 
     public IndexLog Log { get; }
 
-    public required RocksDbSizes Sizes { get; init; }
+    public required RocksDbEnvironment Environment { get; init; }
 
     /// <summary>This opening found a damaged log, or an earlier one did and the drive has not taken note yet.</summary>
     public bool WasLossy { get; private init; }
@@ -76,7 +76,7 @@ internal sealed class RocksDbOpening
             buffer.IsReplay = false;
             return new RocksDbOpening(handle, packs, buffer, log)
             {
-                Sizes = sizes,
+                Environment = settings.Environment,
                 WasLossy = end.IsLossy || LossMark.IsAt(settings.Path),
                 Unstored = isReadOnly ? buffer.Sort() : null,
             };
