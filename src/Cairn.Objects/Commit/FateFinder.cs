@@ -133,12 +133,15 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             return (ProposalFate.Unknown, default);
         }
 
-        if (verdict.Chosen?.Ballot > proposal.Ballot)
-        {
-            return (ProposalFate.Dead, default);
-        }
+        return verdict.Chosen?.Ballot > proposal.Ballot
+            ? (ProposalFate.Dead, default)
+            : await SupersedeAsync(proposal, views, winner, ballot, cancellationToken);
+    }
 
-        // (3)
+    // (3)
+    private async ValueTask<(ProposalFate Fate, Ballot Outbid)> SupersedeAsync(
+        Proposal proposal, ReplicaViews views, ValueGroup? winner, Ballot ballot, CancellationToken cancellationToken)
+    {
         if (winner is null)
         {
             return await ForceAsync(
