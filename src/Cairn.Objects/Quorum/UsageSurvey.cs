@@ -43,6 +43,8 @@ internal sealed class UsageSurvey(StoreEngine engine)
             && engine.Environment.Time.GetElapsedTime(Volatile.Read(ref reading.AskedAt)) < Freshness;
         if (isFresh || Interlocked.Exchange(ref reading.IsUnderWay, 1) != 0)
         {
+            // Before the first call has ended there is no last answer to go by.
+            await reading.FirstCall.Task;
             return;
         }
 
@@ -55,6 +57,7 @@ internal sealed class UsageSurvey(StoreEngine engine)
         finally
         {
             Volatile.Write(ref reading.IsUnderWay, 0);
+            reading.FirstCall.TrySetResult();
         }
     }
 
@@ -63,5 +66,7 @@ internal sealed class UsageSurvey(StoreEngine engine)
         public long AskedAt;
         public int IsUnderWay;
         public volatile StrongBox<DriveUsage>? Usage;
+
+        public TaskCompletionSource FirstCall { get; } = new();
     }
 }
