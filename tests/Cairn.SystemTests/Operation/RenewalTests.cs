@@ -10,7 +10,8 @@ namespace Cairn.SystemTests.Operation;
 /// <summary>What is renewed beside a running node counts without a restart.</summary>
 public sealed class RenewalTests
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
+    // A key is derived from the password at a low priority, which takes long beside a test that loads the machine.
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     [Fact]
     public async Task A_renewed_certificate_is_shown_to_new_connections_and_a_damaged_one_is_not()
