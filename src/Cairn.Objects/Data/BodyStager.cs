@@ -153,12 +153,16 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
             Task writing = Task.CompletedTask;
             while (writer.IsEnough && batch.Length > 0)
             {
+                // Rented first: if this throws, the finally block must not release a batch that the queue owns.
+                StripeBatch next = StripeBatch.Rent(code, _cipher);
+
                 // Two chains, each in the order of the body: neither waits for the other, nor for the next batch.
                 hashing = HashAsync(hashing, batch);
                 writing = WriteAsync(writing, writer, batch);
                 size += batch.Length;
-                underWay.Enqueue(new BatchUnderWay(batch, hashing, writing));
-                batch = StripeBatch.Rent(code, _cipher);
+                StripeBatch started = batch;
+                batch = next;
+                underWay.Enqueue(new BatchUnderWay(started, hashing, writing));
                 isEnd = isEnd || await FillAsync(batch, cancellationToken);
                 if (underWay.Count == MostUnderWay)
                 {
