@@ -7,6 +7,7 @@ using Cairn.Api.Sts.OpenId;
 using Cairn.Api.TableAccess;
 using Cairn.Federation;
 using Cairn.Objects;
+using Cairn.Primitives.Memory;
 using Cairn.Security.Identities;
 using Cairn.Security.Ldap;
 using Microsoft.Extensions.Logging;
@@ -24,6 +25,9 @@ public sealed record ApiParts
 
     /// <summary>The node among others.</summary>
     public required ClusterSources Cluster { get; init; }
+
+    /// <summary>The memory budget of the node.</summary>
+    public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(TimeProvider.System);
 
     public ServingState Serving { get; init; } = new();
 

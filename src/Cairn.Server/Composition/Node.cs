@@ -97,7 +97,8 @@ internal sealed class Node : IAsyncDisposable
         ServerModel model, RootCredential root, ILoggerFactory logs, CancellationToken stop)
     {
         ILogger logger = logs.CreateLogger("Cairn.Server");
-        var environment = new StoreEnvironment(TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler());
+        var environment = new StoreEnvironment(TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler())
+            { Memory = SystemMemory.Apply(model.Memory, hasTables: model.Tables is not null) };
         TopologyNode own = await FindOwnNodeAsync(model, logger, stop); // (1)
         using ClientAddresses addresses = ClientAddresses.Take(model, environment.Time, logger);
         AuditLog? audit = AuditLog.Open(model.Audit, environment.Time, logs.CreateLogger("Cairn.Audit"));
@@ -129,6 +130,7 @@ internal sealed class Node : IAsyncDisposable
             ApiEndpoint api = new(new ApiParts
             {
                 Serving = serving,
+                Memory = environment.Memory,
                 Options = OptionsOf(model),
                 Store = store,
                 Credentials = credentials,
@@ -246,6 +248,7 @@ internal sealed class Node : IAsyncDisposable
         ? null
         : new TableHost(new TableHostParts(model.Tables, node.Environment.Entropy, node.Environment.Work, logs)
         {
+            Memory = node.Environment.Memory,
             Store = node.Store,
             RootPassword = () => root.Password,
             StoreAddress = addresses.FindPublicAddress(model, own),

@@ -9,6 +9,7 @@ using Cairn.Cluster.Topology;
 using Cairn.Objects.Events;
 using Cairn.Objects.Lifecycle;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Memory;
 using Cairn.Security.Keys;
 using Cairn.Security.Ldap;
 using Cairn.TablesApi.Configuration;
@@ -119,6 +120,8 @@ internal sealed record ServerModel
 
     /// <summary>How many bytes the check of a drive reads in a second.</summary>
     public required long ScrubBytesPerSecond { get; init; }
+
+    public required MemoryLimit Memory { get; init; }
 
     /// <summary>The day by which lifecycle rules count.</summary>
     public required LifecycleDay LifecycleDay { get; init; }

@@ -90,6 +90,7 @@ internal sealed class ServerOptionsValidator
             ArePlainCustomerKeysAllowed = ReadChoice(ServerSettings.PlainCustomerKeys, "on", "off") == "on",
             LeaveTime = ReadLeaveTime(topology),
             DrainTimeout = TimeSpan.FromSeconds(ReadNumber(ServerSettings.DrainSeconds, 0, ServerLimits.MaxDrainSeconds)),
+            Memory = MemorySettings.Read(_options, _problems.Add),
             ScrubPeriod = TimeSpan.FromSeconds(ReadNumber(ServerSettings.ScrubSeconds, 0, ServerLimits.MaxScrubSeconds)),
             ScrubBytesPerSecond = (long)ReadNumber(ServerSettings.ScrubRate, 1, ServerLimits.MaxScrubRate) << 20,
             LifecycleDay = new LifecycleDay(TimeSpan.FromSeconds(

@@ -386,8 +386,8 @@ internal static class ServerSettings
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, RootUser, RootPassword, OldRootPassword, CredentialsFile,
         MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
-        ScrubSeconds, ScrubRate, LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All, .. WebhookSettings.All,
-        .. SiteSettings.All, .. BrokerSettings.All, LogFormat, LogLevel,
+        MemorySettings.Memory, ScrubSeconds, ScrubRate, LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All,
+        .. WebhookSettings.All, .. SiteSettings.All, .. BrokerSettings.All, LogFormat, LogLevel,
     ];
 
     /// <summary>Every variable that is read, and whether it decides how well data is protected.</summary>

@@ -1,6 +1,7 @@
 using System.Net;
 using Cairn.Objects;
 using Cairn.Primitives;
+using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
 using Cairn.TablesApi.Configuration;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -11,6 +12,9 @@ namespace Cairn.TablesApi.Hosting;
 /// <summary>What the tables of a process are made of. The properties are for a process that is also a node of a store.</summary>
 public sealed record TableHostParts(ServiceModel Model, IEntropy Entropy, IWorkScheduler Work, ILoggerFactory Logs)
 {
+    /// <summary>The memory budget of the process.</summary>
+    public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(TimeProvider.System);
+
     public ObjectStore? Store { get; init; }
 
     public Func<string>? RootPassword { get; init; }

@@ -1,0 +1,77 @@
+namespace Cairn.Primitives.Memory;
+
+/// <summary>Divides the memory of a node among everything that grows with load or with data.</summary>
+/// <remarks>
+/// Purpose: a node must fit its limit, so every cache takes its size from here and every request reserves its buffers here.
+/// The shares are fixed: a query cannot starve uploads, and large transfers cannot starve small requests.
+/// See: docs/operating/memory.md.
+/// </remarks>
+public sealed class MemoryBudget
+{
+    /// <summary>The smallest limit that a node without tables fits.</summary>
+    public const long MinBytes = 256L << 20;
+
+    /// <summary>The smallest limit that also has space for a SQL worker.</summary>
+    public const long MinBytesWithTables = 512L << 20;
+
+    /// <summary>Compiled code, thread stacks, and the native memory of the runtime and its libraries.</summary>
+    private const long RuntimeBytes = 96L << 20;
+
+    /// <summary>The sum of all caches on the managed heap at their full sizes.</summary>
+    private const long FullCacheBytes = 640L << 20;
+
+    /// <summary>Every part has its full size under this limit.</summary>
+    private const long AmpleBytes = 16L << 30;
+
+    /// <param name="limit">A limit below <see cref="MinBytes"/> is divided as if it were that large.</param>
+    /// <param name="hasTables">Whether the node runs SQL workers. If not, their share goes to the other parts.</param>
+    /// <param name="time">Measures how long reservations wait.</param>
+    public MemoryBudget(MemoryLimit limit, bool hasTables, TimeProvider time)
+    {
+        Limit = limit;
+        long total = Math.Max(limit.Bytes, MinBytes);
+        long shared = total - RuntimeBytes;
+        long queries = hasTables ? shared / 3 : 0;
+        long rest = shared - queries;
+        IndexBytes = rest / 7;
+        HeapBytes = rest - IndexBytes;
+
+        // The heap also holds the buffers of connections, background work, and garbage that is not collected yet.
+        CacheBytes = Math.Min(FullCacheBytes, HeapBytes / 8);
+        ReadAheadBytes = (int)Math.Clamp(total >> 14, 32 << 10, 1 << 20);
+        int maxWaiting = (int)Math.Min(int.MaxValue, total / 16 / ReadAheadBytes);
+        SmallRequests = new MemoryShare(HeapBytes / 16, maxWaiting, time);
+        LargeRequests = new MemoryShare(HeapBytes / 4, maxWaiting, time);
+        Queries = new MemoryShare(queries, maxWaiting, time);
+    }
+
+    public MemoryLimit Limit { get; }
+
+    /// <summary>For the block cache and the write buffers of all indexes, which are native memory.</summary>
+    public long IndexBytes { get; }
+
+    /// <summary>For the managed heap. It contains <see cref="CacheBytes"/> and both shares for requests.</summary>
+    public long HeapBytes { get; }
+
+    /// <summary>For all caches on the managed heap together.</summary>
+    public long CacheBytes { get; }
+
+    /// <summary>How much a connection receives before its request reads it.</summary>
+    public int ReadAheadBytes { get; }
+
+    /// <summary>For requests that need only a few buffers, and only for a moment.</summary>
+    public MemoryShare SmallRequests { get; }
+
+    /// <summary>For uploads, downloads, copies, listings and large bodies of the table API.</summary>
+    public MemoryShare LargeRequests { get; }
+
+    /// <summary>For the processes of SQL workers.</summary>
+    public MemoryShare Queries { get; }
+
+    /// <summary>A budget under which every cache has its full size, for tools and tests.</summary>
+    public static MemoryBudget CreateAmple(TimeProvider time) => new(new(AmpleBytes, MemorySource.Machine), hasTables: true, time);
+
+    /// <summary>The size of a cache or a queue on the managed heap. All of them shrink by the same factor.</summary>
+    /// <param name="fullBytes">Its size when memory is plentiful.</param>
+    public long ScaleCache(long fullBytes) => (long)(fullBytes * ((double)CacheBytes / FullCacheBytes));
+}
