@@ -25,15 +25,13 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     private const int ChangeTimeouts = 10;
     private const long MaxUnpackedBytes = 12L << 30;
 
-    // The size of a fold is chosen for this much memory. With less, a log could never be folded.
-    private const long LeastWriterBytes = 2L << 30;
-
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromMinutes(30);
 
     private readonly SqlEngineOptions _options;
     private readonly ITableStore _store;
     private readonly ScratchFolder _folder;
     private readonly FileCache _cache;
+    private readonly IdleWorkers _workers;
     private readonly WorkerPool _readers;
     private readonly WorkerPool _writers;
 
@@ -41,10 +39,16 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     {
         (_options, _store) = (options, store);
         _folder = new ScratchFolder(options.Folder ?? Path.GetTempPath());
-        _cache = new FileCache(_folder, store, options.CacheBytes);
-        _readers = new WorkerPool(options, _folder, options.Workers);
-        _writers = new WorkerPool(options with { MemoryBytes = Math.Max(options.MemoryBytes, LeastWriterBytes) }, _folder, Writers);
+        _cache = new FileCache(_folder, store, options.CacheBytes, options.Budget);
+        _workers = new IdleWorkers(options, _folder);
+        _readers = new WorkerPool(_workers, Plan(options.MemoryBytes), options.Workers, options.MemoryWait);
+        _writers = new WorkerPool(_workers, Plan(Math.Max(options.MemoryBytes, TableLimits.WriterBytes)), Writers, WriteTimeout);
+
+        WorkerLimits Plan(long wantedBytes) => WorkerLimits.Plan(wantedBytes, _workers.Share.CapacityBytes, options.Workers + Writers);
     }
+
+    /// <summary>The memory that a flush or a compaction gets.</summary>
+    public long WriterBytes => _writers.Limits.StatementBytes;
 
     public Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken) => OnLocalFilesAsync(() =>
         _readers.RunAsync(
@@ -109,6 +113,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     {
         await _readers.DisposeAsync();
         await _writers.DisposeAsync();
+        await _workers.DisposeAsync();
         _folder.Dispose();
     }
 

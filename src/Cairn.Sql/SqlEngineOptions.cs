@@ -1,3 +1,4 @@
+using Cairn.Primitives.Memory;
 using Cairn.Sql.Worker;
 
 namespace Cairn.Sql;
@@ -14,11 +15,17 @@ public sealed record SqlEngineOptions
 
     public long CacheBytes { get; init; } = 4L << 30;
 
-    /// <summary>For one statement. Larger sorts and joins spill to the folder.</summary>
+    /// <summary>All workers together stay within its share for queries.</summary>
+    public MemoryBudget Budget { get; init; } = MemoryBudget.CreateAmple(TimeProvider.System);
+
+    /// <summary>How long a query waits for memory. Flushes wait longer, because nobody repeats a load or a compaction at once.</summary>
+    public TimeSpan MemoryWait { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The most for one statement; a small budget lowers it. Larger sorts and joins spill to the folder.</summary>
     public long MemoryBytes { get; init; } = 1L << 30;
 
     public TimeSpan QueryTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Queries that run at once. Two more workers write Parquet, so that queries never hold up a fold.</summary>
+    /// <summary>Queries that run at once if memory allows. Two more workers write Parquet.</summary>
     public int Workers { get; init; } = Math.Clamp(Environment.ProcessorCount / 2, 2, 8);
 }

@@ -18,8 +18,8 @@ internal sealed class TableCore
         Parts = parts;
         Roots = new TableRoots(parts);
         Names = new TableNames(parts, Roots);
-        Log = new LogReader(parts.Store, Names, Roots);
-        Snapshots = new SnapshotReader(parts.Store);
+        Log = new LogReader(parts.Store, Names, Roots, parts.Memory);
+        Snapshots = new SnapshotReader(parts.Store, parts.Memory);
     }
 
     public TableServiceParts Parts { get; }

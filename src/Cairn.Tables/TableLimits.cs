@@ -1,6 +1,6 @@
 namespace Cairn.Tables;
 
-/// <summary>The limits that users can meet. docs/tables/promise.md lists them.</summary>
+/// <summary>The limits that users can meet. docs/tables/promise.md lists them. Little memory lowers some of them.</summary>
 public static class TableLimits
 {
     public const int BatchRows = 10_000;
@@ -10,6 +10,9 @@ public static class TableLimits
 
     /// <summary>Escaping can make a row six times as long, and the worker reads lines of up to 16 MiB.</summary>
     public const int RowBytes = 2 << 20;
+
+    /// <summary>The full sizes of flushes and compactions are chosen for a worker with this much memory.</summary>
+    public const long WriterBytes = 2L << 30;
 
     /// <summary>Rows times columns that a worker writes in one job. Its memory goes by cells, however empty they are.</summary>
     public const long JobCells = (long)BatchRows * Columns;

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
@@ -82,6 +83,10 @@ public sealed class TableService : IAsyncDisposable
         Repeat("The backup", options.BackupInterval < BackupPause ? options.BackupInterval.Value : BackupPause, stop =>
             _nodes.Owns(StoreKeys.Backups) && _nodes.MayMaintain() ? Backups.KeepAsync(stop) : Task.CompletedTask);
     }
+
+    /// <inheritdoc cref="TableServiceParts.ReserveAsync"/>
+    public ValueTask<MemoryLease> ReserveAsync(long bytes, CancellationToken cancellationToken) =>
+        _core.Parts.ReserveAsync(bytes, cancellationToken);
 
     /// <summary>Tests that a foreign store honours conditions: Invalid if it does not.</summary>
     public Task CheckStoreAsync(CancellationToken cancellationToken) => StoreCheck.RunAsync(_core.Parts, cancellationToken);

@@ -1,4 +1,5 @@
 using Cairn.Primitives;
+using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Storage;
@@ -6,4 +7,23 @@ using Cairn.Tables.Storage;
 namespace Cairn.Tables;
 
 public sealed record TableServiceParts(
-    ITableStore Store, ISqlEngine Engine, TableOptions Options, TimeProvider Time, IEntropy Entropy, IWorkScheduler Work);
+    ITableStore Store, ISqlEngine Engine, TableOptions Options, TimeProvider Time, IEntropy Entropy, IWorkScheduler Work)
+{
+    private static readonly TimeSpan MemoryWait = TimeSpan.FromSeconds(5);
+
+    /// <summary>The memory budget of the process.</summary>
+    public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(Time);
+
+    /// <summary>The memory that the engine has for a flush or a compaction.</summary>
+    public long WriterBytes { get; init; } = TableLimits.WriterBytes;
+
+    /// <summary>Reserves memory for a large body or result, and waits briefly for it.</summary>
+    /// <exception cref="TableException">Unavailable: other requests have it.</exception>
+    public async ValueTask<MemoryLease> ReserveAsync(long bytes, CancellationToken cancellationToken) =>
+        await Memory.LargeRequests.TryReserveAsync(bytes, MemoryWait, cancellationToken) ?? throw new TableException(
+            TableError.Unavailable, "The node has no memory free for this request, and nothing was changed. Try again in a moment.");
+
+    /// <summary>The size of a job whose rows pass through both the heap and a worker.</summary>
+    /// <param name="full">Its bytes or cells when memory is plentiful.</param>
+    internal long ScaleJob(long full) => Math.Min(Memory.ScaleCache(full), (long)(full * ((double)WriterBytes / TableLimits.WriterBytes)));
+}

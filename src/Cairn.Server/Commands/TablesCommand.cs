@@ -2,6 +2,8 @@ using System.CommandLine;
 using Cairn.Api.Audit;
 using Cairn.Cli;
 using Cairn.Cluster.Security;
+using Cairn.Drives.Os;
+using Cairn.Primitives.Memory;
 using Cairn.Server.Composition;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;
@@ -24,18 +26,19 @@ internal static class TablesCommand
             Notes = "It also reads the variables and the YAML file of MinIODB. cairn server serves tables by itself.",
         };
         ServiceFlags flags = new(command, isOwnProcess: true);
-        var auditFlags = AuditSettings.All.Where(setting => !setting.IsSecret).ToDictionary(each => each, ServerCommand.BuildOption);
-        auditFlags.Values.ToList().ForEach(command.Add);
+        Setting[] shared = [MemorySettings.Memory, .. AuditSettings.All];
+        var sharedFlags = shared.Where(setting => !setting.IsSecret).ToDictionary(each => each, ServerCommand.BuildOption);
+        sharedFlags.Values.ToList().ForEach(command.Add);
         command.SetAction((parsed, _) =>
         {
             ServiceModel model = flags.Read(parsed, ServerCommand.Variables, out IReadOnlyList<string> problems);
             ServerOptions options = ServerOptions.ReadOnly(
-                AuditSettings.All,
-                setting => auditFlags.TryGetValue(setting, out var flag) ? parsed.GetValue(flag) : null,
+                shared,
+                setting => sharedFlags.TryGetValue(setting, out var flag) ? parsed.GetValue(flag) : null,
                 ServerCommand.Variables.GetValueOrDefault);
             List<string> all = [.. problems, .. options.Unreadable];
             AuditOptions? audit = AuditSettings.Read(options, options.ServiceFolder ?? ".", isOnDrive: _ => false, all);
-            return RunAsync(model, all, audit);
+            return RunAsync(model, SystemMemory.Apply(MemorySettings.Read(options, all.Add), hasTables: true), all, audit);
         });
         command.Add(BuildKey());
         return command;
@@ -62,15 +65,14 @@ internal static class TablesCommand
         return command;
     }
 
-    private static async Task<int> RunAsync(ServiceModel model, List<string> problems, AuditOptions? audit)
+    private static async Task<int> RunAsync(ServiceModel model, MemoryBudget memory, List<string> problems, AuditOptions? audit)
     {
         problems.ForEach(problem => Console.Error.WriteLine($"cairn tables: {problem}"));
         using ILoggerFactory logs = NodeLog.Open(model.LogLevel, model.IsJsonLog);
         try
         {
-            return problems.Count > 0
-                ? ExitCodes.Usage
-                : await TableProcess.RunAsync(new TableHostParts(model, new SystemEntropy(), new ThreadPoolScheduler(), logs), audit);
+            TableHostParts parts = new(model, new SystemEntropy(), new ThreadPoolScheduler(), logs) { Memory = memory };
+            return problems.Count > 0 ? ExitCodes.Usage : await TableProcess.RunAsync(parts, audit);
         }
         catch (Exception failure) when (failure is IOException or CertificateException)
         {

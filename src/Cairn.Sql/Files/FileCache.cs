@@ -1,3 +1,4 @@
+using Cairn.Primitives.Memory;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
@@ -7,7 +8,7 @@ namespace Cairn.Sql.Files;
 
 /// <summary>Local copies of the files of tables, shared by all workers. Files never change, so a copy is never stale.</summary>
 /// <remarks>Above its size it removes the files that were used longest ago, but none that a statement is using.</remarks>
-internal sealed class FileCache(ScratchFolder folder, ITableStore store, long capacityBytes)
+internal sealed class FileCache(ScratchFolder folder, ITableStore store, long capacityBytes, MemoryBudget memory)
 {
     private const int FetchesAtOnce = 8;
 
@@ -17,6 +18,10 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     // Compaction needs this much, however small the cache is.
     private const long LeastLeaseBytes = 1L << 30;
 
+    // Their footers take about 64 MiB of the heap.
+    private const int FullFileCount = 16_384;
+
+    private readonly long _maxFiles = memory.ScaleCache(Math.Max(FullFileCount, capacityBytes / LeastBytes));
     private readonly Lock _gate = new();
     private readonly Dictionary<string, CachedFile> _files = [];
     private long _clock;
@@ -134,8 +139,9 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
             }
 
             long excess = _files.Values.Sum(SizeOf) - capacityBytes;
-            foreach ((string key, CachedFile file) in excess <= 0 ? [] : _files.Where(pair => pair.Value.Users == 0)
-                .OrderBy(pair => pair.Value.LastUse).TakeWhile(_ => excess > 0))
+            bool IsOverfull() => excess > 0 || _files.Count > _maxFiles;
+            foreach ((string key, CachedFile file) in !IsOverfull() ? [] : _files.Where(pair => pair.Value.Users == 0)
+                .OrderBy(pair => pair.Value.LastUse).TakeWhile(_ => IsOverfull()))
             {
                 excess -= SizeOf(file);
                 _files.Remove(key);

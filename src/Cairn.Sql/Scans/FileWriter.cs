@@ -147,7 +147,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         string select, IReadOnlyList<Column> columns, int? day, string? deletesOf, CancellationToken cancellationToken)
     {
         string ids = SqlText.List(columns.Select(column => $"{SqlText.Name(column.Name)}: {column.Id}"));
-        int groupRows = Math.Clamp(GroupCells / columns.Count / VectorRows * VectorRows, VectorRows, GroupRows);
+        double scale = Math.Min(1, (double)worker.Limits.StatementBytes / TableLimits.WriterBytes);
+        int groupRows = Math.Clamp((int)(GroupCells * scale) / columns.Count / VectorRows * VectorRows, VectorRows, GroupRows);
         // Some readers find a renamed column by this schema, and not by the field ids of Parquet.
         string schema = JsonText.EncodeText(new
         {
@@ -155,7 +156,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             Fields = columns.Select(column => new { column.Id, column.Name, Required = column.IsRequired, column.Type }),
         });
         string format = $"FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}, "
-            + $"STRING_DICTIONARY_PAGE_SIZE_LIMIT {Math.Min(DictionaryBytes, AllDictionaryBytes / columns.Count)}, "
+            + $"STRING_DICTIONARY_PAGE_SIZE_LIMIT {Math.Min(DictionaryBytes, (int)(AllDictionaryBytes * scale) / columns.Count)}, "
             + $"KV_METADATA {{'iceberg.schema': {SqlText.Text(schema)}}}";
         await worker.CallAsync(
             new WorkerRequest(WorkerAction.Copy, $"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} ({format})"), cancellationToken);

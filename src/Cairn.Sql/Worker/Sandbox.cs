@@ -37,7 +37,7 @@ internal static unsafe partial class Sandbox
     }
 
     /// <summary>Ends the process without waiting for any thread.</summary>
-    public static void Exit() => ExitAtOnce(0);
+    public static void Exit(int code) => ExitAtOnce(code);
 
     private static void TryWrite(string path, string text)
     {
@@ -47,7 +47,7 @@ internal static unsafe partial class Sandbox
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // Without /proc the node's own watch on the worker's memory remains.
+            // The worker's own watch on its memory remains.
         }
     }
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using Cairn.Tables;
@@ -19,31 +18,32 @@ public static class WorkerProgram
     internal const string InputName = "input.json";
     internal const string OutputName = "output";
 
-    private const int SpillPerMemory = 8;
-
-    /// <param name="args">The folder of the cache, the worker's own folder, and the bytes of memory for a statement.</param>
+    /// <param name="args">The folder of the cache, the worker's own folder, and its limits as JSON.</param>
     public static int Run(string[] args)
     {
-        if (args is not [var cache, var folder, var size] || !long.TryParse(size, CultureInfo.InvariantCulture, out long memory))
+        if (args is not [var cache, var folder, ['{', ..] json])
         {
             Console.Error.WriteLine($"cairn {CommandName}: a node starts this command itself. To run SQL, use cairn sql.");
             return 2;
         }
+
+        WorkerLimits limits = JsonText.Decode<WorkerLimits>(Encoding.UTF8.GetBytes(json), "The limits of a worker");
 
         // A signal to the whole process group must not fail the queries that the node is still finishing.
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => signal.Cancel = true);
         using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => signal.Cancel = true);
         using Stream input = Console.OpenStandardInput(), output = Console.OpenStandardOutput();
         Sandbox.Enter(cache, folder);
-        using DuckDBConnection connection = new("DataSource=:memory:");
+        using MemoryWatch watch = new(limits.ProcessBytes);
+        using DuckDBConnection connection = new($"DataSource=:memory:;threads={limits.Threads}");
         // DuckDB starts its threads here.
         SessionThread.RunLowered(connection.Open);
         WorkerSession session = new(connection, Path.Combine(folder, OutputName));
         // The order matters: after the last two, no statement can change any of the others.
         if (session.Answer(new WorkerRequest(WorkerAction.Run, $"""
             SET autoinstall_known_extensions = false; SET autoload_known_extensions = false; SET allow_community_extensions = false;
-            SET memory_limit = '{memory}B'; SET temp_directory = {SqlText.Text(Path.Combine(folder, "spill"))};
-            SET max_temp_directory_size = '{memory * SpillPerMemory}B'; SET TimeZone = 'UTC'; SET errors_as_json = true;
+            SET memory_limit = '{limits.StatementBytes}B'; SET temp_directory = {SqlText.Text(Path.Combine(folder, "spill"))};
+            SET max_temp_directory_size = '{limits.SpillBytes}B'; SET TimeZone = 'UTC'; SET errors_as_json = true;
             SET parquet_metadata_cache = true; SET enable_external_file_cache = false; SET enable_progress_bar = false;
             CREATE SCHEMA {OwnSchema}; CREATE SCHEMA "{TableName.DefaultNamespace}"; USE memory."{TableName.DefaultNamespace}";
             SET allowed_directories = [{SqlText.Text(cache + "/")}, {SqlText.Text(folder + "/")}];
@@ -57,7 +57,7 @@ public static class WorkerProgram
         using BlockingCollection<WorkerRequest> requests = [];
         SessionThread thread = new();
         new Thread(() => Listen(input, requests, connection, thread)) { IsBackground = true }.Start();
-        thread.Repeat(() => output.Write([.. JsonText.Encode(session.Answer(requests.Take())), (byte)'\n']));
+        thread.Repeat(() => output.Write([.. JsonText.Encode(watch.Run(session, requests.Take())), (byte)'\n']));
         return 0;
     }
 
@@ -81,6 +81,6 @@ public static class WorkerProgram
         }
 
         // The node has gone or needs no worker. A statement that is still running must not keep this process alive.
-        Sandbox.Exit();
+        Sandbox.Exit(0);
     }
 }

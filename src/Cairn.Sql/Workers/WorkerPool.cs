@@ -1,30 +1,23 @@
-using System.Diagnostics;
-using Cairn.Sql.Files;
+using Cairn.Primitives.Memory;
+using Cairn.Sql.Worker;
 using Cairn.Tables;
 
 namespace Cairn.Sql.Workers;
 
-/// <summary>A bounded number of workers. They are started when needed, replaced when they fail, and end when they are idle.</summary>
-internal sealed class WorkerPool : IAsyncDisposable
+/// <summary>Admits one kind of work to workers: a bounded number at once, and only as many as fit the memory for queries.</summary>
+/// <param name="workers">The processes, which all pools share.</param>
+/// <param name="limits">The limits of each worker.</param>
+/// <param name="size">How many workers run at once if memory is plentiful.</param>
+/// <param name="memoryWait">How long work waits for memory.</param>
+internal sealed class WorkerPool(IdleWorkers workers, WorkerLimits limits, int size, TimeSpan memoryWait) : IAsyncDisposable
 {
     private const int MaxWaiting = 512;
 
-    private static readonly TimeSpan IdleLimit = TimeSpan.FromMinutes(5);
-
-    private readonly SqlEngineOptions _options;
-    private readonly ScratchFolder _folder;
-    private readonly SemaphoreSlim _free;
+    private readonly SemaphoreSlim _free = new(size);
     private readonly CancellationTokenSource _closing = new();
-    private readonly Lock _gate = new();
-    private readonly List<(WorkerProcess Worker, long Since)> _idle = [];
-    private readonly Timer _reaper;
     private int _callers;
 
-    public WorkerPool(SqlEngineOptions options, ScratchFolder folder, int size)
-    {
-        (_options, _folder, _free) = (options, folder, new SemaphoreSlim(size));
-        _reaper = new Timer(_ => EndIdle(IdleLimit), null, IdleLimit, IdleLimit);
-    }
+    public WorkerLimits Limits => limits;
 
     public Task<T> RunAsync<T>(TimeSpan limit, Func<WorkerProcess, CancellationToken, Task<T>> work, CancellationToken cancellationToken) =>
         RunAsync(limit, TimeSpan.Zero, work, cancellationToken);
@@ -39,16 +32,19 @@ internal sealed class WorkerPool : IAsyncDisposable
     {
         await EnterAsync(limit, cancellationToken);
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _closing.Token);
-        stop.CancelAfter(spent < limit ? limit - spent : TimeSpan.Zero);
         try
         {
+            using MemoryLease memory = await workers.Share.TryReserveAsync(limits.ProcessBytes, memoryWait, stop.Token)
+                ?? throw new TableException(
+                    TableError.Busy, "Other statements use all the memory for SQL. Try again, or give the node more memory.");
+            stop.CancelAfter(spent < limit ? limit - spent : TimeSpan.Zero);
             try
             {
-                return await UseAsync(work, stop.Token);
+                return await workers.UseAsync(limits, worker => work(worker, stop.Token));
             }
             catch (WorkerLostException)
             {
-                return await UseAsync(work, stop.Token);
+                return await workers.UseAsync(limits, worker => work(worker, stop.Token));
             }
         }
         catch (WorkerLostException failure)
@@ -68,12 +64,7 @@ internal sealed class WorkerPool : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _closing.CancelAsync();
-        await _reaper.DisposeAsync();
-        EndIdle(TimeSpan.Zero);
-    }
+    public async ValueTask DisposeAsync() => await _closing.CancelAsync();
 
     private async Task EnterAsync(TimeSpan limit, CancellationToken cancellationToken)
     {
@@ -87,61 +78,6 @@ internal sealed class WorkerPool : IAsyncDisposable
         finally
         {
             Interlocked.Decrement(ref _callers);
-        }
-    }
-
-    private async Task<T> UseAsync<T>(Func<WorkerProcess, CancellationToken, Task<T>> work, CancellationToken cancellationToken)
-    {
-        WorkerProcess worker = TakeIdle() ?? new WorkerProcess(_options, _folder);
-        try
-        {
-            return await work(worker, cancellationToken);
-        }
-        finally
-        {
-            bool isKept = worker.IsUsable;
-            lock (_gate)
-            {
-                isKept &= !_closing.IsCancellationRequested;
-                if (isKept)
-                {
-                    _idle.Add((worker, Stopwatch.GetTimestamp()));
-                }
-            }
-
-            if (!isKept)
-            {
-                worker.Dispose();
-            }
-        }
-    }
-
-    /// <summary>The one that was used last, which most likely has the log in memory.</summary>
-    private WorkerProcess? TakeIdle()
-    {
-        lock (_gate)
-        {
-            for (; _idle is [.., var (worker, _)]; worker.Dispose())
-            {
-                _idle.RemoveAt(_idle.Count - 1);
-                if (worker.IsUsable)
-                {
-                    return worker;
-                }
-            }
-
-            return null;
-        }
-    }
-
-    private void EndIdle(TimeSpan least)
-    {
-        lock (_gate)
-        {
-            for (; _idle is [var (worker, since), ..] && Stopwatch.GetElapsedTime(since) >= least; _idle.RemoveAt(0))
-            {
-                worker.Dispose();
-            }
         }
     }
 }

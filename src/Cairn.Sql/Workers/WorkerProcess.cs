@@ -7,30 +7,28 @@ using Cairn.Sql.Scans;
 using Cairn.Sql.Worker;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Sql.Workers;
 
 /// <summary>One worker, from the node's side. One caller at a time.</summary>
-/// <remarks>DuckDB's own limit does not count all of its memory, so the size of the process is watched while it works.</remarks>
 internal sealed class WorkerProcess : IDisposable
 {
-    private const long RuntimeBytes = 512 << 20;
-
     private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan InterruptLimit = TimeSpan.FromSeconds(2);
 
     private readonly Process _process;
     private readonly string _folder;
     private readonly string _root;
-    private readonly long _memoryBytes;
+    private readonly long _oomKills = ReadOomKills();
     private bool _isBroken;
 
-    public WorkerProcess(SqlEngineOptions options, ScratchFolder scratch)
+    public WorkerProcess(SqlEngineOptions options, WorkerLimits limits, ScratchFolder scratch)
     {
-        (_folder, _memoryBytes) = (scratch.NewWorkerFolder(), options.MemoryBytes);
+        (_folder, Limits) = (scratch.NewWorkerFolder(), limits);
         _root = Path.GetDirectoryName(_folder) + "/";
         ProcessStartInfo start =
-            new(options.WorkerCommand[0], [.. options.WorkerCommand.Skip(1), scratch.CachePath, _folder, $"{_memoryBytes}"])
+            new(options.WorkerCommand[0], [.. options.WorkerCommand.Skip(1), scratch.CachePath, _folder, JsonText.EncodeText(limits)])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -47,12 +45,16 @@ internal sealed class WorkerProcess : IDisposable
         start.Environment["TZ"] = "UTC";
         start.Environment["HOME"] = _folder;
         start.Environment["DOTNET_gcServer"] = "0";
+        // By default the runtime lets garbage grow to the size of the processor's cache. The value is 4 MiB in hexadecimal.
+        start.Environment["DOTNET_GCgen0size"] = "400000";
         // The work is DuckDB's. To compile the rest twice more would only slow the first statements down.
         start.Environment["DOTNET_TieredPGO"] = "0";
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
         _process = Process.Start(start)!;
         Views = new WorkerViews(this);
     }
+
+    public WorkerLimits Limits { get; }
 
     public WorkerViews Views { get; }
 
@@ -62,7 +64,7 @@ internal sealed class WorkerProcess : IDisposable
 
     /// <summary>It answers, and has left room for the next statement.</summary>
     public bool IsUsable =>
-        !_isBroken && !_process.HasExited && Directory.Exists(_folder) && ReadSize() < RuntimeBytes + (_memoryBytes / 2);
+        !_isBroken && !_process.HasExited && Directory.Exists(_folder) && ReadSize() < Limits.ProcessBytes / 2;
 
     public Task RunAsync(string sql, CancellationToken cancellationToken) => CallAsync(new(WorkerAction.Run, sql), cancellationToken);
 
@@ -92,11 +94,6 @@ internal sealed class WorkerProcess : IDisposable
         for (long? interrupted = null; !await reading.EndsWithinAsync(WatchInterval, TimeProvider.System);)
         {
             await SendAsync([(byte)WorkerRequest.Yield, (byte)'\n']);
-            if (ReadSize() > RuntimeBytes + (_memoryBytes * 3 / 2))
-            {
-                throw OutOfMemory();
-            }
-
             if (cancellationToken.IsCancellationRequested)
             {
                 // A request has several statements, and an interrupt between two of them is lost. So it is repeated.
@@ -109,7 +106,7 @@ internal sealed class WorkerProcess : IDisposable
         }
 
         WorkerAnswer answer = JsonText.Decode<WorkerAnswer>(
-            Encoding.UTF8.GetBytes(await reading ?? throw new WorkerLostException("It has ended.")), "The answer of a worker");
+            Encoding.UTF8.GetBytes(await reading ?? throw await ExplainEndAsync()), "The answer of a worker");
         _isBroken = answer.ErrorKind is "FATAL" or "INTERNAL" or "Out of Memory";
         cancellationToken.ThrowIfCancellationRequested();
         string message = answer.Message.Replace(_root, "", StringComparison.Ordinal);
@@ -130,9 +127,33 @@ internal sealed class WorkerProcess : IDisposable
         ScratchFolder.Remove(_folder);
     }
 
+    /// <summary>How many processes the kernel has killed for lack of memory, in all cgroups.</summary>
+    private static long ReadOomKills()
+    {
+        const string Counters = "/proc/vmstat", Name = "oom_kill ";
+        string[] lines = File.Exists(Counters) ? File.ReadAllLines(Counters) : [];
+        string? line = lines.FirstOrDefault(each => each.StartsWith(Name, StringComparison.Ordinal));
+        return line is null ? 0 : long.Parse(line.AsSpan(Name.Length), CultureInfo.InvariantCulture);
+    }
+
     private TableException OutOfMemory() => new(
         TableError.Stopped,
-            $"The statement was stopped because it needs more than {_memoryBytes >> 20} MiB. Ask for fewer rows or groups.");
+        $"The statement was stopped because it needs more than {Limits.StatementBytes >> 20} MiB of memory. Ask for fewer rows, columns "
+        + "or groups, or give the node more memory (--memory, or the limit of its container) and check --tables-query-memory.");
+
+    /// <summary>A statement that ran out of memory is not repeated, because it would run out again.</summary>
+    private async Task<Exception> ExplainEndAsync()
+    {
+        const int Killed = 128 + 9;
+        await _process.WaitForExitAsync().EndsWithinAsync(InterruptLimit, TimeProvider.System);
+        return (_process.HasExited ? _process.ExitCode : 0) switch
+        {
+            MemoryWatch.ExitCode => OutOfMemory(),
+            Killed when ReadOomKills() > _oomKills => new TableException(TableError.Stopped, "The kernel killed the SQL worker because "
+                + "memory ran out. Give the node more memory, or set --memory to what other processes leave free."),
+            _ => new WorkerLostException("It has ended."),
+        };
+    }
 
     private async Task SendAsync(byte[] line)
     {
@@ -142,7 +163,7 @@ internal sealed class WorkerProcess : IDisposable
         }
         catch (IOException)
         {
-            throw new WorkerLostException("It has ended.");
+            throw await ExplainEndAsync();
         }
     }
 
@@ -150,8 +171,8 @@ internal sealed class WorkerProcess : IDisposable
     {
         try
         {
-            return long.Parse(
-                File.ReadAllText($"/proc/{_process.Id}/statm").Split(' ')[1], CultureInfo.InvariantCulture) * Environment.SystemPageSize;
+            using SafeFileHandle statm = File.OpenHandle($"/proc/{_process.Id}/statm");
+            return MemoryWatch.ReadPrivateBytes(statm);
         }
         catch (IOException)
         {

@@ -16,7 +16,7 @@ internal sealed class TableNames(TableServiceParts parts, TableRoots roots)
     private const long CacheBytes = 4 << 20;
     private const int Tries = 20;
 
-    private readonly LruCache<string> _ids = new(CacheBytes);
+    private readonly LruCache<string> _ids = new(parts.Memory.ScaleCache(CacheBytes));
 
     public static TableException NotFound(TableName name) =>
         new(TableError.NotFound, $"There is no table {name}. The first row that is written to it makes it.");

@@ -21,8 +21,8 @@ internal sealed class TableRoots(TableServiceParts parts)
     private const int CommitTries = 20;
     private const int Turns = 64;
 
-    private readonly LruCache<TableState> _states = new(StateCacheBytes);
-    private readonly LruCache<TableOutline> _outlines = new(OutlineCacheBytes);
+    private readonly LruCache<TableState> _states = new(parts.Memory.ScaleCache(StateCacheBytes));
+    private readonly LruCache<TableOutline> _outlines = new(parts.Memory.ScaleCache(OutlineCacheBytes));
     private readonly AsyncLock[] _turns = [.. Enumerable.Range(0, Turns).Select(_ => new AsyncLock())];
 
     /// <summary>The outline that this node saw last, however old it is.</summary>

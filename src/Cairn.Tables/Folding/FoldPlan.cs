@@ -6,13 +6,14 @@ namespace Cairn.Tables.Folding;
 /// <summary>Chooses the log objects of one fold.</summary>
 internal static class FoldPlan
 {
-    private const long FoldBytes = 128 << 20;
+    public const long FoldBytes = 128 << 20;
 
     /// <summary>The oldest objects that one job of a worker can take, but at least one, and of each lane an unbroken run.</summary>
     /// <param name="view">The table.</param>
     /// <param name="objects">Its unfolded objects.</param>
     /// <param name="cut">Objects that were written later are left.</param>
-    public static List<(LogEntry Entry, LogObject Rows)> Choose(TableView view, List<LogObject> objects, long cut)
+    /// <param name="parts">Scales the job to the memory.</param>
+    public static List<(LogEntry Entry, LogObject Rows)> Choose(TableView view, List<LogObject> objects, long cut, TableServiceParts parts)
     {
         // A clock can go back, and a lane's order must not.
         Dictionary<string, long> reached = [];
@@ -22,6 +23,7 @@ internal static class FoldPlan
             .OrderBy(item => item.Item3)];
         List<(LogEntry, LogObject)> chosen = [];
         HashSet<string> columns = [.. view.State.Metadata.Columns.Select(column => column.Name)];
+        (long maxBytes, long maxCells) = (parts.ScaleJob(FoldBytes), parts.ScaleJob(TableLimits.JobCells));
         (long size, long count, long days) = (0, 0, 0);
         foreach ((LogEntry entry, LogObject rows, _) in ordered.TakeWhile(item => item.Time <= cut))
         {
@@ -29,7 +31,7 @@ internal static class FoldPlan
             columns.UnionWith(header.Kinds.Keys);
             (size, count) = (size + header.SizeBytes, count + header.Rows);
             days += Math.Min(header.Rows, TimeText.ToDay(header.Newest) - (long)TimeText.ToDay(header.Oldest) + 1);
-            if (chosen.Count > 0 && (size > FoldBytes || count * columns.Count > TableLimits.JobCells || days > TableLimits.JobDays))
+            if (chosen.Count > 0 && (size > maxBytes || count * columns.Count > maxCells || days > TableLimits.JobDays))
             {
                 break;
             }

@@ -14,13 +14,16 @@ namespace Cairn.Tables.Folding;
 internal sealed class Folder(TableCore core)
 {
     private const int Rounds = 100;
+    private const long IdleLaneBytes = 128;
 
     // A lane is forgotten when it has had no object for this long. A put that was delayed even longer would double its rows.
     private static readonly TimeSpan NodeLaneLife = TimeSpan.FromHours(1);
     private static readonly TimeSpan ProducerLaneLife = TimeSpan.FromDays(1);
 
     // Since when this node has seen each lane at its number, by its own steady clock, since wall clocks can jump.
-    private readonly LruCache<Dictionary<(string Lane, long Number), long>> _idle = new(16 << 20);
+    // The cache always has space for the lanes of one table, which could otherwise never be forgotten.
+    private readonly LruCache<Dictionary<(string Lane, long Number), long>> _idle =
+        new(Math.Max(core.Parts.Memory.ScaleCache(16 << 20), 2 * TableLimits.Lanes * IdleLaneBytes));
 
     /// <summary>With unique ids, files that were added since a plan may have the ids that it writes.</summary>
     public static bool KeepsIdsUnique(TableState planned, TableState newest) =>
@@ -115,7 +118,7 @@ internal sealed class Folder(TableCore core)
             return null;
         }
 
-        return (view, FoldPlan.Choose(view, await core.Log.LoadAsync(view.Unfolded, cancellationToken), cut));
+        return (view, FoldPlan.Choose(view, await core.Log.LoadAsync(view.Unfolded, cancellationToken), cut, core.Parts));
     }
 
     /// <returns>Null: another fold has taken some of these objects.</returns>
@@ -131,7 +134,7 @@ internal sealed class Folder(TableCore core)
             .Where(lane => !listed.Contains(lane.Key))
             .Select(lane => (lane.Key, lane.Value))
             .ToDictionary(lane => lane, lane => known.GetValueOrDefault(lane, core.Time.GetTimestamp()));
-        _idle.Put(newest.Id, idle, idle.Count * 128L);
+        _idle.Put(newest.Id, idle, idle.Count * IdleLaneBytes);
         Dictionary<string, long> folded = new(newest.Folded.Where(lane => !idle.TryGetValue((lane.Key, lane.Value), out long since)
             || core.Time.GetElapsedTime(since) < (LogEntry.IsOfNode(lane.Key) ? NodeLaneLife : ProducerLaneLife)));
         Array.ForEach(entries, entry => folded[entry.Lane] = entry.Number);

@@ -50,7 +50,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         {
             bool wasIdle = _logs.Count == 0;
             LogLevelState log = LevelOf(table.Id);
-            if (log.SizeBytes >= TableLimits.LogBytes || log.Objects >= TableLimits.LogObjects)
+            if (log.SizeBytes >= core.Parts.Memory.ScaleCache(TableLimits.LogBytes) || log.Objects >= TableLimits.LogObjects)
             {
                 throw new TableException(TableError.Busy, $"The log of {table.Name} is full, because rows arrive faster than they are "
                     + "folded. Try again in a moment; send larger batches, or load files.");
@@ -157,7 +157,8 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         // The pause between two rounds counts towards the interval.
         string? trigger = age >= (isOwner ? interval - (2 * BusyPause) - rest : interval + TakeOver) ? "time"
             : log.Rows >= RowsOf(state) ? "rows"
-            : log.SizeBytes >= FoldBytes * (isOwner ? 1 : 2) || log.Objects >= FoldObjects * (isOwner ? 1 : 4) ? "size"
+            : log.SizeBytes >= core.Parts.ScaleJob(FoldBytes) * (isOwner ? 1 : 2) ? "size"
+            : log.Objects >= FoldObjects * (isOwner ? 1 : 4) ? "size"
             : null;
         if (trigger is not null)
         {

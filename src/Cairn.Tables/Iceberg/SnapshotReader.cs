@@ -1,3 +1,4 @@
+using Cairn.Primitives.Memory;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Storage;
 
@@ -5,17 +6,17 @@ namespace Cairn.Tables.Iceberg;
 
 /// <summary>Reads manifest lists and manifests. They never change, so it keeps them in memory.</summary>
 /// <remarks>Other engines write these files too. A path outside the table's location is refused, never followed.</remarks>
-internal sealed class SnapshotReader(ITableStore store)
+internal sealed class SnapshotReader(ITableStore store, MemoryBudget memory)
 {
     private const long CacheBytes = 64 << 20;
     private const long NewestCacheBytes = 8 << 20;
     private const int BoundBytes = 160;
 
-    private readonly LruCache<IReadOnlyList<ManifestEntry>> _manifests = new(CacheBytes);
-    private readonly LruCache<SnapshotFiles> _snapshots = new(CacheBytes);
+    private readonly LruCache<IReadOnlyList<ManifestEntry>> _manifests = new(memory.ScaleCache(CacheBytes));
+    private readonly LruCache<SnapshotFiles> _snapshots = new(memory.ScaleCache(CacheBytes));
 
     // By the location of a table: the sequence number and the manifest list of the newest current snapshot that was read.
-    private readonly LruCache<Tuple<long, string>> _newest = new(NewestCacheBytes);
+    private readonly LruCache<Tuple<long, string>> _newest = new(memory.ScaleCache(NewestCacheBytes));
 
     /// <exception cref="FileGoneException">The snapshot has expired in the meantime.</exception>
     public async Task<SnapshotFiles> ReadAsync(TableMetadata table, Snapshot? snapshot, CancellationToken cancellationToken)

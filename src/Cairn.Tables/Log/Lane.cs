@@ -1,4 +1,5 @@
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Folding;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
 
@@ -23,6 +24,7 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
     // long to come back. Otherwise they would settle into two halves that take turns, each waiting for the other's put.
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(3);
 
+    private readonly long _objectBytes = Math.Min(ObjectBytes, core.Parts.ScaleJob(FoldPlan.FoldBytes));
     private readonly Lock _gate = new();
     private readonly Queue<(RowBatch Batch, TaskCompletionSource<TableOutline?> Done)> _waiting = new();
     private LogEntry? _last;
@@ -98,7 +100,7 @@ internal sealed class Lane(TableCore core, string tableId, SemaphoreSlim turns)
         lock (_gate)
         {
             // An object is folded whole, so it has no more rows than one batch may have.
-            for ((int size, int rows) = (0, 0); size < ObjectBytes && _waiting.TryPeek(out var next)
+            for ((int size, int rows) = (0, 0); size < _objectBytes && _waiting.TryPeek(out var next)
                 && (rows += next.Batch.Rows) <= TableLimits.BatchRows; size += next.Batch.Lines.Length)
             {
                 group.Add(_waiting.Dequeue());

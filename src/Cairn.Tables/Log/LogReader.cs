@@ -1,3 +1,4 @@
+using Cairn.Primitives.Memory;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
@@ -12,7 +13,7 @@ namespace Cairn.Tables.Log;
 /// folded and removed before it; then the later root has it. The root also says which listed objects are in the files already.
 /// In the other order a fold between the two reads would hide its rows.
 /// </remarks>
-internal sealed class LogReader(ITableStore store, TableNames names, TableRoots roots)
+internal sealed class LogReader(ITableStore store, TableNames names, TableRoots roots, MemoryBudget memory)
 {
     private const long CacheBytes = 128 << 20;
 
@@ -20,7 +21,7 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
     private const int HeaderBytes = 320;
     private const int ColumnBytes = 80;
 
-    private readonly LruCache<LogObject> _objects = new(CacheBytes);
+    private readonly LruCache<LogObject> _objects = new(memory.ScaleCache(CacheBytes));
 
     public async Task<TableView> ReadAsync(TableName name, CancellationToken cancellationToken)
     {

@@ -13,15 +13,16 @@ internal static class CompactionPlan
     // Deleting one row in a hundred doubles the processor time of a scan.
     private const int RowsPerDelete = 100;
 
-    public static IEnumerable<IReadOnlyList<ScanFile>> Choose(IReadOnlyList<ScanFile> files, int today)
+    public static IEnumerable<IReadOnlyList<ScanFile>> Choose(IReadOnlyList<ScanFile> files, int today, TableServiceParts parts)
     {
+        (long smallBytes, long targetBytes) = (parts.ScaleJob(SmallBytes), parts.ScaleJob(TargetBytes));
         HashSet<ScanFile> merged = [];
         // While a day is open, only files of about the same size are merged, so that no row is rewritten more than a few times.
-        foreach (IEnumerable<ScanFile> similar in files.Where(scan => scan.File.SizeBytes < SmallBytes).GroupBy(scan =>
+        foreach (IEnumerable<ScanFile> similar in files.Where(scan => scan.File.SizeBytes < smallBytes).GroupBy(scan =>
             (scan.File.Day, scan.File.Day < today ? 0 : (int)Math.Log(Math.Max(1, scan.File.SizeBytes >> 17), LeastFiles))))
         {
             long size = 0;
-            ScanFile[] group = [.. similar.Take(MostFiles).TakeWhile(scan => (size += scan.File.SizeBytes) <= TargetBytes)];
+            ScanFile[] group = [.. similar.Take(MostFiles).TakeWhile(scan => (size += scan.File.SizeBytes) <= targetBytes)];
             if (similar.Count() >= LeastFiles)
             {
                 merged.UnionWith(group);

@@ -11,12 +11,13 @@ namespace Cairn.Tables.Maintenance;
 /// </remarks>
 internal sealed class OrphanSweep(TableCore core)
 {
+    private const long CacheBytes = 64 << 20;
     private const int KeyBytes = 256;
 
     private static readonly TimeSpan Interval = TimeSpan.FromHours(6);
     private static readonly TimeSpan LeastAge = TimeSpan.FromDays(3);
 
-    private readonly LruCache<Tuple<long, HashSet<string>>> _last = new(64 << 20);
+    private readonly LruCache<Tuple<long, HashSet<string>>> _last = new(core.Parts.Memory.ScaleCache(CacheBytes));
 
     /// <returns>The number of files that were deleted.</returns>
     public async Task<int> RunIfDueAsync(string id, CancellationToken cancellationToken)
@@ -43,7 +44,10 @@ internal sealed class OrphanSweep(TableCore core)
         string[] confirmed = [.. orphans.Where(suspects.Contains)];
         await core.Store.DeleteAllAsync(confirmed, cancellationToken);
         orphans.ExceptWith(confirmed);
-        _last.Put(id, Tuple.Create(core.Time.GetTimestamp(), orphans), (long)orphans.Count * KeyBytes);
+
+        // More suspects than the cache holds would be forgotten at once, and never deleted. The next sweeps find the rest.
+        HashSet<string> kept = [.. orphans.Take((int)(core.Parts.Memory.ScaleCache(CacheBytes) / 2 / KeyBytes))];
+        _last.Put(id, Tuple.Create(core.Time.GetTimestamp(), kept), (long)kept.Count * KeyBytes);
         return confirmed.Length;
     }
 

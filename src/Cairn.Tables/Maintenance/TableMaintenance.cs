@@ -52,7 +52,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
     {
         (long room, int replaced) = (BytesPerRound, 0);
         SnapshotFiles files = await core.ReadFilesAsync(state, cancellationToken);
-        foreach (IReadOnlyList<ScanFile> group in CompactionPlan.Choose(files.Scans, TimeText.ToDay(core.Time.GetUtcNow()))
+        foreach (IReadOnlyList<ScanFile> group in CompactionPlan.Choose(files.Scans, TimeText.ToDay(core.Time.GetUtcNow()), core.Parts)
             .TakeWhile(_ => room > 0))
         {
             room -= group.Sum(scan => scan.File.SizeBytes);

@@ -14,7 +14,7 @@ internal sealed class QueryPlanner(TableCore core)
     private const long CacheBytes = 8 << 20;
     private const int MaxTables = 64;
 
-    private readonly LruCache<Statement> _statements = new(CacheBytes);
+    private readonly LruCache<Statement> _statements = new(core.Parts.Memory.ScaleCache(CacheBytes));
 
     public async Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken)
     {

@@ -13,7 +13,7 @@ internal sealed class ResultCache(TableServiceParts parts)
     // A quicker query is not worth a put.
     private static readonly TimeSpan SharedFrom = TimeSpan.FromMilliseconds(100);
 
-    private readonly LruCache<ResultPiece> _pages = new(CapacityBytes);
+    private readonly LruCache<ResultPiece> _pages = new(parts.Memory.ScaleCache(CapacityBytes));
 
     /// <summary>Without views it is the key for callers that allow an old answer.</summary>
     public static string KeyOf(QueryRequest request, IEnumerable<TableView> views) => Convert.ToHexStringLower(SHA256.HashData(

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Cairn.Primitives.Memory;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Storage;
 
@@ -11,12 +12,23 @@ internal sealed partial class ResultPages(TableServiceParts parts)
 {
     private const string CutCursor = "cut";
 
+    // A result is in memory as text and as compressed pieces.
+    private const int Copies = 2;
+
+    // A smaller result reserves nothing, so that it does not wait behind uploads.
+    private const int UnreservedBytes = 256 << 10;
+
     public static TimeSpan Life { get; } = TimeSpan.FromHours(1);
+
+    /// <summary>Where the pages of a result end. One result leaves at least half of the share to other requests.</summary>
+    public long MaxBytes => Math.Min(TableLimits.PagedBytes, parts.Memory.LargeRequests.CapacityBytes / 2 / Copies);
 
     /// <summary>Returns the first page of a result in JSON lines, and stores the rest.</summary>
     public async Task<ResultPiece> SplitAsync(QueryOutput output, int limit, CancellationToken cancellationToken)
     {
-        byte[] text = new byte[output.Content.Length];
+        long size = output.Content.Length;
+        using MemoryLease? memory = size > UnreservedBytes ? await parts.ReserveAsync(Copies * size, cancellationToken) : null;
+        byte[] text = new byte[size];
         await output.Content.ReadExactlyAsync(text, cancellationToken);
         List<ReadOnlyMemory<byte>> rows = [.. GzipLines.Split(text)];
         List<ResultPiece> pieces = [];
@@ -39,7 +51,7 @@ internal sealed partial class ResultPages(TableServiceParts parts)
     {
         if (cursor == CutCursor)
         {
-            throw TableException.Invalid($"Pages end after {TableLimits.PagedRows} rows or {TableLimits.PagedBytes >> 20} MiB, and this "
+            throw TableException.Invalid($"Pages end after {TableLimits.PagedRows} rows or {MaxBytes >> 20} MiB, and this "
                 + "result has more. Ask for the format jsonl, csv or parquet, which has all rows.");
         }
 

@@ -102,7 +102,7 @@ public sealed class TableQueries
 
         QueryJob job = await _planner.PlanAsync(statement, views, request.Parameters, cancellationToken);
         using QueryOutput output = await _core.Parts.Engine.QueryAsync(
-            job with { MaxRows = TableLimits.PagedRows, MaxBytes = TableLimits.PagedBytes }, cancellationToken);
+            job with { MaxRows = TableLimits.PagedRows, MaxBytes = _pages.MaxBytes }, cancellationToken);
         ResultPiece page = await _pages.SplitAsync(output, request.Limit, cancellationToken);
         if (statement.IsRepeatable)
         {

@@ -16,7 +16,7 @@ internal sealed class RowIds(TableServiceParts parts)
 
     private static readonly DateTimeOffset SnowflakeEpoch = new(2022, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    private readonly LruCache<Regex> _patterns = new(256 * PatternBytes);
+    private readonly LruCache<Regex> _patterns = new(parts.Memory.ScaleCache(256 * PatternBytes));
     private readonly long _node = BitConverter.ToUInt16(SHA256.HashData(Encoding.UTF8.GetBytes(parts.Options.NodeId))) % (1 << NodeBits);
     private readonly Lock _gate = new();
     private long _tick;

@@ -1,4 +1,5 @@
 using System.Buffers;
+using Cairn.Primitives.Memory;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Folding;
@@ -33,6 +34,9 @@ public sealed class TableLoads
     public async Task<LoadReceipt> LoadAsync(
         string table, IReadOnlyList<ColumnDeclaration> columns, IAsyncEnumerable<RowInput> rows, CancellationToken cancellationToken)
     {
+        (long pieceBytes, long pieceCells) = (_core.Parts.ScaleJob(PieceBytes), _core.Parts.ScaleJob(TableLimits.JobCells));
+        // One more piece is being filled, and a buffer can be twice as large as its content.
+        using MemoryLease memory = await _core.Parts.ReserveAsync(2 * (PiecesAtOnce + 1) * pieceBytes, cancellationToken);
         TableState planned = await PrepareAsync(TableName.Parse(table), columns, cancellationToken), state = planned;
         List<DataFile> files = [];
         List<RowProblem> misfits = [];
@@ -48,8 +52,7 @@ public sealed class TableLoads
             }
 
             count++;
-            if (piece.Lines.Length >= PieceBytes
-                || (long)piece.Rows * (state.Metadata.Columns.Count + piece.NewColumns) >= TableLimits.JobCells)
+            if (piece.Lines.Length >= pieceBytes || (long)piece.Rows * (state.Metadata.Columns.Count + piece.NewColumns) >= pieceCells)
             {
                 await PassOnAsync();
             }

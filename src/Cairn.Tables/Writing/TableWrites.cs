@@ -15,6 +15,9 @@ public sealed class TableWrites
     private const int OpenLanes = 10_000;
     private const int LaneBytes = 1024;
 
+    // A worker needs this much to flush a column. Rows of a wider table would stay in the log, and queries of it would fail.
+    private const int WriterBytesPerColumn = 512 << 10;
+
     // A fold is a dozen calls in a row. Behind the puts of a thousand lanes in a busy store, folds would starve and the logs would grow.
     private const int LanesAtOnce = 64;
 
@@ -26,11 +29,17 @@ public sealed class TableWrites
     private readonly RowIds _ids;
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _turns = new(LanesAtOnce);
+
+    // It does not shrink with the memory: each lane that is opened again adds an entry to the metadata of its table.
     private readonly LruCache<Lane> _lanes = new(OpenLanes * LaneBytes);
-    private readonly LruCache<Tuple<long, Task<TableOutline>>> _tables = new(TableRoots.OutlineCacheBytes);
+    private readonly LruCache<Tuple<long, Task<TableOutline>>> _tables;
     private long _waitingBytes;
 
-    internal TableWrites(TableCore core, LogWatch watch, RowIds ids) => (_core, _watch, _ids) = (core, watch, ids);
+    internal TableWrites(TableCore core, LogWatch watch, RowIds ids)
+    {
+        (_core, _watch, _ids) = (core, watch, ids);
+        _tables = new(core.Parts.Memory.ScaleCache(TableRoots.OutlineCacheBytes));
+    }
 
     /// <summary>Writes the rows that are acceptable, all of them or none. The first write makes the table.</summary>
     /// <remarks>A producer's batch is refused whole if one of its rows is, so that the producer can mend it and keep its number.</remarks>
@@ -47,7 +56,8 @@ public sealed class TableWrites
 
         try
         {
-            return Interlocked.Add(ref _waitingBytes, size) > WaitingBytes
+            // A batch that is larger than the queue is accepted when it is alone.
+            return Interlocked.Add(ref _waitingBytes, size) > Math.Max(size, _core.Parts.Memory.ScaleCache(WaitingBytes))
                 ? throw new TableException(TableError.Busy, "Too many rows are waiting for the store. Try again in a moment.")
                 : await TryWriteAsync(name, rows, producer, cancellationToken)
                     ?? await TryWriteAsync(name, rows, producer, cancellationToken)
@@ -78,6 +88,13 @@ public sealed class TableWrites
             return producer is null
                 ? receipt
                 : throw TableException.Invalid($"No row was written. Row {receipt.Refused[0].Index}: {receipt.Refused[0].Message}");
+        }
+
+        long maxColumns = _core.Parts.WriterBytes / WriterBytesPerColumn;
+        if (Math.Min(TableLimits.Columns, table.ColumnCount + batch.NewColumns) > maxColumns)
+        {
+            throw TableException.Invalid($"No row was written. This node has the memory to flush tables of up to {maxColumns} columns. "
+                + "Use fewer columns, or give the node more memory.");
         }
 
         _watch.Admit(table, batch);

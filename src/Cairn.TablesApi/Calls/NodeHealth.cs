@@ -25,6 +25,9 @@ internal sealed class NodeHealth(TableService service)
 
     public bool IsLeaving => _isLeaving;
 
+    /// <summary>Why this node never serves tables; null if it does.</summary>
+    public string? Obstacle { get; init; }
+
     public void NoteStarted() => _isStarted = true;
 
     public void Leave() => _isLeaving = true;
@@ -35,7 +38,7 @@ internal sealed class NodeHealth(TableService service)
     {
         if (!_isStarted && operation is not (Operation.HealthCheck or Operation.GetOpenApi))
         {
-            throw new TableException(TableError.Unavailable, "This node waits for its store. Try again; its log tells why.");
+            throw new TableException(TableError.Unavailable, Obstacle ?? "This node waits for its store. Try again; its log tells why.");
         }
     }
 

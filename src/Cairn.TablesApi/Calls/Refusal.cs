@@ -20,9 +20,11 @@ internal sealed record Refusal(int Status, string Message, int? Position = null)
             TableException known => new(StatusOf(known.Error), known.Message, known.Position),
             NotSignedInException => new(StatusCodes.Status401Unauthorized, failure.Message),
             BadHttpRequestException bad => new(bad.StatusCode, bad.Message),
+            OutOfMemoryException => new(
+                StatusCodes.Status503ServiceUnavailable, "The node ran out of memory. Send less at once, or give the node more memory."),
             _ => new(StatusCodes.Status500InternalServerError, "The request failed unexpectedly. The node's log has the cause."),
         };
-        if (refusal.Status == StatusCodes.Status500InternalServerError)
+        if (refusal.Status == StatusCodes.Status500InternalServerError || failure is OutOfMemoryException)
         {
             Log.RequestFailed(logger, failure, operation?.ToString());
         }

@@ -4,6 +4,7 @@ using Cairn.Tables.Storage;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Metrics;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.TablesApi.Calls;
@@ -11,6 +12,12 @@ namespace Cairn.TablesApi.Calls;
 /// <summary>The operations as REST and gRPC share them: each protocol only parses, calls here, and renders.</summary>
 internal sealed class TableCalls
 {
+    /// <summary>A body up to this size reserves no memory, so that single rows and statements do not wait behind uploads.</summary>
+    public const int UnreservedBodyBytes = 32 << 10;
+
+    /// <summary>A body is in memory as it came, parsed, as lines of the log, and compressed.</summary>
+    private const int BodyCopies = 4;
+
     /// <param name="service">The tables.</param>
     /// <param name="store">Their bucket.</param>
     /// <param name="model">With the node's id.</param>
@@ -53,4 +60,9 @@ internal sealed class TableCalls
 
     /// <summary>Where other engines reach the store by S3.</summary>
     public required Uri? StoreAddress { get; init; }
+
+    /// <summary>Reserves the memory for a request's body until the request has ended.</summary>
+    /// <exception cref="TableException">Unavailable: other requests have it.</exception>
+    public async Task ReserveBodyAsync(HttpContext http, long sizeBytes) =>
+        http.Response.RegisterForDispose(await Service.ReserveAsync(BodyCopies * sizeBytes, http.RequestAborted));
 }

@@ -2,6 +2,7 @@ using Cairn.Api.Http;
 using Cairn.Api.TableAccess;
 using Cairn.Client.S3;
 using Cairn.Import;
+using Cairn.Primitives.Memory;
 using Cairn.Sql;
 using Cairn.Tables;
 using Cairn.Tables.Storage;
@@ -51,8 +52,12 @@ public sealed class TableHost : IAsyncDisposable
         TableMetrics metrics = new();
         Store = new WatchedStore(
             _client is null ? new NodeTableStore(parts.Store!, _model.Bucket) : new S3TableStore(_client, _model.Bucket), metrics);
-        _engine = new SqlEngine(_model.Engine, Store);
-        TableService service = new(new TableServiceParts(Store, _engine, _model.Tables, TimeProvider.System, parts.Entropy, parts.Work));
+        _engine = new SqlEngine(_model.Engine with { Budget = parts.Memory }, Store);
+        TableService service = new(new TableServiceParts(Store, _engine, _model.Tables, TimeProvider.System, parts.Entropy, parts.Work)
+        {
+            Memory = parts.Memory,
+            WriterBytes = _engine.WriterBytes,
+        });
         service.Events.Folded += metrics.CountFold;
         service.Events.Noted += sentence => Log.Noted(logger, sentence);
         service.Events.Failed += (step, failure) =>
@@ -60,7 +65,7 @@ public sealed class TableHost : IAsyncDisposable
             metrics.CountFailure();
             Log.StepFailed(logger, failure is TableException ? null : failure, step, failure.Message);
         };
-        _calls = new TableCalls(service, Store, _model, new NodeHealth(service), metrics)
+        _calls = new TableCalls(service, Store, _model, new NodeHealth(service) { Obstacle = FindObstacle(parts.Memory.Limit) }, metrics)
         {
             Gate = new Gate(_model, _secret, Store, TimeProvider.System),
             Loads = new LoadCalls(new FileImport(service, _engine), _engine, metrics),
@@ -77,7 +82,7 @@ public sealed class TableHost : IAsyncDisposable
         (context, request) => _rest.HandleAsync(context, _client is null ? request : request with { StoreAddress = null }),
         audit => _calls.Audit = audit);
 
-    /// <summary>True once requests are served; false if the store is not fit for tables, or the host was disposed first.</summary>
+    /// <summary>True once requests are served; false if the store or the memory is not fit for tables, or after disposal.</summary>
     public Task<bool> Started { get; private set; } = Task.FromResult(false);
 
     internal string NodeId => _model.Tables.NodeId;
@@ -102,6 +107,12 @@ public sealed class TableHost : IAsyncDisposable
     /// <param name="credentialsFile">Where the root password is; null if it is not in that file.</param>
     public void WriteSummary(TextWriter output, bool isSecretShown, string? credentialsFile)
     {
+        if (_calls.Health.Obstacle is { } obstacle)
+        {
+            output.WriteLine($"  Tables        not served. {obstacle}");
+            return;
+        }
+
         string? rest = TablePorts.AddressOf(Ports.Rest);
         output.WriteLine($"  Tables        {rest ?? "no REST port"}  (gRPC {TablePorts.AddressOf(Ports.Grpc) ?? "none"}, "
             + $"metrics {TablePorts.AddressOf(Ports.Metrics) ?? "none"})");
@@ -136,6 +147,10 @@ public sealed class TableHost : IAsyncDisposable
         _stop.Dispose();
     }
 
+    private static string? FindObstacle(MemoryLimit limit) => limit.Bytes >= MemoryBudget.MinBytesWithTables
+        ? null
+        : $"Tables need at least {MemoryBudget.MinBytesWithTables >> 20} MiB of memory, and this node has {limit}. Give it more memory.";
+
     private static TableOptions Name(TableHostParts parts)
     {
         ListenAddress? rest = parts.Model.Rest;
@@ -150,6 +165,12 @@ public sealed class TableHost : IAsyncDisposable
 
     private async Task<bool> ServeAsync()
     {
+        if (_calls.Health.Obstacle is { } obstacle)
+        {
+            Log.StoreRefused(_calls.Logger, obstacle);
+            return false;
+        }
+
         try
         {
             await (_client is null ? Task.CompletedTask : CheckStoreAsync()); // (2)

@@ -11,7 +11,7 @@ public static class TableProcess
     /// <summary>The time that a statement has by default.</summary>
     private static readonly TimeSpan DrainLimit = TimeSpan.FromSeconds(30);
 
-    /// <returns>Success after an orderly stop; Unavailable when the store is not fit for tables.</returns>
+    /// <returns>Success after an orderly stop; Unavailable when the store or the memory is not fit for tables.</returns>
     /// <exception cref="IOException">A port is taken, or the audit log cannot be written.</exception>
     public static async Task<int> RunAsync(TableHostParts parts, AuditOptions? auditing)
     {
@@ -31,6 +31,7 @@ public static class TableProcess
 
         Console.WriteLine($"Cairn {NodeCalls.Version}");
         Console.WriteLine($"  Store         {parts.Model.Store!.Endpoint}{parts.Model.Bucket}");
+        Console.WriteLine($"  Memory        {parts.Memory.Limit}");
         host.WriteSummary(Console.Out, isSecretShown: false, credentialsFile: null);
         Console.WriteLine("Ready");
         await signals.First;

@@ -20,16 +20,14 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
     /// <summary>For requests that need no key.</summary>
     private const int MaxOpenBodyBytes = 16 << 10;
 
-    /// <summary>Memory beyond this is taken only for bytes that have come.</summary>
-    private const int FirstBufferBytes = 256 << 10;
+    /// <summary>The items of a larger body are counted before it is parsed.</summary>
+    private const int UncountedBytes = 256 << 10;
 
     /// <summary>Gets the request's document for the audit log; null where there is none.</summary>
     public Action<ReadOnlyMemory<byte>>? Record { get; init; }
 
     /// <summary>Where this caller's engine reaches the store by S3.</summary>
     public Uri? StoreAddress { get; init; }
-
-    public BodyBudget? Budget { get; init; }
 
     public CancellationToken Cancellation => Http.RequestAborted;
 
@@ -46,8 +44,8 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
     {
         int limit = ReferenceEquals(Caller, Caller.Nobody) ? MaxOpenBodyBytes : MaxBodyBytes;
         long announced = Http.Request.ContentLength ?? 4096;
-        byte[] bytes = new byte[Math.Min(announced + 1, FirstBufferBytes)];
-        int filled = 0;
+        byte[] bytes = new byte[Math.Min(announced, TableCalls.UnreservedBodyBytes) + 1];
+        (int filled, bool isReserved) = (0, false);
         while (Math.Max(announced, filled) <= limit)
         {
             int count = await Http.Request.Body.ReadAsync(bytes.AsMemory(filled), Cancellation);
@@ -59,8 +57,15 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
             filled += count;
             if (filled == bytes.Length)
             {
-                int size = (int)Math.Min(4L * filled, (filled <= announced ? announced : limit) + 1);
-                Budget?.Take(Http.Response, size - filled);
+                // There is one reservation for the whole body. Requests that reserved in steps could each wait for the other.
+                long expected = filled <= announced ? announced : limit;
+                if (!isReserved && filled > TableCalls.UnreservedBodyBytes)
+                {
+                    await Tables.ReserveBodyAsync(Http, expected);
+                    isReserved = true;
+                }
+
+                int size = (int)Math.Min(4L * filled, expected + 1);
                 Array.Resize(ref bytes, size);
             }
         }
@@ -79,7 +84,7 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
         try
         {
             return body.IsEmpty ? new T()
-                : body.Length > FirstBufferBytes && CountItems(body.Span) > 2 * TableLimits.BatchRows
+                : body.Length > UncountedBytes && CountItems(body.Span) > 2 * TableLimits.BatchRows
                     ? throw TableException.Invalid($"A list in a request has at most {TableLimits.BatchRows} items.")
                 : !Utf8.IsValid(body.Span) ? throw TableException.Invalid("The body is not UTF-8. Save or send it in that encoding.")
                 : JsonSerializer.Deserialize<T>(body.Span, RestJson.Options) ?? throw TableException.Invalid("The body is null.");

@@ -17,8 +17,6 @@ namespace Cairn.TablesApi.Rest;
 /// </remarks>
 internal sealed class RestEndpoint(TableCalls tables)
 {
-    private readonly BodyBudget _bodies = new();
-
     /// <summary>Finds the right that a request of a store's user needs; null if there is no such route for users.</summary>
     public static TableRight? FindRight(string method, string path, bool isCatalog) =>
         Find(isCatalog ? RouteTable.Catalog : RouteTable.Rows, method, path).Route is { } route
@@ -100,7 +98,6 @@ internal sealed class RestEndpoint(TableCalls tables)
 
             await route.Handler(new RestCall(context, tables, caller, values)
             {
-                Budget = _bodies,
                 Record = audited is null ? user?.Record : document => audited.Value = document,
                 StoreAddress = user?.StoreAddress ?? tables.StoreAddress,
             });

@@ -1,4 +1,7 @@
+using System.Buffers;
+using System.Buffers.Binary;
 using System.Diagnostics;
+using System.IO.Pipelines;
 using System.Text.Json;
 using Cairn.Tables;
 using Cairn.TablesApi.Access;
@@ -38,7 +41,7 @@ internal sealed class CallGuard(TableCalls calls) : Interceptor
         long start = Stopwatch.GetTimestamp();
         CallState call = new(Enum.Parse<Operation>(method.Method.Name));
         http.Features.Set(call);
-        if (await TryAdmitAsync(http, call))
+        if (await TryAdmitAsync(http, call, method.Method.Type))
         {
             await next(http);
         }
@@ -88,7 +91,19 @@ internal sealed class CallGuard(TableCalls calls) : Interceptor
         _ => StatusCode.Internal,
     };
 
-    private async Task<bool> TryAdmitAsync(HttpContext http, CallState call)
+    /// <summary>The size of the first message, which stays unread. A compressed one can have any size up to the limit.</summary>
+    private static async Task<long> PeekSizeAsync(HttpContext http)
+    {
+        // A message begins with a flag for compression and four bytes of length.
+        const int PrefixBytes = 5;
+        ReadResult read = await http.Request.BodyReader.ReadAtLeastAsync(PrefixBytes, http.RequestAborted);
+        byte[] prefix = read.Buffer.Length < PrefixBytes ? new byte[PrefixBytes] : read.Buffer.Slice(0, PrefixBytes).ToArray();
+        http.Request.BodyReader.AdvanceTo(read.Buffer.Start);
+        long size = prefix[0] == 0 ? BinaryPrimitives.ReadUInt32BigEndian(prefix.AsSpan(1)) : long.MaxValue;
+        return Math.Min(size, GrpcEndpoint.MaxMessageBytes);
+    }
+
+    private async Task<bool> TryAdmitAsync(HttpContext http, CallState call, MethodType type)
     {
         try
         {
@@ -98,6 +113,10 @@ internal sealed class CallGuard(TableCalls calls) : Interceptor
             {
                 // It needs no key, and shares its service with the calls that take large messages.
                 http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxOpenMessageBytes;
+            }
+            else if (type == MethodType.Unary && await PeekSizeAsync(http) is > TableCalls.UnreservedBodyBytes and long size)
+            {
+                await calls.ReserveBodyAsync(http, size);
             }
 
             return true;

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Memory;
 using Cairn.Sql.Files;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
@@ -34,7 +35,7 @@ public sealed class FileCacheTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         byte[] content = await ExportAsync("SELECT 1 n");
         using ScratchFolder folder = new(Path.GetTempPath());
-        FileCache cache = new(folder, tables.Bucket, 1 << 20);
+        FileCache cache = new(folder, tables.Bucket, 1 << 20, MemoryBudget.CreateAmple(TimeProvider.System));
         (DataFile file, string path) = (new("s3://tables/not-in-the-store", 1, content.Length), folder.NewCachePath());
         await File.WriteAllBytesAsync(path, content);
         cache.Adopt(file, path);

@@ -106,7 +106,7 @@ public sealed class SafetyTests(SqlTables tables) : IClassFixture<SqlTables>
         folder.Delete();
     }
 
-    private static string Read(string path)
+    internal static string Read(string path)
     {
         try
         {

@@ -31,8 +31,13 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
             WorkerCommand = ["dotnet", Path.Combine(AppContext.BaseDirectory, "cairn.dll"), WorkerProgram.CommandName],
             QueryTimeout = TimeSpan.FromMinutes(2),
         };
-        _engine = new SqlEngine(adjust(options), bucket);
-        Service = new TableService(new(bucket, _engine, new() { NodeId = "test" }, TimeProvider.System, this, this));
+        options = adjust(options);
+        _engine = new SqlEngine(options, bucket);
+        Service = new TableService(new(bucket, _engine, new() { NodeId = "test" }, TimeProvider.System, this, this)
+        {
+            Memory = options.Budget,
+            WriterBytes = _engine.WriterBytes,
+        });
     }
 
     public TableService Service { get; }

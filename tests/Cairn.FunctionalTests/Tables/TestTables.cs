@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Primitives.Memory;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Hosting;
 using Grpc.Net.Client;
@@ -54,8 +55,10 @@ internal sealed class TestTables : IAsyncDisposable
     /// <param name="variables">Null: the three keys.</param>
     /// <param name="bucket">Null: a new one.</param>
     /// <param name="waits">Whether to wait until the node serves.</param>
+    /// <param name="memory">Null: plenty.</param>
     public static async Task<TestTables> StartAsync(
-        S3Server server, (string Name, string Value)[]? variables = null, string? bucket = null, bool waits = true)
+        S3Server server, (string Name, string Value)[]? variables = null, string? bucket = null, bool waits = true,
+        MemoryBudget? memory = null)
     {
         int number = Interlocked.Increment(ref _last);
         Dictionary<string, string> environment = (variables ?? Keys).ToDictionary();
@@ -69,6 +72,7 @@ internal sealed class TestTables : IAsyncDisposable
         TableHost host = new(new TableHostParts(model, new SystemEntropy(), new PoolWork(), Errors)
         {
             Store = server.Store, RootPassword = () => S3Server.SecretKey, StoreAddress = server.Address, Host = IPAddress.Loopback,
+            Memory = memory ?? MemoryBudget.CreateAmple(TimeProvider.System),
         });
         await host.StartAsync();
         Assert.True(!waits || await host.Started);

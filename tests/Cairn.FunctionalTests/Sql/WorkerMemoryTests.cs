@@ -1,0 +1,69 @@
+using Cairn.Primitives.Memory;
+using Cairn.Tables;
+using Cairn.Testing.Simulation.Tables;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Sql;
+
+/// <summary>Real workers under the smallest budget. No cgroup enforces it here, so the tests do not see the kernel's view.</summary>
+public sealed class WorkerMemoryTests : IAsyncDisposable
+{
+    private readonly MemoryBudget _budget = new(new(MemoryBudget.MinBytesWithTables, MemorySource.Setting), true, TimeProvider.System);
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("cairn-memory-");
+    private readonly SqlTables _tables;
+
+    public WorkerMemoryTests() => _tables = new(
+        new MemoryBucket(TimeProvider.System),
+        options => options with { Budget = _budget, Folder = _folder.FullName, MemoryWait = TimeSpan.FromMilliseconds(20) });
+
+    [Theory]
+    [InlineData("select len(list(i)) from range(40000000) t(i)")]
+    [InlineData("select length(repeat(i::text, 200000000)) from range(1) t(i)")]
+    public async Task A_statement_that_outgrows_the_share_fails_alone_and_names_memory(string sql)
+    {
+        TableException stopped = await Assert.ThrowsAsync<TableException>(() => _tables.AskAsync(sql));
+        Assert.Equal(TableError.Stopped, stopped.Error);
+        Assert.Contains("more than 78 MiB of memory", stopped.Message, StringComparison.Ordinal);
+        Assert.Equal("{'n':1}", await _tables.AskAsync("select 1 n"));
+        Assert.Equal(0, _budget.Queries.UsedBytes);
+    }
+
+    [Fact]
+    public async Task A_statement_that_finds_no_memory_is_refused_as_busy()
+    {
+        using (_budget.Queries.TryReserve(1))
+        {
+            Assert.Equal(TableError.Busy, (await Assert.ThrowsAsync<TableException>(() => _tables.AskAsync("select 1 n"))).Error);
+        }
+
+        Assert.Equal("{'n':1}", await _tables.AskAsync("select 1 n"));
+    }
+
+    [Fact]
+    public async Task An_idle_worker_ends_when_a_worker_of_another_size_needs_its_memory()
+    {
+        await using SqlTables mixed = new(
+            _tables.Bucket, options => options with { Budget = _budget, Folder = _folder.FullName, MemoryBytes = 64 << 20 });
+        await mixed.WriteAsync("rows", "a - {'n':1}");
+        await mixed.AssertBeforeAndAfterFoldAsync("rows", "select n from rows", "{'n':1}");
+        Assert.Single(Directory.GetDirectories("/proc"), IsWorker);
+    }
+
+    [Fact]
+    public async Task Rows_of_a_table_that_is_too_wide_to_flush_are_refused()
+    {
+        string Row(int columns) => $"a - {{{string.Join(',', Enumerable.Range(0, columns).Select(i => $"'c{i}':'text'"))}}}";
+        await _tables.WriteAsync("wide", Row(150));
+        TableException refused = await Assert.ThrowsAsync<TableException>(() => _tables.WriteAsync("wide", Row(400)));
+        Assert.Contains("more memory", refused.Message, StringComparison.Ordinal);
+        await _tables.AssertBeforeAndAfterFoldAsync("wide", "select count(*) n from wide", "{'n':1}");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _tables.DisposeAsync();
+        _folder.Delete(recursive: true);
+    }
+
+    private bool IsWorker(string process) => SafetyTests.Read($"{process}/cmdline").Contains(_folder.Name, StringComparison.Ordinal);
+}
