@@ -133,7 +133,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _bays = parts.Bays;
         _register = parts.Register;
         _healer = new Healer(engine, parts.HealPace);
-        _check = new StoreCheck(engine, parts.HealPace);
+        _check = new StoreCheck(engine, parts.HealPace, _keys);
         _healPace = parts.HealPace;
     }
 

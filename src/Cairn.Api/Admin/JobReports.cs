@@ -35,9 +35,30 @@ internal static class JobReports
             IsWhole = parts.All(part => part.IsWhole) && reports.All(report => report.State != "absent"),
             Started = parts.Min(part => part.Started),
             Seconds = parts.Max(part => part.Elapsed).TotalSeconds,
+            Contents = Sum([.. parts.Select(part => part.Contents).OfType<ContentReport>()]),
             Nodes = reports,
         };
     }
+
+    private static HealContentReport? Sum(ContentReport[] parts) => parts.Length == 0 ? null : new()
+    {
+        Intact = parts.Sum(part => part.Intact),
+        Damaged = parts.Sum(part => part.Damaged),
+        CustomerKey = parts.Sum(part => part.CustomerKey),
+        MissingMasterKey = parts.Sum(part => part.MissingMasterKey),
+        ForeignEtag = parts.Sum(part => part.ForeignETag),
+        Unreadable = parts.Sum(part => part.Unreadable),
+        DamagedObjects =
+        [
+            .. parts.SelectMany(part => part.DamagedVersions)
+                .OrderBy(each => each.Bucket, StringComparer.Ordinal)
+                .ThenBy(each => each.Key, StringComparer.Ordinal)
+                .Select(each => new DamagedObject
+                {
+                    Bucket = each.Bucket, Key = each.Key, Version = each.Version, Problem = each.IsContentWrong ? "content" : "shards",
+                }),
+        ],
+    };
 
     private static HealNodeReport Of(NodeJobs node, string id, HashSet<string> covered) =>
         node.Check is { } check && check.Request.Id == id

@@ -51,14 +51,55 @@ internal static class HealText
             }
         }
 
-        foreach (string name in report.Nodes.SelectMany(node => node.UnrepairedObjects).Distinct(StringComparer.Ordinal))
+        IEnumerable<string> damaged = report.Contents?.DamagedObjects.Select(each => $"{each.Bucket}/{each.Key}") ?? [];
+        foreach (string name in report.Nodes.SelectMany(node => node.UnrepairedObjects).Except(damaged, StringComparer.Ordinal))
         {
             output.WriteLine($"Not repaired: {name}");
         }
 
-        output.WriteLine(report.IsWhole
-            ? string.Create(CultureInfo.InvariantCulture, $"Whole, after {report.Seconds:F1} s")
-            : "Not whole. Bring back nodes and drives that are missing, and call this again.");
+        if (report.Contents is { } contents)
+        {
+            Write(contents, output);
+        }
+        else if (report.Verify)
+        {
+            output.WriteLine("Contents were not compared with their ETags, because a node runs an older version. Ask an upgraded node.");
+        }
+
+        output.WriteLine(report switch
+        {
+            { IsWhole: true } => string.Create(CultureInfo.InvariantCulture, $"Whole, after {report.Seconds:F1} s"),
+            { Contents.Damaged: > 0 } => "Not whole. Upload the damaged objects again, delete their damaged versions, and call this again.",
+            _ => "Not whole. Bring back nodes and drives that are missing, and call this again.",
+        });
+    }
+
+    private static void Write(HealContentReport contents, TextWriter output)
+    {
+        foreach (DamagedObject each in contents.DamagedObjects)
+        {
+            string problem = each.Problem == "shards" ? "its shards contradict each other" : "its content is not what was uploaded";
+            output.WriteLine($"Damaged: {each.Bucket}/{each.Key} (version {each.Version}): {problem}");
+        }
+
+        if (contents.Damaged > contents.DamagedObjects.Count)
+        {
+            output.WriteLine($"The logs of the nodes name {Text(contents.Damaged - contents.DamagedObjects.Count)} more damaged versions.");
+        }
+
+        (long Count, string Reason)[] skipped =
+        [
+            (contents.CustomerKey, "encrypted with a client's key (SSE-C)"),
+            (contents.MissingMasterKey, "encrypted with a master key that the node lacks"),
+            (contents.ForeignEtag, "with an ETag from another store that is not their MD5; the logs name them"),
+            (contents.Unreadable, "that could not be read; the logs name them"),
+        ];
+        output.WriteLine($"Contents of versions: {Text(contents.Intact)} intact, {Text(contents.Damaged)} damaged, "
+            + $"{Text(skipped.Sum(each => each.Count))} not compared");
+        foreach ((long count, string reason) in skipped.Where(each => each.Count > 0))
+        {
+            output.WriteLine($"  {Text(count)} {reason}");
+        }
     }
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);

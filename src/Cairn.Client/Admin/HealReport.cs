@@ -18,12 +18,15 @@ public sealed record HealReport
     /// <summary>running or done.</summary>
     public required string State { get; init; }
 
-    /// <summary>It is done, every node has looked at its drives, and nothing is missing any more.</summary>
+    /// <summary>It is done, every node has looked at its drives, and nothing is missing or damaged.</summary>
     public required bool IsWhole { get; init; }
 
     public DateTimeOffset Started { get; init; }
 
     public double Seconds { get; init; }
+
+    /// <summary>Null if no contents were compared: without Verify, or if the node that started the check is too old for it.</summary>
+    public HealContentReport? Contents { get; init; }
 
     /// <summary>Sorted by name.</summary>
     public required IReadOnlyList<HealNodeReport> Nodes { get; init; }

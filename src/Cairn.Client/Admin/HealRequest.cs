@@ -9,6 +9,6 @@ public sealed record HealRequest
     /// <summary>Only keys that begin so; needs a bucket.</summary>
     public string? Prefix { get; init; }
 
-    /// <summary>Reads all data and compares its checksums; otherwise it only looks whether everything is there.</summary>
+    /// <summary>Reads all data and compares it with its checksums and ETags; otherwise it only looks whether it is there.</summary>
     public bool Verify { get; init; }
 }

@@ -5,9 +5,15 @@ internal sealed class CheckCounts
 {
     private const int MostNamed = 20;
 
+    // A report travels in one message, also when every key has the greatest length.
+    private const int MaxDamagedNamed = 1000;
+
     private readonly Lock _gate = new();
     private readonly List<string> _unrepaired = [];
     private readonly HashSet<string> _absent = [];
+    private readonly List<DamagedVersion> _damaged = [];
+    private readonly Dictionary<ContentVerdict, long> _verdicts = [];
+    private long _damagedCount;
     private long _expected;
     private long _looks;
     private long _bytes;
@@ -36,6 +42,28 @@ internal sealed class CheckCounts
         }
     }
 
+    /// <summary>Counts a version in which no damage was found.</summary>
+    public void CountContent(ContentVerdict verdict)
+    {
+        lock (_gate)
+        {
+            _verdicts[verdict] = _verdicts.GetValueOrDefault(verdict) + 1;
+        }
+    }
+
+    /// <summary>The version also counts as unrepaired, so that nodes and clients that know nothing of contents report it.</summary>
+    public void CountDamaged(DamagedVersion version)
+    {
+        lock (_gate)
+        {
+            CountUnrepaired($"{version.Bucket}/{version.Key}");
+            if (++_damagedCount <= MaxDamagedNamed)
+            {
+                _damaged.Add(version);
+            }
+        }
+    }
+
     public void NoteAbsent(string drive)
     {
         lock (_gate)
@@ -60,6 +88,16 @@ internal sealed class CheckCounts
                 Unrepaired = _unrepairedCount,
                 UnrepairedNames = [.. _unrepaired],
                 AbsentDrives = [.. _absent.Order(StringComparer.Ordinal)],
+                Contents = report.Request.Contents is null ? null : new ContentReport
+                {
+                    Intact = _verdicts.GetValueOrDefault(ContentVerdict.Intact),
+                    Damaged = _damagedCount,
+                    CustomerKey = _verdicts.GetValueOrDefault(ContentVerdict.CustomerKey),
+                    MissingMasterKey = _verdicts.GetValueOrDefault(ContentVerdict.MissingMasterKey),
+                    ForeignETag = _verdicts.GetValueOrDefault(ContentVerdict.ForeignETag),
+                    Unreadable = _verdicts.GetValueOrDefault(ContentVerdict.Unreadable),
+                    DamagedVersions = [.. _damaged],
+                },
             };
         }
     }

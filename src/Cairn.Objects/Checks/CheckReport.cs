@@ -32,6 +32,9 @@ public sealed record CheckReport
     /// <summary>Drives that could not be looked at.</summary>
     public IReadOnlyList<string> AbsentDrives { get; init; } = [];
 
+    /// <summary>Null if this node compares no contents.</summary>
+    public ContentReport? Contents { get; init; }
+
     /// <summary>It has ended, has seen everything, and nothing is missing any more.</summary>
-    public bool IsWhole => !IsRunning && Unrepaired == 0 && AbsentDrives.Count == 0;
+    public bool IsWhole => !IsRunning && Unrepaired == 0 && AbsentDrives.Count == 0 && Contents is not { Unreadable: > 0 };
 }

@@ -15,6 +15,9 @@ public sealed record CheckRequest
     /// <summary>All data is read and compared with its checksums; otherwise only whether it is there.</summary>
     public bool Verifies { get; init; }
 
+    /// <summary>The objects whose contents this node compares with their ETags and checksums; null for none.</summary>
+    public ContentShare? Contents { get; init; }
+
     /// <summary>Other nodes whose drives this node checks, because their release cannot do it themselves.</summary>
     public IReadOnlyList<string> OtherNodes { get; init; } = [];
 }

@@ -3,6 +3,7 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
+using Cairn.Objects.Encryption;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
@@ -19,7 +20,7 @@ namespace Cairn.Objects.Checks;
 /// so that data is read where it is.
 /// Steps: (1) list what there is to check, and count it on the drives; (2) page by page, ask a quorum what there is; (3) look
 /// for it on each drive; (4) a little later look again for what was not there, since it may just have been written, and
-/// have it repaired.
+/// have it repaired; (5) compare the contents of this node's share of the objects (ContentCheck).
 /// Not checked: removals that a drive has missed. They are in the journals of the others.
 /// Failure: with too few drives it waits and goes on with the page. A restart of the node ends the check.
 /// Concurrency: one check at a time; anyone may ask how it stands.
@@ -28,6 +29,9 @@ internal sealed class StoreCheck
 {
     private const int Concurrency = 16;
 
+    // Each comparison holds a step of all shards in memory.
+    private const int MaxComparisons = 4;
+
     // Longer than a commit is on its way.
     private static readonly TimeSpan SecondLook = TimeSpan.FromSeconds(2);
 
@@ -35,6 +39,8 @@ internal sealed class StoreCheck
     private readonly BucketWalk _buckets;
     private readonly VersionRepair _repair;
     private readonly Workers<BackgroundPace> _workers;
+    private readonly Workers<BackgroundPace> _comparers;
+    private readonly ContentCheck _contents;
     private readonly Job _job;
     private readonly Lock _gate = new();
     private CheckReport? _report;
@@ -46,13 +52,17 @@ internal sealed class StoreCheck
 
     /// <param name="engine">The store.</param>
     /// <param name="pace">What it leaves to clients.</param>
-    public StoreCheck(StoreEngine engine, HealPace pace)
+    /// <param name="keys">Finds the data keys of encrypted versions.</param>
+    public StoreCheck(StoreEngine engine, HealPace pace, ObjectKeys keys)
     {
         _engine = engine;
         _buckets = new BucketWalk(engine.Quorum);
         _repair = new VersionRepair(engine, new RegisterHealer(engine));
         _workers = new Workers<BackgroundPace>([.. Enumerable.Range(0, Concurrency).Select(
             _ => new BackgroundPace(engine, () => pace.BesideClients / Math.Max(1, _workers!.Busy)))]);
+        _comparers = new Workers<BackgroundPace>([.. Enumerable.Range(0, MaxComparisons).Select(
+            _ => new BackgroundPace(engine, () => pace.BesideClients / Math.Max(1, _comparers!.Busy)))]);
+        _contents = new ContentCheck(engine, keys);
         _job = engine.Jobs.Add("check");
         _job.Measure = () => GetReport() is { IsRunning: true } report
             ? new JobProgress(report.Progress, RemainingOf(report))
@@ -128,6 +138,11 @@ internal sealed class StoreCheck
         }
 
         await CheckAsync(range, page.Value.Rows, request.Verifies, stopping);
+        if (range.Space == RegisterSpace.Objects && request.Contents is { } share)
+        {
+            await CompareAsync(range, page.Value.Rows, share, stopping); // (5)
+        }
+
         GoOnBehind(page.Value);
         return TimeSpan.Zero;
     }
@@ -276,6 +291,27 @@ internal sealed class StoreCheck
                 _counts.CountUnrepaired(await _engine.Jobs.Names.DescribeAsync(suspect.Key));
             }
         }
+    }
+
+    private async ValueTask CompareAsync(CheckRange range, IReadOnlyList<RegisterRow> rows, ContentShare share, CancellationToken stopping)
+    {
+        (RegisterKey Key, RegisterValue Value)[] versions =
+        [
+            .. from row in rows
+               let key = RegisterKey.Of(range.Space, range.Bucket, row.Name.Span)
+               where _engine.PartitionOf(key).Index % share.Count == share.Index
+               from value in row.Values
+               select (key, value),
+        ];
+        await _comparers.RunAsync(versions.Length, async (pace, number) =>
+        {
+            pace.Begin();
+            (RegisterKey key, RegisterValue value) = versions[number];
+            if (!await _job.TryAsync(key, () => _contents.RunAsync(key, value, _counts, pace, stopping), stopping))
+            {
+                _counts.CountContent(ContentVerdict.Unreadable);
+            }
+        });
     }
 
     /// <returns>False when it is not there, or not as it should be.</returns>

@@ -7,7 +7,7 @@ namespace Cairn.Objects.Jobs;
 /// <remarks>
 /// A check is shared out: each node looks at its own drives. Nodes whose release cannot do that have theirs looked at by the
 /// node that was asked. Two checks that are started at once on two nodes may each get a part of the nodes; both end, and
-/// say which nodes they lack.
+/// say which nodes they lack. The nodes that can compare contents divide all objects among themselves.
 /// </remarks>
 /// <param name="store">Of this node.</param>
 /// <param name="node">What the layout calls this node.</param>
@@ -41,14 +41,18 @@ public sealed class ClusterJobs(
         }
 
         string[] able = [.. present.Where(told => told.Jobs is not null).Select(told => told.Node)];
+        List<string> comparing = [.. present.Where(told => told.ComparesContents && request.Verifies).Select(told => told.Node)];
         NodeJobs[] started = await Task.WhenAll(others().Where(other => able.Contains(other.Node)).Select(other => CallAsync(
             other,
             JobMessages.Encode(
-                Frame.To(ServiceNumbers.Jobs, JobMessages.StartCheck), request, JobsJson.Default.CheckRequest),
+                Frame.To(ServiceNumbers.Jobs, JobMessages.StartCheck), RequestFor(other.Node), JobsJson.Default.CheckRequest),
             cancellationToken)));
         string[] older = [.. present.Where(told => told.IsOlder).Select(told => told.Node)];
-        store.StartCheck(request with { OtherNodes = older });
+        store.StartCheck(RequestFor(node) with { OtherNodes = older });
         return ([Own, .. started, .. present.Where(told => told.Jobs is null)], true);
+
+        CheckRequest RequestFor(string name) =>
+            comparing.IndexOf(name) is >= 0 and int index ? request with { Contents = new(index, comparing.Count) } : request;
     }
 
     private async Task<NodeJobs> CallAsync((string Node, NodeLink Link) other, Frame request, CancellationToken cancellationToken)

@@ -15,6 +15,9 @@ public sealed record NodeJobs(string Node, IReadOnlyList<JobStatus>? Jobs, Check
     /// <summary>The node's master keys; null when it does not answer, or has none to tell of.</summary>
     public MasterKeyReport? MasterKeys { get; init; }
 
+    /// <summary>The node's version can compare the contents of objects in a check.</summary>
+    public bool ComparesContents { get; init; }
+
     /// <summary>The node answers and is of a release that knows nothing of jobs.</summary>
     public bool IsOlder { get; init; }
 
@@ -24,6 +27,7 @@ public sealed record NodeJobs(string Node, IReadOnlyList<JobStatus>? Jobs, Check
         ArgumentNullException.ThrowIfNull(store);
         return new NodeJobs(node, store.GetJobs(), store.GetCheck())
         {
+            ComparesContents = true,
             Drives = store.GetOwnDrives(),
             MasterKeys = store.MasterKeys?.GetReport(),
         };

@@ -16,7 +16,7 @@ internal sealed class RecordNames(BucketWalk buckets)
         ? space.Describe(space.IsOfBucket ? await FindAsync(key.Bucket) : "", key.Name)
         : $"a record of a newer release ({(char)key.Space}/{Encoding.UTF8.GetString(key.Name.Span)})";
 
-    private async ValueTask<string> FindAsync(BucketId bucket)
+    public async ValueTask<string> FindAsync(BucketId bucket)
     {
         if (!_names.ContainsKey(bucket) && await buckets.TryListAsync(CancellationToken.None) is { } found)
         {

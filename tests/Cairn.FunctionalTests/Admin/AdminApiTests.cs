@@ -184,6 +184,7 @@ public sealed class AdminApiTests(S3Server server)
         Assert.Equal(("done", true, 4), (report.State, report.IsWhole, node.Checked));
         Assert.Equal((0, 0), (node.Repaired, node.Unrepaired));
         Assert.InRange(node.Bytes, 1_000_000, 1_100_000);
+        Assert.True(report.Contents is { Intact: 1, Damaged: 0, DamagedObjects: [] });
     }
 
     [Theory]

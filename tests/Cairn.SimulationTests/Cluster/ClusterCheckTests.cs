@@ -48,6 +48,19 @@ public sealed class ClusterCheckTests
         },
         older: 1);
 
+    [Theory]
+    [InlineData(null, 3)]
+    [InlineData(1, 2)]
+    public void The_nodes_that_can_compare_contents_divide_all_objects_among_themselves(int? older, int comparing) => Run(
+        async (cluster, nodes) =>
+        {
+            await nodes[0].AskJobsAsync(jobs => jobs.StartCheckAsync(RequestOf("one") with { Verifies = true }, default));
+            IReadOnlyList<NodeJobs> ended = await AwaitEndAsync(cluster, nodes[0]);
+            ContentReport[] parts = [.. ended.Select(node => node.Check?.Contents).OfType<ContentReport>()];
+            Assert.Equal((comparing, 10), (parts.Length, parts.Sum(part => part.Intact)));
+        },
+        older);
+
     [Fact]
     public void A_node_that_is_away_is_told_of() => Run(async (cluster, nodes) =>
     {

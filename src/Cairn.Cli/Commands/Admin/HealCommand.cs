@@ -20,7 +20,7 @@ internal static class HealCommand
             "Checks now whether everything that is stored is on its drives, and replaces what is missing or damaged.",
             [
                 new("Everything: is it there?", "cairn admin heal --endpoint http://node1:9000"),
-                new("Read the data of a bucket too, and compare its checksums", "cairn admin heal --verify photos"),
+                new("Read the data of a bucket too, and compare it with its checksums and ETags", "cairn admin heal --verify photos"),
                 new("Only keys that begin with 2024/", "cairn admin heal photos/2024/"),
                 new("For a script", "cairn admin heal --json"),
             ])
@@ -28,7 +28,8 @@ internal static class HealCommand
             Notes = """
                 Cairn heals by itself: this is for when you want to know now. Each node looks at its own drives, and leaves clients
                 their share. The check goes on when this command is stopped; called again, it shows the check that goes on.
-                The exit code is 0 only if nothing is missing in the end, and 4 if something is.
+                With --verify it names objects that hold wrong bytes, and leaves them as they are.
+                The exit code is 0 only if nothing is missing or damaged in the end, and 4 otherwise.
                 """,
         };
         var target = new Argument<string?>("BUCKET[/PREFIX]")
@@ -38,7 +39,7 @@ internal static class HealCommand
         };
         var verify = new Option<bool>("--verify")
         {
-            Description = "Read all data and compare its checksums; otherwise only whether it is there.",
+            Description = "Read all data and compare it with its checksums and ETags; otherwise only check that it is there.",
         };
         var json = new Option<bool>("--json") { Description = "Write the result as JSON, as the admin API answers it." };
         command.Add(target);
@@ -70,7 +71,8 @@ internal static class HealCommand
                 HealText.Write(report, Console.Out);
             }
 
-            return report.IsWhole ? ExitCodes.Success : ExitCodes.Findings;
+            // A verification that compared no contents must not pass for one that found no damage.
+            return report is { IsWhole: true } and ({ Verify: false } or { Contents: not null }) ? ExitCodes.Success : ExitCodes.Findings;
         });
         return command;
     }

@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Checks;
+using Cairn.Objects.Encryption;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
@@ -33,7 +34,8 @@ public sealed class EverySpaceTests
         }
 
         Assert.Empty(await FindAsync(store.Drives[0], keys));
-        StoreCheck check = new(store.Engine, new HealPace());
+        ObjectKeys noKeys = new(masterKeys: null, store.Engine.Environment.Entropy, new(store.Engine, null));
+        StoreCheck check = new(store.Engine, new HealPace(), noKeys);
         check.Start(new CheckRequest { Id = "check" });
         await store.DelayAsync(TimeSpan.FromMinutes(1));
         Assert.True(check.GetReport()!.IsWhole);

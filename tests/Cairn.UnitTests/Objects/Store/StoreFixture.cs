@@ -237,9 +237,10 @@ internal sealed class StoreFixture : IAsyncDisposable
         || Enum.GetValues<IndexFamily>().Any(family => disk.Tables.Table(family).Any(row => row.Value.AsSpan().IndexOf(bytes) >= 0)));
 
     /// <summary>Gives the newest shard of every disk the bytes of the oldest, under checksums that are right for it.</summary>
-    public void ForgeNewestShards()
+    /// <param name="only">The one disk to change; null for all.</param>
+    public void ForgeNewestShards(int? only = null)
     {
-        foreach (SimDisk disk in _disks)
+        foreach (SimDisk disk in only is { } index ? [_disks[index]] : _disks)
         {
             SortedDictionary<string, SimInode> shards = new(StringComparer.Ordinal);
             foreach ((string path, SimInode file) in disk.Names.Files())

@@ -1,0 +1,88 @@
+using System.Text;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Commit;
+using Cairn.Objects.Encryption;
+using Cairn.Objects.Jobs;
+using Cairn.Objects.Quorum;
+using Cairn.Objects.Records;
+using Cairn.Objects.Versions;
+
+namespace Cairn.Objects.Checks;
+
+/// <summary>Finds versions whose shards hold wrong bytes under valid checksums.</summary>
+/// <remarks>
+/// Purpose: a drive checksums what it is given, so it cannot notice bytes that were wrong before they reached it.
+/// Invariant: it only reads. Shards that contradict each other do not say which of them is right.
+/// Not checked: parts of unfinished uploads, and bytes that were wrong before the ETag was computed.
+/// </remarks>
+/// <param name="engine">The store.</param>
+/// <param name="keys">Finds the data keys of encrypted versions.</param>
+internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
+{
+    /// <summary>Compares one version, and counts the outcome. A delete marker, or a version that has just gone, is not counted.</summary>
+    public async ValueTask RunAsync(
+        RegisterKey key, RegisterValue value, CheckCounts counts, BackgroundPace pace, CancellationToken cancellationToken)
+    {
+        VersionRecord record = VersionRecordCodec.Decode(value, withParts: true);
+        if (record.IsDeleteMarker)
+        {
+            return;
+        }
+
+        ContentVerdict verdict = await CompareAsync(key, record, pace, cancellationToken);
+        if (verdict >= ContentVerdict.Unreadable && await IsGoneAsync(key, value, cancellationToken))
+        {
+            return;
+        }
+
+        if (verdict < ContentVerdict.ForeignETag)
+        {
+            counts.CountContent(verdict);
+            return;
+        }
+
+        string bucket = await engine.Jobs.Names.FindAsync(key.Bucket), name = Encoding.UTF8.GetString(key.Name.Span);
+        string version = VersionOrigin.NameOf(value.Slot, record.Fields.Origin);
+        if (verdict >= ContentVerdict.WrongShards)
+        {
+            counts.CountDamaged(new DamagedVersion(bucket, name, version, verdict == ContentVerdict.WrongContent));
+            Log.VersionDamaged(engine.Jobs.Logger, bucket, name, version, verdict);
+        }
+        else
+        {
+            counts.CountContent(verdict);
+            Log.VersionNotCompared(engine.Jobs.Logger, bucket, name, version, verdict);
+        }
+    }
+
+    private async ValueTask<ContentVerdict> CompareAsync(
+        RegisterKey key, VersionRecord record, BackgroundPace pace, CancellationToken cancellationToken)
+    {
+        ObjectEncryption? encryption = keys.Find(key, record.Fields);
+        ContentVerdict worst = ObjectEncryption.Open(encryption, customerKey: null) switch
+        {
+            ObjectError.None => ContentVerdict.Intact,
+            ObjectError.CustomerKeyRequired => ContentVerdict.CustomerKey,
+            _ => ContentVerdict.MissingMasterKey,
+        };
+        bool hasKey = worst == ContentVerdict.Intact;
+        for (int index = 0; index < record.Pieces.Count && worst != ContentVerdict.WrongContent; index++)
+        {
+            using PieceDigest? digest = hasKey ? new(record, index, encryption) : null;
+            await using ShardComparison shards = new(engine.PartitionOf(key), record.Pieces[index]);
+            bool isRead = await shards.RunAsync(bytes => digest?.Append(bytes), pace, cancellationToken);
+            worst = Worse(worst, isRead ? digest?.Judge() ?? worst : ContentVerdict.Unreadable);
+            worst = Worse(worst, shards.HasContradiction ? ContentVerdict.WrongShards : worst);
+        }
+
+        return worst;
+
+        static ContentVerdict Worse(ContentVerdict first, ContentVerdict second) => first > second ? first : second;
+    }
+
+    private async ValueTask<bool> IsGoneAsync(RegisterKey key, RegisterValue value, CancellationToken cancellationToken)
+    {
+        ObjectResult<ResolvedRegister> read = await engine.Quorum.ReadAsync(key, value.Slot, withInline: false, cancellationToken);
+        return read.IsOk && read.Value.Slot?.Data.SequenceEqual(value.Data) != true;
+    }
+}

@@ -1,0 +1,115 @@
+using Cairn.Drives;
+using Cairn.Drives.Shards;
+using Cairn.Objects.Data;
+using Cairn.Objects.Partitions;
+using Cairn.Objects.Quorum;
+using Cairn.Primitives.Erasure;
+
+namespace Cairn.Objects.Checks;
+
+/// <summary>Reads all shards of one piece side by side, and tests whether they belong to the same bytes.</summary>
+/// <remarks>
+/// Purpose: an ordinary read stops at k shards, so it never notices that one of the others is wrong.
+/// A shard that cannot be read is left out: the check of its drive reports or replaces it.
+/// </remarks>
+internal sealed class ShardComparison(Partition partition, DataPiece piece) : IAsyncDisposable
+{
+    /// <summary>One step holds twice this many bytes of each shard in memory.</summary>
+    private const int StepBytes = 4 * StripeGeometry.ChunkSize;
+
+    private readonly StripeGeometry _geometry = new(piece.Size, piece.Code.DataShards);
+    private readonly IShardReader?[] _readers = new IShardReader?[piece.Code.Total];
+    private readonly byte[]?[] _read = new byte[]?[piece.Code.Total];
+    private readonly byte[]?[] _computed = new byte[]?[piece.Code.Total];
+
+    /// <summary>Whether a shard differs from what the first k readable ones imply.</summary>
+    public bool HasContradiction { get; private set; }
+
+    /// <summary>Passes the stored bytes on in order, as the first k readable shards give them.</summary>
+    /// <returns>False if fewer than k shards could be read somewhere.</returns>
+    public async ValueTask<bool> RunAsync(Action<ReadOnlySpan<byte>> take, BackgroundPace pace, CancellationToken cancellationToken)
+    {
+        int[] positions = [.. Enumerable.Range(0, piece.Code.Total)];
+        await Task.WhenAll(positions.Select(OpenAsync));
+        for (long offset = 0; offset < _geometry.ShardLength; offset += StepBytes)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            int length = (int)Math.Min(StepBytes, _geometry.ShardLength - offset);
+            bool[] isRead = await Task.WhenAll(positions.Select(position => TryReadAsync(position, offset, length)));
+            int[] present = [.. positions.Where(position => isRead[position])];
+            if (present.Length < piece.Code.DataShards)
+            {
+                return false;
+            }
+
+            Memory<byte>[] shards = Compute(present[..piece.Code.DataShards], length);
+            HasContradiction |= present.Any(position => !shards[position].Span.SequenceEqual(_read[position].AsSpan(0, length)));
+            PassOn(shards, offset, take);
+            await pace.RestAsync(cancellationToken);
+        }
+
+        return true;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (IShardReader reader in _readers.OfType<IShardReader>())
+        {
+            await reader.DisposeAsync();
+        }
+    }
+
+    private async Task OpenAsync(int position)
+    {
+        DriveResult<IShardReader> opened = await partition.Drives[position].OpenShardAsync(piece.Id);
+        _readers[position] = opened.IsOk ? opened.Value : null;
+    }
+
+    private async Task<bool> TryReadAsync(int position, long offset, int length)
+    {
+        if (_readers[position] is not { } reader || reader.Length != _geometry.ShardLength)
+        {
+            return false;
+        }
+
+        // No step is longer than an earlier one.
+        byte[] buffer = _read[position] ??= new byte[length];
+        DriveResult<int> read = await partition.Drives[position].ReadShardAsync(reader, offset, buffer.AsMemory(0, length));
+        if (read.IsOk && read.Value == length)
+        {
+            return true;
+        }
+
+        // A drive that has timed out may still write into the buffer.
+        _read[position] = null;
+        return false;
+    }
+
+    /// <returns>All shards: the sources as they were read, and the others computed from them.</returns>
+    private Memory<byte>[] Compute(int[] sources, int length)
+    {
+        PositionSet known = sources.Aggregate(PositionSet.None, (set, position) => set.With(position));
+        Memory<byte>[] shards = new Memory<byte>[piece.Code.Total];
+        for (int position = 0; position < shards.Length; position++)
+        {
+            shards[position] = (known.Contains(position) ? _read[position] : _computed[position] ??= new byte[length]).AsMemory(0, length);
+        }
+
+        ReedSolomon.Get(piece.Code.DataShards, piece.Code.ParityShards).Reconstruct(
+            shards, new ShardMask(known.Bits), new ShardMask(PositionSet.First(shards.Length).Bits));
+        return shards;
+    }
+
+    private void PassOn(Memory<byte>[] shards, long offset, Action<ReadOnlySpan<byte>> take)
+    {
+        for (int column = 0; column < shards[0].Length; column += StripeGeometry.ChunkSize)
+        {
+            long stripe = (offset + column) / StripeGeometry.ChunkSize;
+            int chunk = _geometry.ChunkLengthOf(stripe);
+            for ((int shard, int left) = (0, _geometry.PayloadOf(stripe)); left > 0; (shard, left) = (shard + 1, left - chunk))
+            {
+                take(shards[shard].Span.Slice(column, Math.Min(chunk, left)));
+            }
+        }
+    }
+}
