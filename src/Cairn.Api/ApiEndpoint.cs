@@ -54,6 +54,7 @@ public sealed class ApiEndpoint
             new Authenticator(parts.Options, parts.Credentials, parts.Time),
             new HostStyle(parts.Options.Domains))
         {
+            Memory = parts.Memory,
             Listeners = new BucketListeners(parts.Serving, parts.Credentials.Identities),
             Tracer = new RequestTracer(parts.Cluster, parts.Time),
             Audit = parts.Audit is null

@@ -3,6 +3,7 @@ using System.Text.Json.Serialization.Metadata;
 using Cairn.Objects;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Replicas;
+using Cairn.Primitives.Memory;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Federation;
@@ -20,6 +21,8 @@ internal sealed class SiteContext(SiteParts parts, SiteIdentity identity)
     public ReplicaCatalog Replicas => parts.Store.Replicas;
 
     public TimeProvider Time => parts.Environment.Time;
+
+    public MemoryBudget Memory => parts.Environment.Memory;
 
     public ILogger Logger => parts.Logger;
 

@@ -129,6 +129,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _abort = new UploadAbort(_buckets, _uploads, withdrawal, uploadRemover);
         _sweep = new CrashSweep(engine, _bucketRemoval, new UploadSweep(registers, _uploads, uploadRemover));
         MasterKeys = parts.MasterKeys;
+        Transfers = new TransferMemory(engine, hasOtherNodes: parts.Peers is not null);
         _ownDrives = parts.OwnDrives;
         _bays = parts.Bays;
         _register = parts.Register;
@@ -651,6 +652,9 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>What this node has moved since it began with the present change.</summary>
     public MoveCounts MoveCounts => _mover?.Progress.Counts ?? default;
+
+    /// <summary>Estimates the memory that reads and writes need.</summary>
+    public TransferMemory Transfers { get; }
 
     /// <summary>The layout that this node works by.</summary>
     public StoreLayout Layout => _engine.Layout;

@@ -46,9 +46,10 @@ internal static class SeedRunner
                 : StoreRun.Run(
                     world,
                     arguments.Mutation,
-                    isLinked: arguments.Workload == "links",
+                    isLinked: arguments.Workload is "links" or "memory-links",
                     isElastic: arguments.Workload == "elastic",
-                    hasOrigins: arguments.Workload == "origins");
+                    hasOrigins: arguments.Workload == "origins",
+                    hasMemoryFaults: arguments.Workload is "memory" or "memory-links");
             lock (Outcomes)
             {
                 Outcomes.Add(outcomes);

@@ -45,7 +45,11 @@ public sealed class HttpEndpoint : IAsyncDisposable
 
     /// <summary>Begins to accept connections. Through prepare, gRPC chooses its protocol and sees connections before TLS does.</summary>
     public static async Task<HttpEndpoint> StartAsync(
-        ReservedAddress reserved, RequestDelegate handler, ILoggerFactory logs, Action<ListenOptions>? prepare = null)
+        ReservedAddress reserved,
+        RequestDelegate handler,
+        ILoggerFactory logs,
+        Action<ListenOptions>? prepare = null,
+        int readAheadBytes = 1 << 20)
     {
         ArgumentNullException.ThrowIfNull(reserved);
         // The host is built for its container alone, and never started: Kestrel finds its buffers, its TLS services and
@@ -55,7 +59,11 @@ public sealed class HttpEndpoint : IAsyncDisposable
             .ConfigureWebHost(
                 web => web.UseKestrelCore()
                     .UseKestrelHttpsConfiguration()
-                    .UseSockets(options => options.CreateBoundListenSocket = address => Bind(listening, reserved, address))
+                    .UseSockets(options =>
+                    {
+                        options.CreateBoundListenSocket = address => Bind(listening, reserved, address);
+                        options.MaxReadBufferSize = readAheadBytes;
+                    })
                     .ConfigureKestrel(options => Listen(options.ConfigureForS3(), reserved.Address, reserved.Https, prepare)),
                 options => options.SuppressEnvironmentConfiguration = true)
             .ConfigureServices(services => services

@@ -254,6 +254,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
         using MemoryStream stream = new(buffer);
         var writer = PipeWriter.Create(stream, new StreamPipeWriterOptions(MemoryPool<byte>.Shared, leaveOpen: true));
+        reader.CheckReads();
         await reader.CopyToAsync(writer, offset, length, cancellationToken);
         await writer.CompleteAsync();
         return stream.Position == length

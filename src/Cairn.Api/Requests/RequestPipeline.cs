@@ -1,8 +1,10 @@
+using System.IO.Pipelines;
 using Cairn.Api.Live;
 using Cairn.Api.Metrics;
 using Cairn.Api.S3;
 using Cairn.Api.S3.Authentication;
 using Cairn.Api.S3.Authorization;
+using Cairn.Api.S3.Bodies;
 using Cairn.Api.S3.Cors;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Routing;
@@ -71,6 +73,11 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
             Log.DataUnavailable(logger, exception, call.RequestId);
             error = S3Error.ServiceUnavailable.Because("Too few good shards of the object answer. Try again.");
         }
+        catch (OutOfMemoryException exception)
+        {
+            Log.RequestFailed(logger, exception, call.RequestId, call.OperationName ?? "");
+            error = S3Error.OutOfMemory;
+        }
         catch (Exception) when (context.RequestAborted.IsCancellationRequested)
         {
             // The client went away: there is nobody to tell, and what failed because of it is no failure.
@@ -88,6 +95,33 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
         {
             call.Error = error;
             await AnswerAsync(call, endpoint, error); // (6)
+        }
+    }
+
+    /// <summary>Reads the rest of a body and throws it away.</summary>
+    /// <remarks>
+    /// Most clients read the response only after they have sent the whole body. Kestrel would wait five seconds for it and then reset
+    /// the connection, and on a busy node the client would see that reset and not the request to slow down.
+    /// </remarks>
+    private static async Task DiscardBodyAsync(S3Call call)
+    {
+        call.EndUseOfDrives();
+        call.Memory.Dispose();
+        using BodyPipe body = new(call.Request.BodyReader, call.Time, call.Options.UploadPatience);
+        try
+        {
+            await call.Response.CompleteAsync();
+            ReadResult read;
+            do
+            {
+                read = await body.ReadAsync(call.Cancellation);
+                body.AdvanceTo(read.Buffer.End, read.Buffer.Length);
+            }
+            while (!read.IsCompleted);
+        }
+        catch (Exception failure) when (failure is S3Exception or IOException or OperationCanceledException)
+        {
+            // The client has seen the response and stopped sending, or it is gone.
         }
     }
 
@@ -116,7 +150,7 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
         return null;
     }
 
-    private static Task AnswerAsync(S3Call call, IRequestEndpoint endpoint, S3Error error)
+    private static async Task AnswerAsync(S3Call call, IRequestEndpoint endpoint, S3Error error)
     {
         error = endpoint.Complete(call, error);
         HttpResponse response = call.Response;
@@ -124,7 +158,7 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
         {
             // What is on its way promised to be whole. Only a broken connection takes that back.
             call.Http.Abort();
-            return Task.CompletedTask;
+            return;
         }
 
         if (error != S3Error.NotModified)
@@ -144,9 +178,17 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
             response.Headers.Connection = "close";
         }
 
-        return error.Status == StatusCodes.Status304NotModified || HttpMethods.IsHead(call.Request.Method)
-            ? Task.CompletedTask
-            : endpoint.WriteErrorAsync(call, error);
+        if (error.Status != StatusCodes.Status304NotModified && !HttpMethods.IsHead(call.Request.Method))
+        {
+            await endpoint.WriteErrorAsync(call, error);
+        }
+
+        // A client that waits for 100-continue sends no body.
+        bool isBodyComing = call.Request.Headers.Expect.Count == 0 || call.ReceivedBytes > 0;
+        if (error.Code == S3Error.SlowDown.Code && !call.IsBodyRead && isBodyComing)
+        {
+            await DiscardBodyAsync(call);
+        }
     }
 
     // A client that waits for 100-continue must not be left waiting, and its body may come or not; a long body is not

@@ -33,6 +33,9 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
 
     public HttpContext Http { get; } = http;
 
+    /// <summary>What the request has reserved in the memory budget.</summary>
+    public RequestMemory Memory { get; } = new(services.Memory, services.Options.MemoryWait);
+
     public HttpRequest Request { get; } = http.Request;
 
     public HttpResponse Response { get; } = http.Response;
@@ -186,6 +189,7 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
     public void Dispose()
     {
         EndUseOfDrives();
+        Memory.Dispose();
         Audit?.End(this);
         _headers?.Dispose();
     }

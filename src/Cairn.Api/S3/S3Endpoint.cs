@@ -47,18 +47,20 @@ internal sealed class S3Endpoint(HostStyle hosts) : IRequestEndpoint
             : null;
 
     // Only a preflight comes this far without an operation.
-    public Task<S3Error?> RunAsync(S3Call call)
+    public async Task<S3Error?> RunAsync(S3Call call)
     {
-        ModeHeader.Apply(call);
-        return !CorsAnswer.IsPreflight(call) && VersionName.IsOrigin(call.Query.Find("versionId"), out _)
-            && !ReplicationHeaders.MakeVersion(call)
-            ? RunWithVersionAsync(call)
-            : (call.Operation?.Handler ?? CorsAnswer.HandlePreflightAsync)(call);
-    }
+        if (call.Operation?.Memory(call) is { } bytes && await call.Memory.ReserveAsync(bytes, call.Cancellation) is { } refusal)
+        {
+            return refusal;
+        }
 
-    private static async Task<S3Error?> RunWithVersionAsync(S3Call call)
-    {
-        await VersionName.FindAsync(call);
+        ModeHeader.Apply(call);
+        if (!CorsAnswer.IsPreflight(call) && VersionName.IsOrigin(call.Query.Find("versionId"), out _)
+            && !ReplicationHeaders.MakeVersion(call))
+        {
+            await VersionName.FindAsync(call);
+        }
+
         return await (call.Operation?.Handler ?? CorsAnswer.HandlePreflightAsync)(call);
     }
 

@@ -7,6 +7,7 @@ using Cairn.Api.S3.Authentication;
 using Cairn.Api.S3.Routing;
 using Cairn.Objects;
 using Cairn.Primitives.Checksums;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Api.S3;
 
@@ -27,6 +28,8 @@ internal sealed record S3Services(
     public Md5Combiner GetMd5(long? length) => length <= SmallBody ? _small : _large;
 
     public BucketListeners Listeners { get; init; } = new(new ServingState(), identities: null);
+
+    public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(Time);
 
     /// <summary>Counts requests.</summary>
     public RequestMeter Meter { get; } = new(Time);

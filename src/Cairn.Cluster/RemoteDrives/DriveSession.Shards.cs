@@ -67,10 +67,10 @@ internal sealed partial class DriveSession
 
     private async ValueTask<CallReply> SealShardAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
-        (ulong handle, long length) = Read(
-            body, static (ref MessageReader reader) => (reader.Number(), reader.Size()));
+        (ulong handle, long length, ulong? checksum) = Read(
+            body, static (ref MessageReader reader) => (reader.Number(), reader.Size(), DriveRequestCodec.ReadChecksum(ref reader)));
         DriveFault fault = Find(_writers, handle) is { } writer
-            ? await writer.SealAsync(length, token)
+            ? await writer.SealAsync(length, checksum, token)
             : DriveFault.NotFound;
         if (fault == DriveFault.None)
         {

@@ -79,6 +79,11 @@ internal sealed partial class DriveSession : IServiceSession
         {
             return await ServeAsync(served.Drive.At(epoch), kind, body, cancellationToken);
         }
+        catch (OutOfMemoryException) when (kind is DriveCallKind.OpenShard or DriveCallKind.ReadShard)
+        {
+            // A failed call would make the other node take a healthy shard for damaged.
+            return CallReply.Of(CallStatus.Busy);
+        }
         finally
         {
             served.Exit(cost);

@@ -73,10 +73,21 @@ public sealed partial class RemoteDrive : IDrive
         AcceptRequest request, long epoch, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(request);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_node.Link.Session(LinkLane.Calls) is not { } session)
+        {
+            return DriveFault.Offline;
+        }
+
         int capacity = request.Inline.Length + request.Entry.Body.Length + request.Key.Encoded.Length;
         Frame frame = Request(DriveCallKind.Accept, capacity, epoch);
         DriveRequestCodec.WriteAccept(new MessageWriter(frame), request);
-        using DriveReply reply = await CallAsync(LinkLane.Calls, frame, cancellationToken);
+        if (request.HasInline)
+        {
+            DriveRequestCodec.WriteInlineChecksum(new MessageWriter(frame), request.Inline.Span, session.Version);
+        }
+
+        using DriveReply reply = await CallAsync(session, frame, cancellationToken);
         return reply.Read(DriveReplyCodec.ReadAccept);
     }
 
@@ -238,9 +249,16 @@ public sealed partial class RemoteDrive : IDrive
     public async ValueTask<DriveFault> RestoreInlineAsync(
         RegisterKey key, DataId data, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken)
     {
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_node.Link.Session(LinkLane.Calls) is not { } session)
+        {
+            return DriveFault.Offline;
+        }
+
         Frame frame = Request(DriveCallKind.RestoreInline, shard.Length + key.Encoded.Length);
         DriveRequestCodec.WriteRestoreInline(new MessageWriter(frame), key, data, shard.Span);
-        return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
+        DriveRequestCodec.WriteInlineChecksum(new MessageWriter(frame), shard.Span, session.Version);
+        return await CallForFaultAsync(session, frame, cancellationToken);
     }
 
     public async ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken)

@@ -40,7 +40,7 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
                     return fault;
                 }
 
-                _ = SendAsync(chunk);
+                Send(chunk);
             }
 
             return Fault;
@@ -52,7 +52,7 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
         }
     }
 
-    public async ValueTask<DriveFault> SealAsync(CancellationToken cancellationToken)
+    public async ValueTask<DriveFault> SealAsync(ulong? checksum, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         if (Fault != DriveFault.None)
@@ -62,7 +62,13 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
 
         // Sent behind the chunks without waiting for them: the other end takes it when they are all there.
         Frame frame = handle.Request(DriveCallKind.SealShard);
-        new MessageWriter(frame).Count(_sent);
+        MessageWriter writer = new(frame);
+        writer.Count(_sent);
+        if (checksum is { } expected && handle.Version >= ProtocolRange.WithShardChecksums)
+        {
+            writer.Fixed64(expected);
+        }
+
         DriveFault sealing = await handle.CallForFaultAsync(frame, cancellationToken);
         DriveFault fault = Fault != DriveFault.None ? Fault : sealing;
         _isSealed = fault == DriveFault.None;
@@ -118,8 +124,8 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
         }
     }
 
-    // The bytes are copied into the frame before the first wait: the caller's buffer is free when this returns.
-    private async Task SendAsync(ReadOnlyMemory<byte> chunk)
+    // The caller's buffer is free when this returns. It is not asynchronous, so that a chunk which cannot be copied fails the write.
+    private void Send(ReadOnlyMemory<byte> chunk)
     {
         int size = chunk.Length;
         Frame frame = handle.Request(DriveCallKind.WriteShard, size);
@@ -132,17 +138,22 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
             _unconfirmed += CostOf(size);
         }
 
+        _ = SendAsync(frame, CostOf(size));
+    }
+
+    private async Task SendAsync(Frame frame, int cost)
+    {
         DriveFault fault;
         try
         {
             fault = await handle.CallForFaultAsync(frame, _abandoned.Token);
         }
-        catch (OperationCanceledException)
+        catch (Exception failure) when (failure is OperationCanceledException or OutOfMemoryException)
         {
             fault = DriveFault.Timeout;
         }
 
-        Confirm(CostOf(size), fault);
+        Confirm(cost, fault);
     }
 
     private void Confirm(int cost, DriveFault fault)

@@ -7,11 +7,11 @@ namespace Cairn.Cluster.RemoteDrives;
 /// Purpose: a drive that hangs must not take the memory of the node, nor the room for calls to its other drives.
 /// Concurrency: any caller.
 /// </remarks>
-internal sealed class ServedDrive(IDrive drive)
+internal sealed class ServedDrive(IDrive drive, long maxBytes)
 {
     // Of all nodes together. A drive takes some thousand operations a second: more than this waits for nothing.
     private const int MaxCalls = 2048;
-    private const long MaxBytes = 128L << 20;
+    public const long MaxBytes = 128L << 20;
 
     private int _calls;
     private long _bytes;
@@ -21,7 +21,7 @@ internal sealed class ServedDrive(IDrive drive)
     /// <summary>False when too much is under way; otherwise Exit follows.</summary>
     public bool TryEnter(int bytes)
     {
-        if (Interlocked.Increment(ref _calls) <= MaxCalls & Interlocked.Add(ref _bytes, bytes) <= MaxBytes)
+        if (Interlocked.Increment(ref _calls) <= MaxCalls & Interlocked.Add(ref _bytes, bytes) <= maxBytes)
         {
             return true;
         }

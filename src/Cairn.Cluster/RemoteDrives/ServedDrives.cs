@@ -8,9 +8,16 @@ namespace Cairn.Cluster.RemoteDrives;
 /// <remarks>Concurrency: any caller; the set is swapped whole.</remarks>
 public sealed class ServedDrives
 {
+    private readonly long _maxBytes;
     private volatile ServedDrive[] _drives;
 
-    public ServedDrives(IEnumerable<IDrive> drives) => _drives = Wrap(drives);
+    /// <param name="drives">The drives.</param>
+    /// <param name="maxBytes">How much memory the calls to one of them may hold. Further calls are answered Busy.</param>
+    public ServedDrives(IEnumerable<IDrive> drives, long maxBytes = ServedDrive.MaxBytes)
+    {
+        _maxBytes = Math.Min(maxBytes, ServedDrive.MaxBytes);
+        _drives = Wrap(drives);
+    }
 
     /// <summary>From now on these are served. Calls under way end on the drive they began on.</summary>
     public void Replace(IEnumerable<IDrive> drives) => _drives = Wrap(drives);
@@ -31,5 +38,5 @@ public sealed class ServedDrives
     internal ToldState[] States() =>
         [.. _drives.Select(served => new ToldState(served.Drive.Id, served.Drive.State))];
 
-    private static ServedDrive[] Wrap(IEnumerable<IDrive> drives) => [.. drives.Select(drive => new ServedDrive(drive))];
+    private ServedDrive[] Wrap(IEnumerable<IDrive> drives) => [.. drives.Select(drive => new ServedDrive(drive, _maxBytes))];
 }

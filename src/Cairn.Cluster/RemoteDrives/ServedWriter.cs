@@ -53,7 +53,7 @@ internal sealed class ServedWriter
         return fault;
     }
 
-    public async ValueTask<DriveFault> SealAsync(long length, CancellationToken token)
+    public async ValueTask<DriveFault> SealAsync(long length, ulong? checksum, CancellationToken token)
     {
         DriveFault fault = await TakeTurnAsync(length, token);
         if (fault != DriveFault.None)
@@ -64,7 +64,7 @@ internal sealed class ServedWriter
         fault = DriveFault.Timeout;
         try
         {
-            fault = await _writer!.SealAsync(token);
+            fault = await _writer!.SealAsync(checksum, token);
         }
         finally
         {

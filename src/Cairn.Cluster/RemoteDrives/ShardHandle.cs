@@ -14,6 +14,9 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
 
     public RemoteDriveOptions Options => drive.Node.Options;
 
+    /// <summary>The version of messages that the other node speaks.</summary>
+    public byte Version => session.Version;
+
     public Frame Request(DriveCallKind kind, int capacity = 0)
     {
         Frame frame = drive.Request(kind, capacity);

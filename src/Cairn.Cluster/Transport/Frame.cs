@@ -1,5 +1,5 @@
-using System.Buffers;
 using System.Buffers.Binary;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Cluster.Transport;
 
@@ -17,10 +17,10 @@ public sealed class Frame : IDisposable
     /// <summary>Bytes. Far above the record of an upload with ten thousand parts, the largest message there is.</summary>
     public const int MaxPayload = 16 << 20;
 
-    private byte[]? _buffer;
+    private PooledBuffer<byte> _buffer;
     private int _length;
 
-    private Frame(byte[] buffer)
+    private Frame(PooledBuffer<byte> buffer)
     {
         _buffer = buffer;
         _length = HeaderSize;
@@ -38,25 +38,25 @@ public sealed class Frame : IDisposable
     public CallStatus Status => (CallStatus)Buffer[7];
 
     /// <summary>Binds request, response and cancellation; unique within a session.</summary>
-    public ulong Call => BinaryPrimitives.ReadUInt64LittleEndian(Buffer.AsSpan(8));
+    public ulong Call => BinaryPrimitives.ReadUInt64LittleEndian(Buffer[8..]);
 
     public int PayloadLength => _length - HeaderSize;
 
-    public ReadOnlyMemory<byte> Payload => Buffer.AsMemory(HeaderSize, PayloadLength);
+    public ReadOnlyMemory<byte> Payload => _buffer.Memory[HeaderSize.._length];
 
     /// <summary>Header and payload.</summary>
-    internal Memory<byte> Bytes => Buffer.AsMemory(0, _length);
+    internal Memory<byte> Bytes => _buffer.Memory[.._length];
 
-    private byte[] Buffer => _buffer ?? throw new ObjectDisposedException(nameof(Frame));
+    private Span<byte> Buffer => _buffer.Span;
 
     /// <param name="kind">What it is for.</param>
     /// <param name="capacity">Expected bytes of payload; it grows when that is too little.</param>
     public static Frame Rent(FrameKind kind, int capacity = 0)
     {
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(HeaderSize + capacity);
-        buffer.AsSpan(0, HeaderSize).Clear();
-        buffer[4] = (byte)kind;
-        return new Frame(buffer);
+        Frame frame = new(BufferPool.Rent(HeaderSize + capacity));
+        frame.Buffer[..HeaderSize].Clear();
+        frame.Buffer[4] = (byte)kind;
+        return frame;
     }
 
     /// <summary>A request or a one-way message, addressed.</summary>
@@ -85,7 +85,7 @@ public sealed class Frame : IDisposable
 
     /// <summary>A frame to be filled with bytes from the wire, header included.</summary>
     internal static Frame RentReceived(int payloadLength) =>
-        new(ArrayPool<byte>.Shared.Rent(HeaderSize + payloadLength)) { _length = HeaderSize + payloadLength };
+        new(BufferPool.Rent(HeaderSize + payloadLength)) { _length = HeaderSize + payloadLength };
 
     /// <summary>The same bytes in a buffer of their own.</summary>
     internal Frame Copy()
@@ -98,16 +98,15 @@ public sealed class Frame : IDisposable
     /// <summary>Room for so many bytes behind the payload; <see cref="Advance"/> takes it.</summary>
     internal Memory<byte> Reserve(int size)
     {
-        byte[] buffer = Buffer;
-        if (buffer.Length - _length < size)
+        if (_buffer.Length - _length < size)
         {
-            byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(checked(_length + size), Math.Min(buffer.Length * 2, MaxPayload)));
-            buffer.AsSpan(0, _length).CopyTo(larger);
-            ArrayPool<byte>.Shared.Return(buffer);
-            _buffer = buffer = larger;
+            PooledBuffer<byte> larger = BufferPool.Rent(Math.Max(checked(_length + size), Math.Min(_buffer.Length * 2, MaxPayload)));
+            Buffer[.._length].CopyTo(larger.Span);
+            _buffer.Dispose();
+            _buffer = larger;
         }
 
-        return buffer.AsMemory(_length);
+        return _buffer.Memory[_length..];
     }
 
     internal void Advance(int size) => _length += size;
@@ -118,7 +117,7 @@ public sealed class Frame : IDisposable
     internal void Address(FrameKind kind, ulong call)
     {
         Buffer[4] = (byte)kind;
-        BinaryPrimitives.WriteUInt64LittleEndian(Buffer.AsSpan(8), call);
+        BinaryPrimitives.WriteUInt64LittleEndian(Buffer[8..], call);
     }
 
     internal void Answer(ulong call, CallStatus status)
@@ -130,12 +129,5 @@ public sealed class Frame : IDisposable
     /// <summary>Writes the length of the payload into the header: the last thing before it goes out.</summary>
     internal void Finish() => BinaryPrimitives.WriteInt32LittleEndian(Buffer, PayloadLength);
 
-    public void Dispose()
-    {
-        if (_buffer is { } buffer)
-        {
-            _buffer = null;
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
-    }
+    public void Dispose() => _buffer.Dispose();
 }

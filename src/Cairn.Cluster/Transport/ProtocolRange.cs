@@ -49,8 +49,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes read compressed segments of the change log. No other messages.</summary>
     public const byte WithPackedSegments = 13;
 
+    /// <summary>The first version in which a shard comes with a checksum, which the receiving node checks before it stores it.</summary>
+    public const byte WithShardChecksums = 14;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithPackedSegments);
+    public static ProtocolRange Current => new(1, WithShardChecksums);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)

@@ -1,12 +1,10 @@
-using System.Collections.Concurrent;
-using System.Runtime.InteropServices;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>Memory for writes past the page cache: it begins where a block of any usual device may begin.</summary>
+/// <summary>Lends the memory for writes past the page cache.</summary>
 /// <remarks>
 /// Bounded: past the limit nobody gets a buffer, and has to write through the page cache.
-/// Ownership: a buffer that may still be read by a call is forgotten, not returned; then the garbage collector has it.
 /// Concurrency: any caller.
 /// </remarks>
 internal sealed class DirectBuffers
@@ -18,42 +16,37 @@ internal sealed class DirectBuffers
     public const int Size = 512 << 10;
 
     // 64 MiB: 32 uploads at once on four drives.
-    private const int Most = 128;
-    private const int Kept = 16;
+    private const int MaxLent = 128;
+    private const int MaxIdle = 16;
 
-    private readonly ConcurrentBag<Memory<byte>> _free = [];
+    private readonly PinnedBufferPool _pool = new(Size + BlockSize, MaxIdle);
     private int _lent;
 
     public static DirectBuffers Shared { get; } = new();
 
-    /// <returns>Null when too many are in use.</returns>
-    public Memory<byte>? TryRent()
+    /// <returns>Null when too many are in use, or when the heap is full.</returns>
+    public DirectBuffer? TryRent()
     {
-        if (Interlocked.Increment(ref _lent) > Most)
+        DirectBuffer? buffer = null;
+        try
         {
-            Forget();
-            return null;
+            if (Interlocked.Increment(ref _lent) <= MaxLent)
+            {
+                buffer = new DirectBuffer(_pool.Rent(), EndLoan);
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            // The caller can do without.
         }
 
-        return _free.TryTake(out Memory<byte> buffer) ? buffer : Allocate();
-    }
-
-    public void Return(Memory<byte> buffer)
-    {
-        Forget();
-        if (_free.Count < Kept)
+        if (buffer is null)
         {
-            _free.Add(buffer);
+            EndLoan();
         }
+
+        return buffer;
     }
 
-    /// <summary>Somebody may still read a buffer that was lent: it is not lent again.</summary>
-    public void Forget() => Interlocked.Decrement(ref _lent);
-
-    private static Memory<byte> Allocate()
-    {
-        byte[] memory = GC.AllocateUninitializedArray<byte>(Size + BlockSize, pinned: true);
-        int past = (int)(Marshal.UnsafeAddrOfPinnedArrayElement(memory, 0) % BlockSize);
-        return memory.AsMemory(past == 0 ? 0 : BlockSize - past, Size);
-    }
+    private void EndLoan() => Interlocked.Decrement(ref _lent);
 }

@@ -16,13 +16,13 @@ namespace Cairn.Drives.Os;
 /// <param name="handle">Of the new file, owned by <paramref name="cached"/>.</param>
 /// <param name="cached">The same file, through the page cache.</param>
 /// <param name="threads">Those of the drive.</param>
-/// <param name="buffer">Of the shared buffers.</param>
+/// <param name="buffer">Handed over.</param>
 /// <param name="onRefusal">Told that the file system does not write past the page cache.</param>
 internal sealed class DirectDriveFile(
-    SafeFileHandle handle, OsDriveFile cached, DriveThreads threads, Memory<byte> buffer, Action onRefusal) : IDriveFile
+    SafeFileHandle handle, OsDriveFile cached, DriveThreads threads, DirectBuffer buffer, Action onRefusal) : IDriveFile
 {
-    private Memory<byte> _filling = buffer[..(buffer.Length / 2)];
-    private Memory<byte> _other = buffer[(buffer.Length / 2)..];
+    private Memory<byte> _filling = buffer.Memory[..(buffer.Memory.Length / 2)];
+    private Memory<byte> _other = buffer.Memory[(buffer.Memory.Length / 2)..];
     private Task _underWay = Task.CompletedTask;
     private int _gathered;
     private long _sent;
@@ -84,15 +84,7 @@ internal sealed class DirectDriveFile(
         }
 
         _isDisposed = true;
-        if (_underWay.IsCompleted)
-        {
-            DirectBuffers.Shared.Return(buffer);
-        }
-        else
-        {
-            DirectBuffers.Shared.Forget();
-        }
-
+        buffer.Release(isStillRead: !_underWay.IsCompleted);
         return cached.DisposeAsync();
     }
 

@@ -1,6 +1,7 @@
 using Cairn.Drives.Format;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Primitives;
+using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Os;
@@ -8,6 +9,9 @@ namespace Cairn.Drives.Os;
 /// <summary>What the drives of a node share.</summary>
 public sealed record OsDriveOptions
 {
+    // With less, RocksDB would write a file for every few hundred objects.
+    private const long MinWriteBufferBytes = 1 << 20;
+
     public required TimeProvider Time { get; init; }
 
     public required IEntropy Entropy { get; init; }
@@ -38,4 +42,24 @@ public sealed record OsDriveOptions
     /// drives that have voted. Who finds out that they do not ends the recovery.
     /// </summary>
     public bool DoNewDrivesRecover { get; init; }
+
+    /// <summary>The same options, with caches and buffers that fit a memory budget.</summary>
+    /// <param name="memory">The budget of the node.</param>
+    /// <param name="driveCount">How many drives share it.</param>
+    public OsDriveOptions FitInto(MemoryBudget memory, int driveCount)
+    {
+        ArgumentNullException.ThrowIfNull(memory);
+        long writeBuffer = Math.Clamp(memory.IndexBytes / 2 / driveCount, MinWriteBufferBytes, Index.WriteBufferBytes);
+        long heads = memory.ScaleCache(Drive.CachedHeads);
+        return this with
+        {
+            Index = Index with
+            {
+                CacheBytes = Math.Min(memory.IndexBytes / 2, Index.CacheBytes),
+                WriteBufferBytes = writeBuffer,
+                BufferBytes = Math.Min(writeBuffer / 4, Index.BufferBytes),
+            },
+            Drive = Drive with { CachedHeads = (int)heads },
+        };
+    }
 }

@@ -26,5 +26,8 @@ public interface IShardWriter : IAsyncDisposable
     /// Makes the shard durable (file data, then the directory entry). It stays invisible until an accept names its data
     /// id, and is removed by the next start if none did.
     /// </summary>
-    ValueTask<DriveFault> SealAsync(CancellationToken cancellationToken);
+    /// <param name="checksum">The <see cref="ShardChecksum"/> of what was to be written. Older nodes send none.</param>
+    /// <param name="cancellationToken">The shard may or may not be sealed.</param>
+    /// <returns>Corrupt if the drive has received other bytes than the checksum describes. The shard is then not sealed.</returns>
+    ValueTask<DriveFault> SealAsync(ulong? checksum, CancellationToken cancellationToken);
 }

@@ -1,5 +1,6 @@
 using Cairn.Drives.Os;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Shards;
 
@@ -56,14 +57,14 @@ internal sealed class LocalShardReader : IShardReader
             return 0;
         }
 
-        byte[] buffer = ShardBuffer.Rent();
+        using PooledBuffer<byte> buffer = ShardBuffer.Rent();
         try
         {
             int filled = 0;
             while (filled < wanted)
             {
                 filled += await ReadChunksAsync(
-                    offset + filled, destination[filled..(int)wanted], buffer, cancellationToken);
+                    offset + filled, destination[filled..(int)wanted], buffer.Memory, cancellationToken);
             }
 
             return filled;
@@ -73,29 +74,25 @@ internal sealed class LocalShardReader : IShardReader
             _onFault(e);
             return e.Fault;
         }
-        finally
-        {
-            ShardBuffer.Return(buffer);
-        }
     }
 
     public ValueTask DisposeAsync() => _file.DisposeAsync();
 
     private async ValueTask<int> ReadChunksAsync(
-        long offset, Memory<byte> destination, byte[] buffer, CancellationToken cancellationToken)
+        long offset, Memory<byte> destination, Memory<byte> buffer, CancellationToken cancellationToken)
     {
         long first = offset / ShardLayout.ChunkSize;
         long last = Math.Min((offset + destination.Length - 1) / ShardLayout.ChunkSize, first + ShardBuffer.Chunks - 1);
         long contentLength = Math.Min(Length, (last + 1) * ShardLayout.ChunkSize) - first * ShardLayout.ChunkSize;
         int framesLength = (int)(contentLength + (last - first + 1) * ShardLayout.ChecksumSize);
         long position = ShardLayout.HeaderSize + first * ShardLayout.FrameSize;
-        int read = await _file.ReadAsync(position, buffer.AsMemory(0, framesLength), cancellationToken);
+        int read = await _file.ReadAsync(position, buffer[..framesLength], cancellationToken);
         if (read != framesLength)
         {
             throw new DriveIoException(DriveFault.Corrupt, $"The file of shard {_data} became shorter.");
         }
 
-        return Verify(first, offset, buffer.AsSpan(0, framesLength), destination.Span);
+        return Verify(first, offset, buffer.Span[..framesLength], destination.Span);
     }
 
     private int Verify(long chunk, long offset, ReadOnlySpan<byte> frames, Span<byte> destination)

@@ -1,4 +1,5 @@
 using Cairn.Drives.Os;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Shards;
 
@@ -18,7 +19,8 @@ internal sealed class LocalShardWriter(
     private readonly Lock _gate = new();
     private bool _isBusy;
     private volatile bool _isDisposed;
-    private byte[]? _buffer;
+    private PooledBuffer<byte>? _buffer;
+    private ShardChecksum _checksum;
     private bool _isBegun;
     private int _buffered;
     private int _chunkStart;
@@ -59,12 +61,12 @@ internal sealed class LocalShardWriter(
         }
     }
 
-    public async ValueTask<DriveFault> SealAsync(CancellationToken cancellationToken)
+    public async ValueTask<DriveFault> SealAsync(ulong? checksum, CancellationToken cancellationToken)
     {
         Enter();
         try
         {
-            return await EndShardAsync(cancellationToken);
+            return await EndShardAsync(checksum, cancellationToken);
         }
         finally
         {
@@ -153,7 +155,7 @@ internal sealed class LocalShardWriter(
         return fault;
     }
 
-    private async ValueTask<DriveFault> EndShardAsync(CancellationToken cancellationToken)
+    private async ValueTask<DriveFault> EndShardAsync(ulong? checksum, CancellationToken cancellationToken)
     {
         if (_fault != DriveFault.None)
         {
@@ -164,7 +166,17 @@ internal sealed class LocalShardWriter(
         try
         {
             EndChunk();
-            EnsureBuffer();
+            if (checksum is { } expected && expected != _checksum.Value)
+            {
+                // The bytes were wrong before they got here, so the drive is not to blame.
+                return _fault = DriveFault.Corrupt;
+            }
+
+            if (!_isBegun)
+            {
+                EnsureBuffer();
+            }
+
             await FlushAsync(cancellationToken);
             isSync = true;
             await file.SyncAsync(cancellationToken);
@@ -196,7 +208,7 @@ internal sealed class LocalShardWriter(
             // A write that hangs, or failed in an unknown way, may still read the buffer: then nobody else may have it.
             if (!_isWriting)
             {
-                ShardBuffer.Return(buffer);
+                buffer.Dispose();
             }
         }
 
@@ -274,7 +286,7 @@ internal sealed class LocalShardWriter(
         for (int i = 0; i < count; i++)
         {
             between = between[^((count - i) * ShardLayout.ChecksumSize)..];
-            ShardLayout.WriteChecksum(claim.Data, _chunk++, chunks[i].Span, between.Span);
+            _checksum.Add(ShardLayout.WriteChecksum(claim.Data, _chunk++, chunks[i].Span, between.Span));
             parts[1 + (2 * i)] = chunks[i];
             parts[2 + (2 * i)] = between[..ShardLayout.ChecksumSize];
         }
@@ -284,10 +296,10 @@ internal sealed class LocalShardWriter(
 
     private int TakeIn(ReadOnlySpan<byte> bytes)
     {
-        EnsureBuffer();
+        Span<byte> buffer = EnsureBuffer();
         int inChunk = _buffered - _chunkStart;
         int taken = Math.Min(bytes.Length, ShardLayout.ChunkSize - inChunk);
-        bytes[..taken].CopyTo(_buffer.AsSpan(_buffered));
+        bytes[..taken].CopyTo(buffer[_buffered..]);
         _buffered += taken;
         _length += taken;
         if (inChunk + taken == ShardLayout.ChunkSize)
@@ -298,15 +310,17 @@ internal sealed class LocalShardWriter(
         return taken;
     }
 
-    private void EnsureBuffer()
+    private Span<byte> EnsureBuffer()
     {
         _buffer ??= ShardBuffer.Rent();
         if (!_isBegun)
         {
             _isBegun = true;
-            ShardLayout.WriteHeader(claim.Data, _buffer);
+            ShardLayout.WriteHeader(claim.Data, _buffer.Span);
             _buffered = _chunkStart = ShardLayout.HeaderSize;
         }
+
+        return _buffer.Span;
     }
 
     private void EndChunk()
@@ -316,8 +330,8 @@ internal sealed class LocalShardWriter(
             return;
         }
 
-        Span<byte> content = _buffer.AsSpan(_chunkStart, _buffered - _chunkStart);
-        ShardLayout.WriteChecksum(claim.Data, _chunk++, content, _buffer.AsSpan(_buffered));
+        Span<byte> buffer = _buffer!.Span;
+        _checksum.Add(ShardLayout.WriteChecksum(claim.Data, _chunk++, buffer[_chunkStart.._buffered], buffer[_buffered..]));
         _buffered += ShardLayout.ChecksumSize;
         _chunkStart = _buffered;
     }
@@ -330,7 +344,7 @@ internal sealed class LocalShardWriter(
         }
 
         _isWriting = true;
-        await file.WriteAsync(_fileOffset, _buffer.AsMemory(0, _buffered), cancellationToken);
+        await file.WriteAsync(_fileOffset, _buffer!.Memory[.._buffered], cancellationToken);
         _isWriting = false;
         _fileOffset += _buffered;
         _buffered = _chunkStart = 0;

@@ -1,4 +1,4 @@
-using System.Buffers;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Shards;
 
@@ -13,7 +13,5 @@ internal static class ShardBuffer
 
     public const int Size = ShardLayout.HeaderSize + Chunks * ShardLayout.FrameSize;
 
-    public static byte[] Rent() => ArrayPool<byte>.Shared.Rent(Size);
-
-    public static void Return(byte[] buffer) => ArrayPool<byte>.Shared.Return(buffer);
+    public static PooledBuffer<byte> Rent() => BufferPool.Rent(Size);
 }

@@ -62,22 +62,16 @@ internal static class ShardLayout
         }
     }
 
-    public static void WriteChecksum(DataId data, long chunk, ReadOnlySpan<byte> content, Span<byte> target) =>
-        BinaryPrimitives.WriteUInt64LittleEndian(target, Checksum(data, chunk, content));
+    /// <returns>The checksum.</returns>
+    public static ulong WriteChecksum(DataId data, long chunk, ReadOnlySpan<byte> content, Span<byte> target)
+    {
+        ulong checksum = ShardChecksum.ComputeChunk(data, chunk, content);
+        BinaryPrimitives.WriteUInt64LittleEndian(target, checksum);
+        return checksum;
+    }
 
     public static bool IsIntact(DataId data, long chunk, ReadOnlySpan<byte> frame) =>
         frame.Length > ChecksumSize
         && BinaryPrimitives.ReadUInt64LittleEndian(frame[^ChecksumSize..])
-            == Checksum(data, chunk, frame[..^ChecksumSize]);
-
-    private static ulong Checksum(DataId data, long chunk, ReadOnlySpan<byte> content)
-    {
-        Span<byte> place = stackalloc byte[DataId.Size + sizeof(long)];
-        data.Write(place);
-        BinaryPrimitives.WriteInt64LittleEndian(place[DataId.Size..], chunk);
-        Crc64Nvme checksum = default;
-        checksum.Append(place);
-        checksum.Append(content);
-        return checksum.Value;
-    }
+            == ShardChecksum.ComputeChunk(data, chunk, frame[..^ChecksumSize]);
 }

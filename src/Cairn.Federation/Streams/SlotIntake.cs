@@ -14,8 +14,8 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
     /// <summary>Enough to share the syncs of the drives, and to fill a long line with small objects.</summary>
     private const int SmallAtOnce = 64;
 
-    /// <summary>Each holds some MiB of memory.</summary>
-    private const int LargeAtOnce = 8;
+    /// <summary>Each holds some MiB of memory, so a node with little of it takes fewer.</summary>
+    private readonly int _largeAtOnce = (int)Math.Max(1, site.Memory.ScaleCache(8));
 
     /// <summary>A transfer goes on where it was if its link is back within this time.</summary>
     private static readonly TimeSpan ResumePatience = TimeSpan.FromMinutes(1);
@@ -56,7 +56,8 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
 
     private Turns TurnsOf(SiteMember from, SlotState state, bool isForClient) => _turns.GetOrAdd(
         (from.Id, state.Writes.Any(write => write.Size > PieceRange.MostBytes), isForClient),
-        static kind => new Turns(kind.IsLarge ? LargeAtOnce : SmallAtOnce));
+        static (kind, large) => new Turns(kind.IsLarge ? large : SmallAtOnce),
+        _largeAtOnce);
 
     private async ValueTask<MergeOutcome> MergeNowAsync(
         SiteMember from, SlotState state, long drops, KeptIntent? intent, CancellationToken cancellationToken)

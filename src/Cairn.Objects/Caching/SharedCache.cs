@@ -28,7 +28,7 @@ internal sealed class SharedCache<TValue>(
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(2);
 
     /// <summary>A cache that would grow beyond it starts empty again. Some ten thousand users and policies fit.</summary>
-    private const long MostBytes = 64L << 20;
+    private readonly long _maxBytes = environment.Memory.ScaleCache(64L << 20);
 
     private readonly TimeProvider _time = environment.Time;
     private readonly ConcurrentDictionary<string, Entry> _records = new(StringComparer.Ordinal);
@@ -95,7 +95,7 @@ internal sealed class SharedCache<TValue>(
             // Replaced in place: nobody who looks meanwhile has to read the record himself.
             int former = _records.TryGetValue(name, out Entry? known) ? known.Size : 0;
             int size = sizeOf(value);
-            if (_bytes - former + size > MostBytes)
+            if (_bytes - former + size > _maxBytes)
             {
                 _records.Clear();
                 (_bytes, former) = (0, 0);

@@ -2,6 +2,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Partitions;
 using Cairn.Objects.Quorum;
 using Cairn.Primitives;
+using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Erasure;
 using Cairn.Primitives.Ids;
 
@@ -21,9 +22,6 @@ namespace Cairn.Objects.Data;
 internal sealed class BodyStager(StoreEngine engine, Partition partition, ErasureCode code, PieceSeal? seal, IObjectBody body)
     : IDisposable
 {
-    // One more than overlap needs: a stage that was held up catches up instead of holding up the others.
-    private const int MostUnderWay = 2;
-
     private DataId _id;
     private PieceCipher? _cipher;
 
@@ -39,32 +37,21 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
             return await StageInlineAsync((int)announced, cancellationToken);
         }
 
-        StripeBatch first = StripeBatch.Rent(code, _cipher);
-        bool isHandedOver = false;
-        try
+        await using BatchPipeline batches = new(
+            engine.Environment.Work, body, partition.Width, index => new StripeBatch(_id, index, code, _cipher));
+        StripeBatch first = batches.Filling;
+        bool isEnd = await FillAsync(first, cancellationToken);
+        if (!isEnd || !IsInline(first.Length))
         {
-            bool isEnd = await FillAsync(first, cancellationToken);
-            if (isEnd && IsInline(first.Length))
-            {
-                byte[] coded = NewCoded(first.Length);
-                if (_cipher is null)
-                {
-                    first.Content.CopyTo(coded);
-                }
-
-                return await FinishInlineAsync(coded, first.Content, cancellationToken);
-            }
-
-            isHandedOver = true;
-            return await StreamAsync(first, isEnd, cancellationToken);
+            return await StreamAsync(batches, isEnd, cancellationToken);
         }
-        finally
-        {
-            if (!isHandedOver)
-            {
-                first.Release();
-            }
-        }
+
+        byte[] coded = NewCoded(first.Length);
+        byte[] content = _cipher is null ? coded : GC.AllocateUninitializedArray<byte>(first.Content.Length);
+        first.Content.CopyTo(content);
+        ObjectResult<StagedData> staged = await FinishInlineAsync(coded, content.AsMemory(0, first.Content.Length), cancellationToken);
+        first.Verify();
+        return staged;
     }
 
     public void Dispose() => _cipher?.Dispose();
@@ -109,11 +96,17 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
     private async ValueTask<ObjectResult<StagedData>> FinishInlineAsync(
         byte[] coded, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
+        ulong arrived = Crc64Nvme.Compute(content.Span);
         await body.HashAsync(content);
         BodyDigest digest = await body.FinishAsync(cancellationToken);
         _cipher?.Seal(content.Span, coded, isEnd: true);
         int shardLength = coded.Length / code.Total;
         ReedSolomon.Get(code.DataShards, code.ParityShards).Encode(coded.AsSpan(), shardLength);
+        if (Crc64Nvme.Compute(content.Span) != arrived)
+        {
+            throw new BufferCorruptedException("after it was received");
+        }
+
         ReadOnlyMemory<byte>[] shards = new ReadOnlyMemory<byte>[partition.Width];
         for (int index = 0; index < shards.Length; index++)
         {
@@ -129,103 +122,61 @@ internal sealed class BodyStager(StoreEngine engine, Partition partition, Erasur
         };
     }
 
-    /// <param name="batch">Filled; taken over.</param>
+    /// <param name="batches">Its first batch is filled.</param>
     /// <param name="isEnd">The body ended with it.</param>
     /// <param name="cancellationToken">Nothing is left behind.</param>
-    private async ValueTask<ObjectResult<StagedData>> StreamAsync(
-        StripeBatch batch, bool isEnd, CancellationToken cancellationToken)
+    private async ValueTask<ObjectResult<StagedData>> StreamAsync(BatchPipeline batches, bool isEnd, CancellationToken cancellationToken)
     {
+        await using ShardSetWriter writer = new(engine, partition, _id, partition.WriteQuorumFor(code.DataShards));
+        long hint = body.Length is { } length ? new StripeGeometry(StoredSizeOf(length), code.DataShards).ShardLength : 0;
+        PositionSet preferred = partition.Writable();
+        await writer.OpenAsync(preferred, hint);
+        if (!writer.IsEnough)
+        {
+            await writer.OpenAsync(partition.WritableAtAll() - preferred, hint);
+        }
+
         long size = 0;
-        Queue<BatchUnderWay> underWay = new();
-        await using ShardSetWriter writer = new(
-            engine, partition, _id, partition.WriteQuorumFor(code.DataShards));
         try
         {
-            long hint = body.Length is { } length ? new StripeGeometry(StoredSizeOf(length), code.DataShards).ShardLength : 0;
-            PositionSet preferred = partition.Writable();
-            await writer.OpenAsync(preferred, hint);
-            if (!writer.IsEnough)
+            while (writer.IsEnough && batches.Filling.Length > 0)
             {
-                await writer.OpenAsync(partition.WritableAtAll() - preferred, hint);
-            }
-
-            Task hashing = Task.CompletedTask;
-            Task writing = Task.CompletedTask;
-            while (writer.IsEnough && batch.Length > 0)
-            {
-                // Rented first: if this throws, the finally block must not release a batch that the queue owns.
-                StripeBatch next = StripeBatch.Rent(code, _cipher);
-
-                // Two chains, each in the order of the body: neither waits for the other, nor for the next batch.
-                hashing = HashAsync(hashing, batch);
-                writing = WriteAsync(writing, writer, batch);
-                size += batch.Length;
-                StripeBatch started = batch;
-                batch = next;
-                underWay.Enqueue(new BatchUnderWay(started, hashing, writing));
-                isEnd = isEnd || await FillAsync(batch, cancellationToken);
-                if (underWay.Count == MostUnderWay)
+                size += batches.Filling.Length;
+                batches.Submit(writer);
+                if (isEnd)
                 {
-                    await underWay.Dequeue().EndAsync();
+                    break;
                 }
-            }
 
-            await EndAllAsync(underWay);
-            if (!writer.IsEnough)
-            {
-                return writer.IsFull ? ObjectError.StorageFull : ObjectError.WriteQuorumLost;
+                isEnd = await FillAsync(batches.Filling, cancellationToken);
+                await batches.WaitForSpaceAsync();
             }
-
-            BodyDigest digest = await body.FinishAsync(cancellationToken);
-            await writer.SealAsync();
-            PositionSet sealedPositions = writer.Live;
-            if (!writer.IsEnough)
-            {
-                return writer.IsFull ? ObjectError.StorageFull : ObjectError.WriteQuorumLost;
-            }
-
-            return new StagedData
-            {
-                Partition = partition,
-                Piece = new DataPiece(_id, size, code),
-                Digest = digest,
-                SealedPositions = sealedPositions.Bits,
-            };
         }
         finally
         {
-            batch.Release();
-            await EndAllAsync(underWay);
+            // The writer must not be disposed while a batch still uses it.
+            await batches.FinishAsync();
         }
-    }
 
-    // On another thread, like the coding: the caller writes and reads meanwhile.
-    private async Task HashAsync(Task before, StripeBatch batch)
-    {
-        await before;
-        await engine.Environment.Work.RunAsync(() => body.HashAsync(batch.Content).AsTask());
-    }
-
-    private async Task WriteAsync(Task before, ShardSetWriter writer, StripeBatch batch)
-    {
-        await before;
-        await engine.Environment.Work.RunAsync(batch.Encode);
-        await writer.WriteAsync(batch);
-    }
-
-    private static async Task EndAllAsync(Queue<BatchUnderWay> underWay)
-    {
-        if (underWay.TryDequeue(out BatchUnderWay? next))
+        if (!writer.IsEnough)
         {
-            try
-            {
-                await next.EndAsync();
-            }
-            finally
-            {
-                await EndAllAsync(underWay);
-            }
+            return writer.IsFull ? ObjectError.StorageFull : ObjectError.WriteQuorumLost;
         }
+
+        BodyDigest digest = await body.FinishAsync(cancellationToken);
+        await writer.SealAsync(batches.Checksums);
+        if (!writer.IsEnough)
+        {
+            return writer.IsFull ? ObjectError.StorageFull : ObjectError.WriteQuorumLost;
+        }
+
+        return new StagedData
+        {
+            Partition = partition,
+            Piece = new DataPiece(_id, size, code),
+            Digest = digest,
+            SealedPositions = writer.Live.Bits,
+        };
     }
 
     /// <returns>Whether the body has ended.</returns>

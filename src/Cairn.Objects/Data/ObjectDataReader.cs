@@ -37,6 +37,9 @@ internal sealed class ObjectDataReader(
     private HoldRound? _hold;
     private IReadOnlyList<PartEntry>? _parts;
 
+    /// <summary>The bytes will be stored again, so they are checked once more after they were copied into the pipe.</summary>
+    public bool IsChecked { get; set; }
+
     /// <summary>Takes hold of the pieces: drives may drop their shards as soon as the version is superseded.</summary>
     /// <returns>False when they cannot be had, perhaps because that has happened already.</returns>
     public async ValueTask<bool> TryHoldAsync(CancellationToken cancellationToken)
@@ -199,6 +202,7 @@ internal sealed class ObjectDataReader(
                 }
 
                 current.CopyTo(run, sent.., destination, opening);
+                run.Verify();
                 FlushResult flushed = await destination.FlushAsync(cancellationToken);
                 isHandedOn = !range.IsEmpty && !flushed.IsCompleted;
                 if (!isHandedOn)
@@ -233,7 +237,7 @@ internal sealed class ObjectDataReader(
 
     private Task<StripeRun?> ReadAsync(int index, StripeRange range, CancellationToken cancellationToken)
     {
-        _open ??= new PieceShards(engine, _partition, pieces[index], InlineOf(index));
+        _open ??= new PieceShards(engine, _partition, pieces[index], InlineOf(index)) { IsChecked = IsChecked };
         return _open.ReadAsync(range.ColumnOffset, range.ColumnLength, range.Shards, cancellationToken).AsTask();
     }
 }

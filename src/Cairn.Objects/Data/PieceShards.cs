@@ -54,12 +54,15 @@ internal sealed class PieceShards : IAsyncDisposable
     /// <summary>Never asked: the position whose shard is to be computed.</summary>
     public PositionSet Excluded { get; init; }
 
+    /// <summary>What is read will be stored again, so its runs get checksums. See <see cref="StripeRun.Verify"/>.</summary>
+    public bool IsChecked { get; init; }
+
     /// <summary>The columns of the wanted shards, read or computed. Dispose the run.</summary>
     /// <returns>Null when too few shards answer.</returns>
     public async ValueTask<StripeRun?> ReadAsync(
         long offset, int length, PositionSet wanted, CancellationToken cancellationToken)
     {
-        StripeRun run = new(offset, length, Code.Total);
+        StripeRun run = new(offset, length, Code.Total) { IsChecked = IsChecked };
         bool isServed = false;
         try
         {
@@ -72,12 +75,12 @@ internal sealed class PieceShards : IAsyncDisposable
             }
 
             _failed |= round.Failed;
-            isServed = round.IsServed;
-            if (isServed && length > 0 && !(wanted - round.Present).IsEmpty)
+            if (round.IsServed && length > 0 && !(wanted - round.Present).IsEmpty)
             {
                 Compute(run, round.Present, wanted);
             }
 
+            isServed = round.IsServed;
             return isServed ? run : null;
         }
         finally
@@ -95,6 +98,7 @@ internal sealed class PieceShards : IAsyncDisposable
         if (position < _inline.Count && _inline[position] is { } shard && shard.Length == _shardLength)
         {
             shard.Slice((int)run.Offset, run.Length).CopyTo(run.PlaceOf(position));
+            run.NoteArrived(position);
             return true;
         }
 
@@ -119,9 +123,13 @@ internal sealed class PieceShards : IAsyncDisposable
 
             DriveResult<int> read = await _partition.Drives[position].ReadShardAsync(
                 opened.Value, run.Offset, run.PlaceOf(position));
-            return read.IsOk && read.Value == run.Length
-                ? true
-                : Failed(position, read.IsOk ? DriveFault.Corrupt : read.Fault);
+            if (!read.IsOk || read.Value != run.Length)
+            {
+                return Failed(position, read.IsOk ? DriveFault.Corrupt : read.Fault);
+            }
+
+            run.NoteArrived(position);
+            return true;
         }
         finally
         {
@@ -161,6 +169,10 @@ internal sealed class PieceShards : IAsyncDisposable
 
         ReedSolomon.Get(Code.DataShards, Code.ParityShards).Reconstruct(
             shards, new ShardMask(present.Bits), new ShardMask(wanted.Bits));
+        foreach (int index in wanted - present)
+        {
+            run.NoteComputed(index);
+        }
     }
 
     private Task<DriveResult<IShardReader>> OpenAsync(int position)

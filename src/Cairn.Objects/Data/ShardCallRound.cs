@@ -22,6 +22,8 @@ internal sealed class ShardCallRound(
 
     public bool IsFull { get; private set; }
 
+    public bool IsCorrupt { get; private set; }
+
     public void Start(PositionSet positions) => Ask(positions);
 
     protected override DriveStep Step => DriveStep.WriteShard;
@@ -38,6 +40,7 @@ internal sealed class ShardCallRound(
         {
             Succeeded = Replies[position].IsOk ? Succeeded.With(position) : Succeeded;
             IsFull |= Replies[position].Fault == DriveFault.Full;
+            IsCorrupt |= Replies[position].Fault == DriveFault.Corrupt;
         }
 
         return false;

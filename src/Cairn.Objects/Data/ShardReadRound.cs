@@ -66,10 +66,11 @@ internal sealed class ShardReadRound : DriveRound<bool>
 
     protected override DriveStep Step => DriveStep.ReadShard;
 
-    protected override ValueTask<DriveResult<bool>> CallAsync(int position)
+    protected override async ValueTask<DriveResult<bool>> CallAsync(int position)
     {
         // Asked outside the lock: the round may have been decided, and the run given back, since this drive was chosen.
-        return _run.TryAddHolder() ? ReadAsync(position) : new ValueTask<DriveResult<bool>>(DriveFault.Busy);
+        using IDisposable? loan = _run.TryLend();
+        return loan is null ? DriveFault.Busy : await _shards.ReadAsync(position, _run);
     }
 
     protected override bool Assess()
@@ -97,18 +98,6 @@ internal sealed class ShardReadRound : DriveRound<bool>
     }
 
     protected override bool AssessLate(TimeSpan age) => false;
-
-    private async ValueTask<DriveResult<bool>> ReadAsync(int position)
-    {
-        try
-        {
-            return await _shards.ReadAsync(position, _run);
-        }
-        finally
-        {
-            _run.Dispose();
-        }
-    }
 
     private PositionSet Substitutes(int count, PositionSet excluded)
     {

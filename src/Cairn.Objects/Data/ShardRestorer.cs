@@ -114,6 +114,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
             inline[position] = run[position].ToArray();
         }
 
+        run.Verify();
         return new RestoredShards(targets, inline);
     }
 
@@ -146,6 +147,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         await using PieceShards shards = SourcesFor(partition, piece, lacking.Positions);
         long size = shards.Geometry.ShardLength;
         IShardWriter?[] writers = new IShardWriter?[partition.Width];
+        ShardChecksum[] checksums = new ShardChecksum[partition.Width];
         PositionSet live = default;
         try
         {
@@ -168,15 +170,22 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
 
                 foreach (int position in live)
                 {
-                    DriveFault fault = await lacking.Drives[position]!.WriteShardAsync(
-                        writers[position]!, run.ChunksOf(position));
+                    ReadOnlyMemory<byte>[] chunks = run.ChunksOf(position);
+                    for (int chunk = 0; chunk < chunks.Length; chunk++)
+                    {
+                        long number = (offset / StripeGeometry.ChunkSize) + chunk;
+                        checksums[position].Add(ShardChecksum.ComputeChunk(piece.Id, number, chunks[chunk].Span));
+                    }
+
+                    DriveFault fault = await lacking.Drives[position]!.WriteShardAsync(writers[position]!, chunks);
                     live = fault == DriveFault.None ? live : live.Without(position);
                 }
 
+                run.Verify();
                 await (pace?.RestAsync(cancellationToken) ?? default);
             }
 
-            return await SealAsync(lacking, writers, live);
+            return await SealAsync(lacking, writers, checksums, live);
         }
         finally
         {
@@ -190,14 +199,19 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         }
     }
 
-    private async ValueTask<PositionSet> SealAsync(Lacking lacking, IShardWriter?[] writers, PositionSet live)
+    private async ValueTask<PositionSet> SealAsync(Lacking lacking, IShardWriter?[] writers, ShardChecksum[] checksums, PositionSet live)
     {
         // To wait for the device takes nothing from clients.
         TimeSpan began = engine.Clients.Served;
         PositionSet done = default;
         foreach (int position in live)
         {
-            DriveFault fault = await lacking.Drives[position]!.SealShardAsync(writers[position]!);
+            DriveFault fault = await lacking.Drives[position]!.SealShardAsync(writers[position]!, checksums[position].Value);
+            if (fault == DriveFault.Corrupt)
+            {
+                throw new BufferCorruptedException("on its way to a drive");
+            }
+
             done = fault == DriveFault.None ? done.With(position) : done;
         }
 
@@ -213,7 +227,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
         (long Offset, int Length, PositionSet Wanted) range,
         CancellationToken cancellationToken)
     {
-        await using PieceShards all = new(engine, partition, piece, []);
+        await using PieceShards all = new(engine, partition, piece, []) { IsChecked = true };
         StripeRun? run = await all.ReadAsync(range.Offset, range.Length, range.Wanted, cancellationToken);
         lacking.IsLost = run is null && all.IsLost;
         return run;
@@ -239,7 +253,7 @@ internal sealed class ShardRestorer(StoreEngine engine, BackgroundPace? pace = n
             excluded = partition.Drives[position].IsJoint ? excluded.Without(position) : excluded;
         }
 
-        return new PieceShards(engine, partition, piece, []) { Excluded = excluded };
+        return new PieceShards(engine, partition, piece, []) { Excluded = excluded, IsChecked = true };
     }
 
     // Present although nothing names it: a sealed shard whose upload was interrupted between the data and the record.

@@ -45,13 +45,19 @@ internal sealed class ShardSetWriter(
     }
 
     /// <summary>Makes the shards durable.</summary>
-    public async ValueTask SealAsync()
+    /// <param name="checksums">What each drive must have received.</param>
+    /// <exception cref="BufferCorruptedException">One of them has received something else.</exception>
+    public async ValueTask SealAsync(ShardChecksum[] checksums)
     {
-        ShardCallRound round = new(
-            partition, engine, enough, SealOneAsync, DropLate);
+        ShardCallRound round = new(partition, engine, enough, position => SealAsync(position, checksums[position]), DropLate);
         round.Start(Live);
         await round.WaitAsync(CancellationToken.None);
         Drop(round);
+        if (round.IsCorrupt)
+        {
+            throw new BufferCorruptedException("on its way to a drive");
+        }
+
         _isSealed = IsEnough;
     }
 
@@ -86,19 +92,12 @@ internal sealed class ShardSetWriter(
 
     private async ValueTask<DriveFault> WriteAsync(int position, StripeBatch batch)
     {
-        batch.AddHolder();
-        try
-        {
-            return await partition.Drives[position].WriteShardAsync(_writers[position]!, batch.ChunksOf(position));
-        }
-        finally
-        {
-            batch.Release();
-        }
+        using IDisposable loan = batch.Lend();
+        return await partition.Drives[position].WriteShardAsync(_writers[position]!, batch.ChunksOf(position));
     }
 
-    private ValueTask<DriveFault> SealOneAsync(int position) =>
-        partition.Drives[position].SealShardAsync(_writers[position]!);
+    private ValueTask<DriveFault> SealAsync(int position, ShardChecksum checksum) =>
+        partition.Drives[position].SealShardAsync(_writers[position]!, checksum.Value);
 
     private void Drop(ShardCallRound round)
     {

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Cairn.Objects.Data;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Objects.Encryption;
 
@@ -16,7 +17,7 @@ internal sealed class PieceOpening : IDisposable
     private long _block;
     private int _skipped;
     private long _left;
-    private byte[]? _parts;
+    private PooledBuffer<byte>? _parts;
     private int _gathered;
 
     /// <param name="cipher">Of the piece; disposed with this.</param>
@@ -59,15 +60,15 @@ internal sealed class PieceOpening : IDisposable
             }
 
             // The chunks of a last stripe are shorter than a block.
-            _parts ??= ArrayPool<byte>.Shared.Rent(SealedSizes.Block);
+            _parts ??= BufferPool.Rent(SealedSizes.Block);
             int taken = Math.Min(size - _gathered, bytes.Length);
-            bytes[..taken].CopyTo(_parts.AsSpan(_gathered));
+            bytes[..taken].CopyTo(_parts.Span[_gathered..]);
             bytes = bytes[taken..];
             _gathered += taken;
             if (_gathered == size)
             {
                 _gathered = 0;
-                Open(destination, _parts.AsSpan(0, size));
+                Open(destination, _parts.Span[..size]);
             }
         }
     }
@@ -75,11 +76,7 @@ internal sealed class PieceOpening : IDisposable
     public void Dispose()
     {
         _cipher.Dispose();
-        if (_parts is { } parts)
-        {
-            _parts = null;
-            ArrayPool<byte>.Shared.Return(parts);
-        }
+        _parts?.Dispose();
     }
 
     private void Open(IBufferWriter<byte> destination, ReadOnlySpan<byte> block)
@@ -93,18 +90,11 @@ internal sealed class PieceOpening : IDisposable
         }
         else
         {
-            byte[] opened = ArrayPool<byte>.Shared.Rent(Math.Max(1, content));
-            try
+            using PooledBuffer<byte> opened = BufferPool.Rent(content);
+            Decrypt(block, opened.Span[..content]);
+            if (wanted > 0)
             {
-                Decrypt(block, opened.AsSpan(0, content));
-                if (wanted > 0)
-                {
-                    destination.Append(opened.AsSpan(_skipped, wanted));
-                }
-            }
-            finally
-            {
-                ArrayPool<byte>.Shared.Return(opened);
+                destination.Append(opened.Span.Slice(_skipped, wanted));
             }
         }
 

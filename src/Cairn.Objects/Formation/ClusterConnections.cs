@@ -5,6 +5,7 @@ using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Objects.Layout;
 using Cairn.Primitives;
+using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Formation;
@@ -48,6 +49,7 @@ public sealed class ClusterConnections : IAsyncDisposable
         StoreFormationParts formation, ClusterPort port, IEnumerable<IDrive> drives, params IEnumerable<INodeService> services)
     {
         (TimeProvider time, IEntropy entropy, IWorkScheduler work) = formation.Environment;
+        MemoryBudget memory = formation.Environment.Memory;
         TransportParts parts = new()
         {
             Identity = NodeIdentity.New(formation.Own.Name, entropy),
@@ -60,12 +62,12 @@ public sealed class ClusterConnections : IAsyncDisposable
         NodeServer server = new(
             parts,
             port.Listener,
-            [new DriveService(new ServedDrives(drives), time), membership.Links, .. services],
+            [new DriveService(new ServedDrives(drives, memory.LargeRequests.CapacityBytes), time), membership.Links, .. services],
             port.Refusals);
         RemoteNode Connect(string other) => new(
             new NodeLink(formation.Topology.AddressOf(other), port.Transport, parts) { Name = other },
             time,
-            new RemoteDriveOptions());
+            new RemoteDriveOptions { WindowBytes = memory.ShardWindowBytes });
         RemoteNode?[] others =
             [.. formation.Topology.Nodes.Select(node => node == formation.Own ? null : Connect(node.Name))];
         ClusterConnections connections = new(server, Connect, membership)

@@ -138,8 +138,8 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     public ValueTask<DriveFault> WriteShardAsync(IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs) =>
         Guard(writer.WriteAsync(runs, timing.Deadline()), DriveCall.Write);
 
-    public ValueTask<DriveFault> SealShardAsync(IShardWriter writer) =>
-        Guard(writer.SealAsync(timing.Deadline()), DriveCall.Seal);
+    public ValueTask<DriveFault> SealShardAsync(IShardWriter writer, ulong? checksum) =>
+        Guard(writer.SealAsync(checksum, timing.Deadline()), DriveCall.Seal);
 
     public ValueTask<DriveFault> RestoreInlineAsync(RegisterKey key, DataId data, ReadOnlyMemory<byte> shard) =>
         _drive is { } drive

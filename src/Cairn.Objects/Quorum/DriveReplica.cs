@@ -63,7 +63,7 @@ internal sealed class DriveReplica : Replica
     public override ValueTask<DriveFault> WriteShardAsync(
         IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs) => Drive.WriteShardAsync(writer, runs);
 
-    public override ValueTask<DriveFault> SealShardAsync(IShardWriter writer) => Drive.SealShardAsync(writer);
+    public override ValueTask<DriveFault> SealShardAsync(IShardWriter writer, ulong? checksum) => Drive.SealShardAsync(writer, checksum);
 
     public override ValueTask<DriveFault> DropShardAsync(DataId data) => Drive.DropShardAsync(data);
 }

@@ -152,8 +152,8 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
         IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs) =>
         ((JointShardWriter)writer).WriteAsync(runs, CancellationToken.None);
 
-    public override ValueTask<DriveFault> SealShardAsync(IShardWriter writer) =>
-        ((JointShardWriter)writer).SealAsync(CancellationToken.None);
+    public override ValueTask<DriveFault> SealShardAsync(IShardWriter writer, ulong? checksum) =>
+        ((JointShardWriter)writer).SealAsync(checksum, CancellationToken.None);
 
     public override ValueTask<DriveFault> DropShardAsync(DataId data) =>
         BothAsync(leaving.DropShardAsync(data), arriving.DropShardAsync(data));
@@ -205,8 +205,18 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
 
     internal static async ValueTask<DriveFault> BothAsync(ValueTask<DriveFault> left, ValueTask<DriveFault> right)
     {
-        DriveFault first = await left;
-        DriveFault second = await right;
+        // Both are awaited even if the first throws, because the second may still read the caller's buffers.
+        DriveFault first;
+        DriveFault second;
+        try
+        {
+            first = await left;
+        }
+        finally
+        {
+            second = await right;
+        }
+
         return first == DriveFault.None ? second : first;
     }
 }

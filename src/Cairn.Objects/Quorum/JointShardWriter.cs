@@ -15,8 +15,8 @@ internal sealed class JointShardWriter(
         IReadOnlyList<ReadOnlyMemory<byte>> runs, CancellationToken cancellationToken) =>
         JointReplica.BothAsync(leaving.WriteShardAsync(left, runs), arriving.WriteShardAsync(right, runs));
 
-    public ValueTask<DriveFault> SealAsync(CancellationToken cancellationToken) =>
-        JointReplica.BothAsync(leaving.SealShardAsync(left), arriving.SealShardAsync(right));
+    public ValueTask<DriveFault> SealAsync(ulong? checksum, CancellationToken cancellationToken) =>
+        JointReplica.BothAsync(leaving.SealShardAsync(left, checksum), arriving.SealShardAsync(right, checksum));
 
     public async ValueTask DisposeAsync()
     {

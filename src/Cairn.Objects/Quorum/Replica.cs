@@ -75,7 +75,7 @@ internal abstract class Replica
     public abstract ValueTask<DriveFault> WriteShardAsync(
         IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs);
 
-    public abstract ValueTask<DriveFault> SealShardAsync(IShardWriter writer);
+    public abstract ValueTask<DriveFault> SealShardAsync(IShardWriter writer, ulong? checksum);
 
     public abstract ValueTask<DriveFault> DropShardAsync(DataId data);
 }

@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.Text;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Objects.Records;
 
@@ -10,7 +10,7 @@ namespace Cairn.Objects.Records;
 internal ref struct RecordWriter(Span<byte> scratch)
 {
     private Span<byte> _buffer = scratch;
-    private byte[]? _rented;
+    private PooledBuffer<byte>? _rented;
     private int _length;
 
     public void Byte(byte value) => Take(1)[0] = value;
@@ -73,11 +73,7 @@ internal ref struct RecordWriter(Span<byte> scratch)
 
     public void Dispose()
     {
-        if (_rented is not null)
-        {
-            ArrayPool<byte>.Shared.Return(_rented);
-        }
-
+        _rented?.Dispose();
         this = default;
     }
 
@@ -95,14 +91,10 @@ internal ref struct RecordWriter(Span<byte> scratch)
 
     private void Grow(int size)
     {
-        byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(2 * _buffer.Length, _length + size));
-        _buffer[.._length].CopyTo(larger);
-        if (_rented is not null)
-        {
-            ArrayPool<byte>.Shared.Return(_rented);
-        }
-
+        PooledBuffer<byte> larger = BufferPool.Rent(Math.Max(2 * _buffer.Length, _length + size));
+        _buffer[.._length].CopyTo(larger.Span);
+        _rented?.Dispose();
         _rented = larger;
-        _buffer = larger;
+        _buffer = larger.Span;
     }
 }

@@ -114,6 +114,7 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
         }
 
         await using ObjectDataReader bytes = engine.Data.Open(register, value, [piece], encryption: null);
+        bytes.IsChecked = true;
         if (!await bytes.TryHoldAsync(cancellationToken))
         {
             return null;

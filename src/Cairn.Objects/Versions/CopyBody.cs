@@ -16,11 +16,8 @@ internal sealed class CopyBody(
     ObjectDataReader? source, VersionRecord record, ObjectEncryption? encryption, ChecksumAlgorithm? checksum)
     : IObjectBody, IAsyncDisposable
 {
-    /// <summary>Enough to keep the next stripe coming while this one is coded.</summary>
-    private const int PauseAtBytes = 4 * 1024 * 1024;
-
     private readonly Pipe _pipe = new(new PipeOptions(
-        pauseWriterThreshold: PauseAtBytes, resumeWriterThreshold: PauseAtBytes / 2));
+        pauseWriterThreshold: TransferMemory.CopyReadAheadBytes, resumeWriterThreshold: TransferMemory.CopyReadAheadBytes / 2));
 
     private readonly CancellationTokenSource _abandoned = new();
     private readonly Md5 _md5 = new();
@@ -97,6 +94,7 @@ internal sealed class CopyBody(
     {
         try
         {
+            bytes.IsChecked = true;
             await bytes.CopyToAsync(_pipe.Writer, 0, record.Size, _abandoned.Token);
             await _pipe.Writer.CompleteAsync();
         }

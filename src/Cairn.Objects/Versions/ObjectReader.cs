@@ -37,5 +37,8 @@ public sealed class ObjectReader : IAsyncDisposable
             ? ValueTask.FromResult(true)
             : _data.CopyToAsync(destination, offset, length, cancellationToken);
 
+    /// <summary>Call this before reading bytes that will be stored again: a read then fails if they change in memory.</summary>
+    public void CheckReads() => _data?.IsChecked = true;
+
     public ValueTask DisposeAsync() => _data?.DisposeAsync() ?? ValueTask.CompletedTask;
 }

@@ -1,17 +1,18 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Primitives.Codecs;
 
 /// <summary>
 /// Bytes put together in a caller's buffer, which is left for a pooled one when it becomes too small.
 /// </summary>
-/// <remarks>Not to be copied: a copy would return the same pooled buffer twice.</remarks>
+/// <remarks>Not to be copied: a copy would go on using a buffer that the original has returned.</remarks>
 internal ref struct ByteBuilder(Span<byte> initial)
 {
     private Span<byte> _buffer = initial;
-    private byte[]? _rented;
+    private PooledBuffer<byte>? _rented;
     private int _length;
 
     public readonly int Length => _length;
@@ -71,19 +72,16 @@ internal ref struct ByteBuilder(Span<byte> initial)
 
     public void Dispose()
     {
-        if (_rented is not null)
-        {
-            ArrayPool<byte>.Shared.Return(_rented);
-            _rented = null;
-        }
+        _rented?.Dispose();
+        _rented = null;
     }
 
     private void Grow(int size)
     {
-        byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(_buffer.Length * 2, _length + size));
-        Bytes.CopyTo(larger);
+        PooledBuffer<byte> larger = BufferPool.Rent(Math.Max(_buffer.Length * 2, _length + size));
+        Bytes.CopyTo(larger.Span);
         Dispose();
         _rented = larger;
-        _buffer = larger;
+        _buffer = larger.Span;
     }
 }

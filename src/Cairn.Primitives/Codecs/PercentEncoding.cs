@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Primitives.Codecs;
 
@@ -80,12 +81,10 @@ public static class PercentEncoding
         }
 
         int size = Encoding.UTF8.GetMaxByteCount(text.Length);
-        byte[] rented = ArrayPool<byte>.Shared.Rent(size + size * MaxExpansion);
-        int read = Encoding.UTF8.GetBytes(text, rented);
-        int written = Encode(rented.AsSpan(0, read), keepSlash, rented.AsSpan(size));
-        string encoded = Encoding.ASCII.GetString(rented, size, written);
-        ArrayPool<byte>.Shared.Return(rented);
-        return encoded;
+        using PooledBuffer<byte> rented = BufferPool.Rent(size + size * MaxExpansion);
+        int read = Encoding.UTF8.GetBytes(text, rented.Span);
+        int written = Encode(rented.Span[..read], keepSlash, rented.Span[size..]);
+        return Encoding.ASCII.GetString(rented.Span.Slice(size, written));
     }
 
     internal static int EncodeByte(byte value, bool keepSlash, Span<byte> destination)

@@ -20,6 +20,9 @@ public sealed class MemoryBudget
     /// <summary>The sum of all caches on the managed heap at their full sizes.</summary>
     private const long FullCacheBytes = 640L << 20;
 
+    /// <summary>Enough for the block cache and for the write buffers of 32 drives at their full sizes.</summary>
+    private const long MaxIndexBytes = 1536L << 20;
+
     /// <summary>Every part has its full size under this limit.</summary>
     private const long AmpleBytes = 16L << 30;
 
@@ -33,12 +36,13 @@ public sealed class MemoryBudget
         long shared = total - RuntimeBytes;
         long queries = hasTables ? shared / 3 : 0;
         long rest = shared - queries;
-        IndexBytes = rest / 7;
+        IndexBytes = Math.Min(rest / 7, MaxIndexBytes);
         HeapBytes = rest - IndexBytes;
 
         // The heap also holds the buffers of connections, background work, and garbage that is not collected yet.
         CacheBytes = Math.Min(FullCacheBytes, HeapBytes / 8);
         ReadAheadBytes = (int)Math.Clamp(total >> 14, 32 << 10, 1 << 20);
+        ShardWindowBytes = (int)Math.Clamp(total >> 12, 256 << 10, 1 << 20);
         int maxWaiting = (int)Math.Min(int.MaxValue, total / 16 / ReadAheadBytes);
         SmallRequests = new MemoryShare(HeapBytes / 16, maxWaiting, time);
         LargeRequests = new MemoryShare(HeapBytes / 4, maxWaiting, time);
@@ -59,6 +63,9 @@ public sealed class MemoryBudget
     /// <summary>How much a connection receives before its request reads it.</summary>
     public int ReadAheadBytes { get; }
 
+    /// <summary>How much of a shard may be on its way to another node before that node confirms it.</summary>
+    public int ShardWindowBytes { get; }
+
     /// <summary>For requests that need only a few buffers, and only for a moment.</summary>
     public MemoryShare SmallRequests { get; }
 
@@ -70,6 +77,15 @@ public sealed class MemoryBudget
 
     /// <summary>A budget under which every cache has its full size, for tools and tests.</summary>
     public static MemoryBudget CreateAmple(TimeProvider time) => new(new(AmpleBytes, MemorySource.Machine), hasTables: true, time);
+
+    /// <summary>The limit and its main shares, as one line for people.</summary>
+    public override string ToString()
+    {
+        long requests = SmallRequests.CapacityBytes + LargeRequests.CapacityBytes;
+        string queries = Queries.CapacityBytes == 0 ? "" : $", queries {Queries.CapacityBytes >> 20} MiB";
+        string warning = Limit.Bytes < MinBytes ? $"; this is below the minimum of {MinBytes >> 20} MiB" : "";
+        return $"{Limit}: requests {requests >> 20} MiB, indexes and caches {(IndexBytes + CacheBytes) >> 20} MiB{queries}{warning}";
+    }
 
     /// <summary>The size of a cache or a queue on the managed heap. All of them shrink by the same factor.</summary>
     /// <param name="fullBytes">Its size when memory is plentiful.</param>

@@ -1,5 +1,5 @@
-using System.Buffers;
 using Cairn.Primitives.Codecs;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Primitives.SigV4;
 
@@ -22,8 +22,8 @@ internal static class CanonicalQuery
         }
 
         int most = rawQuery.Count('&') + 1;
-        Parameter[]? rented = most > FewParameters ? ArrayPool<Parameter>.Shared.Rent(most) : null;
-        Span<Parameter> parameters = rented ?? stackalloc Parameter[FewParameters];
+        using PooledBuffer<Parameter>? rented = most > FewParameters ? BufferPool.Rent<Parameter>(most) : null;
+        Span<Parameter> parameters = rented is null ? stackalloc Parameter[FewParameters] : rented.Span;
         var encoded = new ByteBuilder(stackalloc byte[512]);
         try
         {
@@ -38,10 +38,6 @@ internal static class CanonicalQuery
         finally
         {
             encoded.Dispose();
-            if (rented is not null)
-            {
-                ArrayPool<Parameter>.Shared.Return(rented);
-            }
         }
     }
 

@@ -18,6 +18,7 @@ using Cairn.Objects.Layout;
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Quorum;
 using Cairn.Objects.Scrub;
+using Cairn.Primitives.Memory;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
 using Cairn.Security.Ldap;
@@ -75,6 +76,8 @@ internal sealed class Node : IAsyncDisposable
 
     public required NodeTelemetry Telemetry { private get; init; }
 
+    public required MemoryBudget Memory { get; init; }
+
     public StoreLayout Layout => _formation.Layout;
 
     /// <summary>Whether reads and writes find their quorums now.</summary>
@@ -106,7 +109,7 @@ internal sealed class Node : IAsyncDisposable
         string[] paths = [.. model.Topology.AsGiven.Where(own.Endpoints.Contains).Select(endpoint => endpoint.Path)];
         RememberedDriveFile memory = new(model.StateDirectory ?? RememberedDriveFile.FolderAbove(paths));
         LocalDriveSet drives = await OwnDriveOpening.OpenAsync( // (2)
-            paths, OptionsOf(model, environment, memory), logger, stop);
+            paths, OptionsOf(model, environment, memory).FitInto(environment.Memory, paths.Length), logger, stop);
         try
         {
             MasterKeyring masterKeys = new(environment);
@@ -151,13 +154,13 @@ internal sealed class Node : IAsyncDisposable
                 Logs = logs,
             });
             api.Telemetry.Start(model.Otlp);
-            ClientEndpoints endpoints = await ClientEndpoints.StartAsync(addresses, api, logs); // (5)
+            ClientEndpoints endpoints = await ClientEndpoints.StartAsync(addresses, api, environment.Memory, logs); // (5)
             formation.Connections?.Membership.Agent.Activate();
             store.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
             store.StartLifecycle(LifecycleOf(model, own, formation));
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
             return new(drives, formation, endpoints, serving, driveLog, logger)
-                { Audit = audit, Telemetry = api.Telemetry, Tables = tables, Site = site };
+                { Audit = audit, Memory = environment.Memory, Telemetry = api.Telemetry, Tables = tables, Site = site };
         }
         catch
         {

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Cairn.Api;
 using Cairn.Api.Http;
+using Cairn.Primitives.Memory;
 using Cairn.Server.Diagnostics;
 using Microsoft.Extensions.Logging;
 
@@ -23,7 +24,7 @@ internal sealed class ClientEndpoints : IAsyncDisposable
     public IReadOnlyCollection<string> ConsoleAddresses { get; private set; } = [];
 
     /// <summary>Begins to accept connections. The console comes last: its port may be one that another program has by now.</summary>
-    public static async Task<ClientEndpoints> StartAsync(ClientAddresses taken, ApiEndpoint api, ILoggerFactory logs)
+    public static async Task<ClientEndpoints> StartAsync(ClientAddresses taken, ApiEndpoint api, MemoryBudget memory, ILoggerFactory logs)
     {
         ClientEndpoints endpoints = new();
         try
@@ -33,7 +34,7 @@ internal sealed class ClientEndpoints : IAsyncDisposable
                 endpoints._metrics = await HttpEndpoint.StartAsync(metrics, api.HandleMetricsAsync, logs);
             }
 
-            endpoints._all.Add(await HttpEndpoint.StartAsync(taken.Api, api.HandleAsync, logs));
+            endpoints._all.Add(await HttpEndpoint.StartAsync(taken.Api, api.HandleAsync, logs, readAheadBytes: memory.ReadAheadBytes));
             endpoints.Addresses = endpoints._all[^1].Addresses;
             await endpoints.StartConsoleAsync(taken.Console, api, logs);
             return endpoints;

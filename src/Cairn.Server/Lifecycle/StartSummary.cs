@@ -35,6 +35,7 @@ internal static class StartSummary
         WriteDrives(node, output);
         string? shared = SharedDevices.Describe([.. node.Drives.Bays.Where(bay => bay.Drive is not null).Select(bay => bay.Name)]);
         output.WriteLine($"  Erasure code  {Describe(node.Layout, shared)}");
+        output.WriteLine($"  Memory        {node.Memory}");
         output.WriteLine($"  Access key    {root.Credential.User}");
         output.WriteLine(root.IsNew
             ? $"  Secret key    {root.Credential.Password}  (generated now, shown once, kept in {model.CredentialsFile})"

@@ -99,7 +99,7 @@ internal abstract class DriveFixture : IAsyncDisposable
         await using Cairn.Drives.Shards.IShardWriter writer =
             await Expect.Ok(Drive.CreateShardAsync(data, content.Length, default));
         await Expect.Ok(writer.WriteAsync(content, default));
-        await Expect.Ok(writer.SealAsync(default));
+        await Expect.Ok(writer.SealAsync(null, default));
     }
 
     public async Task<byte[]> ReadShardAsync(DataId data)

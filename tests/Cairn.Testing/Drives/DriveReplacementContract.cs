@@ -20,7 +20,7 @@ internal static class DriveReplacementContract
         {
             await Expect.Ok(writer.WriteAsync(Bytes(Size, 9), default));
             Expect.Bytes(Bytes(Size), await drive.ReadShardAsync(data));
-            await Expect.Ok(writer.SealAsync(default));
+            await Expect.Ok(writer.SealAsync(null, default));
         }
 
         Expect.Bytes(Bytes(Size, 9), await drive.ReadShardAsync(data));
@@ -46,7 +46,7 @@ internal static class DriveReplacementContract
         await using (IShardWriter shorter = await Expect.Ok(drive.Drive.ReplaceShardAsync(data, Size, default)))
         {
             await Expect.Ok(shorter.WriteAsync(Bytes(Size - 1, 9), default));
-            Expect.Equal(DriveFault.NotFound, await shorter.SealAsync(default));
+            Expect.Equal(DriveFault.NotFound, await shorter.SealAsync(null, default));
         }
 
         Expect.Bytes(Bytes(Size), await drive.ReadShardAsync(data));
@@ -61,13 +61,13 @@ internal static class DriveReplacementContract
             await Expect.Fault(DriveFault.Busy, drive.Drive.CreateShardAsync(data, Size, default));
             Expect.Equal(DriveFault.Busy, await drive.Drive.DropShardAsync(data, default));
             await Expect.Ok(writer.WriteAsync(Bytes(Size, 9), default));
-            await Expect.Ok(writer.SealAsync(default));
+            await Expect.Ok(writer.SealAsync(null, default));
         }
 
         await using (IShardWriter next = await Expect.Ok(drive.Drive.ReplaceShardAsync(data, Size, default)))
         {
             await Expect.Ok(next.WriteAsync(Bytes(Size, 3), default));
-            await Expect.Ok(next.SealAsync(default));
+            await Expect.Ok(next.SealAsync(null, default));
         }
 
         Expect.Bytes(Bytes(Size, 3), await drive.ReadShardAsync(data));
@@ -85,7 +85,7 @@ internal static class DriveReplacementContract
         {
             await Expect.Ok(writer.WriteAsync(Bytes(Size), default));
             await drive.PutAsync(Key("k"), Tombstone(entry, drive.NextBallot()));
-            Expect.That(await writer.SealAsync(default) is DriveFault.NotFound or DriveFault.Busy);
+            Expect.That(await writer.SealAsync(null, default) is DriveFault.NotFound or DriveFault.Busy);
         }
 
         await drive.ExpectNoShardAsync(data);

@@ -20,6 +20,25 @@ internal static class DriveShardContract
         }
     }
 
+    public static async Task A_shard_is_sealed_only_with_the_checksum_of_its_bytes(DriveFixture drive)
+    {
+        byte[] content = Bytes(150_000);
+        foreach (bool isAltered in (bool[])[false, true])
+        {
+            DataId data = drive.NextData();
+            ShardChecksum checksum = default;
+            foreach ((int number, byte[] chunk) in content.Chunk(ShardLayout.ChunkSize).Index())
+            {
+                checksum.Add(ShardChecksum.ComputeChunk(data, number, chunk));
+            }
+
+            content[70_000] ^= (byte)(isAltered ? 1 : 0);
+            await using IShardWriter writer = await Expect.Ok(drive.Drive.CreateShardAsync(data, content.Length, default));
+            await Expect.Ok(writer.WriteAsync(content, default));
+            Expect.Equal(isAltered ? DriveFault.Corrupt : DriveFault.None, await writer.SealAsync(checksum.Value, default));
+        }
+    }
+
     public static async Task Reads_at_any_offset(DriveFixture drive)
     {
         byte[] content = Bytes(400_000);
@@ -55,7 +74,7 @@ internal static class DriveShardContract
                     Array.Clear(buffer);
                 }
 
-                await Expect.Ok(writer.SealAsync(default));
+                await Expect.Ok(writer.SealAsync(null, default));
             }
 
             await drive.PutAsync(Key("k" + step), NullEntry(drive.NextBallot(), "v", data));
@@ -87,7 +106,7 @@ internal static class DriveShardContract
                     Array.ForEach(runs, Array.Clear);
                 }
 
-                await Expect.Ok(writer.SealAsync(default));
+                await Expect.Ok(writer.SealAsync(null, default));
             }
 
             await drive.PutAsync(Key("k" + data), NullEntry(drive.NextBallot(), "v", data));
@@ -247,7 +266,7 @@ internal static class DriveShardContract
             await Expect.Ok(writer.WriteAsync(Bytes(100), default));
             await Expect.Fault(DriveFault.Busy, drive.Drive.CreateShardAsync(data, 0, default));
             Expect.Equal(DriveFault.Busy, await drive.Drive.DropShardAsync(data, default));
-            await Expect.Ok(writer.SealAsync(default));
+            await Expect.Ok(writer.SealAsync(null, default));
         }
 
         await drive.PutAsync(Key("k"), NullEntry(drive.NextBallot(), "v", data));
@@ -274,7 +293,7 @@ internal static class DriveShardContract
         await drive.ReopenAsync();
         await drive.SealShardAsync(data, Bytes(5000));
         await drive.PutAsync(Key("k"), NullEntry(drive.NextBallot(), "v", data));
-        Expect.That(await sealing.SealAsync(default) != DriveFault.None);
+        Expect.That(await sealing.SealAsync(null, default) != DriveFault.None);
         await sealing.DisposeAsync();
         await late.DisposeAsync();
         Expect.Bytes(Bytes(5000), await drive.ReadShardAsync(data));

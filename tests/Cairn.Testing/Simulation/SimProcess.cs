@@ -26,6 +26,8 @@ internal sealed class SimProcess : SynchronizationContext
     /// <summary>Unique in its world: a restarted process gets a new one, and with it fresh chance.</summary>
     public string Name { get; }
 
+    public World World => _world;
+
     public bool IsAlive { get; private set; } = true;
 
     /// <summary>Whether it stands still, as by SIGSTOP: alive, and nothing of it runs.</summary>

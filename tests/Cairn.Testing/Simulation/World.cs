@@ -1,3 +1,5 @@
+using Cairn.Testing.Memory;
+
 namespace Cairn.Testing.Simulation;
 
 /// <summary>A deterministic universe on the calling thread: clock, chance, scheduling, processes and drives from a seed.</summary>
@@ -24,6 +26,8 @@ internal sealed class World
         Random = SimRandom.Named(seed, "scenario");
         Root = new SimProcess(this, "scenario");
         Log = new SimLog(this);
+        Memory = new SimMemory(this);
+        BufferChecks.Enable();
     }
 
     public ulong Seed { get; }
@@ -40,6 +44,12 @@ internal sealed class World
 
     /// <summary>For stores: a job that fails ends the run, unless that is what the scenario is about.</summary>
     public SimLog Log { get; }
+
+    /// <summary>Faults of memory. There are none until the scenario asks for them.</summary>
+    public SimMemory Memory { get; }
+
+    /// <summary>Called before code of this world rents a pooled buffer.</summary>
+    public Action? OnRent { get; set; }
 
     /// <summary>Failures of jobs that the scenario brings about.</summary>
     public Func<Exception, bool> ExpectsFailure { get; set; } = static _ => false;

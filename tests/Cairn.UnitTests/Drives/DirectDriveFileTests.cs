@@ -1,4 +1,5 @@
 using Cairn.Drives.Os;
+using Cairn.Primitives.Memory;
 using Microsoft.Win32.SafeHandles;
 using Xunit;
 
@@ -25,7 +26,7 @@ public sealed class DirectDriveFileTests : IDisposable
         Random random = new(length);
         byte[] content = new byte[length];
         random.NextBytes(content);
-        await using DirectDriveFile file = Create(DirectBuffers.Shared.TryRent()!.Value, static () => { });
+        await using DirectDriveFile file = Create(DirectBuffers.Shared.TryRent()!, static () => { });
         for (int written = 0; written < length;)
         {
             int first = random.Next(0, Math.Min(70_000, length - written) + 1);
@@ -46,7 +47,11 @@ public sealed class DirectDriveFileTests : IDisposable
         byte[] content = new byte[(3 * Block) + 5];
         new Random(1).NextBytes(content);
         int refusals = 0;
-        await using DirectDriveFile file = Create(new byte[(2 * Block) + 1].AsMemory(1), () => refusals++);
+        DirectBuffer odd = new(BufferPool.Rent(DirectBuffers.Size + Block), static () => { })
+        {
+            Memory = new byte[(2 * Block) + 1].AsMemory(1),
+        };
+        await using DirectDriveFile file = Create(odd, () => refusals++);
         await file.WriteAsync(0, content, _stop);
         await file.SyncAsync(_stop);
         Assert.Equal(content, await File.ReadAllBytesAsync(_path, _stop));
@@ -57,17 +62,17 @@ public sealed class DirectDriveFileTests : IDisposable
     public void Only_so_many_buffers_are_lent_at_once()
     {
         DirectBuffers buffers = new();
-        List<Memory<byte>> lent = [];
+        List<DirectBuffer> lent = [];
         while (buffers.TryRent() is { } buffer)
         {
             lent.Add(buffer);
         }
 
         Assert.InRange(lent.Count * (long)DirectBuffers.Size, 1 << 20, 64 << 20);
-        buffers.Return(lent[0]);
-        Assert.True(buffers.TryRent()!.Value.Equals(lent[0]));
-        buffers.Forget();
-        Assert.DoesNotContain(buffers.TryRent()!.Value, lent);
+        lent[0].Release(isStillRead: false);
+        Assert.True(buffers.TryRent()!.Memory.Equals(lent[0].Memory));
+        lent[1].Release(isStillRead: true);
+        Assert.DoesNotContain(buffers.TryRent()!.Memory, lent.Select(buffer => buffer.Memory));
         Assert.Null(buffers.TryRent());
     }
 
@@ -77,7 +82,7 @@ public sealed class DirectDriveFileTests : IDisposable
         Directory.Delete(Path.GetDirectoryName(_path)!, recursive: true);
     }
 
-    private DirectDriveFile Create(Memory<byte> buffer, Action onRefusal)
+    private DirectDriveFile Create(DirectBuffer buffer, Action onRefusal)
     {
         SafeFileHandle handle = File.OpenHandle(_path, FileMode.CreateNew, FileAccess.ReadWrite, FileShare.ReadWrite);
         return new DirectDriveFile(

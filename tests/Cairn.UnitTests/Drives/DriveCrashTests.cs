@@ -123,7 +123,7 @@ public sealed class DriveCrashTests
 
         await using IShardWriter writer = begun.Value;
         await writer.WriteAsync(Bytes(200_000), default);
-        DriveFault fault = await writer.SealAsync(default);
+        DriveFault fault = await writer.SealAsync(null, default);
         sealing();
         return fault;
     }
@@ -145,7 +145,7 @@ public sealed class DriveCrashTests
 
         await using IShardWriter writer = created.Value;
         Assert.Equal(DriveFault.None, await writer.WriteAsync(Bytes(2000), default));
-        Assert.Equal(DriveFault.None, await writer.SealAsync(default));
+        Assert.Equal(DriveFault.None, await writer.SealAsync(null, default));
         return true;
     }
 
@@ -196,7 +196,7 @@ public sealed class DriveCrashTests
             RegisterEntry entry = NullEntry(drive.NextBallot(), "v", drive.NextData());
             DriveResult<IShardWriter> created = await own.CreateShardAsync(entry.Data[0], 0, default);
             await created.Value.WriteAsync(Content(entry.Ballot), default);
-            await created.Value.SealAsync(default);
+            await created.Value.SealAsync(null, default);
             await created.Value.DisposeAsync();
             DriveResult<AcceptReply> reply = await own.AcceptAsync(new AcceptRequest(Key(name), entry), default);
             if (reply.IsOk && reply.Value.IsAccepted)

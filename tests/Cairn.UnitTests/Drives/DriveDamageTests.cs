@@ -231,7 +231,7 @@ public sealed class DriveDamageTests
         await using (IShardWriter writer = await Expect.Ok(drive.Drive.ReplaceShardAsync(data, 5000, default)))
         {
             await Expect.Ok(writer.WriteAsync(Bytes(5000), default));
-            await Expect.Ok(writer.SealAsync(default));
+            await Expect.Ok(writer.SealAsync(null, default));
         }
 
         Expect.Bytes(Bytes(5000), await drive.ReadShardAsync(data));
@@ -256,7 +256,7 @@ public sealed class DriveDamageTests
             await using (IShardWriter writer = await Expect.Ok(drive.Drive.ReplaceShardAsync(data, 300_000, default)))
             {
                 await Expect.Ok(writer.WriteAsync(Bytes(300_000), default));
-                await Expect.Ok(writer.SealAsync(default));
+                await Expect.Ok(writer.SealAsync(null, default));
             }
 
             drive.Disk.CapacityBytes = drive.Disk.UsedBytes + 700_000;

@@ -53,8 +53,8 @@ public sealed class DriveFaultTests
         {
             await Expect.Ok(writer.WriteAsync(Bytes(10_000), default));
             drive.Disk.Faults.SyncErrorChance = 1;
-            Assert.Equal(DriveFault.Io, await writer.SealAsync(default));
-            Assert.Equal(DriveFault.Io, await writer.SealAsync(default));
+            Assert.Equal(DriveFault.Io, await writer.SealAsync(null, default));
+            Assert.Equal(DriveFault.Io, await writer.SealAsync(null, default));
             drive.Disk.Faults.Clear();
         }
 
@@ -73,7 +73,7 @@ public sealed class DriveFaultTests
             drive.Disk.Faults.WriteErrorChance = 1;
             Assert.Equal(DriveFault.Io, await writer.WriteAsync(Bytes(300_000), default));
             drive.Disk.Faults.Clear();
-            Assert.Equal(DriveFault.Io, await writer.SealAsync(default));
+            Assert.Equal(DriveFault.Io, await writer.SealAsync(null, default));
         }
 
         Assert.Equal(DriveState.Online, drive.Drive.State);
@@ -88,7 +88,7 @@ public sealed class DriveFaultTests
         IShardWriter writer = await Expect.Ok(drive.Drive.CreateShardAsync(data, 0, default));
         await Expect.Ok(writer.WriteAsync(Bytes(100), default));
         drive.Disk.Faults.Hang();
-        Task<DriveFault> sealing = writer.SealAsync(default).AsTask();
+        Task<DriveFault> sealing = writer.SealAsync(null, default).AsTask();
         await drive.World.DelayAsync(TimeSpan.FromSeconds(1));
         await writer.DisposeAsync();
         await drive.World.DelayAsync(TimeSpan.FromSeconds(1));

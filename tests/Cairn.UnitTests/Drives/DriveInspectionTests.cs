@@ -114,7 +114,7 @@ public sealed class DriveInspectionTests
         await using (IShardWriter writer = await Expect.Ok(drive.CreateShardAsync(FileData, 0, Token)))
         {
             await Expect.Ok(writer.WriteAsync(Bytes(100_000), Token));
-            await Expect.Ok(writer.SealAsync(Token));
+            await Expect.Ok(writer.SealAsync(null, Token));
         }
 
         RegisterEntry large = NullEntry(new Ballot(4, 1), "large", FileData);

@@ -198,7 +198,7 @@ public sealed class IndexLogTests : IDisposable
     {
         List<string> keys = [];
         LogEnd end = new LogReader(new NumberedFiles(_folder, IndexLog.FilePrefix)).Run((record, size) => keys.AddRange(
-            LogRecord.Decode(record.AsMemory(LogRecord.HeaderSize..size)).Select(change => Text(change.Key.Span))));
+            LogRecord.Decode(record.Memory[LogRecord.HeaderSize..size]).Select(change => Text(change.Key.Span))));
         return (keys, end);
     }
 

@@ -50,6 +50,15 @@ public sealed partial class CodeRuleTests
         where access.ToString() is "File.Exists" or "Directory.Exists"
         select $"{file.At(access)} asks {access}: use PathStatus");
 
+    /// <summary>An array that is rented without an owner can be returned twice, and no test would poison it or inject a fault.</summary>
+    [Fact]
+    public void Buffers_are_rented_in_one_way() => TidyAssert.None(
+        from file in Repository.ProductSources
+        where !file.Path.StartsWith("src/Cairn.Primitives/Memory/", StringComparison.Ordinal)
+        from name in file.Syntax.DescendantNodes().OfType<GenericNameSyntax>()
+        where name.Identifier.Text == "ArrayPool"
+        select $"{file.At(name)} uses ArrayPool: use BufferPool");
+
     /// <summary>TODO(#123): consequence if not done. Anything else is a wish nobody will find again.</summary>
     [Fact]
     public void Open_points_name_their_issue() => TidyAssert.None(

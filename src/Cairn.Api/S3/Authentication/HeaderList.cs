@@ -1,4 +1,4 @@
-using System.Buffers;
+using Cairn.Primitives.Memory;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 
@@ -12,26 +12,26 @@ namespace Cairn.Api.S3.Authentication;
 /// </remarks>
 internal readonly struct HeaderList : IDisposable
 {
-    private readonly (string Name, StringValues Values, bool IsSigned)[] _headers;
+    private readonly PooledBuffer<(string Name, StringValues Values, bool IsSigned)> _headers;
     private readonly int _count;
 
     public HeaderList(IHeaderDictionary headers)
     {
-        _headers = ArrayPool<(string, StringValues, bool)>.Shared.Rent(headers.Count);
+        _headers = BufferPool.Rent<(string, StringValues, bool)>(headers.Count);
         foreach (KeyValuePair<string, StringValues> header in headers)
         {
-            _headers[_count++] = (header.Key, header.Value, false);
+            _headers.Span[_count++] = (header.Key, header.Value, false);
         }
     }
 
-    public ReadOnlySpan<(string Name, StringValues Values, bool IsSigned)> Headers => _headers.AsSpan(0, _count);
+    public ReadOnlySpan<(string Name, StringValues Values, bool IsSigned)> Headers => _headers.Span[.._count];
 
     /// <summary>Marks a header as signed and gives its values; none when it is absent.</summary>
     /// <returns>False when it was signed before.</returns>
     public bool TrySign(ReadOnlySpan<char> name, out StringValues values)
     {
         values = StringValues.Empty;
-        foreach (ref (string Name, StringValues Values, bool IsSigned) header in _headers.AsSpan(0, _count))
+        foreach (ref (string Name, StringValues Values, bool IsSigned) header in _headers.Span[.._count])
         {
             if (name.Equals(header.Name, StringComparison.OrdinalIgnoreCase))
             {
@@ -48,11 +48,11 @@ internal readonly struct HeaderList : IDisposable
     /// <summary>Forgets what was signed, for another attempt.</summary>
     public void Reset()
     {
-        foreach (ref (string Name, StringValues Values, bool IsSigned) header in _headers.AsSpan(0, _count))
+        foreach (ref (string Name, StringValues Values, bool IsSigned) header in _headers.Span[.._count])
         {
             header.IsSigned = false;
         }
     }
 
-    public void Dispose() => ArrayPool<(string, StringValues, bool)>.Shared.Return(_headers, clearArray: true);
+    public void Dispose() => _headers.Dispose();
 }

@@ -74,6 +74,7 @@ internal sealed class CopiedBody : IObjectBody, IAsyncDisposable
         Exception? failure = null;
         try
         {
+            source.CheckReads();
             await source.CopyToAsync(_pipe.Writer, range.Offset, range.Length, cancellationToken);
         }
         catch (Exception exception)

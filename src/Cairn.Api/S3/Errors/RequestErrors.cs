@@ -43,7 +43,7 @@ internal static class RequestErrors
     /// would then fail because of its own success. They leave a conflict to the application, which reads first.
     /// </summary>
     public static S3Error ForCondition(S3Error error, bool isConditional) =>
-        isConditional && (error == S3Error.OutcomeUnknown || error == S3Error.InternalError)
+        isConditional && (error == S3Error.OutcomeUnknown || error == S3Error.InternalError || error == S3Error.OutOfMemory)
             ? S3Error.ConditionalRequestConflict.Because(
                 "The conditional write may or may not have taken effect. Read the object before you repeat it.")
             : error;

@@ -312,6 +312,15 @@ internal sealed record S3Error(string Code, int Status, string Message)
 
     public static readonly S3Error SlowDown = new("SlowDown", 503, "Please reduce your request rate.");
 
+    /// <summary>The memory budget stayed used up while the request waited. Nothing happened.</summary>
+    public static readonly S3Error NoMemory = SlowDown
+        .Because("Please reduce your request rate. The node has no memory for another request now.")
+        .WithHeader("Retry-After", "1");
+
+    /// <summary>An allocation failed in the middle of the request.</summary>
+    public static readonly S3Error OutOfMemory = NoMemory
+        .Because("Please reduce your request rate. The node ran out of memory; a write may or may not have taken effect.");
+
     public static readonly S3Error StorageFull = new(
         "XMinioStorageFull",
         507,

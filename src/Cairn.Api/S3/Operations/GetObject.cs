@@ -25,7 +25,8 @@ internal static class GetObject
             return ObjectReading.ToError(result.Error, reader?.Description);
         }
 
-        S3Error? error = ObjectReading.Prepare(call, reader!.Description, reader.Parts, out ByteRange range);
+        S3Error? error = ObjectReading.Prepare(call, reader!.Description, reader.Parts, out ByteRange range)
+            ?? await call.Memory.ReserveAsync(call.Store.Transfers.EstimateRead(range.Length), call.Cancellation);
         if (error is null)
         {
             await ReplicationStatus.WriteAsync(call, reader.Description);

@@ -57,7 +57,8 @@ internal static class PostObject
         error = call.Authorize(Put.Action, call.Bucket, call.Key) // (4)
             ?? Put.Inputs.Check(call)
             ?? ObjectWrite.TryParse(call, out request)
-            ?? ChecksumClaim.TryParse(call, out checksum);
+            ?? ChecksumClaim.TryParse(call, out checksum)
+            ?? await call.Memory.ReserveAsync(call.Store.Transfers.EstimateWrite(sizeBytes: null), call.Cancellation);
         if (error is not null)
         {
             return error;

@@ -38,6 +38,7 @@ internal static class BucketOperations
         new("ListObjects", "GET", Level, "", "s3:ListBucket")
         {
             Heeds = ["delimiter", "encoding-type", "marker", "max-keys", "metadata", "prefix"],
+            Memory = RequestMemory.ForListing,
             Handler = ListObjects.HandleAsync,
         },
         new("ListObjectsV2", "GET", Level, "", "s3:ListBucket")
@@ -54,6 +55,7 @@ internal static class BucketOperations
                 "prefix",
                 "start-after",
             ],
+            Memory = RequestMemory.ForListing,
             Handler = ListObjectsV2.HandleAsync,
         },
         new("ListObjectVersions", "GET", Level, "versions", "s3:ListBucketVersions")
@@ -68,11 +70,13 @@ internal static class BucketOperations
                 "prefix",
                 "version-id-marker",
             ],
+            Memory = RequestMemory.ForListing,
             Handler = ListObjectVersions.HandleAsync,
         },
         new("ListMultipartUploads", "GET", Level, "uploads", "s3:ListBucketMultipartUploads")
         {
             Heeds = ["delimiter", "encoding-type", "key-marker", "max-uploads", "prefix", "upload-id-marker"],
+            Memory = RequestMemory.ForListing,
             Handler = ListMultipartUploads.HandleAsync,
         },
         new("DeleteObjects", "POST", Level, "delete", "s3:DeleteObject")
@@ -85,6 +89,7 @@ internal static class BucketOperations
         {
             Missing = KnownInputs.MissingForNewObjects,
             IsAuthorizedByKey = true,
+            Memory = RequestMemory.None,
             Handler = PostObject.HandleAsync,
         },
         new("PreflightBucket", "OPTIONS", Level, "", "s3:GetBucketCORS")
@@ -371,6 +376,7 @@ internal static class BucketOperations
         {
             Missing = "other events than created and removed objects",
             Heeds = ["ping", "prefix", "suffix"],
+            Memory = RequestMemory.None,
             Handler = static call => call.Listeners.HandleAsync(call),
         },
     ];

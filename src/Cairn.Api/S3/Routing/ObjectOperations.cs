@@ -18,6 +18,7 @@ internal static class ObjectOperations
             Missing = KnownInputs.MissingForNewObjects,
             ReplicationAction = "s3:ReplicateObject",
             Heeds = [.. KnownInputs.NewObject, .. KnownInputs.Body, .. KnownInputs.WriteConditions],
+            Memory = RequestMemory.ForUpload,
             Handler = PutObject.HandleAsync,
         },
         new("CopyObject", "PUT", Level, "", "s3:PutObject")
@@ -37,12 +38,14 @@ internal static class ObjectOperations
                 "x-amz-metadata-directive",
                 "x-amz-tagging-directive",
             ],
+            Memory = RequestMemory.ForCopy,
             Handler = CopyObject.HandleAsync,
         },
         new("GetObject", "GET", Level, "", "s3:GetObject")
         {
             VersionAction = "s3:GetObjectVersion",
             Heeds = KnownInputs.ObjectRead,
+            Memory = RequestMemory.ForOpening,
             Handler = GetObject.HandleAsync,
         },
         new("HeadObject", "HEAD", Level, "", "s3:GetObject")
@@ -124,6 +127,7 @@ internal static class ObjectOperations
             Heeds = [.. KnownInputs.Body, .. CustomerKeyHeaders.All, "partNumber", "uploadId"],
             // Nothing is replaced before the upload is completed; what the parts become was said when it began.
             Ignores = [.. KnownInputs.WriteConditions, ReplicationHeaders.Request],
+            Memory = RequestMemory.ForUpload,
             Handler = UploadPart.HandleAsync,
         },
         new("UploadPartCopy", "PUT", Level, "uploadId", "s3:PutObject")
@@ -131,6 +135,7 @@ internal static class ObjectOperations
             Distinction = Distinction.CopySource,
             Heeds = [.. KnownInputs.CopySource, .. CustomerKeyHeaders.All, "partNumber", "uploadId"],
             Ignores = KnownInputs.WriteConditions,
+            Memory = RequestMemory.ForCopy,
             Handler = UploadPartCopy.HandleAsync,
         },
         new("CompleteMultipartUpload", "POST", Level, "uploadId", "s3:PutObject")
@@ -160,6 +165,7 @@ internal static class ObjectOperations
         {
             Heeds = ["max-parts", "part-number-marker", "uploadId"],
             Ignores = CustomerKeyHeaders.All,
+            Memory = RequestMemory.ForListing,
             Handler = ListParts.HandleAsync,
         },
         new("ListObjectAnnotations", "GET", Level, "annotation", "s3:GetObjectAnnotation")

@@ -49,4 +49,7 @@ internal sealed record OperationRow(
 
     /// <summary>A sentence, with a space in front, that says what to use where it is not built; may be empty.</summary>
     public string Alternative { get; init; } = "";
+
+    /// <summary>How many bytes of memory to reserve before the handler runs; null: none.</summary>
+    public Func<S3Call, long?> Memory { get; init; } = RequestMemory.ForDocument;
 }

@@ -1,6 +1,6 @@
-using System.Buffers;
 using System.Text;
 using Cairn.Primitives.Codecs;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Api.S3.Routing;
 
@@ -14,26 +14,15 @@ internal static class UriText
     public static bool TryDecode(ReadOnlySpan<char> raw, bool plusIsSpace, out string text)
     {
         int most = raw.Length * PercentEncoding.MaxExpansion;
-        byte[]? rented = most > OnStack ? ArrayPool<byte>.Shared.Rent(most) : null;
-        Span<byte> bytes = rented ?? stackalloc byte[OnStack];
-        try
+        using PooledBuffer<byte>? rented = most > OnStack ? BufferPool.Rent(most) : null;
+        Span<byte> bytes = rented is null ? stackalloc byte[OnStack] : rented.Span;
+        text = "";
+        if (!PercentEncoding.TryDecode(raw, plusIsSpace, bytes, out int written) || !System.Text.Unicode.Utf8.IsValid(bytes[..written]))
         {
-            text = "";
-            if (!PercentEncoding.TryDecode(raw, plusIsSpace, bytes, out int written)
-                || !System.Text.Unicode.Utf8.IsValid(bytes[..written]))
-            {
-                return false;
-            }
+            return false;
+        }
 
-            text = Encoding.UTF8.GetString(bytes[..written]);
-            return true;
-        }
-        finally
-        {
-            if (rented is not null)
-            {
-                ArrayPool<byte>.Shared.Return(rented);
-            }
-        }
+        text = Encoding.UTF8.GetString(bytes[..written]);
+        return true;
     }
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using Cairn.Primitives.Memory;
 using Cairn.Security.Identities;
 using Microsoft.AspNetCore.Http;
 
@@ -25,7 +26,7 @@ internal sealed class XmlOutput : IDisposable
     private static readonly SearchValues<byte> Special = SearchValues.Create(
         [.. Enumerable.Range(0, 32).Select(value => (byte)value), (byte)'&', (byte)'<', (byte)'>', (byte)'"', 0xEF]);
 
-    private byte[] _buffer = ArrayPool<byte>.Shared.Rent(FirstSize);
+    private PooledBuffer<byte> _buffer = BufferPool.Rent(FirstSize);
     private int _length;
 
     public XmlOutput(bool hasDeclaration = true)
@@ -40,7 +41,7 @@ internal sealed class XmlOutput : IDisposable
     public static ReadOnlyMemory<byte> Declaration { get; } =
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"u8.ToArray();
 
-    public ReadOnlyMemory<byte> Bytes => _buffer.AsMemory(0, _length);
+    public ReadOnlyMemory<byte> Bytes => _buffer.Memory[.._length];
 
     /// <summary>What a client reads where a text was written.</summary>
     public static string ToReadable(string text) => string.Create(text.Length, text, static (readable, text) =>
@@ -167,12 +168,7 @@ internal sealed class XmlOutput : IDisposable
         await response.BodyWriter.WriteAsync(Bytes, call.Cancellation);
     }
 
-    public void Dispose()
-    {
-        ArrayPool<byte>.Shared.Return(_buffer);
-        _buffer = [];
-        _length = 0;
-    }
+    public void Dispose() => _buffer.Dispose();
 
     public void Text(ReadOnlySpan<char> text)
     {
@@ -186,10 +182,9 @@ internal sealed class XmlOutput : IDisposable
             return;
         }
 
-        byte[] copy = ArrayPool<byte>.Shared.Rent(size);
-        room[..size].CopyTo(copy);
-        Escape(copy.AsSpan(0, size));
-        ArrayPool<byte>.Shared.Return(copy);
+        using PooledBuffer<byte> copy = BufferPool.Rent(size);
+        room[..size].CopyTo(copy.Span);
+        Escape(copy.Span[..size]);
     }
 
     private void Escape(ReadOnlySpan<byte> text)
@@ -256,12 +251,12 @@ internal sealed class XmlOutput : IDisposable
     {
         if (_buffer.Length - _length < size)
         {
-            byte[] larger = ArrayPool<byte>.Shared.Rent(Math.Max(_buffer.Length * 2, _length + size));
-            _buffer.AsSpan(0, _length).CopyTo(larger);
-            ArrayPool<byte>.Shared.Return(_buffer);
+            PooledBuffer<byte> larger = BufferPool.Rent(Math.Max(_buffer.Length * 2, _length + size));
+            _buffer.Span[.._length].CopyTo(larger.Span);
+            _buffer.Dispose();
             _buffer = larger;
         }
 
-        return _buffer.AsSpan(_length);
+        return _buffer.Span[_length..];
     }
 }

@@ -83,7 +83,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         S3ListedVersion version, Func<ReadOnlyMemory<byte>, Task>? takeBlock, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = Limit(cancellationToken);
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(takeBlock is null ? 0 : (int)Math.Min(version.Size, BlockBytes));
+        using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(takeBlock is null ? 0 : (int)Math.Min(version.Size, BlockBytes));
         try
         {
             using S3Object opened = await client.GetVersionAsync(bucket, version, takeBlock is not null, limit.Token);
@@ -94,7 +94,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
 
             for (long left = version.Size; left > 0 && takeBlock is not null; left -= BlockBytes)
             {
-                Memory<byte> block = buffer.AsMemory(0, (int)Math.Min(left, BlockBytes));
+                Memory<byte> block = buffer.Memory[..(int)Math.Min(left, BlockBytes)];
                 await opened.Content.ReadExactlyAsync(block, limit.Token);
                 await takeBlock(block);
                 limit.CancelAfter(MirrorSide.Patience);
@@ -112,10 +112,6 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
             throw new RefusedException(refused is S3Exception { Code: "InvalidRequest" }
                 ? $"Objects under a customer's key (SSE-C) cannot be saved; their owners have to copy them. ({refused.Message})"
                 : refused.Message);
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
         }
     }
 

@@ -1,5 +1,6 @@
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives.Messages;
@@ -37,7 +38,27 @@ internal static class DriveRequestCodec
         // The drive takes the inline shard for the first of the data, and would not look whether there is one.
         return hasInline && entry.Data.Count == 0
             ? throw new MessageFormatException("An inline shard comes with a value that has no data.")
-            : new AcceptRequest(key, entry, hasInline ? reader.Bytes() : default, hasInline);
+            : new AcceptRequest(key, entry, hasInline ? ReadInlineShard(ref reader) : default, hasInline);
+    }
+
+    /// <summary>Ends a request that has an inline shard as its last field, if the other node knows checksums.</summary>
+    public static void WriteInlineChecksum(MessageWriter writer, ReadOnlySpan<byte> shard, byte version)
+    {
+        if (version >= ProtocolRange.WithShardChecksums)
+        {
+            writer.Fixed64(Crc64Nvme.Compute(shard));
+        }
+    }
+
+    /// <summary>Reads the checksum at the end of a request. Null if it comes from an older node.</summary>
+    public static ulong? ReadChecksum(ref MessageReader reader) => reader.Remaining == 0 ? null : reader.Fixed64();
+
+    private static ReadOnlyMemory<byte> ReadInlineShard(ref MessageReader reader)
+    {
+        ReadOnlyMemory<byte> shard = reader.Bytes();
+        return ReadChecksum(ref reader) is { } expected && expected != Crc64Nvme.Compute(shard.Span)
+            ? throw new MessageFormatException("A shard changed in memory on its way to this node.")
+            : shard;
     }
 
     public static void WritePrepare(MessageWriter writer, RegisterKey key, Ballot ballot, VersionId? slot)
@@ -241,7 +262,7 @@ internal static class DriveRequestCodec
     }
 
     public static (RegisterKey Key, DataId Data, ReadOnlyMemory<byte> Shard) ReadRestoreInline(ref MessageReader reader) =>
-        (reader.Key(), reader.DataId(), reader.Bytes());
+        (reader.Key(), reader.DataId(), ReadInlineShard(ref reader));
 
     public static void WriteGate(MessageWriter writer, BucketGate gate)
     {

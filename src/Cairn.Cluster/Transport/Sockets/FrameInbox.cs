@@ -1,5 +1,5 @@
-using System.Buffers;
 using Cairn.Cluster.Security;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Cluster.Transport.Sockets;
 
@@ -18,7 +18,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
     /// <summary>Bytes, with header and tag. It is opened where it was received.</summary>
     public const int MaxBundle = BufferSize;
 
-    private readonly byte[] _buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
+    private readonly PooledBuffer<byte> _buffer = BufferPool.Rent(BufferSize);
     private readonly int _tagSize = seal is null ? 0 : FrameSeal.TagSize;
     private int _start;
     private int _end;
@@ -42,14 +42,14 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
             }
         }
 
-        uint length = Frame.ReadPayloadLength(_buffer.AsSpan(_start));
+        uint length = Frame.ReadPayloadLength(_buffer.Span[_start..]);
         if (length > Frame.MaxPayload)
         {
             throw Malformed($"announced a frame of {length} bytes; at most {Frame.MaxPayload} are allowed");
         }
 
         int size = Frame.HeaderSize + (int)length + _tagSize;
-        if (Frame.ReadKind(_buffer.AsSpan(_start)) == FrameKind.Bundle)
+        if (Frame.ReadKind(_buffer.Span[_start..]) == FrameKind.Bundle)
         {
             return await OpenBundleAsync(size, cancellationToken);
         }
@@ -62,7 +62,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
     /// <summary>Call this when nothing receives any more.</summary>
     public void Dispose()
     {
-        ArrayPool<byte>.Shared.Return(_buffer);
+        _buffer.Dispose();
         seal?.Dispose();
     }
 
@@ -74,7 +74,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
         }
 
         await ReceiveWholeAsync(size, cancellationToken);
-        OpenInPlace(_buffer.AsSpan(_start, size));
+        OpenInPlace(_buffer.Span.Slice(_start, size));
         _bundleStart = _start + Frame.HeaderSize;
         _bundleEnd = _start + size - _tagSize;
         _start += size;
@@ -83,7 +83,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
 
     private Frame TakeBundled()
     {
-        ReadOnlySpan<byte> rest = _buffer.AsSpan(_bundleStart, _bundleEnd - _bundleStart);
+        ReadOnlySpan<byte> rest = _buffer.Span.Slice(_bundleStart, _bundleEnd - _bundleStart);
         if (rest.Length < Frame.HeaderSize
             || Frame.ReadPayloadLength(rest) > rest.Length - Frame.HeaderSize
             || Frame.ReadKind(rest) == FrameKind.Bundle)
@@ -114,7 +114,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
         Frame frame = Frame.RentReceived(length);
         try
         {
-            Open(_buffer.AsSpan(_start, size), frame);
+            Open(_buffer.Span.Slice(_start, size), frame);
         }
         catch
         {
@@ -129,27 +129,23 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
     // Gathered in one piece of memory, and opened in place.
     private async ValueTask<Frame> TakeLargeAsync(int length, int size, CancellationToken cancellationToken)
     {
-        byte[] whole = ArrayPool<byte>.Shared.Rent(size);
+        using PooledBuffer<byte> whole = BufferPool.Rent(size);
         Frame? frame = null;
         try
         {
             int have = _end - _start;
-            _buffer.AsSpan(_start, have).CopyTo(whole);
+            _buffer.Span.Slice(_start, have).CopyTo(whole.Span);
             _start = _end = 0;
-            await stream.ReadExactlyAsync(whole.AsMemory(have, size - have), cancellationToken);
+            await stream.ReadExactlyAsync(whole.Memory[have..size], cancellationToken);
             LinkTraffic.CountReceived(size - have);
             frame = Frame.RentReceived(length);
-            Open(whole.AsSpan(0, size), frame);
+            Open(whole.Span[..size], frame);
             return frame;
         }
         catch (Exception e)
         {
             frame?.Dispose();
             throw e is EndOfStreamException ? Malformed("was cut in the middle of a frame") : e;
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(whole);
         }
     }
 
@@ -184,12 +180,12 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
         }
         else if (_start > 0 && _end > BufferSize / 2)
         {
-            _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
+            _buffer.Span.Slice(_start, _end - _start).CopyTo(_buffer.Span);
             _end -= _start;
             _start = 0;
         }
 
-        int read = await stream.ReadAsync(_buffer.AsMemory(_end, BufferSize - _end), cancellationToken);
+        int read = await stream.ReadAsync(_buffer.Memory[_end..BufferSize], cancellationToken);
         _end += read;
         LinkTraffic.CountReceived(read);
         return read > 0;

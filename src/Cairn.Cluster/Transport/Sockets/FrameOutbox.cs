@@ -1,5 +1,5 @@
-using System.Buffers;
 using Cairn.Cluster.Security;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Cluster.Transport.Sockets;
 
@@ -26,7 +26,7 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
 
     // The writer's own, so that nobody who queues waits for the sealing.
     private readonly List<Frame> _taken = [];
-    private byte[] _batch = ArrayPool<byte>.Shared.Rent(BatchBytes / 8);
+    private PooledBuffer<byte> _batch = BufferPool.Rent(BatchBytes / 8);
     private TaskCompletionSource? _room;
     private long _queuedBytes;
     private bool _isWriting;
@@ -150,12 +150,12 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
 
                 // First, since it may replace the batch by a larger one.
                 int length = FillBatch(Take());
-                await stream.WriteAsync(_batch.AsMemory(0, length), CancellationToken.None);
+                await stream.WriteAsync(_batch.Memory[..length], CancellationToken.None);
                 LinkTraffic.CountSent(length);
             }
             while (!IsDone());
         }
-        catch (Exception e) when (e is IOException or ObjectDisposedException or InvalidOperationException)
+        catch (Exception e) when (e is IOException or ObjectDisposedException or InvalidOperationException or OutOfMemoryException)
         {
             StopWriting();
             OnFailed();
@@ -191,8 +191,9 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
     {
         if (_batch.Length < atMost)
         {
-            ArrayPool<byte>.Shared.Return(_batch);
-            _batch = ArrayPool<byte>.Shared.Rent(atMost);
+            PooledBuffer<byte> larger = BufferPool.Rent(atMost);
+            _batch.Dispose();
+            _batch = larger;
         }
 
         int length = 0;
@@ -200,8 +201,8 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
         {
             int count = CountBundled(first);
             length += count == 1
-                ? Write(_taken[first], _batch.AsSpan(length))
-                : WriteBundle(first, count, _batch.AsSpan(length));
+                ? Write(_taken[first], _batch.Span[length..])
+                : WriteBundle(first, count, _batch.Span[length..]);
             first += count;
         }
 
@@ -287,8 +288,7 @@ internal sealed class FrameOutbox(Stream stream, FrameSeal? seal, int maxQueuedB
 
     private void ReturnBatch()
     {
-        ArrayPool<byte>.Shared.Return(_batch);
-        _batch = [];
+        _batch.Dispose();
         seal?.Dispose();
     }
 }

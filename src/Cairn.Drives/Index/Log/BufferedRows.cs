@@ -1,4 +1,4 @@
-using System.Buffers;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Index.Log;
 
@@ -12,7 +12,7 @@ internal sealed class BufferedRows
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<IndexKey, ReadOnlyMemory<byte>?> _rows = [];
-    private readonly List<byte[]> _records = [];
+    private readonly List<PooledBuffer<byte>> _records = [];
     private volatile bool _hasRows;
     private bool _isClosed;
 
@@ -21,10 +21,10 @@ internal sealed class BufferedRows
 
     public bool HasRows => _hasRows;
 
-    /// <param name="record">Of the shared pool; handed over.</param>
+    /// <param name="record">Handed over.</param>
     /// <param name="size">Its bytes, header and all.</param>
     /// <returns>False when no more rows are taken: the record stays the caller's.</returns>
-    public bool TryAdd(byte[] record, int size)
+    public bool TryAdd(PooledBuffer<byte> record, int size)
     {
         lock (_gate)
         {
@@ -35,7 +35,7 @@ internal sealed class BufferedRows
 
             _records.Add(record);
             SizeBytes += size;
-            foreach (IndexChange change in LogRecord.Decode(record.AsMemory(LogRecord.HeaderSize..size)))
+            foreach (IndexChange change in LogRecord.Decode(record.Memory[LogRecord.HeaderSize..size]))
             {
                 // Not null without its type, which would become empty memory: a value like any other. The key of an
                 // earlier change stays in the dictionary, as its record does here.
@@ -107,9 +107,9 @@ internal sealed class BufferedRows
         {
             _hasRows = false;
             _rows.Clear();
-            foreach (byte[] record in _records)
+            foreach (PooledBuffer<byte> record in _records)
             {
-                ArrayPool<byte>.Shared.Return(record);
+                record.Dispose();
             }
 
             _records.Clear();

@@ -1,5 +1,5 @@
-using System.Buffers;
 using Cairn.Drives.Os;
+using Cairn.Primitives.Memory;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Index.Log;
@@ -22,7 +22,7 @@ internal sealed class LogReader(NumberedFiles files)
 
     /// <param name="apply">Takes each record: its bytes, in an array of the shared pool that is its own then.</param>
     /// <exception cref="DriveIoException">The device failed.</exception>
-    public LogEnd Run(Action<byte[], int> apply)
+    public LogEnd Run(Action<PooledBuffer<byte>, int> apply)
     {
         long[] numbers = files.List();
         if (numbers.Length == 0)
@@ -41,7 +41,7 @@ internal sealed class LogReader(NumberedFiles files)
     }
 
     /// <returns>False when there is damage.</returns>
-    private bool ReadFile(SafeFileHandle file, bool isLast, Action<byte[], int> apply)
+    private bool ReadFile(SafeFileHandle file, bool isLast, Action<PooledBuffer<byte>, int> apply)
     {
         long length = RandomAccess.GetLength(file);
         long offset = 0;
@@ -56,14 +56,14 @@ internal sealed class LogReader(NumberedFiles files)
             }
 
             int size = isHeader ? LogRecord.HeaderSize + record.PayloadLength : read;
-            byte[] bytes = ArrayPool<byte>.Shared.Rent(size);
-            int found = FileReading.Fill(file, offset, bytes.AsSpan(0, size));
-            if (!isHeader || !record.IsIntact(bytes.AsSpan(LogRecord.HeaderSize..found)))
+            PooledBuffer<byte> bytes = BufferPool.Rent(size);
+            int found = FileReading.Fill(file, offset, bytes.Span[..size]);
+            if (!isHeader || !record.IsIntact(bytes.Span[LogRecord.HeaderSize..found]))
             {
                 bool isTorn = isLast
-                    && (found < size || read < LogRecord.HeaderSize || HasEmptySector(bytes.AsSpan(0, found), offset))
+                    && (found < size || read < LogRecord.HeaderSize || HasEmptySector(bytes.Span[..found], offset))
                     && !HasRecordBehind(file, offset + (isHeader ? size : 1), length);
-                ArrayPool<byte>.Shared.Return(bytes);
+                bytes.Dispose();
                 return isTorn;
             }
 

@@ -2,6 +2,7 @@ using System.Runtime.ExceptionServices;
 using Cairn.Drives.Index.Log;
 using Cairn.Drives.Index.Packs;
 using Cairn.Drives.Os;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Index.RocksDb;
 
@@ -30,9 +31,9 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
     /// <summary>Bytes that wait for a drain.</summary>
     public long SizeBytes => _filling.SizeBytes;
 
-    /// <param name="record">Durable; of the shared pool, handed over.</param>
+    /// <param name="record">Durable, and handed over.</param>
     /// <param name="size">Its bytes.</param>
-    public void Add(byte[] record, int size)
+    public void Add(PooledBuffer<byte> record, int size)
     {
         while (!_filling.TryAdd(record, size))
         {

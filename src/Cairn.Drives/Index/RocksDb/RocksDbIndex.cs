@@ -1,8 +1,8 @@
-using System.Buffers;
 using System.Diagnostics;
 using Cairn.Drives.Index.Log;
 using Cairn.Drives.Index.Packs;
 using Cairn.Drives.Os;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Drives.Index.RocksDb;
 
@@ -153,17 +153,17 @@ internal sealed class RocksDbIndex : IDriveIndex
         }
 
         int size = LogRecord.SizeOf(batch);
-        byte[] record = ArrayPool<byte>.Shared.Rent(size);
-        LogRecord.Encode(batch, _log.NextSequence, record.AsSpan(0, size));
+        PooledBuffer<byte> record = BufferPool.Rent(size);
+        LogRecord.Encode(batch, _log.NextSequence, record.Span[..size]);
         try
         {
             if (_writePace.TryEnter())
             {
-                AppendHere(record.AsSpan(0, size));
+                AppendHere(record.Span[..size]);
             }
             else
             {
-                await AppendOnThreadAsync(record.AsMemory(0, size));
+                await AppendOnThreadAsync(record.Memory[..size]);
             }
         }
         catch (DriveIoException e)

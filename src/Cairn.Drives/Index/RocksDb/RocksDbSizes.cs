@@ -1,10 +1,7 @@
 namespace Cairn.Drives.Index.RocksDb;
 
 /// <summary>How much indexes hold in memory and in files. The defaults suit production; tests make them small.</summary>
-/// <remarks>
-/// Four drives with the defaults stay below half a gigabyte whatever is written, which leaves room for the program itself
-/// under the 700 MiB that a loaded node may take.
-/// </remarks>
+/// <remarks>The defaults are the full sizes. A node with little memory lowers them to fit its budget.</remarks>
 public sealed record RocksDbSizes
 {
     /// <summary>Blocks of tables in memory, all drives together.</summary>

@@ -240,7 +240,7 @@ internal sealed class DriveClient
                 piece.AsSpan().Clear();
             }
 
-            isSealed = _random.Chance(0.95) && await writer.SealAsync(CancellationToken.None) == DriveFault.None;
+            isSealed = _random.Chance(0.95) && await writer.SealAsync(null, CancellationToken.None) == DriveFault.None;
         });
         _shards[data] = bytes;
         return isSealed ? data : null;

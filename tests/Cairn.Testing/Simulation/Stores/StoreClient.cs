@@ -31,6 +31,11 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
                 // What was in flight stays of unknown outcome in the history; the next call waits for the restart.
                 workload.Outcomes.Count("any", "killed");
             }
+            catch (Exception failure) when (SimMemory.IsInjected(failure))
+            {
+                // The client gets an error, and the outcome stays unknown as well.
+                workload.Outcomes.Count("any", "out of memory");
+            }
         }
     }
 
@@ -80,16 +85,24 @@ internal sealed partial class StoreClient(StoreWorkload workload, string name, S
     {
         if (!_random.Chance(0.03))
         {
-            return await CallAsync(call);
+            return _world.OnRent is null
+                ? await CallAsync(call)
+                : await _world.Memory.RunRequestAsync(token => CallUntilCanceledAsync(call, token));
         }
 
         using var patience = new CancellationTokenSource(
             _random.Between(TimeSpan.Zero, TimeSpan.FromMilliseconds(10)), _world.Root.Time);
+        return await CallUntilCanceledAsync(call, patience.Token);
+    }
+
+    private async Task<ObjectResult<T>?> CallUntilCanceledAsync<T>(
+        Func<ObjectStore, CancellationToken, ValueTask<ObjectResult<T>>> call, CancellationToken cancellationToken)
+    {
         try
         {
-            return await _store.CallAsync(store => call(store, patience.Token));
+            return await _store.CallAsync(store => call(store, cancellationToken));
         }
-        catch (OperationCanceledException) when (patience.IsCancellationRequested)
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             workload.Outcomes.Count("any", "cancelled");
             return null;

@@ -20,10 +20,12 @@ internal sealed class StoreRun
     private readonly Nemesis _nemesis;
     private readonly StoreAudit _audit;
     private readonly ChangeAudit _changes;
+    private readonly bool _hasMemoryFaults;
 
-    private StoreRun(World world, StoreMutation mutation, bool isLinked, bool isElastic, bool hasOrigins)
+    private StoreRun(World world, StoreMutation mutation, bool isLinked, bool isElastic, bool hasOrigins, bool hasMemoryFaults)
     {
         _world = world;
+        _hasMemoryFaults = hasMemoryFaults;
         _random = SimRandom.Named(world.Seed, "run");
         bool isHunt = mutation != StoreMutation.None;
         // With one drive there is no order to break between drives.
@@ -66,10 +68,12 @@ internal sealed class StoreRun
             IsHot = isHot,
             // Where the layout changes, the first one may be refused for want of votes.
             HasAcls = !isElastic,
-            Sizes = [0, Contents.SmallestSize, 100, 900, 2_000, 20_000],
+            // The largest body takes several batches, so that a rent can fail while others are being written.
+            Sizes = [0, Contents.SmallestSize, 100, 900, 2_000, hasMemoryFaults ? 1_200_000 : 20_000],
             PartSizes = [Contents.SmallestSize, 500, 3_000, 10_000],
             PartCounts = [1, 1, 2, 3],
             IsLossExcused = () => _store.Links is { IsQuiet: false }
+                || world.OnRent is not null
                 || (isElastic && !_nemesis.IsOver)
                 || (_plan.ExceedsParity && !_nemesis.IsOver) || _nemesis.IsBeyondFreshParity,
         };
@@ -82,11 +86,17 @@ internal sealed class StoreRun
     /// <param name="isLinked">The drives are behind links, over a network with faults.</param>
     /// <param name="isElastic">Several coordinators, and a layout that changes under them.</param>
     /// <param name="hasOrigins">Another store hands over versions.</param>
+    /// <param name="hasMemoryFaults">Rents of pooled buffers fail, or cancel the requests in flight.</param>
     /// <exception cref="SimulationFailure">A rule was broken.</exception>
     public static OutcomeCounts Run(
-        World world, StoreMutation mutation, bool isLinked = false, bool isElastic = false, bool hasOrigins = false)
+        World world,
+        StoreMutation mutation,
+        bool isLinked = false,
+        bool isElastic = false,
+        bool hasOrigins = false,
+        bool hasMemoryFaults = false)
     {
-        var run = new StoreRun(world, mutation, isLinked, isElastic, hasOrigins);
+        var run = new StoreRun(world, mutation, isLinked, isElastic, hasOrigins, hasMemoryFaults);
         world.Run(run.RunAsync);
         return run._workload.Outcomes;
     }
@@ -101,6 +111,11 @@ internal sealed class StoreRun
         await _changes.FollowAsync();
         // What coordinators remember of a bucket they remember for a while.
         await _world.DelayAsync(_store.Elasticity is null ? TimeSpan.Zero : TimeSpan.FromSeconds(5));
+        if (_hasMemoryFaults)
+        {
+            _world.Memory.Start();
+        }
+
         int clients = _random.Between(1, 5);
         Task work = Task.WhenAll(Enumerable.Range(1, clients).Select(
             i => new StoreClient(_workload, "client " + i).RunAsync(DrawOperations())));
@@ -109,6 +124,7 @@ internal sealed class StoreRun
         Task changes = _store.Elasticity?.DisturbAsync(work) ?? Task.CompletedTask;
         await _nemesis.RunAsync(work);
         await work;
+        _world.Memory.Stop();
         await changes;
         await following;
         _store.Links?.Quieten();

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Cairn.Api.Http;
+using Cairn.Testing.Memory;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Http;
@@ -20,7 +21,7 @@ public sealed class ConnectionBuffersTests
         using ConnectionBuffers buffers = new();
         IMemoryOwner<byte> first = buffers.Rent();
         first.Dispose();
-        first.Dispose();
+        Assert.Equal(1, BufferChecks.CountDoubleReturns(first.Dispose));
         using IMemoryOwner<byte> second = buffers.Rent();
         using IMemoryOwner<byte> third = buffers.Rent();
         second.Memory.Span.Fill(2);

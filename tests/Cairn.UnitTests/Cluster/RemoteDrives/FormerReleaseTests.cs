@@ -27,11 +27,19 @@ public sealed class FormerReleaseTests
         await using (IShardWriter writer = await Expect.Ok(drive.Drive.ReplaceShardAsync(data, Size, default)))
         {
             await Expect.Ok(writer.WriteAsync(Bytes(Size), default));
-            await Expect.Ok(writer.SealAsync(default));
+            await Expect.Ok(writer.SealAsync(null, default));
         }
 
         await drive.AcceptAsync(Key("k"), entry);
         Expect.Bytes(Bytes(Size), await drive.ReadShardAsync(data));
+    });
+
+    [Fact]
+    public void A_shard_is_sealed_without_its_checksum() => Run(async (drive, _) =>
+    {
+        await using IShardWriter writer = await Expect.Ok(drive.Drive.CreateShardAsync(drive.NextData(), Size, default));
+        await Expect.Ok(writer.WriteAsync(Bytes(Size), default));
+        await Expect.Ok(writer.SealAsync(checksum: 1, default));
     });
 
     [Fact]

@@ -188,7 +188,7 @@ public sealed class RemoteDriveFaultTests
         });
         Assert.Equal(1 << 20, taken);
         scene.Drive.IsHanging = false;
-        Assert.Equal(DriveFault.Timeout, await writer.SealAsync(default));
+        Assert.Equal(DriveFault.Timeout, await writer.SealAsync(null, default));
     });
 
     [Fact]
@@ -198,7 +198,7 @@ public sealed class RemoteDriveFaultTests
         IShardWriter writer = await Expect.Ok(scene.Remote.CreateShardAsync(data, 0, default));
         await Expect.Ok(writer.WriteAsync(new byte[1000], default));
         scene.Network.Disconnect(Client);
-        Assert.Equal(DriveFault.Offline, await writer.SealAsync(default));
+        Assert.Equal(DriveFault.Offline, await writer.SealAsync(null, default));
         await writer.DisposeAsync();
         await scene.World.DelayAsync(TimeSpan.FromSeconds(1));
         await scene.Fixture.SealShardAsync(data, new byte[10]);
@@ -368,7 +368,7 @@ public sealed class RemoteDriveFaultTests
             return await inner.WriteAsync(bytes, cancellationToken);
         }
 
-        public ValueTask<DriveFault> SealAsync(CancellationToken cancellationToken) => inner.SealAsync(cancellationToken);
+        public ValueTask<DriveFault> SealAsync(ulong? checksum, CancellationToken cancellationToken) => inner.SealAsync(checksum, cancellationToken);
 
         public ValueTask DisposeAsync() => inner.DisposeAsync();
     }

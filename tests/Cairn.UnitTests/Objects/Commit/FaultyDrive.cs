@@ -35,6 +35,9 @@ internal sealed class FaultyDrive(IDrive inner) : IDrive
     /// <summary>By name of the operation: do it, then say that the time ran out.</summary>
     public Func<string, bool>? LoseAnswer { get; set; }
 
+    /// <summary>The drive gets other bytes of shards than the store sends.</summary>
+    public bool AltersShards { get; set; }
+
     /// <summary>The way to the drive, and back.</summary>
     public Func<Task>? Travel { get; set; }
 
@@ -213,11 +216,18 @@ internal sealed class FaultyDrive(IDrive inner) : IDrive
 
     private sealed class Writer(FaultyDrive drive, IShardWriter inner) : IShardWriter
     {
-        public ValueTask<DriveFault> WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
-            drive.CallAsync("Write", () => inner.WriteAsync(bytes, cancellationToken), cancellationToken);
+        public ValueTask<DriveFault> WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+        {
+            if (drive.AltersShards)
+            {
+                bytes = (byte[])[(byte)~bytes.Span[0], .. bytes.Span[1..]];
+            }
 
-        public ValueTask<DriveFault> SealAsync(CancellationToken cancellationToken) =>
-            drive.CallAsync("Seal", () => inner.SealAsync(cancellationToken), cancellationToken);
+            return drive.CallAsync("Write", () => inner.WriteAsync(bytes, cancellationToken), cancellationToken);
+        }
+
+        public ValueTask<DriveFault> SealAsync(ulong? checksum, CancellationToken cancellationToken) =>
+            drive.CallAsync("Seal", () => inner.SealAsync(checksum, cancellationToken), cancellationToken);
 
         public ValueTask DisposeAsync() => inner.DisposeAsync();
     }

@@ -39,7 +39,7 @@ public sealed class ShardReadRoundTests
         Assert.False(round.IsServed);
         Assert.Equal([1], asked);
         Assert.Equal(DriveFault.Timeout, round.Replies[2].Fault);
-        Assert.False(run.TryAddHolder());
+        Assert.Null(run.TryLend());
     });
 
     private sealed class WatchedShards(Action<int> onAsked) : IReadOnlyList<ReadOnlyMemory<byte>?>

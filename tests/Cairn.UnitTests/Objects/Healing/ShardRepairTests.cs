@@ -6,6 +6,8 @@ using Cairn.Objects.Commit;
 using Cairn.Objects.Data;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Partitions;
+using Cairn.Objects.Quorum;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Data;
@@ -54,6 +56,20 @@ public sealed class ShardRepairTests
             Assert.Equal(DriveFault.Corrupt, await ReadAsync(store, 3, data, chunk: 5));
             Assert.Equal(ShardFiles.PathOf(data), Assert.Single(store.ShardFilesOn(3)));
         });
+
+    [Fact]
+    public void A_replacement_that_changes_on_its_way_to_the_drive_is_not_stored() => QuorumFixture.Run(4, async store =>
+    {
+        DataId data = await PutAsync(store);
+        store.SpoilChunk(3, data, 5);
+        store.Drives[3].AltersShards = true;
+        Partition partition = store.Engine.PartitionOf(Key);
+        DriveReplica drive = partition.Drives.SelectMany(replica => replica.Members).Single(each => each.Id == store.Drives[3].Id);
+        DataPiece piece = new(data, Size, store.Engine.Layout.Standard);
+        await Assert.ThrowsAsync<BufferCorruptedException>(
+            () => new ShardRestorer(store.Engine).ReplaceAsync(partition, piece, drive, default).AsTask());
+        Assert.Equal(DriveFault.Corrupt, await ReadAsync(store, 3, data, chunk: 5));
+    });
 
     // Each chunk is good on two drives at least: nothing is lost, though more shards are damaged than parity covers.
     [Fact]

@@ -1,0 +1,62 @@
+using Cairn.Api.S3.Bodies;
+using Cairn.Api.S3.Errors;
+using Cairn.Primitives.Memory;
+
+namespace Cairn.Api.S3;
+
+/// <summary>The memory that one S3 request has reserved in the budget of the node.</summary>
+/// <remarks>
+/// Invariants: a request holds one reservation at most, and none while it waits, so requests cannot deadlock. Only a request that is
+/// authorized reserves anything. Health checks and the admin API reserve nothing, so they work when the budget is used up.
+/// </remarks>
+internal sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisposable
+{
+    /// <summary>The headers, the records that are read, and the block that the response is sent from.</summary>
+    private const long BaseBytes = 64 << 10;
+
+    /// <summary>A page of 1,000 keys, as the drives return it and as a document.</summary>
+    private const long ListingBytes = 896 << 10;
+
+    /// <summary>Reservations up to this size do not wait behind transfers, which may take minutes.</summary>
+    private const long MaxSmallBytes = 1 << 20;
+
+    /// <summary>A document is held as bytes, as text, and as the objects that are read from it.</summary>
+    private const int DocumentFactor = 4;
+
+    private MemoryLease? _lease;
+
+    public static long? ForDocument(S3Call call) => DocumentFactor * Math.Min(call.Request.ContentLength ?? 0, BufferedBody.MaxSize);
+
+    public static long? ForUpload(S3Call call) => call.Store.Transfers.EstimateWrite(call.Request.ContentLength);
+
+    public static long? ForCopy(S3Call call) => call.Store.Transfers.Copying;
+
+    public static long? ForOpening(S3Call call) => call.Store.Transfers.Opening;
+
+    public static long? ForListing(S3Call _) => ListingBytes;
+
+    /// <summary>For a request that reserves later by itself, or that stays open for hours and holds next to nothing.</summary>
+    public static long? None(S3Call _) => null;
+
+    /// <summary>Makes sure that at least this much is reserved beside what every request needs. Waits briefly if necessary.</summary>
+    /// <returns>SlowDown if the memory did not become free in time.</returns>
+    public async ValueTask<S3Error?> ReserveAsync(long bytes, CancellationToken cancellationToken)
+    {
+        bytes += BaseBytes;
+        if (_lease?.Bytes >= bytes)
+        {
+            return null;
+        }
+
+        Dispose();
+        MemoryShare share = bytes <= MaxSmallBytes ? budget.SmallRequests : budget.LargeRequests;
+        _lease = await share.TryReserveAsync(bytes, maxWait, cancellationToken);
+        return _lease is null ? S3Error.NoMemory : null;
+    }
+
+    public void Dispose()
+    {
+        _lease?.Dispose();
+        _lease = null;
+    }
+}

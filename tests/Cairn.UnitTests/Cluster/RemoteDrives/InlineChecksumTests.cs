@@ -1,0 +1,43 @@
+using Cairn.Cluster.RemoteDrives.Messages;
+using Cairn.Cluster.Transport;
+using Cairn.Primitives.Ids;
+using Cairn.Testing.Drives;
+using Xunit;
+
+namespace Cairn.UnitTests.Cluster.RemoteDrives;
+
+public sealed class InlineChecksumTests
+{
+    private static readonly byte[] Shard = DriveFixture.Bytes(100);
+
+    [Fact]
+    public void A_shard_that_changed_in_its_frame_is_refused()
+    {
+        byte[] message = Encode(ProtocolRange.WithShardChecksums);
+        Assert.Equal(Shard, Decode(message));
+        message[^50] ^= 1;
+        Assert.Throws<MessageFormatException>(() => Decode(message));
+    }
+
+    [Fact]
+    public void An_older_node_gets_and_sends_the_shard_alone()
+    {
+        byte[] message = Encode(ProtocolRange.WithPackedSegments);
+        Assert.Equal(Shard, message[^Shard.Length..]);
+        Assert.Equal(Shard, Decode(message));
+    }
+
+    private static byte[] Encode(byte version)
+    {
+        using Frame frame = Frame.Rent(FrameKind.Request);
+        DriveRequestCodec.WriteRestoreInline(new MessageWriter(frame), DriveFixture.Key("k"), new DataId(1, 2), Shard);
+        DriveRequestCodec.WriteInlineChecksum(new MessageWriter(frame), Shard, version);
+        return frame.Payload.ToArray();
+    }
+
+    private static byte[] Decode(byte[] message)
+    {
+        MessageReader reader = new(message);
+        return DriveRequestCodec.ReadRestoreInline(ref reader).Shard.ToArray();
+    }
+}
