@@ -22,6 +22,8 @@ x-node: &node
     interval: 30s
     timeout: 10s
     start_period: 2m
+  # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/operating/memory.md.
+  mem_limit: ${CAIRN_MEMORY_LIMIT:-2g}
   # A node that an administrator restarts ends, and counts on being started again.
   restart: always
   stop_grace_period: 60s

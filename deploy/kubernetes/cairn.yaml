@@ -173,6 +173,11 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
+          resources:
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 250m
           volumeMounts:
             - name: data1
               mountPath: /data1

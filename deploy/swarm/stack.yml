@@ -26,6 +26,12 @@ x-deploy: &deploy
   restart_policy:
     condition: any
     delay: 1s
+  # The node sizes its caches and buffers from this limit: docs/operating/memory.md.
+  resources:
+    limits:
+      memory: ${CAIRN_MEMORY_LIMIT:-2g}
+    reservations:
+      memory: ${CAIRN_MEMORY_LIMIT:-2g}
 
 services:
   node1:

@@ -17,6 +17,13 @@ x-tables: &tables
   stop_grace_period: 60s
   read_only: true
   cap_drop: [ALL]
+  deploy:
+    # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/operating/memory.md.
+    resources:
+      limits:
+        memory: ${TABLES_MEMORY_LIMIT:-2g}
+      reservations:
+        memory: ${TABLES_MEMORY_LIMIT:-2g}
 
 # A service each, because the HAProxy file of MinIODB looks for these names, and Swarm gives replicas none.
 services:

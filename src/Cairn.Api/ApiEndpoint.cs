@@ -89,6 +89,7 @@ public sealed class ApiEndpoint
             Rotation = new MasterKeyRotation(parts.Store, parts.Time),
             Metrics = new MetricSource(services.Meter, parts.Store, jobs, cluster, readiness, parts.Time)
             {
+                Memory = parts.Memory,
                 Audit = parts.Audit,
                 Targets = targets,
                 Site = parts.Site,

@@ -28,4 +28,10 @@ shareMachines: false
 # needs no command, and does not wait until what a pod has missed is healed.
 updateStrategy: OnDelete
 
-resources: {}
+# Each node sizes its caches, buffers and SQL workers from the memory limit: see docs/operating/memory.md. It needs at least 512Mi,
+# or 256Mi without tables. Kubernetes requests as much as the limit, which is right, because the node plans to use all of it.
+resources:
+  requests:
+    cpu: 250m
+  limits:
+    memory: 2Gi

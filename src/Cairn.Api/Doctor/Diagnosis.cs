@@ -1,6 +1,8 @@
 using System.Globalization;
+using Cairn.Api.Metrics;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Questions;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Api.Doctor;
 
@@ -42,6 +44,7 @@ internal static class Diagnosis
             new("mounts", [.. machines.SelectMany(MountRules.FindInMounts)]),
             new("file systems", [.. machines.SelectMany(MountRules.FindInFileSystems)]),
             new("limits", [.. machines.SelectMany(FindLimits)]),
+            new("memory", [.. machines.SelectMany(FindMemory)]),
             new("certificates", [.. told["certificates"]]),
             new("settings", [.. SettingRules.Find(settings)]),
         ];
@@ -93,6 +96,36 @@ internal static class Diagnosis
                 "openFiles",
                 machine.Node,
                 $"It may open {limit} files and has {machine.OpenFiles} open. Raise the limit (LimitNOFILE=1048576 with systemd).",
+                Warn);
+        }
+    }
+
+    private static IEnumerable<Advice> FindMemory(MachineReport machine)
+    {
+        if (machine.Memory is not { } memory)
+        {
+            yield break;
+        }
+
+        const string Remedy = "Raise --memory, or the limit of its container or service.";
+        bool hasTables = memory.Shares.Any(share => share is { Name: MemoryExposition.Queries, CapacityBytes: > 0 });
+        long minimum = hasTables ? MemoryBudget.MinBytesWithTables : MemoryBudget.MinBytes;
+        if (memory.LimitBytes < minimum)
+        {
+            yield return new Advice(
+                "memorySmall",
+                machine.Node,
+                $"It has {memory.LimitBytes >> 20} MiB and needs {minimum >> 20} MiB{(hasTables ? " with tables" : "")}. {Remedy}",
+                memory.LimitBytes < MemoryBudget.MinBytes ? Bad : Warn);
+        }
+
+        string[] refused = [.. memory.Shares.Where(share => share.Refused > 0).Select(share => $"{share.Name}: {share.Refused}")];
+        if (refused.Length > 0)
+        {
+            yield return new Advice(
+                "memoryRefusals",
+                machine.Node,
+                $"It has refused requests for lack of memory since it started ({string.Join(", ", refused)}). {Remedy}",
                 Warn);
         }
     }

@@ -31,6 +31,11 @@ internal static class CairnExposition
         writer.Write(CairnMetrics.MachineIdle, reading.Machine?.IdleSeconds);
         writer.Write(CairnMetrics.MachineMemory, reading.Machine?.MemoryBytes);
         writer.Write(CairnMetrics.MachineAvailable, reading.Machine?.AvailableBytes);
+        if (reading.Memory is { } memory)
+        {
+            MemoryExposition.Write(writer, memory);
+        }
+
         TargetProgress.Write(writer, reading.Targets);
         if (reading.Site is { } site)
         {

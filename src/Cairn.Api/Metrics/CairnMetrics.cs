@@ -152,6 +152,19 @@ internal static class CairnMetrics
     public static readonly MetricFamily MachineAvailable = Gauge(
         "cairn_machine_memory_available_bytes", "Memory that programs can still get without swapping.");
 
+    public static readonly MetricFamily MemoryLimit = Gauge(
+        "cairn_memory_limit_bytes", "Memory that the node may use, with its SQL workers.");
+
+    public static readonly MetricFamily MemoryCapacity = Gauge(
+        "cairn_memory_capacity_bytes", "Size of each share of the memory budget: small_requests, large_requests and queries.");
+
+    public static readonly MetricFamily MemoryUsed = Gauge("cairn_memory_used_bytes", "Memory that is reserved, by share.");
+
+    public static readonly MetricFamily MemoryWaiting = Gauge("cairn_memory_waiting_requests", "Requests that wait for memory, by share.");
+
+    public static readonly MetricFamily MemoryRefused = Counter(
+        "cairn_memory_refused_total", "Requests that were refused because no memory became free in time, by share.");
+
     public static readonly MetricFamily Started = Gauge("process_start_time_seconds", "When the process started, in seconds since 1970.");
 
     public static readonly MetricFamily Processor = Counter("process_cpu_seconds_total", "Processor time of the process.");

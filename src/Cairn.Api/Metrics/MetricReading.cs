@@ -22,6 +22,8 @@ internal sealed record MetricReading(
     /// <summary>Requests of this node.</summary>
     public required RequestMeter Requests { get; init; }
 
+    public MemoryReport? Memory { get; init; }
+
     public MachineReading? Machine { get; init; }
 
     /// <summary>Null: the store does not keep the sizes of buckets, or cannot read them now.</summary>

@@ -6,6 +6,7 @@ using Cairn.Client.Admin;
 using Cairn.Federation;
 using Cairn.Objects;
 using Cairn.Objects.Jobs;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Api.Metrics;
 
@@ -31,6 +32,8 @@ internal sealed class MetricSource(
     private long _readAt;
 
     public RequestMeter Requests => requests;
+
+    public required MemoryBudget Memory { get; init; }
 
     /// <summary>Tells the end of the certificate that clients see; null: there is none.</summary>
     public Func<DateTimeOffset>? CertificateEnd { get; init; }
@@ -71,6 +74,7 @@ internal sealed class MetricSource(
         return new MetricReading(cluster.Create([jobs.Own], ready), ready, quorum, store.GetHealStatus(), ProcessReading.Take())
         {
             Requests = requests,
+            Memory = MemoryExposition.Read(Memory),
             Machine = MachineReading.Take(),
             Buckets = _buckets.Get(),
             CertificateEnd = CertificateEnd?.Invoke(),

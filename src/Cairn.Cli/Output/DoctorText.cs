@@ -24,8 +24,13 @@ internal static class DoctorText
             }
         }
 
-        int count = report.Checks.Sum(check => check.Findings.Count);
         output.WriteLine();
+        foreach (MachineReport machine in report.Machines.Where(machine => machine.Memory is not null))
+        {
+            output.WriteLine($"{SafeText.Of(machine.Node)} may use {SafeText.Of(machine.Memory!.Summary)}");
+        }
+
+        int count = report.Checks.Sum(check => check.Findings.Count);
         output.WriteLine(count switch { 0 => "Nothing was found.", 1 => "1 finding.", _ => $"{count} findings." });
     }
 }

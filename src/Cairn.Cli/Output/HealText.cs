@@ -79,12 +79,13 @@ internal static class HealText
         foreach (DamagedObject each in contents.DamagedObjects)
         {
             string problem = each.Problem == "shards" ? "its shards contradict each other" : "its content is not what was uploaded";
-            output.WriteLine($"Damaged: {each.Bucket}/{each.Key} (version {each.Version}): {problem}");
+            output.WriteLine(SafeText.Of($"Damaged: {each.Bucket}/{each.Key} (version {each.Version}): {problem}"));
         }
 
         if (contents.Damaged > contents.DamagedObjects.Count)
         {
-            output.WriteLine($"The logs of the nodes name {Text(contents.Damaged - contents.DamagedObjects.Count)} more damaged versions.");
+            long unnamed = contents.Damaged - contents.DamagedObjects.Count;
+            output.WriteLine($"The logs of the nodes name the other damaged versions ({Text(unnamed)}).");
         }
 
         (long Count, string Reason)[] skipped =

@@ -16,6 +16,9 @@ public sealed record MachineReport
     /// <summary>What the process may use.</summary>
     public long MemoryBytes { get; init; }
 
+    /// <summary>Null if the node's version has no memory budget.</summary>
+    public MemoryReport? Memory { get; init; }
+
     public int? OpenFiles { get; init; }
 
     public long? OpenFileLimit { get; init; }

@@ -1,7 +1,9 @@
 using Cairn.Api.Doctor;
+using Cairn.Api.Metrics;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Questions;
 using Cairn.Drives.Os;
+using Cairn.Primitives.Memory;
 using Cairn.Server.Options;
 using Xunit;
 
@@ -38,6 +40,19 @@ public sealed class DiagnosisTests
         Assert.Equal("file systems mountUnknown warn", Examine(Well with { UnknownMounts = ["/mnt/3"] }));
         Assert.Equal("limits openFiles warn", Examine(Well with { OpenFiles = 60_000 }));
         Assert.Equal("certificates certificate bad", Examine(Well with { Advice = [new("certificate", "a", "It has ended.", "bad")] }));
+    }
+
+    [Theory]
+    [InlineData(256, false, 0, "")]
+    [InlineData(512, true, 0, "")]
+    [InlineData(200, false, 0, "memory memorySmall bad")]
+    [InlineData(400, true, 0, "memory memorySmall warn")]
+    [InlineData(512, true, 3, "memory memoryRefusals warn")]
+    public void Too_little_memory_and_refusals_for_memory_are_findings(long mebibytes, bool hasTables, long refused, string expected)
+    {
+        MemoryReport memory = MemoryExposition.Read(new(new(mebibytes << 20, MemorySource.Cgroup), hasTables, TimeProvider.System));
+        memory = memory with { Shares = [memory.Shares[0] with { Refused = refused }, .. memory.Shares.Skip(1)] };
+        Assert.Equal(expected, Examine(Well with { Memory = memory }));
     }
 
     [Fact]
