@@ -15,7 +15,7 @@ internal static partial class Log
     [LoggerMessage(4202, LogLevel.Warning, "Job {Job} leaves out {Record}, and goes on with the rest: {Reason}")]
     public static partial void RecordSetAside(ILogger logger, Exception failure, string job, string record, string reason);
 
-    [LoggerMessage(4203, LogLevel.Error, "Version {Version} of {Bucket}/{Key} holds wrong bytes ({Verdict}). Upload it again.")]
+    [LoggerMessage(4203, LogLevel.Warning, "Version {Version} of {Bucket}/{Key} holds wrong bytes ({Verdict}). Upload it again.")]
     public static partial void VersionDamaged(ILogger logger, string bucket, string key, string version, ContentVerdict verdict);
 
     [LoggerMessage(4204, LogLevel.Warning, "The content of version {Version} of {Bucket}/{Key} could not be verified ({Verdict})")]

@@ -23,6 +23,7 @@ public sealed partial class MetricsTests(S3Server server)
 
     [Theory]
     [InlineData(Own, "cairn_requests_total")]
+    [InlineData(Own, "cairn_memory_refused_total")]
     [InlineData("/minio/v2/metrics/cluster", "minio_cluster_drive_online_total")]
     [InlineData("/minio/v2/metrics/cluster", "minio_s3_requests_total")]
     [InlineData("/minio/v2/metrics/node", "minio_node_drive_free_bytes")]
