@@ -38,7 +38,7 @@ public sealed record S3Options
     public LifecycleDay LifecycleDay { get; init; } = LifecycleDay.Real;
 
     /// <summary>How long a request waits for memory before it gets SlowDown. Clients give up after 30 seconds or more.</summary>
-    public TimeSpan MemoryWait { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan MemoryWait { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>How long an upload may send nothing before it ends in RequestTimeout.</summary>
     public TimeSpan UploadPatience { get; init; } = TimeSpan.FromSeconds(30);

@@ -100,7 +100,7 @@ public sealed class Frame : IDisposable
     {
         if (_buffer.Length - _length < size)
         {
-            PooledBuffer<byte> larger = BufferPool.Rent(Math.Max(checked(_length + size), Math.Min(_buffer.Length * 2, MaxPayload)));
+            PooledBuffer<byte> larger = BufferPool.Rent(Math.Max(checked(_length + size), Math.Min(_length * 2, MaxPayload)));
             Buffer[.._length].CopyTo(larger.Span);
             _buffer.Dispose();
             _buffer = larger;

@@ -23,9 +23,11 @@ public static class SystemMemory
     public static MemoryBudget Apply(MemoryLimit limit, bool hasTables)
     {
         MemoryBudget budget = new(limit, hasTables, TimeProvider.System);
+        BufferPool.MaxIdleBytes = budget.IdleBufferBytes;
 
         // The runtime knows nothing of the indexes and the SQL workers, and would let garbage fill their shares.
-        if (limit.Source is MemorySource.Cgroup or MemorySource.Setting && budget.HeapBytes < GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)
+        bool isLimited = limit.Source is MemorySource.Cgroup or MemorySource.Setting;
+        if (isLimited && budget.HeapBytes < GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)
         {
             AppContext.SetData("GCHeapHardLimit", (ulong)budget.HeapBytes);
             GC.RefreshMemoryLimit();

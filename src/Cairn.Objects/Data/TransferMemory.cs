@@ -21,9 +21,7 @@ public sealed class TransferMemory
     internal TransferMemory(StoreEngine engine, bool hasOtherNodes)
     {
         _engine = engine;
-
-        // A frame with its header is just too large for a pooled buffer of its payload's size, and takes twice as much.
-        _shardBytes = DriveBufferBytes + (hasOtherNodes ? 2 * engine.Environment.Memory.ShardWindowBytes : 0);
+        _shardBytes = DriveBufferBytes + (hasOtherNodes ? engine.Environment.Memory.ShardWindowBytes : 0);
     }
 
     /// <summary>For opening an object of unknown size: small ones come along with their record.</summary>

@@ -45,7 +45,7 @@ public sealed class MemoryBudget
         ShardWindowBytes = (int)Math.Clamp(total >> 12, 256 << 10, 1 << 20);
         int maxWaiting = (int)Math.Min(int.MaxValue, total / 16 / ReadAheadBytes);
         SmallRequests = new MemoryShare(HeapBytes / 16, maxWaiting, time);
-        LargeRequests = new MemoryShare(HeapBytes / 4, maxWaiting, time);
+        LargeRequests = new MemoryShare(HeapBytes / 5, maxWaiting, time);
         Queries = new MemoryShare(queries, maxWaiting, time);
     }
 
@@ -59,6 +59,9 @@ public sealed class MemoryBudget
 
     /// <summary>For all caches on the managed heap together.</summary>
     public long CacheBytes { get; }
+
+    /// <summary>For pooled buffers between two uses.</summary>
+    public long IdleBufferBytes => Math.Min(HeapBytes / 8, Environment.ProcessorCount * (32L << 20));
 
     /// <summary>How much a connection receives before its request reads it.</summary>
     public int ReadAheadBytes { get; }

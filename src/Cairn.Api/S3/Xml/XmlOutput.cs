@@ -251,7 +251,7 @@ internal sealed class XmlOutput : IDisposable
     {
         if (_buffer.Length - _length < size)
         {
-            PooledBuffer<byte> larger = BufferPool.Rent(Math.Max(_buffer.Length * 2, _length + size));
+            PooledBuffer<byte> larger = BufferPool.Rent(Math.Max(_length * 2, _length + size));
             _buffer.Span[.._length].CopyTo(larger.Span);
             _buffer.Dispose();
             _buffer = larger;

@@ -50,7 +50,8 @@ public sealed class MemoryFaultTests
             failures += isStored ? 0 : 1;
             if (isStored)
             {
-                Assert.True(content.AsSpan().SequenceEqual(await fixture.ReadAsync("key")), $"Wrong bytes after a fault at rent {rent}.");
+                byte[] stored = await fixture.ReadAsync("key");
+                Assert.True(content.AsSpan().SequenceEqual(stored), $"Wrong bytes after a fault at rent {rent}.");
                 await fixture.DeleteAsync("key");
             }
 

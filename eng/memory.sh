@@ -1,0 +1,110 @@
+#!/bin/bash
+# Runs the container image under a memory limit, with many clients and with a query that wants 4 GiB:
+#   ./build.sh --image && eng/memory.sh [NODES [CLIENTS [SECONDS [MEBIBYTES]]]]
+# The defaults are 1 node, 1,000 clients, 600 seconds and 512 MiB. With 0 MiB there is no limit and no query, for comparison.
+# It fails if an object reads back wrong, if a client sees an error other than SlowDown or makes no progress, if a health check
+# fails, if the query does not fail for memory, or if the kernel kills a process. It needs root, runc, jq, curl and ip.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/.."
+if [ -z "${IN_OWN_NETWORK:-}" ]; then
+  . eng/prerequisites.sh
+  ensure_dotnet
+  dotnet build tests/Cairn.MemoryLoad -c Release --nologo -v quiet >&2
+  IN_OWN_NETWORK=1 exec unshare --net eng/memory.sh "$@"
+fi
+nodes=${1:-1} clients=${2:-1000} seconds=${3:-600} mebibytes=${4:-512}
+archive=${IMAGE:-$(ls -t artifacts/packages/cairn-*.oci.tar | head -1)}
+export CAIRN_ROOT_USER=trial CAIRN_ROOT_PASSWORD=trial-password
+table_key=trial-key-of-tables
+work=$(mktemp -d)
+failures=0
+ip link set lo up
+
+clean() {
+  local node
+  kill $(jobs -p) 2>/dev/null || true
+  for node in $(seq "$nodes"); do
+    runc delete --force "cairn-memory-$$-$node" 2>/dev/null || true
+  done
+  rm -rf "$work"
+}
+trap clean EXIT
+fail() { echo "FAILED: $*" && failures=$((failures + 1)); }
+get() { curl --silent --noproxy '*' --max-time 120 "$@"; }
+
+tar -C "$work" -xf "$archive"
+blob() { jq -r "$1" "$2" | sed "s|^sha256:|$work/blobs/sha256/|"; }
+manifest=$(blob '.manifests[0].digest' "$work/index.json")
+image=$(blob .config.digest "$manifest")
+mkdir "$work/root"
+tar -C "$work/root" --preserve-permissions --numeric-owner -xzf "$(blob '.layers[0].digest' "$manifest")"
+chmod 755 "$work"
+
+drives=('/data/d{1...4}')
+if [ "$nodes" -gt 1 ]; then
+  drives=("http://127.0.0.{1...$nodes}:9000/data/d")
+fi
+endpoints=()
+for node in $(seq "$nodes"); do
+  host=127.0.0.$node bundle=$work/node$node
+  endpoints+=("http://$host:9000")
+  install -d -o 10001 -g 10001 "$bundle"/{data,state,tmp}
+  arguments=(server --address "$host:9000" --console-address off "${drives[@]}")
+  if [ "$nodes" -gt 1 ]; then
+    arguments+=(--node "$host:9000" --cluster-address "$host:9002")
+  fi
+  (cd "$bundle" && runc spec)
+  jq --slurpfile image "$image" --arg work "$work" --arg bundle "$bundle" --arg key "$table_key" --argjson bytes $((mebibytes << 20)) '
+    .root = {path: ($work + "/root"), readonly: true}
+    | .process += {terminal: false, user: {uid: 10001, gid: 10001}, cwd: $image[0].config.WorkingDir}
+    | .process.args = $image[0].config.Entrypoint + $ARGS.positional
+    | .process.env = $image[0].config.Env + ["CAIRN_ROOT_USER=" + env.CAIRN_ROOT_USER, "CAIRN_ROOT_PASSWORD=" + env.CAIRN_ROOT_PASSWORD,
+        "CAIRN_CLUSTER_SECRET=trial-secret-of-the-cluster", "CAIRN_TABLES=on", "CAIRN_TABLES_API_KEYS=" + $key]
+    | del(.process.rlimits)
+    | .mounts += ({"/data": "data", "/var/lib/cairn": "state", "/tmp": "tmp"}
+        | to_entries | map({destination: .key, type: "bind", source: ($bundle + "/" + .value), options: ["rbind"]}))
+    | .linux.namespaces |= map(select(.type != "network"))
+    | if $bytes > 0 then .linux.resources.memory = {limit: $bytes} else . end
+    ' "$bundle/config.json" --args -- "${arguments[@]}" >"$bundle/changed.json"
+  mv "$bundle/changed.json" "$bundle/config.json"
+  runc run --bundle "$bundle" --detach "cairn-memory-$$-$node" >"$bundle/log" 2>&1 </dev/null
+done
+for endpoint in "${endpoints[@]}"; do
+  get --fail --retry 90 --retry-delay 1 --retry-all-errors "$endpoint/health/ready" >/dev/null || { cat "$work"/node*/log && exit 1; }
+done
+
+# Every ten seconds during the load: a health check of each node, and the query.
+watch_nodes() {
+  local query='{"sql": "SELECT len(list(range)) FROM range(536870912)"}' endpoint response
+  while sleep 10; do
+    for endpoint in "${endpoints[@]}"; do
+      get --fail "$endpoint/health/ready" >/dev/null || echo "the health check of $endpoint failed" >>"$work/problems"
+    done
+    if [ "$mebibytes" -gt 0 ]; then
+      response=$(get --header "X-API-Key: $table_key" --data "$query" http://127.0.0.1:8081/v1/query || true)
+      echo "$response" >>"$work/queries"
+      [[ $response == *[Mm]emory* ]] || echo "the query got: $response" >>"$work/problems"
+    fi
+  done
+}
+watch_nodes &
+artifacts/bin/Cairn.MemoryLoad/release/Cairn.MemoryLoad "$clients" "$seconds" "${endpoints[@]}" || fail 'the load'
+kill $!
+
+grep -h '^  Memory' "$work/node1/log" || true
+[ ! -e "$work/queries" ] || echo "$(wc -l <"$work/queries") queries; the last one got: $(tail -1 "$work/queries")"
+[ ! -e "$work/problems" ] || fail "$(sort "$work/problems" | uniq -c)"
+for node in $(seq "$nodes"); do
+  pid=$(runc state "cairn-memory-$$-$node" | jq .pid)
+  if [ "$pid" -eq 0 ]; then
+    fail "node $node has ended"
+    tail -20 "$work/node$node/log"
+    continue
+  fi
+  # The container sees its own cgroup there, in the layout of v1 or of v2.
+  kills=$(cat "/proc/$pid/root/sys/fs/cgroup"/{memory/memory.oom_control,memory.events} 2>/dev/null | awk '$1 == "oom_kill" { print $2 }' || true)
+  [ "$kills" = 0 ] || fail "the kernel killed $kills processes of node $node"
+  echo "node $node: peak resident memory $(awk '$1 == "VmHWM:" { print int($2 / 1024) }' "/proc/$pid/status") MiB," \
+    "$(grep -c OutOfMemory "$work/node$node/log" || true) failed allocations"
+done
+[ "$failures" -eq 0 ] && echo passed
