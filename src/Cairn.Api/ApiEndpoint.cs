@@ -57,9 +57,7 @@ public sealed class ApiEndpoint
             Memory = parts.Memory,
             Listeners = new BucketListeners(parts.Serving, parts.Credentials.Identities),
             Tracer = new RequestTracer(parts.Cluster, parts.Time),
-            Audit = parts.Audit is null
-                ? null
-                : new AuditTrail(parts.Audit, parts.Cluster.Deployment, parts.Cluster.OwnNode, parts.Time),
+            Audit = parts.Audit is null ? null : new AuditTrail(parts.Audit, parts.Cluster.Deployment, parts.Cluster.OwnNode, parts.Time),
         };
         if (services.Audit is { } audit)
         {

@@ -5,6 +5,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Versions;
 using Cairn.UnitTests.Objects.Store;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Healing;
@@ -102,6 +103,8 @@ public sealed class ContentCheckTests
     private static void Run(Func<StoreFixture, Task> scenario) => StoreFixture.Run(
         async fixture =>
         {
+            fixture.Logger = NullLogger.Instance;
+            await fixture.ReopenAsync();
             await fixture.SetVersioningAsync(BucketVersioning.Enabled);
             await scenario(fixture);
         },
@@ -109,7 +112,7 @@ public sealed class ContentCheckTests
 
     private static PutRequest RequestOf(EncryptionKind? kind) => StoreFixture.Request("a") with
     {
-        Encryption = kind is { } known ? new EncryptionRequest(known) { CustomerKey = kind == EncryptionKind.SseC ? Customer : null } : null,
+        Encryption = kind is { } known ? new(known) { CustomerKey = kind == EncryptionKind.SseC ? Customer : null } : null,
     };
 
     private static PutRequest Foreign(StoreFixture fixture, byte number) => StoreFixture.Request("a") with

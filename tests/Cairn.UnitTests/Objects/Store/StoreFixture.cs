@@ -20,6 +20,7 @@ using Cairn.Testing.Encryption;
 using Cairn.Testing.Simulation;
 using Cairn.Testing.Simulation.Disks;
 using Cairn.UnitTests.Objects.Commit;
+using Microsoft.Extensions.Logging;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Store;
@@ -62,6 +63,9 @@ internal sealed class StoreFixture : IAsyncDisposable
 
     /// <summary>From the next opening on each coordinator has master keys of its own, OtherStore's made first; null: those above.</summary>
     public Func<StoreEnvironment, IMasterKeys>? MakeMasterKeys { get; set; }
+
+    /// <summary>The log from the next opening on; null for that of the world, in which a warning fails the test.</summary>
+    public ILogger? Logger { get; set; }
 
     /// <summary>Clock, chance and threads of the process that both belong to.</summary>
     public StoreEnvironment Environment => new(_process.Time, _process.Entropy, _process.Work);
@@ -356,7 +360,7 @@ internal sealed class StoreFixture : IAsyncDisposable
         Peers = _arePeers ? peer : null,
         MasterKeys = MakeMasterKeys?.Invoke(new StoreEnvironment(process.Time, process.Entropy, process.Work)) ?? MasterKeys,
         Environment = new StoreEnvironment(process.Time, process.Entropy, process.Work),
-        Logger = _world.Log,
+        Logger = Logger ?? _world.Log,
         SmallestPart = 100,
     });
 
