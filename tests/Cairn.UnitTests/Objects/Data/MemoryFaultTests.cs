@@ -72,7 +72,7 @@ public sealed class MemoryFaultTests
     public void A_buffer_that_is_overwritten_after_hashing_fails_the_write(Write write, int size) => Run(async fixture =>
     {
         OverwrittenBody body = new(new TestBody(StoreFixture.Bytes(size)));
-        await Assert.ThrowsAsync<BufferCorruptedException>(() => WriteAsync(fixture, write, body, default));
+        await Assert.ThrowsAsync<BufferCorruptedException>(() => WriteAsync(fixture, write, body, TestContext.Current.CancellationToken));
         await ExpectNothingStoredAsync(fixture, shardFiles: 0);
     });
 
@@ -88,7 +88,8 @@ public sealed class MemoryFaultTests
         byte[] content = StoreFixture.Bytes(OneBatch);
         await PutSourceAsync(fixture, content);
         fixture.Drives[drive].AltersShards = true;
-        await Assert.ThrowsAsync<BufferCorruptedException>(() => WriteAsync(fixture, write, new TestBody(content), default));
+        await Assert.ThrowsAsync<BufferCorruptedException>(
+            () => WriteAsync(fixture, write, new TestBody(content), TestContext.Current.CancellationToken));
         await ExpectNothingStoredAsync(fixture, shardFiles: 1);
     });
 

@@ -67,7 +67,7 @@ public sealed class ShardRepairTests
         DriveReplica drive = partition.Drives.SelectMany(replica => replica.Members).Single(each => each.Id == store.Drives[3].Id);
         DataPiece piece = new(data, Size, store.Engine.Layout.Standard);
         await Assert.ThrowsAsync<BufferCorruptedException>(
-            () => new ShardRestorer(store.Engine).ReplaceAsync(partition, piece, drive, default).AsTask());
+            () => new ShardRestorer(store.Engine).ReplaceAsync(partition, piece, drive, TestContext.Current.CancellationToken).AsTask());
         Assert.Equal(DriveFault.Corrupt, await ReadAsync(store, 3, data, chunk: 5));
     });
 
