@@ -14,8 +14,8 @@ internal sealed class MemoryWatch : IDisposable
     /// <summary>Tells the node why the worker has ended.</summary>
     public const int ExitCode = 3;
 
-    /// <summary>For the code that the worker runs, and for what a statement touches between two readings.</summary>
-    private const long MarginBytes = 16 << 20;
+    /// <summary>For what the reading misses (compiled code, page tables), and for what a statement touches between two readings.</summary>
+    private const long MarginBytes = 28 << 20;
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(2);
 
