@@ -68,6 +68,7 @@ internal static class HealText
 
         output.WriteLine(report switch
         {
+            { IsWhole: true, Verify: true, Contents: null } => "Nothing is missing, but the verification is incomplete.",
             { IsWhole: true } => string.Create(CultureInfo.InvariantCulture, $"Whole, after {report.Seconds:F1} s"),
             { Contents.Damaged: > 0 } => "Not whole. Upload the damaged objects again, delete their damaged versions, and call this again.",
             _ => "Not whole. Bring back nodes and drives that are missing, and call this again.",
