@@ -100,16 +100,14 @@ internal sealed class Node : IAsyncDisposable
         ServerModel model, RootCredential root, ILoggerFactory logs, CancellationToken stop)
     {
         ILogger logger = logs.CreateLogger("Cairn.Server");
-        var environment = new StoreEnvironment(TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler())
-            { Memory = SystemMemory.Apply(model.Memory, hasTables: model.Tables is not null) };
+        StoreEnvironment environment = EnvironmentOf(model);
         TopologyNode own = await FindOwnNodeAsync(model, logger, stop); // (1)
         using ClientAddresses addresses = ClientAddresses.Take(model, environment.Time, logger);
         AuditLog? audit = AuditLog.Open(model.Audit, environment.Time, logs.CreateLogger("Cairn.Audit"));
         // As given and not sorted: a drive's place in its node is its place among the arguments, also of older nodes.
         string[] paths = [.. model.Topology.AsGiven.Where(own.Endpoints.Contains).Select(endpoint => endpoint.Path)];
         RememberedDriveFile memory = new(model.StateDirectory ?? RememberedDriveFile.FolderAbove(paths));
-        LocalDriveSet drives = await OwnDriveOpening.OpenAsync( // (2)
-            paths, OptionsOf(model, environment, memory).FitInto(environment.Memory, paths.Length), logger, stop);
+        LocalDriveSet drives = await OwnDriveOpening.OpenAsync(paths, OptionsOf(model, environment, memory, paths.Length), logger, stop); // (2)
         try
         {
             MasterKeyring masterKeys = new(environment);
@@ -212,6 +210,12 @@ internal sealed class Node : IAsyncDisposable
         }
     }
 
+    private static StoreEnvironment EnvironmentOf(ServerModel model) =>
+        new(TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler())
+        {
+            Memory = SystemMemory.Apply(model.Memory, hasTables: model.Tables is not null),
+        };
+
     private static MasterKeyWatch WatchOf(
         ServerModel model, MasterKeyring keys, StoreFormation formation, StoreEnvironment environment, ILogger logger)
     {
@@ -260,19 +264,20 @@ internal sealed class Node : IAsyncDisposable
             Https = addresses.Api.Https,
         });
 
-    private static OsDriveOptions OptionsOf(ServerModel model, StoreEnvironment environment, RememberedDriveFile memory) => new()
-    {
-        Time = environment.Time,
-        Entropy = environment.Entropy,
-        Scheduler = environment.Work,
-        WalDirectory = model.WalDirectory,
-        Remembered = memory.Read() with
+    private static OsDriveOptions OptionsOf(ServerModel model, StoreEnvironment environment, RememberedDriveFile memory, int drives) =>
+        new OsDriveOptions
         {
-            Forgotten = model.ForgottenStore,
-            HasOtherNodes = model.Topology.IsDistributed,
-        },
-        DoNewDrivesRecover = model.Topology.IsDistributed,
-    };
+            Time = environment.Time,
+            Entropy = environment.Entropy,
+            Scheduler = environment.Work,
+            WalDirectory = model.WalDirectory,
+            Remembered = memory.Read() with
+            {
+                Forgotten = model.ForgottenStore,
+                HasOtherNodes = model.Topology.IsDistributed,
+            },
+            DoNewDrivesRecover = model.Topology.IsDistributed,
+        }.FitInto(environment.Memory, drives);
 
     private static async Task<TopologyNode> FindOwnNodeAsync(ServerModel model, ILogger logger, CancellationToken stop)
     {

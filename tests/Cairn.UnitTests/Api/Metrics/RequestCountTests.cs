@@ -47,7 +47,7 @@ public sealed class RequestCountTests
     public void Counting_a_request_allocates_nothing()
     {
         const int Requests = 1_000;
-        S3Services services = new(null!, null!, TimeProvider.System, null!, null!);
+        S3Services services = new(new S3Options(), null!, TimeProvider.System, null!, null!);
         using S3Call call = new(services, new DefaultHttpContext(), "")
         {
             Match = OperationTable.Match("GET", ResourceLevel.Object, S3Query.Empty, hasCopySource: false),

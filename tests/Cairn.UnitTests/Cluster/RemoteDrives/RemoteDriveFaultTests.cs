@@ -368,7 +368,8 @@ public sealed class RemoteDriveFaultTests
             return await inner.WriteAsync(bytes, cancellationToken);
         }
 
-        public ValueTask<DriveFault> SealAsync(ulong? checksum, CancellationToken cancellationToken) => inner.SealAsync(checksum, cancellationToken);
+        public ValueTask<DriveFault> SealAsync(ulong? checksum, CancellationToken cancellationToken) =>
+            inner.SealAsync(checksum, cancellationToken);
 
         public ValueTask DisposeAsync() => inner.DisposeAsync();
     }

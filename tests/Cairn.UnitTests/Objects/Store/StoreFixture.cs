@@ -154,6 +154,7 @@ internal sealed class StoreFixture : IAsyncDisposable
         ObjectResult<ObjectReader> opened = await Store.OpenAsync(Bucket, key, version, default);
         Assert.Equal(ObjectError.None, opened.Error);
         await using ObjectReader reader = opened.Value!;
+        Assert.Equal(ObjectError.None, ObjectEncryption.Open(reader.Description.Encryption, null));
         Pipe pipe = new(new PipeOptions(pauseWriterThreshold: 0));
         await reader.CopyToAsync(pipe.Writer, 0, reader.Description.Size, default);
         await pipe.Writer.CompleteAsync();

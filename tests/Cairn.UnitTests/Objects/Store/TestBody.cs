@@ -21,6 +21,7 @@ internal sealed class TestBody(byte[] bytes, ChecksumAlgorithm? checksum = null,
 
     public async ValueTask<int> ReadAsync(Memory<byte> destination, CancellationToken cancellationToken)
     {
+        cancellationToken.ThrowIfCancellationRequested();
         int size = Math.Min(Math.Min(runSize, destination.Length), bytes.Length - _position);
         if (size == 0)
         {
