@@ -315,12 +315,19 @@ internal sealed partial class DriveSession : IServiceSession
             return;
         }
 
-        Frame frame = Frame.To(ServiceNumbers.Drives, (byte)DriveCallKind.States, 17 * states.Length);
-        DriveReplyCodec.WriteStates(new MessageWriter(frame), states);
-        if (_peer.TryPost(frame))
+        try
         {
-            _told = states;
-            _periodsSinceTold = 0;
+            Frame frame = Frame.To(ServiceNumbers.Drives, (byte)DriveCallKind.States, 17 * states.Length);
+            DriveReplyCodec.WriteStates(new MessageWriter(frame), states);
+            if (_peer.TryPost(frame))
+            {
+                _told = states;
+                _periodsSinceTold = 0;
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            // An exception in a timer would end the process. The next period tries again.
         }
     }
 }

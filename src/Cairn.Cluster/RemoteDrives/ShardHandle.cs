@@ -34,9 +34,16 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
         try
         {
             using DriveReply reply = await drive.CallAsync(session, opening, cancellationToken);
-            return reply.Read(read);
+            DriveResult<T> opened = reply.Read(read);
+            if (opened.Fault == DriveFault.Io)
+            {
+                // The call may have failed after the other node had opened the shard.
+                Close(closing);
+            }
+
+            return opened;
         }
-        catch (OperationCanceledException)
+        catch (Exception failure) when (failure is OperationCanceledException or OutOfMemoryException)
         {
             Close(closing);
             throw;
@@ -66,20 +73,34 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
         {
             // Too late to matter to anybody here; the node lets it go when it can.
         }
+        catch (OutOfMemoryException)
+        {
+            EndSession();
+        }
     }
 
     /// <summary>Lets it go without waiting.</summary>
     public void Close(DriveCallKind closing)
     {
-        // Without room for a message it goes as a call, which waits for it: nothing may stay open for want of room.
-        if (!session.TryPost(Request(closing)))
+        try
         {
-            _ = CallAndForgetAsync(closing);
+            // Without room for a message it goes as a call, which waits for it: nothing may stay open for want of room.
+            if (!session.TryPost(Request(closing)))
+            {
+                _ = CallAndForgetAsync(Request(closing));
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            EndSession();
         }
     }
 
-    private async Task CallAndForgetAsync(DriveCallKind closing)
+    private async Task CallAndForgetAsync(Frame closing)
     {
-        using CallReply reply = await session.CallAsync(Request(closing), CancellationToken.None);
+        using CallReply reply = await session.CallAsync(closing, CancellationToken.None);
     }
+
+    /// <summary>The other node closes all shards of a session that ends. One that stayed open could never be healed.</summary>
+    private void EndSession() => _ = session.DisposeAsync().AsTask();
 }

@@ -77,6 +77,10 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
         {
             return $"no answer within {parts.Options.ConnectTimeout.TotalSeconds:0.#} s";
         }
+        catch (OutOfMemoryException)
+        {
+            return "this node ran out of memory";
+        }
         finally
         {
             _session = null;

@@ -221,8 +221,15 @@ internal sealed class LinkSession : IAsyncDisposable
         }
         else
         {
-            // Also while the other end talks: it wants a sign of life as well, and hears nothing of one who only listens.
-            _connection.TrySend(Frame.Rent(FrameKind.Ping));
+            try
+            {
+                // Also while the other end talks: it wants a sign of life as well, and hears nothing of one who only listens.
+                _connection.TrySend(Frame.Rent(FrameKind.Ping));
+            }
+            catch (OutOfMemoryException)
+            {
+                // An exception in a timer would end the process. The next period tries again.
+            }
         }
     }
 }

@@ -68,7 +68,7 @@ internal sealed class ChangeAudit(StoreWorkload workload, StoreAccess access)
                 await _world.DelayAsync(_random.Between(TimeSpan.Zero, LongestPause));
                 await (HasBegun ? ReadAndConfirmAsync() : Task.CompletedTask);
             }
-            catch (ProcessKilledException)
+            catch (Exception failure) when (failure is ProcessKilledException || SimMemory.IsInjected(failure))
             {
                 // What was confirmed may be read once more.
                 workload.Outcomes.Count("read changes", "killed");
