@@ -1,157 +1,209 @@
 #!/bin/bash
-# Runs everything CI runs, and ends with "N passed, N failed". Kinds can be named: ./test.sh Cairn.UnitTests, ./test.sh console
-# With --long as the first argument it also runs the tests that keep a cluster under load for minutes, and ClickHouse.
-# Needs the .NET SDK. Tests that need root, or clients that only root can install, are skipped for anybody else, and counted.
+# Builds once, runs the named suites, and ends with "N passed, N failed". docs/testing.md says what each suite holds and needs.
 set -uo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 . eng/prerequisites.sh
-ensure_dotnet
 
-# Project and the least number of tests it must run: an empty run is a failure, not a success.
-kinds='
-Cairn.UnitTests       500
-Cairn.FunctionalTests 100
-Cairn.SystemTests      20
-Cairn.SimulationTests   4
+usage='Usage: ./test.sh [--no-build] [NAME...]
+A NAME is a suite: gate (the default), sim, system, interop, release, soak, all.
+It can also be a part, such as Cairn.UnitTests or console: that runs its tests of every suite but soak.
+--long adds soak; alone it is the same as all.'
+
+# Suite, part, and the least number of tests that it must run: a filter that matches too little is a failure.
+steps='
+gate    Cairn.UnitTests       3000
+gate    Cairn.FunctionalTests  900
+gate    Cairn.SimulationTests  100
+gate    Cairn.SystemTests        5
+gate    console                 40
+sim     Cairn.SimulationTests   50
+system  Cairn.SystemTests       80
+interop Cairn.SystemTests       70
+interop console                 20
+release Cairn.SystemTests       14
+soak    Cairn.UnitTests          2
+soak    Cairn.SystemTests       25
 '
 
-# Each of these loads the whole machine. With them, a run on two slow cores takes more than an hour.
-left_out=()
-long=()
-if [ "${1:-}" = --long ]; then
-  long=(--long)
-  shift
-else
-  for class in Chaos.ChaosTests Clusters.SilenceTests Clusters.WideClusterTests Balancers.BalancerTests Operation.RollingRestartTests \
-    Faults.HangingDriveTests Operation.LifecycleTests Tables.ClickHouseTests Tables.FreshRowTests Tables.KilledNodeTests \
-    Sites.SiteChaosTests; do
-    left_out+=(-class- "Cairn.SystemTests.$class")
-  done
-  left_out+=(-class- Cairn.SystemTests.Events.AmqpTests)
-  left_out+=(-method- '*RollingUpdateTests.Users_of_a_release*')
-fi
-
 results=artifacts/test-results
-rm -rf "$results"
-mkdir -p "$results"
 passed=0
 failed=0
+skipped=0
+reports=()
+
+names=()
+is_long=false
+must_build=true
+for argument; do
+  if [ "$argument" = --long ]; then
+    is_long=true
+  elif [ "$argument" = --no-build ]; then
+    must_build=false
+  elif [ "$argument" = --help ]; then
+    echo "$usage"
+    exit 0
+  elif awk 'NF { print $1; print $2 } END { print "all" }' <<<"$steps" | grep -xF -- "$argument" >/dev/null; then
+    names+=("$argument")
+  else
+    printf 'test.sh: there is no suite "%s".\n%s\n' "$argument" "$usage" >&2
+    exit 2
+  fi
+done
+if [ ${#names[@]} -eq 0 ] && $is_long; then
+  names=(all)
+elif [ ${#names[@]} -eq 0 ]; then
+  names=(gate)
+fi
+
+is_named() { [[ " ${names[*]} " == *" $1 "* ]]; }
+
+is_selected() {
+  local suite=$1 part=$2
+  if is_named all || is_named "$suite"; then
+    return 0
+  fi
+  if [ "$suite" = soak ]; then
+    $is_long && is_named "$part"
+  else
+    is_named "$part"
+  fi
+}
 
 finish() {
-  # Once more, where whoever sees only the end of the output finds them.
-  grep --no-filename --no-messages --after-context 5 '\[FAIL\]$' "$results"/*.log | cut -c1-300
-  echo
-  # Why tests were skipped stands below each of them.
-  grep --no-filename --no-messages --after-context 1 '\[SKIP\]$' "$results"/*.log |
-    grep -vE '\[SKIP\]$|^--$' | sed 's/^ */skipped: /' | sort | uniq -c
-  printf '%s' "$table"
-  echo "$passed passed, $failed failed"
+  if [ ${#reports[@]} -gt 0 ]; then
+    printf '\nSlowest tests:\n'
+    awk -f eng/junit.awk "${reports[@]}" | sort -t $'\t' -k2,2 -rn | awk -F '\t' 'NR <= 10 { printf "%7.1f s  %.150s\n", $2, $3 }'
+    awk -f eng/junit.awk "${reports[@]}" | awk -F '\t' '$1 == "failed" { printf "%sFailed: %.200s\n", count++ ? "" : "\n", $3 }'
+  fi
+  printf '\n%s took %d s. The logs are in %s.\n' "${names[*]}" "$SECONDS" "$results"
+  if [ "$skipped" -gt 0 ]; then
+    echo "$passed passed, $failed failed, $skipped skipped"
+  else
+    echo "$passed passed, $failed failed"
+  fi
   [ "$failed" -eq 0 ]
   exit
 }
 
-table=''
-if ! CI=true dotnet build Cairn.slnx -c Release --nologo -v quiet; then
-  table=$'the build failed\n'
-  failed=1
-  finish
-fi
-
-# Hundreds of nodes are started, and live for seconds. So they run the program as it is installed, compiled ahead of time, and do
-# not profile themselves, which pays only after minutes.
-use_installed_program() {
-  if [ -z "${CAIRN_EXECUTABLE:-}" ] && ! ./build.sh folder </dev/null; then
-    table+=$'./build.sh failed\n'
-    failed=$((failed + 1))
-    finish
+# Runs a command that is not a test, and shows its output only if it fails: prepare TITLE COMMAND...
+prepare() {
+  local title=$1 log=$results/${1// /-}.log started=$SECONDS
+  shift
+  printf '%-32s' "$title"
+  if "$@" >"$log" 2>&1 </dev/null; then
+    printf '%45d s\n' $((SECONDS - started))
+    return 0
   fi
-  export CAIRN_EXECUTABLE=${CAIRN_EXECUTABLE:-$PWD/artifacts/cairn/cairn} DOTNET_TieredPGO=0
+  echo FAILED
+  tail -n 40 "$log"
+  failed=$((failed + 1))
+  return 1
 }
 
-asked=" $* "
-is_asked() { [ "$asked" = '  ' ] || [[ $asked == *" $1 "* ]]; }
+prepare_suite() {
+  case $1 in
+    interop | soak) prepare "$1 programs" eng/programs.sh "$1" ;;
+    release) prepare 'release programs' eng/programs.sh release && prepare 'release old builds' eng/release.sh ;;
+  esac
+}
 
-# Two things go on beside the other tests. The simulation runs on its own clock, so it can take the processor time that they
-# leave. Installing the clients is mostly waiting.
-trap 'kill $(jobs -p) 2>/dev/null' EXIT
-arguments=(-noLogo -noColor "${left_out[@]}")
-if is_asked Cairn.SimulationTests; then
-  nice -n 19 artifacts/bin/Cairn.SimulationTests/release/Cairn.SimulationTests "${arguments[@]}" \
-    -junit "$results/Cairn.SimulationTests.xml" >"$results/Cairn.SimulationTests.log" 2>&1 </dev/null &
-  simulation=$!
-fi
-if is_asked Cairn.SystemTests; then
-  eng/clients/install.sh "${long[@]}" >"$results/clients.txt" 2>&1 </dev/null &
-  clients=$!
-fi
-
-while read -r project minimum; do
-  if [ -z "$project" ] || ! is_asked "$project"; then
-    continue
-  fi
-  if [ "$project" = Cairn.SystemTests ] && ! wait "$clients"; then
-    tail "$results/clients.txt" >&2
-    echo "The foreign clients could not be installed" >&2
-  fi
-  if [ "$project" = Cairn.SystemTests ] && ! { eng/release.sh acf2481 && eng/release.sh 48af523; }; then
-    echo "The released build could not be made" >&2
-  fi
-  if [ "$project" = Cairn.SystemTests ]; then
-    use_installed_program
-  fi
-  echo "== $project"
-  started=$SECONDS
-  log=$results/$project.log
-  if [ "$project" = Cairn.SimulationTests ]; then
-    wait "$simulation"
-    code=$?
-    cat "$log"
+# Runs the tests of one part of a suite, and writes a JUnit report: run_tests SUITE PART REPORT
+run_tests() {
+  local suite=$1 part=$2 report=$3 command other
+  if [ "$part" = console ] && [ "$suite" = gate ]; then
+    command=(eng/console.sh check "$PWD/$report")
+  elif [ "$part" = console ]; then
+    command=(eng/console.sh journeys "$PWD/$report")
   else
-    "artifacts/bin/$project/release/$project" "${arguments[@]}" -junit "$results/$project.xml" 2>&1 | tee "$log"
-    code=${PIPESTATUS[0]}
+    command=("artifacts/bin/$part/release/$part" -noLogo -noColor -longRunning 120 -junit "$report")
+    if [ "$suite" = gate ]; then
+      # The gate also takes the classes that name no suite.
+      for other in $(awk 'NF && $1 != "gate" { print $1 }' <<<"$steps" | sort -u); do
+        command+=(-trait- "suite=$other")
+      done
+    else
+      command+=(-trait "suite=$suite")
+    fi
   fi
-  summary=$(grep -E '^ +Cairn\.[A-Za-z]+Tests +Total: ' "$log" | tail -1)
-  number() { sed -n "s/.*\b$1: *\([0-9]*\).*/\1/p" <<<"$summary"; }
-  total=$(number Total)
-  skipped=$(number Skipped)
-  bad=$(($(number Failed) + $(number Errors)))
-  good=$((${total:-0} - $(number Failed) - ${skipped:-0}))
-  counted=$good
-  if [ "$(id -u)" -ne 0 ]; then
-    counted=$((good + ${skipped:-0}))
+
+  # The limit only guards against a hang. In the foreground, Ctrl+C reaches the tests and the nodes that they start.
+  local limit=3h
+  if [ "$suite" = gate ] || [ "$suite" = system ]; then
+    limit=40m
   fi
-  if [ "$counted" -lt "$minimum" ]; then
-    echo "$project passed $good tests; at least $minimum are expected" >&2
-    bad=$((bad + 1))
-  elif [ "$code" -ne 0 ] && [ "$bad" -eq 0 ]; then
-    echo "$project ended with exit code $code" >&2
+  NO_COLOR=1 timeout --foreground --kill-after 30 "$limit" "${command[@]}"
+}
+
+# Succeeds if tests/allowed-skips.txt lets this user skip the test.
+may_skip() {
+  local condition pattern
+  while read -r condition pattern; do
+    if [ "$condition" = always ] || { [ "$condition" = not-root ] && [ "$(id -u)" -ne 0 ]; }; then
+      # shellcheck disable=SC2053 # The pattern is a glob.
+      [[ ${1// /_} == $pattern ]] && return 0
+    fi
+  done <tests/allowed-skips.txt
+  return 1
+}
+
+run_step() {
+  local suite=$1 part=$2 minimum=$3 started=$SECONDS
+  local log=$results/$suite-$part.log report=$results/$suite-$part.xml
+  local good=0 bad=0 left_out=0 problems='' code=0 outcome name
+  printf '%-32s' "$suite $part"
+  rm -f "$report"
+  run_tests "$suite" "$part" "$report" >"$log" 2>&1 </dev/null || code=$?
+  touch "$report"
+  reports+=("$report")
+  while IFS=$'\t' read -r outcome _ name; do
+    if [ "$outcome" = passed ]; then
+      good=$((good + 1))
+    elif [ "$outcome" = failed ]; then
+      bad=$((bad + 1))
+    elif may_skip "$name"; then
+      left_out=$((left_out + 1))
+    else
+      bad=$((bad + 1))
+      problems+="$name was skipped, which tests/allowed-skips.txt does not allow."$'\n'
+    fi
+  done < <(awk -f eng/junit.awk "$report")
+
+  if [ "$bad" -eq 0 ] && [ "$code" -ne 0 ]; then
     bad=1
+    problems+=$(tail -n 30 "$log")$'\n'"$part ended with exit code $code."$'\n'
+  elif [ "$bad" -eq 0 ] && [ $((good + left_out)) -lt "$minimum" ]; then
+    bad=1
+    problems+="$part ran $((good + left_out)) tests; at least $minimum are expected."$'\n'
+  fi
+  printf '%5d passed %5d failed %5d skipped %5d s\n' "$good" "$bad" "$left_out" $((SECONDS - started))
+  if [ "$bad" -gt 0 ]; then
+    grep -E --after-context 12 '\[FAIL\]$|^ FAIL ' "$log" | cut -c1-300 | head -n 200
+    printf '%s' "$problems"
   fi
   passed=$((passed + good))
   failed=$((failed + bad))
-  table+=$(printf '%-24s %5d passed %5d failed %5d skipped %5d s' "$project" "$good" "$bad" "${skipped:-0}" $((SECONDS - started)))$'\n'
-done <<<"$kinds"
+  skipped=$((skipped + left_out))
+}
 
-if is_asked console; then
-  if command -v npm >/dev/null; then
-    use_installed_program
-    echo "== console"
-    started=$SECONDS
-    log=$results/console.log
-    NO_COLOR=1 eng/console.sh journeys 2>&1 | tee "$log"
-    code=${PIPESTATUS[0]}
-    # Vitest sums up each of its two runs: "Tests  1 failed | 7 passed (8)".
-    count() { sed -n "s/^ *Tests .*\b\([0-9]\+\) $1.*/\1/p" "$log" | awk '{ sum += $1 } END { print sum + 0 }'; }
-    good=$(count passed)
-    bad=$(count failed)
-    if [ "$code" -ne 0 ] && [ "$bad" -eq 0 ]; then
-      bad=1
-    fi
-    passed=$((passed + good))
-    failed=$((failed + bad))
-    table+=$(printf '%-24s %5d passed %5d failed %5d skipped %5d s' console "$good" "$bad" 0 $((SECONDS - started)))$'\n'
-  else
-    table+=$'console: skipped, since npm is not installed; only people who change the page need it\n'
-  fi
+ensure_dotnet
+mkdir -p "$results"
+
+# The compiler, the tests and the nodes that they start all end before profile-guided optimization would pay for itself.
+export DOTNET_TieredPGO=0
+
+if $must_build; then
+  prepare build env CI=true dotnet build Cairn.slnx -c Release --nologo -v quiet || finish
 fi
+
+prepared=''
+while read -r suite part minimum; do
+  if [ -z "$suite" ] || ! is_selected "$suite" "$part"; then
+    continue
+  fi
+  if [ "$suite" != "$prepared" ]; then
+    prepare_suite "$suite" || continue
+    prepared=$suite
+  fi
+  run_step "$suite" "$part" "$minimum"
+done <<<"$steps"
 finish

@@ -1,14 +1,31 @@
 #!/bin/bash
-# Checks the console's page: types, tests, and that a new build gives the committed files. With "journeys" it goes on to run the page
-# in Chromium against nodes that it starts; they need the built program.
-# Needs Node.js 20 or newer and npm; journeys need Chromium.
+# Tests the console's page: eng/console.sh [check | journeys | install] [JUNIT-REPORT]
+#   check      types, unit tests, and that a new build gives the committed files (the default)
+#   journeys   runs the page in Chromium against real nodes; needs the built server
+#   install    only downloads the packages
+# Needs Node.js 20 or newer and npm.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../src/Cairn.Console/app"
+. ../../../eng/prerequisites.sh
 
-export PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD=1
-npm ci --no-audit --no-fund --loglevel=error
+report=()
+if [ -n "${2:-}" ]; then
+  report=(--reporter=default --reporter=junit "--outputFile.junit=$2")
+fi
+
+ensure_npm_packages "$PWD"
+case ${1:-check} in
+  check) ;;
+  install) exit ;;
+  journeys) exec npm run --silent journeys -- "${report[@]}" ;;
+  *)
+    echo "console.sh: $1 is not an argument; there are check, journeys and install" >&2
+    exit 2
+    ;;
+esac
+
 npm run --silent types
-npm test --silent
+npm test --silent -- "${report[@]}"
 built=$(mktemp -d)
 trap 'rm -rf "$built"' EXIT
 npm run --silent build -- --outDir "$built" --logLevel error
@@ -24,8 +41,4 @@ if [ -n "$difference" ]; then
   printf '%s\n' "$difference" >&2
   echo 'The committed page is not what its sources give: run "npm run build" in src/Cairn.Console/app, and commit wwwroot' >&2
   exit 1
-fi
-
-if [ "${1:-}" = journeys ]; then
-  npm run --silent journeys
 fi

@@ -19,8 +19,30 @@ ensure_packages() {
     exit 3
   fi
   echo "Installing ${missing[*]}" >&2
-  apt-get update -qq >&2
-  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >&2
+  (
+    # Tests start their own servers. This policy keeps a package from starting one for the whole machine.
+    policy=/usr/sbin/policy-rc.d
+    if [ ! -e "$policy" ]; then
+      trap 'rm -f "$policy"' EXIT
+      printf '#!/bin/sh\nexit 101\n' >"$policy"
+      chmod +x "$policy"
+    fi
+    apt-get -o DPkg::Lock::Timeout=300 update -qq
+    DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends "${missing[@]}"
+  ) >&2
+}
+
+# Installs the locked npm packages of a folder, unless they are current: ensure_npm_packages FOLDER [ci | install]
+ensure_npm_packages() {
+  local folder=$1 stamp=$1/node_modules/.installed-lock.json
+  if ! command -v npm >/dev/null; then
+    echo "Node.js 20 or newer and npm are missing; see https://nodejs.org/en/download" >&2
+    exit 3
+  fi
+  if ! cmp -s "$folder/package-lock.json" "$stamp"; then
+    npm "${2:-ci}" --prefix "$folder" --no-save --no-audit --no-fund --ignore-scripts --loglevel=error >&2
+    cp "$folder/package-lock.json" "$stamp"
+  fi
 }
 
 # Programs that the SDK builds look for the runtime in /usr; an SDK in somebody's home is found by its path.

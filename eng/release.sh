@@ -1,22 +1,28 @@
 #!/bin/bash
-# Builds a released commit for tests that update its nodes: eng/release.sh [COMMIT] -> artifacts/releases/COMMIT/cairn
-# Idempotent. Needs the history of this clone, and the RocksDB of the system, which that release used.
+# Builds old commits into artifacts/releases/COMMIT, unless they are there: eng/release.sh [COMMIT...]
+# Without an argument it builds those that the suite "release" updates from. It needs the history of this clone.
+# CAIRN_RELEASE_<COMMIT> names the executable of a commit that is already built somewhere else.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
-commit=${1:-acf2481}
-output=$PWD/artifacts/releases/$commit
-[ -e "$output/cairn" ] && exit 0
 . eng/prerequisites.sh
 ensure_dotnet
-if ! /sbin/ldconfig -p | grep -q 'librocksdb\.so'; then
-  ensure_packages librocksdb-dev
+if [ $# -eq 0 ]; then
+  set -- acf2481 48af523 d2ce8137
 fi
+
 source=$(mktemp -d)
 trap 'rm -rf "$source"' EXIT
-git archive "$commit" | tar -x -C "$source"
-# ContinuousIntegrationBuild stays off: it looks for a git repository.
-env -u CI dotnet build "$source/src/Cairn.Server/Cairn.Server.csproj" -c Release --nologo -v quiet -p:RunAnalyzers=false >&2
-mkdir -p "$(dirname "$output")"
-rm -rf "$output.new"
-cp -r "$source/artifacts/bin/Cairn.Server/release" "$output.new"
-mv "$output.new" "$output"
+mkdir -p artifacts/releases
+for commit; do
+  output=$PWD/artifacts/releases/$commit
+  if [ -e "$output/cairn" ] || printenv "CAIRN_RELEASE_$commit" >/dev/null; then
+    continue
+  fi
+  mkdir -p "$source/$commit"
+  git archive "$commit" | tar -x -C "$source/$commit"
+  # ContinuousIntegrationBuild stays off: it looks for a git repository.
+  env -u CI dotnet build "$source/$commit/src/Cairn.Server/Cairn.Server.csproj" -c Release --nologo -v quiet -p:RunAnalyzers=false >&2
+  rm -rf "$output.new"
+  cp -r "$source/$commit/artifacts/bin/Cairn.Server/release" "$output.new"
+  mv "$output.new" "$output"
+done

@@ -8,6 +8,7 @@ using Xunit;
 namespace Cairn.SimulationTests;
 
 /// <summary>A seed is a bug report: it must mean the same run here, again, and in another process.</summary>
+[Trait("suite", "sim")]
 public sealed class DeterminismTests
 {
     [Fact]

@@ -14,6 +14,7 @@ using Xunit;
 namespace Cairn.SimulationTests;
 
 /// <summary>Single situations of a federation, each with the outcome that the manual promises.</summary>
+[Trait("suite", "gate")]
 public sealed class SiteScenarioTests
 {
     private const string Bucket = "bucket";

@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Cairn.Testing.Simulation;
 using Cairn.Testing.Simulation.Sites;
 using Xunit;
@@ -6,6 +5,7 @@ using Xunit;
 namespace Cairn.SimulationTests;
 
 /// <summary>Sites that all take writes, under cuts, kills, wrong clocks and restores.</summary>
+[Trait("suite", "sim")]
 public sealed class SiteSeedTests
 {
     [Fact]
@@ -44,12 +44,8 @@ public sealed class SiteSeedTests
     [InlineData(nameof(SiteMutation.EarlyCheckpoint), "differ|is lost")]
     [InlineData(nameof(SiteMutation.LateNotes), "differ|is lost")]
     [InlineData(nameof(SiteMutation.OneDrive), "differ|is lost", true)]
-    public void A_site_that_breaks_a_rule_is_caught(string mutation, string finding, bool hasCluster = false)
-    {
-        var (failures, _) = SeedSweep.Run(0, 100, 1, seed => SitesRun.Run(new World(seed), Enum.Parse<SiteMutation>(mutation), hasCluster));
-        SimulationFailure? first = failures.Values.FirstOrDefault();
-        Assert.True(first is not null && Regex.IsMatch(first.Reason, finding), first?.ToString() ?? "No seed catches it.");
-    }
+    public void A_site_that_breaks_a_rule_is_caught(string mutation, string finding, bool hasCluster = false) =>
+        Sweep.Catch(seed => SitesRun.Run(new World(seed), Enum.Parse<SiteMutation>(mutation), hasCluster), finding);
 
     [Fact]
     public void Sites_replay_a_seed_exactly()

@@ -13,6 +13,7 @@ using Xunit;
 namespace Cairn.SimulationTests;
 
 /// <summary>Writes in mode quorum that meet each other, or lose their site half way.</summary>
+[Trait("suite", "gate")]
 public sealed class SiteVoteTests
 {
     private const string Bucket = "bucket", Key = "key";

@@ -12,6 +12,7 @@ using Xunit;
 namespace Cairn.SimulationTests;
 
 /// <summary>What takes hours or days: forgotten lanes, retention, expiry, orphans, and tables that were dropped.</summary>
+[Trait("suite", "gate")]
 public sealed class TableScenarioTests
 {
     private readonly World _world = new(1);

@@ -5,6 +5,7 @@ using Xunit;
 namespace Cairn.SimulationTests;
 
 /// <summary>Log, fold, commit, compaction and restore of tables under kills and a failing store.</summary>
+[Trait("suite", "sim")]
 public sealed class TableSeedTests
 {
     [Fact]
@@ -18,11 +19,8 @@ public sealed class TableSeedTests
     [InlineData(nameof(TableMutation.BlindCommit))]
     [InlineData(nameof(TableMutation.EarlyRoot))]
     [InlineData(nameof(TableMutation.EarlyAnswer))]
-    public void A_store_that_breaks_its_promise_is_caught(string mutation)
-    {
-        var (failures, _) = SeedSweep.Run(0, 50, 1, seed => TablesRun.Run(new World(seed), Enum.Parse<TableMutation>(mutation)));
-        Assert.Matches("The row|is not in the store|is missing", failures.Values.FirstOrDefault()?.Message);
-    }
+    public void A_store_that_breaks_its_promise_is_caught(string mutation) => Sweep.Catch(
+        seed => TablesRun.Run(new World(seed), Enum.Parse<TableMutation>(mutation)), "The row|is not in the store|is missing");
 
     [Fact]
     public void Tables_replay_a_seed_exactly()

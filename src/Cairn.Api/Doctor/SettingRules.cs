@@ -16,6 +16,7 @@ internal static class SettingRules
     public static readonly (string Name, Predicate<string> IsRisky, string Message)[] Risks =
     [
         ("CAIRN_LIFECYCLE_DAY_SECONDS", value => value != "86400", "Lifecycle rules delete sooner than they say. Unset it outside tests."),
+        ("CAIRN_WAIT_PERCENT", value => value != "100", "Slow drives time out early, and new ones vote early. Unset it outside tests."),
         ("CAIRN_SCRUB_SECONDS", value => value == "0", "Damage is found only when a client reads it. Unset it for a weekly check."),
         ("CAIRN_IDENTITY_LDAP_INSECURE", IsOn, "Passwords go to the directory unencrypted. Give the directory TLS, and unset it."),
         ("CAIRN_IDENTITY_LDAP_TLS_SKIP_VERIFY", IsOn, "Anybody can pose as the directory. Set CAIRN_IDENTITY_LDAP_CA_FILE instead."),

@@ -159,6 +159,7 @@ public sealed class StoreFormation : IAsyncDisposable
             Register = formed.Register,
             Peers = connections is null ? null : nodes,
             Environment = parts.Environment,
+            Options = parts.Quorum,
             MasterKeys = parts.MasterKeys,
             Logger = parts.Logger,
         });

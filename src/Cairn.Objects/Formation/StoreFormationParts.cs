@@ -28,6 +28,8 @@ public sealed record StoreFormationParts
     /// <summary>Pace of gossip and failure detection.</summary>
     public required MembershipOptions Membership { get; init; }
 
+    public QuorumOptions Quorum { get; init; } = new();
+
     /// <summary>Where clients reach this node.</summary>
     public required string PublicAddress { get; init; }
 

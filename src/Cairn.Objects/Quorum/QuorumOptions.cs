@@ -45,4 +45,14 @@ public sealed record QuorumOptions
     /// Nothing that began before it can still be under way: a replaced drive may count on it.
     /// </summary>
     internal TimeSpan OperationDeadline => 2 * DriveDeadline;
+
+    /// <summary>
+    /// Returns the defaults with a percentage of the drive deadline. The wait of a replaced drive is only safe while it outlasts
+    /// every operation, so the two shrink together.
+    /// </summary>
+    public static QuorumOptions WithWaitsOf(int percent)
+    {
+        QuorumOptions defaults = new();
+        return defaults with { DriveDeadline = defaults.DriveDeadline * percent / 100 };
+    }
 }

@@ -14,7 +14,7 @@ namespace Cairn.Security.Keys;
 /// </remarks>
 /// <param name="password">Of root.</param>
 /// <param name="oldPassword">The one before, while it is being changed; else null.</param>
-/// <param name="environment">For chance, and a thread for the derivation.</param>
+/// <param name="environment">The source of randomness.</param>
 public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvironment environment)
 {
     /// <summary>OWASP's figure for PBKDF2 with HMAC-SHA-512; about a tenth of a second.</summary>
@@ -146,9 +146,11 @@ public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvi
             return known;
         }
 
-        byte[] key = [];
-        await environment.Work.RunAsync(() => key = Rfc2898DeriveBytes.Pbkdf2(
-            Encoding.UTF8.GetBytes(secret), salt, iterations, HashAlgorithmName.SHA512, SecretKey.SizeBytes));
+        // Requests wait for this key, so it must not run on the low-priority threads of the work scheduler: a busy machine starves
+        // them. Yielding lets the caller's thread go on.
+        await Task.Yield();
+        byte[] key = Rfc2898DeriveBytes.Pbkdf2(
+            Encoding.UTF8.GetBytes(secret), salt, iterations, HashAlgorithmName.SHA512, SecretKey.SizeBytes);
         if (_derived.Count >= MostDerived)
         {
             _derived.Clear();

@@ -65,6 +65,7 @@ internal static class ServerCommand
     public static Option<string?> BuildOption(Setting setting) => new(setting.Flag)
     {
         HelpName = setting.ValueName,
+        Hidden = setting.IsHidden,
         Description = setting.Default is null ? setting.Description : $"{setting.Description} Default: {setting.Default}.",
     };
 

@@ -315,6 +315,7 @@ internal sealed class Node : IAsyncDisposable
         Reduced = WishOf(ServerSettings.ReducedClass, model.ReducedParity),
         Environment = environment,
         Membership = model.Membership,
+        Quorum = QuorumOptions.WithWaitsOf(model.WaitPercent),
         PublicAddress = $"{(model.Certificate is null ? "http" : "https")}://{own.Name}",
         ProgramVersion = ProgramVersion.Text,
         OpenPort = () => ClusterPortOpening.Open(model, own, environment.Time, logs),

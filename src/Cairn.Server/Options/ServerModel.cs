@@ -123,6 +123,8 @@ internal sealed record ServerModel
     /// <summary>The day by which lifecycle rules count.</summary>
     public required LifecycleDay LifecycleDay { get; init; }
 
+    public required int WaitPercent { get; init; }
+
     /// <summary>Null: no audit log.</summary>
     public required AuditOptions? Audit { get; init; }
 

@@ -94,6 +94,7 @@ internal sealed class ServerOptionsValidator
             ScrubBytesPerSecond = (long)ReadNumber(ServerSettings.ScrubRate, 1, ServerLimits.MaxScrubRate) << 20,
             LifecycleDay = new LifecycleDay(TimeSpan.FromSeconds(
                 ReadNumber(ServerSettings.LifecycleDay, 1, ServerLimits.MaxLifecycleDaySeconds))),
+            WaitPercent = ReadNumber(ServerSettings.WaitPercent, 1, 100),
             Audit = AuditSettings.Read(
                 _options, Path.GetDirectoryName(credentials)!, path => drives.Any(drive => IsInside(path, drive)), _problems),
             OpenId = [.. _options.FindAll(ServerSettings.OpenId).Select(ReadProvider).OfType<OpenIdOptions>()],

@@ -339,6 +339,16 @@ internal static class ServerSettings
         Default = "86400",
     };
 
+    public static readonly Setting WaitPercent = new(
+        "WAIT_PERCENT",
+        "percent",
+        "For tests only: scales the deadline of drive operations, and with it the minute that a replaced drive waits before it votes.",
+        "1 to 100, the same on all nodes")
+    {
+        Default = "100",
+        IsHidden = true,
+    };
+
     public static readonly Setting LogFormat = new(
         "LOG_FORMAT", "plain|json", "The format of the log on standard error.", "plain, json")
     {
@@ -387,7 +397,7 @@ internal static class ServerSettings
         MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         ScrubSeconds, ScrubRate, LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All, .. WebhookSettings.All,
-        .. SiteSettings.All, .. BrokerSettings.All, LogFormat, LogLevel,
+        .. SiteSettings.All, .. BrokerSettings.All, WaitPercent, LogFormat, LogLevel,
     ];
 
     /// <summary>Every variable that is read, and whether it decides how well data is protected.</summary>

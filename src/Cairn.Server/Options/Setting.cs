@@ -34,6 +34,9 @@ internal sealed record Setting(string Name, string ValueName, string Description
     /// <summary>A store that lacks it protects data less: a name that is close to this one stops the start.</summary>
     public bool IsProtection { get; init; }
 
+    /// <summary>Only tests use it, so the help and the reference pages leave it out.</summary>
+    public bool IsHidden { get; init; }
+
     public string EnvironmentName => Prefix + Name;
 
     /// <summary>The variables that hold the value; the first one that is set counts.</summary>

@@ -33,7 +33,7 @@ internal sealed class Rival(Process process, string folder, string ending) : IAs
     {
         if (!Directory.Exists(Path.Combine(ClickHouseFolder, "node_modules")))
         {
-            throw new InvalidOperationException("ClickHouse is not installed. Run eng/clients/install.sh --long.");
+            throw new InvalidOperationException("ClickHouse is not installed. Run eng/programs.sh soak.");
         }
 
         string folder = Directory.CreateTempSubdirectory("cairn-clickhouse-").FullName;

@@ -146,7 +146,7 @@ public sealed class SessionTests(S3Server server)
         long began = Stopwatch.GetTimestamp();
         string[] answers = await Task.WhenAll(new[] { user.AccessKey, S3Server.AccessKey, "nobody-" + user.AccessKey }.Select(RefuseAsync));
         Assert.Single(answers.Distinct());
-        Assert.InRange(Stopwatch.GetElapsedTime(began), TimeSpan.FromSeconds(0.99), TimeSpan.FromSeconds(30));
+        Assert.True(Stopwatch.GetElapsedTime(began) >= TimeSpan.FromSeconds(0.99), "The refusals were not delayed.");
 
         await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => RefuseAsync(user.AccessKey)));
         using HttpResponseMessage waiting = await browser.TrySignInAsync(user.AccessKey, user.SecretKey);

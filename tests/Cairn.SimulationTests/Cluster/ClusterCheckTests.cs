@@ -10,6 +10,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Cluster;
 
 /// <summary>An operator has three nodes check what they store, through one of them.</summary>
+[Trait("suite", "gate")]
 public sealed class ClusterCheckTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);

@@ -6,6 +6,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Cluster;
 
 /// <summary>Random histories of whole clusters: no seed may break a rule, unless a rule of the protocol is broken first.</summary>
+[Trait("suite", "sim")]
 public sealed class ClusterHistoryTests
 {
     private const ulong Seeds = 100;
@@ -40,6 +41,6 @@ public sealed class ClusterHistoryTests
     public void Broken_rule_is_caught(string mutation)
     {
         StoreMutation broken = StoreMutation.Find(mutation)!;
-        Sweep.Catch(500, seed => ClusterRun.Run(new World(seed), broken));
+        Sweep.Catch(seed => ClusterRun.Run(new World(seed), broken));
     }
 }

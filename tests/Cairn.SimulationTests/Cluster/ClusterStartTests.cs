@@ -6,6 +6,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Cluster;
 
 /// <summary>First starts that do not go as planned.</summary>
+[Trait("suite", "gate")]
 public sealed class ClusterStartTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);

@@ -11,6 +11,7 @@ namespace Cairn.SimulationTests.Cluster;
 /// Rivals change one document over a bad network while acceptors die: there is one history, and it keeps what was agreed.
 /// </summary>
 /// <remarks>Method: every change appends its own name, so the content of a document is its history.</remarks>
+[Trait("suite", "sim")]
 public sealed class DocumentAgreementTests
 {
     [Theory]

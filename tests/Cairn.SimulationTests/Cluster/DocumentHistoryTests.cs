@@ -9,6 +9,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Cluster;
 
 /// <summary>Documents of the system under faults, and beside nodes of a release that knows none.</summary>
+[Trait("suite", "sim")]
 public sealed class DocumentHistoryTests
 {
     private const ulong Seeds = 60;

@@ -10,6 +10,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Cluster;
 
 /// <summary>Nodes start in any order, die and come back while a store is formed: there is one layout, with everybody's drives.</summary>
+[Trait("suite", "sim")]
 public sealed class LayoutFormationTests
 {
     [Theory]

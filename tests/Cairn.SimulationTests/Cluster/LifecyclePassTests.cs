@@ -14,6 +14,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Cluster;
 
 /// <summary>Three nodes let go what the rules say, no matter which of them die; clocks that are wrong delete nothing.</summary>
+[Trait("suite", "gate")]
 public sealed class LifecyclePassTests
 {
     private const string Bucket = "bucket";

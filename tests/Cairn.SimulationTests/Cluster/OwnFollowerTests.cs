@@ -11,6 +11,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Cluster;
 
 /// <summary>What rests on the change log stays right though the node that does the work dies in the middle of it.</summary>
+[Trait("suite", "gate")]
 public sealed class OwnFollowerTests
 {
     private const string Bucket = "bucket";

@@ -13,6 +13,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Cluster;
 
 /// <summary>Three nodes share a pass over all versions, and die while they are at it.</summary>
+[Trait("suite", "gate")]
 public sealed class VersionPassTests
 {
     private const int Objects = 150;

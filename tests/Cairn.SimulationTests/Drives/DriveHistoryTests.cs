@@ -5,6 +5,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Drives;
 
 /// <summary>Random histories of one drive with crashes and device faults, compared with a model after every step.</summary>
+[Trait("suite", "sim")]
 public sealed class DriveHistoryTests
 {
     private const ulong Seeds = 400;

@@ -9,6 +9,7 @@ namespace Cairn.SimulationTests.Membership;
 /// Who is silent is found, and nobody else: nodes are killed, paused or given bad links, and the views of all others are
 /// watched in virtual time.
 /// </summary>
+[Trait("suite", "sim")]
 public sealed class DetectionTests
 {
     // Silence to the first suspicion that all have heard of; the detection of silence in one place is the larger part.

@@ -6,6 +6,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Membership;
 
 /// <summary>Nodes come, come back, change and go; everybody ends up knowing the same.</summary>
+[Trait("suite", "sim")]
 public sealed class JoiningTests
 {
     [Theory]

@@ -8,6 +8,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Membership;
 
 /// <summary>Membership over the production links, as a node composes it: connections break, hang and come back.</summary>
+[Trait("suite", "gate")]
 public sealed class LinkedMembershipTests
 {
     private const int Count = 4;

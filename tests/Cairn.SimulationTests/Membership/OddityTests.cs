@@ -6,6 +6,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Membership;
 
 /// <summary>What should not be, and must be named when it is: wrong clocks, copied ids, nodes of another cluster.</summary>
+[Trait("suite", "gate")]
 public sealed class OddityTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

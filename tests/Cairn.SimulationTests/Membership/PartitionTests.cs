@@ -6,6 +6,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Membership;
 
 /// <summary>Links are cut in all shapes, then mended; what each side may believe meanwhile, and that all agree in the end.</summary>
+[Trait("suite", "sim")]
 public sealed class PartitionTests
 {
     private static readonly TimeSpan Healed = TimeSpan.FromSeconds(10);

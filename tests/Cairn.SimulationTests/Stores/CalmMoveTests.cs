@@ -6,6 +6,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Stores;
 
 /// <summary>Partitions move, and nothing else is wrong: clients that each have their own keys see no error.</summary>
+[Trait("suite", "sim")]
 public sealed class CalmMoveTests
 {
     private const int Clients = 4;

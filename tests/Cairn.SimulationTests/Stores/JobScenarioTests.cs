@@ -14,6 +14,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Stores;
 
 /// <summary>Background work goes on where something in it fails that nobody has thought of.</summary>
+[Trait("suite", "gate")]
 public sealed class JobScenarioTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);

@@ -6,6 +6,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Stores;
 
 /// <summary>Random histories of the whole store: no seed may break a rule, unless a rule of the protocol is broken first.</summary>
+[Trait("suite", "sim")]
 public sealed class StoreHistoryTests
 {
     private const ulong Seeds = 250;
@@ -30,27 +31,27 @@ public sealed class StoreHistoryTests
         Sweep.Pass(ElasticSeeds, seed => StoreRun.Run(new World(seed), StoreMutation.None, isElastic: true));
 
     [Theory]
-    [InlineData("ack-early", 100)]
-    [InlineData("drop-old", 100)]
-    [InlineData("trust-pending", 100)]
-    [InlineData("no-promise", 200)]
-    [InlineData("small-quorum", 100)]
-    [InlineData("hasty-recovery", 300)]
-    [InlineData("note-at-accept", 200)]
-    public void Broken_commit_order_is_caught(string mutation, ulong withinSeeds)
+    [InlineData("ack-early")]
+    [InlineData("drop-old")]
+    [InlineData("trust-pending")]
+    [InlineData("no-promise")]
+    [InlineData("small-quorum")]
+    [InlineData("hasty-recovery")]
+    [InlineData("note-at-accept")]
+    public void Broken_commit_order_is_caught(string mutation)
     {
         StoreMutation broken = StoreMutation.Find(mutation)!;
-        Sweep.Catch(withinSeeds, seed => StoreRun.Run(new World(seed), broken));
+        Sweep.Catch(seed => StoreRun.Run(new World(seed), broken));
     }
 
     // Without the fence it takes a coordinator that is held up, in the middle of a write, for as long as a whole move takes:
     // one of some hundred seeds has it. LayoutsApartTests tells it step by step instead.
     [Theory]
-    [InlineData("half-joint", 150)]
-    [InlineData("blind-finish", 50)]
-    public void Broken_change_of_the_layout_is_caught(string mutation, ulong withinSeeds)
+    [InlineData("half-joint")]
+    [InlineData("blind-finish")]
+    public void Broken_change_of_the_layout_is_caught(string mutation)
     {
         StoreMutation broken = StoreMutation.Find(mutation)!;
-        Sweep.Catch(withinSeeds, seed => StoreRun.Run(new World(seed), broken, isElastic: true));
+        Sweep.Catch(seed => StoreRun.Run(new World(seed), broken, isElastic: true));
     }
 }

@@ -9,6 +9,7 @@ using Xunit;
 namespace Cairn.SimulationTests.Stores;
 
 /// <summary>Told step by step on 2+2 drives, each under many schedules: one fault at a named place, and what must hold.</summary>
+[Trait("suite", "gate")]
 public sealed class StoreScenarioTests
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);

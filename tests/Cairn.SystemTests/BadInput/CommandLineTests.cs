@@ -4,6 +4,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.BadInput;
 
 /// <summary>Method: the real program with wrong arguments, and what it says and leaves behind.</summary>
+[Trait("suite", "system")]
 public sealed class CommandLineTests(SecureNode secure) : IClassFixture<SecureNode>
 {
     private const int Usage = 2;

@@ -11,6 +11,7 @@ namespace Cairn.SystemTests.BadInput;
 /// wrong. Afterwards nothing may be listed, the node has to be alive, and its drives must hold no file that no object
 /// names.
 /// </remarks>
+[Trait("suite", "system")]
 public sealed class CutOffBodyTests
 {
     private const string Bucket = "cut-off";

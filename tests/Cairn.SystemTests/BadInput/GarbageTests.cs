@@ -3,6 +3,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.BadInput;
 
 /// <summary>Bytes that are no request at all, on the real sockets of the real process.</summary>
+[Trait("suite", "system")]
 public sealed class GarbageTests
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(20);

@@ -5,6 +5,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.BadInput;
 
 /// <summary>Method: signed requests of every form, right and wrong, at the finest level of the log.</summary>
+[Trait("suite", "system")]
 public sealed class LogTests
 {
     // Ceph CVE-2018-16889, Swift CVE-2017-8761, RustFS GHSA-r54g, -8cm2 and -333v: what signs requests was printed.

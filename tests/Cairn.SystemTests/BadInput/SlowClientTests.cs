@@ -6,6 +6,7 @@ namespace Cairn.SystemTests.BadInput;
 
 /// <summary>Clients that stall cost little memory and do not keep others from being served.</summary>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "system")]
 public sealed class SlowClientTests
 {
     private const string Bucket = "slow";
@@ -14,10 +15,16 @@ public sealed class SlowClientTests
     // Buffers of one request in each direction, with room for the runtime's own; far below the 64 MiB each one asks for.
     private const long AllowedBytesPerClient = 4L << 20;
 
-    private static readonly TimeSpan ServiceLimit = TimeSpan.FromSeconds(5);
+    // Only a guard against a hang. ServiceTimeTests runs the same scenarios with a tight limit.
+    private static readonly TimeSpan HangLimit = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task Stalled_uploads_and_downloads_hold_a_bounded_amount_of_memory()
+    public Task Stalled_uploads_and_downloads_hold_a_bounded_amount_of_memory() => StallTransfersAsync(HangLimit);
+
+    [Fact]
+    public Task Thousands_of_half_open_connections_do_not_keep_others_from_being_served() => StallConnectionsAsync(HangLimit);
+
+    internal static async Task StallTransfersAsync(TimeSpan serviceLimit)
     {
         await using ProcessNode node = await ProcessNode.StartNewAsync();
         using AmazonS3Client client = S3Clients.Create(TestEndpoint.Of(node));
@@ -39,10 +46,10 @@ public sealed class SlowClientTests
                 RawConnection download = await RawConnection.OpenAsync(node);
                 stalled.Add(download);
                 await download.SendAsync(PresignedHead.Create(node, HttpVerb.GET, Bucket, "big"));
-                Assert.StartsWith("HTTP/1.1 200", await download.ReadHeadAsync(ServiceLimit), StringComparison.Ordinal);
+                Assert.StartsWith("HTTP/1.1 200", await download.ReadHeadAsync(serviceLimit), StringComparison.Ordinal);
             }
 
-            await AssertServesAsync(client);
+            await AssertServesAsync(client, serviceLimit);
             long growth = node.ReadResidentBytes() - before;
             TestContext.Current.TestOutputHelper?.WriteLine($"{stalled.Count} stalled clients: {growth >> 20} MiB more");
             Assert.True(growth < stalled.Count * AllowedBytesPerClient, $"{growth >> 20} MiB for {stalled.Count} clients");
@@ -52,18 +59,17 @@ public sealed class SlowClientTests
             stalled.ForEach(connection => connection.Dispose());
         }
 
-        await AssertServesAsync(client);
+        await AssertServesAsync(client, serviceLimit);
         Assert.Equal(0, await node.StopAsync());
         await DriveInspection.AssertWholeAsync(node);
     }
 
-    [Fact]
-    public async Task Thousands_of_half_open_connections_do_not_keep_others_from_being_served()
+    internal static async Task StallConnectionsAsync(TimeSpan serviceLimit)
     {
         await using ProcessNode node = await ProcessNode.StartNewAsync();
         using AmazonS3Client client = S3Clients.Create(TestEndpoint.Of(node));
         await client.PutBucketAsync(Bucket);
-        await AssertServesAsync(client);
+        await AssertServesAsync(client, serviceLimit);
         int before = node.CountDescriptors();
 
         List<RawConnection> open = [];
@@ -82,20 +88,20 @@ public sealed class SlowClientTests
                 });
             }
 
-            await AssertServesAsync(client);
+            await AssertServesAsync(client, serviceLimit);
         }
         finally
         {
             open.ForEach(connection => connection.Dispose());
         }
 
-        await AssertServesAsync(client);
+        await AssertServesAsync(client, serviceLimit);
         await WaitUntilAsync(() => node.CountDescriptors() < before + 100);
     }
 
-    private static async Task AssertServesAsync(AmazonS3Client client)
+    private static async Task AssertServesAsync(AmazonS3Client client, TimeSpan serviceLimit)
     {
-        using var limit = new CancellationTokenSource(ServiceLimit);
+        using var limit = new CancellationTokenSource(serviceLimit);
         await client.PutObjectAsync(new PutObjectRequest { BucketName = Bucket, Key = "served", ContentBody = "text" }, limit.Token);
         using GetObjectResponse got = await client.GetObjectAsync(Bucket, "served", limit.Token);
         Assert.Equal(4, got.ContentLength);

@@ -10,6 +10,7 @@ namespace Cairn.SystemTests.Balancers;
 /// a client may notice nothing.
 /// </summary>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "soak")]
 public sealed class BalancerTests
 {
     private static readonly TimeSpan Settled = TimeSpan.FromSeconds(2);

@@ -8,6 +8,7 @@ namespace Cairn.SystemTests.Balancers;
 /// Chosen for what balancers spoil: signed headers and paths, bodies with trailers, expectations, ranges, long streams.
 /// Not tested here: all the other sessions, which CAIRN_CLIENTS_VIA sends the same way (docs/testing.md).
 /// </remarks>
+[Trait("suite", "interop")]
 public sealed class ForeignClientTests(BalancedCluster cluster) : IClassFixture<BalancedCluster>, IDisposable
 {
     private readonly ScratchFolder _scratch = new();
@@ -25,7 +26,7 @@ public sealed class ForeignClientTests(BalancedCluster cluster) : IClassFixture<
     [InlineData("nginx", "streamed")]
     [InlineData("nginx", "odd_keys")]
     public Task Boto3_session_passes(string balancer, string session) =>
-        new ForeignProgram(UnstableClients.Python, _scratch.Location, new Dictionary<string, string>
+        new ForeignProgram(InstalledPrograms.Current("python3"), _scratch.Location, new Dictionary<string, string>
         {
             ["AWS_EC2_METADATA_DISABLED"] = "true",
             ["PYTHONWARNINGS"] = "ignore",
@@ -37,7 +38,7 @@ public sealed class ForeignClientTests(BalancedCluster cluster) : IClassFixture<
     [InlineData("nginx", "streams")]
     [InlineData("nginx", "conditions")]
     public Task Aws_sdk_for_javascript_session_passes(string balancer, string session) =>
-        new ForeignProgram("/usr/bin/node", _scratch.Location, new Dictionary<string, string>
+        new ForeignProgram(InstalledPrograms.Node, _scratch.Location, new Dictionary<string, string>
         {
             ["NODE_NO_WARNINGS"] = "1",
         }).CallAsync(Call(balancer, RepositoryFolder.Source("Clients", "JavaScript", "aws-sdk.mjs"), session));

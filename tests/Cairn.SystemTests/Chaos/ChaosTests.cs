@@ -11,6 +11,7 @@ namespace Cairn.SystemTests.Chaos;
 /// The history is kept below artifacts/system-tests when it contradicts itself.
 /// </remarks>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "soak")]
 public sealed class ChaosTests
 {
     private const int Clients = 6;

@@ -4,6 +4,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clients;
 
 /// <summary>Method: the command line adds two accounts, boto3 works as both of them, and the accounts are removed again.</summary>
+[Trait("suite", "interop")]
 public sealed class AccountTests(ClientNode node) : ClientSession(node)
 {
     [Fact]
@@ -17,7 +18,8 @@ public sealed class AccountTests(ClientNode node) : ClientSession(node)
             ids.Add(JsonDocument.Parse(receipt).RootElement.GetProperty("id").GetString()!);
         }
 
-        await new ForeignProgram("/usr/bin/python3", Scratch.Location, new Dictionary<string, string> { ["PYTHONWARNINGS"] = "ignore" })
+        Dictionary<string, string> environment = new() { ["PYTHONWARNINGS"] = "ignore" };
+        await new ForeignProgram(InstalledPrograms.Older("python3"), Scratch.Location, environment)
             .CallAsync(
                 RepositoryFolder.Source("Clients", "Python", "boto3_session.py"),
                 "accounts", Url, Endpoint.AccessKey, Endpoint.SecretKey, Bucket, Scratch.Location);

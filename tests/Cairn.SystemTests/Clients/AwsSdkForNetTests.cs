@@ -7,6 +7,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clients;
 
 /// <summary>AWSSDK.S3: signed chunks with a signed trailer over plain HTTP.</summary>
+[Trait("suite", "system")]
 public sealed class AwsSdkForNetTests : ClientSession
 {
     private readonly AmazonS3Client _s3;

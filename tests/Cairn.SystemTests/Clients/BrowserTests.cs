@@ -12,6 +12,7 @@ namespace Cairn.SystemTests.Clients;
 /// The test serves the page. What the page got is in its text, and an image holds its load event back until then, so that the
 /// browser can write the finished page out and end.
 /// </remarks>
+[Trait("suite", "interop")]
 public sealed class BrowserTests : ClientSession
 {
     private const string Key = "inbox/größe 1.txt";

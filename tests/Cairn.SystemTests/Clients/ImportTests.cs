@@ -8,6 +8,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clients;
 
 /// <summary>Method: archives as MinIO's client writes them, with names that no other session has, are imported.</summary>
+[Trait("suite", "system")]
 public sealed class ImportTests(ClientNode node) : ClientSession(node)
 {
     private const string ReadAll =

@@ -3,13 +3,14 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clients;
 
 /// <summary>Runs the sessions of the two npm clients, one process each.</summary>
+[Trait("suite", "interop")]
 public sealed class JavaScriptTests : ClientSession
 {
     private readonly ForeignProgram _node;
 
     public JavaScriptTests(ClientNode node)
         : base(node) =>
-        _node = new ForeignProgram("/usr/bin/node", Scratch.Location, new Dictionary<string, string>
+        _node = new ForeignProgram(InstalledPrograms.Node, Scratch.Location, new Dictionary<string, string>
         {
             // The end-of-support notice of the runtime would head every report.
             ["NODE_NO_WARNINGS"] = "1",

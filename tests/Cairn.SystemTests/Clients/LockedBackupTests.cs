@@ -7,6 +7,7 @@ namespace Cairn.SystemTests.Clients;
 
 /// <summary>A restic backup in a bucket whose default locks it: root itself tries whatever could remove it before its time.</summary>
 /// <remarks>On a node of its own, since nothing can empty the bucket.</remarks>
+[Trait("suite", "interop")]
 public sealed class LockedBackupTests
 {
     private const string Bucket = "backups";
@@ -25,7 +26,7 @@ public sealed class LockedBackupTests
         {
             DefaultRetention = new DefaultRetention { Mode = ObjectLockRetentionMode.Compliance, Days = 1 },
         });
-        ForeignProgram restic = new("/usr/bin/restic", scratch.Location, new Dictionary<string, string>
+        ForeignProgram restic = new(InstalledPrograms.Current("restic"), scratch.Location, new Dictionary<string, string>
         {
             ["AWS_ACCESS_KEY_ID"] = node.AccessKey,
             ["AWS_SECRET_ACCESS_KEY"] = node.SecretKey,

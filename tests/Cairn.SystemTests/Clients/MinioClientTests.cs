@@ -3,6 +3,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clients;
 
 /// <summary>mc, MinIO's own client: what a team that comes from MinIO has in its scripts.</summary>
+[Trait("suite", "interop")]
 public sealed class MinioClientTests : ClientSession
 {
     private readonly ForeignProgram _mc;
@@ -10,8 +11,7 @@ public sealed class MinioClientTests : ClientSession
     public MinioClientTests(ClientNode node)
         : base(node)
     {
-        string program = Path.Combine(RepositoryFolder.Artifacts, "clients", "conda", "bin", "mc");
-        Assert.SkipUnless(File.Exists(program), "MinIO's client is not installed: eng/clients/install.sh does it with micromamba.");
+        string program = InstalledPrograms.Current("mc");
         _mc = new ForeignProgram(program, Scratch.Location, new Dictionary<string, string>
         {
             ["MC_CONFIG_DIR"] = Scratch.Combine("mc"),

@@ -8,6 +8,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clients;
 
 /// <summary>Backups with an access key that can reach one prefix of a bucket, as careful people give it to a machine.</summary>
+[Trait("suite", "interop")]
 public sealed class PrefixKeyTests(ClientNode node) : ClientSession(node)
 {
     [Fact]
@@ -35,7 +36,7 @@ public sealed class PrefixKeyTests(ClientNode node) : ClientSession(node)
     public async Task Rclone_works_below_the_prefix_of_its_key_and_nowhere_else()
     {
         KeyReceipt key = await CreateKeyAsync();
-        var rclone = new ForeignProgram(UnstableClients.Rclone, Scratch.Location, new Dictionary<string, string>
+        var rclone = new ForeignProgram(InstalledPrograms.Current("rclone"), Scratch.Location, new Dictionary<string, string>
         {
             ["RCLONE_CONFIG"] = "/dev/null",
             ["RCLONE_CONFIG_CAIRN_TYPE"] = "s3",
@@ -108,7 +109,7 @@ public sealed class PrefixKeyTests(ClientNode node) : ClientSession(node)
     }
 
     private ForeignProgram CreateRestic(string accessKey, string secretKey, string prefix) =>
-        new("/usr/bin/restic", Scratch.Location, new Dictionary<string, string>
+        new(InstalledPrograms.Current("restic"), Scratch.Location, new Dictionary<string, string>
         {
             ["AWS_ACCESS_KEY_ID"] = accessKey,
             ["AWS_SECRET_ACCESS_KEY"] = secretKey,

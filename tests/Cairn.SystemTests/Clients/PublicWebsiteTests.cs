@@ -5,6 +5,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clients;
 
 /// <summary>The images of a website, which everybody reads and nobody lists; with curl, which has no credentials.</summary>
+[Trait("suite", "system")]
 public sealed class PublicWebsiteTests(ClientNode node) : ClientSession(node)
 {
     [Fact]

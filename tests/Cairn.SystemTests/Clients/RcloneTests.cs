@@ -7,13 +7,14 @@ namespace Cairn.SystemTests.Clients;
 /// The one setting beside the profile is about the transport and not about the server: over plain HTTP rclone cannot
 /// send the trailing checksum that the profile prefers, and says so before it connects.
 /// </remarks>
+[Trait("suite", "interop")]
 public sealed class RcloneTests : ClientSession
 {
     private readonly ForeignProgram _rclone;
 
     public RcloneTests(ClientNode node)
         : base(node) =>
-        _rclone = new ForeignProgram(UnstableClients.Rclone, Scratch.Location, new Dictionary<string, string>
+        _rclone = new ForeignProgram(InstalledPrograms.Current("rclone"), Scratch.Location, new Dictionary<string, string>
         {
             ["RCLONE_CONFIG"] = "/dev/null",
             ["RCLONE_CONFIG_CAIRN_TYPE"] = "s3",

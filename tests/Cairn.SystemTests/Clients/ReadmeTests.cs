@@ -3,6 +3,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clients;
 
 /// <summary>Method: the commands of the README's first session, as they stand there, in a shell with a home of its own.</summary>
+[Trait("suite", "interop")]
 public sealed class ReadmeTests
 {
     private const string AddressOfReadme = "127.0.0.1:9000";
@@ -10,8 +11,8 @@ public sealed class ReadmeTests
     [Fact]
     public async Task First_session_does_what_it_says()
     {
-        ForeignProgram.Require("/usr/bin/aws");
-        ForeignProgram.Require(UnstableClients.Rclone);
+        ForeignProgram.Require(InstalledPrograms.Current("aws"));
+        ForeignProgram.Require(InstalledPrograms.Current("rclone"));
         // Without a credential given to it the node generates one, which the session reads from the file.
         await using var node = await ProcessNode.StartNewAsync(new ProcessNodeOptions
         {
@@ -24,7 +25,7 @@ public sealed class ReadmeTests
         Payload.WriteFile(home.Combine("Documents", "notes", "one.txt"), 2, 300);
         var shell = new ForeignProgram("/bin/bash", home.Location, new Dictionary<string, string>
         {
-            ["PATH"] = $"{Path.GetDirectoryName(UnstableClients.Rclone)}:/usr/bin:/bin",
+            ["PATH"] = $"{InstalledPrograms.CurrentFolder}:/usr/bin:/bin",
             ["AWS_EC2_METADATA_DISABLED"] = "true",
         });
         string session = ReadCommands("## First session").Replace(

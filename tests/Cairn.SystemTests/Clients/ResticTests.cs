@@ -4,13 +4,14 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clients;
 
 /// <summary>restic, whose S3 side is minio-go: signed chunks without trailers.</summary>
+[Trait("suite", "interop")]
 public sealed class ResticTests : ClientSession
 {
     private readonly ForeignProgram _restic;
 
     public ResticTests(ClientNode node)
         : base(node) =>
-        _restic = new ForeignProgram("/usr/bin/restic", Scratch.Location, new Dictionary<string, string>
+        _restic = new ForeignProgram(InstalledPrograms.Current("restic"), Scratch.Location, new Dictionary<string, string>
         {
             ["AWS_ACCESS_KEY_ID"] = Endpoint.AccessKey,
             ["AWS_SECRET_ACCESS_KEY"] = Endpoint.SecretKey,

@@ -5,6 +5,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clients;
 
 /// <summary>s3cmd: asks for the location before every command, lists with version 1, signs everything.</summary>
+[Trait("suite", "interop")]
 public sealed class S3cmdTests : ClientSession
 {
     private readonly ForeignProgram _s3cmd;
@@ -22,7 +23,7 @@ public sealed class S3cmdTests : ClientSession
             use_https = False
             max_retries = 1
             """);
-        _s3cmd = new ForeignProgram("/usr/bin/s3cmd", Scratch.Location, new Dictionary<string, string>());
+        _s3cmd = new ForeignProgram(InstalledPrograms.Current("s3cmd"), Scratch.Location, new Dictionary<string, string>());
     }
 
     [Fact]

@@ -10,6 +10,7 @@ namespace Cairn.SystemTests.Clients;
 /// So these sessions meet another framing than the same ones over plain HTTP. rclone runs here with the profile of AWS
 /// and nothing else.
 /// </remarks>
+[Trait("suite", "interop")]
 public sealed class SecureTransportTests(SecureNode node) : IClassFixture<SecureNode>, IDisposable
 {
     private readonly ScratchFolder _scratch = new();
@@ -18,7 +19,7 @@ public sealed class SecureTransportTests(SecureNode node) : IClassFixture<Secure
     [Fact]
     public async Task Rclone_with_the_plain_profile_of_aws_copies_and_checks()
     {
-        var rclone = new ForeignProgram(UnstableClients.Rclone, _scratch.Location, new Dictionary<string, string>
+        var rclone = new ForeignProgram(InstalledPrograms.Current("rclone"), _scratch.Location, new Dictionary<string, string>
         {
             ["RCLONE_CONFIG"] = "/dev/null",
             ["RCLONE_CONFIG_CAIRN_TYPE"] = "s3",
@@ -50,7 +51,7 @@ public sealed class SecureTransportTests(SecureNode node) : IClassFixture<Secure
     [InlineData("encryption")]
     [InlineData("customer_key")]
     public Task Boto3_session_passes(string session) =>
-        new ForeignProgram(UnstableClients.Python, _scratch.Location, new Dictionary<string, string>
+        new ForeignProgram(InstalledPrograms.Current("python3"), _scratch.Location, new Dictionary<string, string>
         {
             ["AWS_EC2_METADATA_DISABLED"] = "true",
             ["AWS_CA_BUNDLE"] = node.CertificatePath,
@@ -64,7 +65,7 @@ public sealed class SecureTransportTests(SecureNode node) : IClassFixture<Secure
     [InlineData("streams")]
     [InlineData("keys")]
     public Task Aws_sdk_for_javascript_session_passes(string session) =>
-        new ForeignProgram("/usr/bin/node", _scratch.Location, new Dictionary<string, string>
+        new ForeignProgram(InstalledPrograms.Node, _scratch.Location, new Dictionary<string, string>
         {
             ["NODE_EXTRA_CA_CERTS"] = node.CertificatePath,
             ["NODE_NO_WARNINGS"] = "1",

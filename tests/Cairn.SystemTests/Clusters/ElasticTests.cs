@@ -6,6 +6,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>Nodes are taken in, drained and given up, while clients write and read without a pause.</summary>
+[Trait("suite", "system")]
 public sealed class ElasticTests
 {
     private const double MostImbalance = 0.05;

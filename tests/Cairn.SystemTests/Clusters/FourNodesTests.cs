@@ -6,6 +6,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>Four processes are one store: any of them serves, two may die, and what comes back is brought up to date.</summary>
+[Trait("suite", "system")]
 public sealed class FourNodesTests
 {
     [Fact]
@@ -53,7 +54,8 @@ public sealed class FourNodesTests
     [Fact]
     public async Task Emptied_drive_of_a_node_is_rebuilt_and_taken_in_by_the_others_while_they_run()
     {
-        await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(nodes: 4, drivesPerNode: 1);
+        await using ProcessCluster cluster = ProcessCluster.Prepare(nodes: 4, drivesPerNode: 1, _ => ProcessNodeOptions.ShortWaits);
+        await cluster.StartAsync();
         ProcessNode[] nodes = [.. cluster.Nodes];
         var objects = new StoredObjects(nodes[0]);
         await objects.CreateBucketAsync();

@@ -7,6 +7,7 @@ using Cairn.Testing.Replication;
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>Four nodes take what MinIO replicated to a target of its own, each request through the next node.</summary>
+[Trait("suite", "system")]
 public sealed class ReplicationTests
 {
     private static readonly string[] Buckets = ["dst", "lockdst", "plaindst"];

@@ -12,6 +12,7 @@ namespace Cairn.SystemTests.Clusters;
 /// first second is over. The ratios of percentiles are written and not asserted: they are the machine's, too.
 /// </summary>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "soak")]
 public sealed class SilenceTests
 {
     private static readonly TimeSpan Healthy = TimeSpan.FromSeconds(4);

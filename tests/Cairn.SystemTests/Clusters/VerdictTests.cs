@@ -5,6 +5,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clusters;
 
 /// <summary>Method: nodes of a cluster die one after the other, and what is left says how it stands and what to do.</summary>
+[Trait("suite", "system")]
 public sealed class VerdictTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);

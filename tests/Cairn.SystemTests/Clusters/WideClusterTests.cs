@@ -7,6 +7,7 @@ namespace Cairn.SystemTests.Clusters;
 /// Wider codes: eight nodes keep 4+4, twelve 6+6. Method: objects of every storage shape, half of the nodes killed at
 /// once, everything read through each kind of survivor; then the others return and are healed.
 /// </summary>
+[Trait("suite", "soak")]
 public sealed class WideClusterTests
 {
     [Theory]

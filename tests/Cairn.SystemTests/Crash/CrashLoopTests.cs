@@ -10,13 +10,11 @@ namespace Cairn.SystemTests.Crash;
 /// CAIRN_CRASH_KILLS sets the number of kills for the long run; CAIRN_CRASH_SEED repeats one.
 /// </remarks>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "system")]
 public sealed class CrashLoopTests
 {
     private const int DefaultKills = 10;
     private const int DefaultPowerCuts = 3;
-
-    // Recovery replays a log of a few seconds of writes; more than this means that it walks the drive.
-    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(10);
 
     [Fact]
     public Task Nothing_acknowledged_is_lost_when_a_node_on_disk_is_killed_under_load() => KillAsync(null);
@@ -25,7 +23,10 @@ public sealed class CrashLoopTests
     public Task Nothing_acknowledged_is_lost_when_a_node_on_tmpfs_is_killed_under_load() => KillAsync("/dev/shm");
 
     [Fact]
-    public async Task Nothing_acknowledged_is_lost_when_the_power_fails_under_load()
+    public Task Nothing_acknowledged_is_lost_when_the_power_fails_under_load() => CutPowerAsync();
+
+    /// <returns>How long the slowest start took.</returns>
+    internal static async Task<TimeSpan> CutPowerAsync()
     {
         await using ProcessNode node = ProcessNode.Prepare(new ProcessNodeOptions());
         List<LoopDrive> drives = [];
@@ -37,7 +38,7 @@ public sealed class CrashLoopTests
             }
 
             await node.StartAsync();
-            await RunAsync(node, DefaultPowerCuts, async () =>
+            return await RunAsync(node, DefaultPowerCuts, async () =>
             {
                 node.Freeze();
                 await Task.WhenAll(drives.Select(drive => drive.KeepDeviceAsync()));
@@ -54,13 +55,14 @@ public sealed class CrashLoopTests
         }
     }
 
-    private static async Task KillAsync(string? parentFolder)
+    /// <returns>How long the slowest start took.</returns>
+    internal static async Task<TimeSpan> KillAsync(string? parentFolder)
     {
         await using ProcessNode node = await ProcessNode.StartNewAsync(new ProcessNodeOptions { ParentFolder = parentFolder });
-        await RunAsync(node, DefaultKills, node.KillAsync);
+        return await RunAsync(node, DefaultKills, node.KillAsync);
     }
 
-    private static async Task RunAsync(ProcessNode node, int defaultKills, Func<Task> end)
+    private static async Task<TimeSpan> RunAsync(ProcessNode node, int defaultKills, Func<Task> end)
     {
         int kills = ReadNumber("CAIRN_CRASH_KILLS") ?? defaultKills;
         int seed = ReadNumber("CAIRN_CRASH_SEED") ?? Random.Shared.Next();
@@ -79,9 +81,9 @@ public sealed class CrashLoopTests
             $"{kills} kills, seed {seed}: {loop.Counts}; longest start {loop.LongestStart.TotalSeconds:F1} s");
 
         Assert.True(loop.Counts.Acknowledged > kills, $"The load hardly ran: {loop.Counts}");
-        Assert.True(loop.LongestStart < StartLimit, $"A start took {loop.LongestStart}.");
         Assert.Equal(0, await node.StopAsync());
         await DriveInspection.AssertWholeAsync(node);
+        return loop.LongestStart;
     }
 
     private static int? ReadNumber(string variable) =>

@@ -6,14 +6,15 @@ using static Cairn.SystemTests.Events.NotifyingNode;
 namespace Cairn.SystemTests.Events;
 
 /// <summary>Events to RabbitMQ, which takes long to start.</summary>
+[Trait("suite", "soak")]
 public sealed class AmqpTests
 {
     [Fact]
     public async Task Events_wait_for_the_broker_and_for_a_queue_that_takes_them()
     {
         CancellationToken token = TestContext.Current.CancellationToken;
-        string programs = Path.Combine(RepositoryFolder.Artifacts, "clients", "rabbitmq", "bin");
-        Assert.SkipUnless(Directory.Exists(programs), "RabbitMQ is not installed.");
+        string programs = InstalledPrograms.RabbitMqFolder;
+        ForeignProgram.Require(programs);
         using ScratchFolder folder = new();
         TestCertificate certificate = new(folder.Location);
         int port = FreePorts.Pick();

@@ -8,6 +8,7 @@ using static Cairn.SystemTests.Events.NotifyingNode;
 namespace Cairn.SystemTests.Events;
 
 /// <summary>Events to real servers, which are away for a while. Not checked: client certificates, and Kafka's TLS and SASL.</summary>
+[Trait("suite", "interop")]
 public sealed class BrokerTests : IDisposable
 {
     private const int Interrupt = 2;
@@ -26,7 +27,7 @@ public sealed class BrokerTests : IDisposable
     {
         TestCertificate certificate = new(_folder.Location);
         await using BrokerProcess redis = new(
-            Program("/usr/bin/redis-server"),
+            Program(InstalledPrograms.Current("valkey-server")),
             "Ready to accept connections",
             "--bind", "127.0.0.1", "--port", "0", "--tls-port", $"{_port}", "--tls-cert-file", "public.crt", "--tls-key-file",
             "private.key", "--tls-auth-clients", "no", "--requirepass", Password, "--appendonly", "yes", "--appendfsync", "always");
@@ -52,7 +53,7 @@ public sealed class BrokerTests : IDisposable
         await node.AssertRefusedAsync("c:redis");
         Assert.Equal(["Redis"], FindLibraries(node));
 
-        async Task<string[]> AskAsync(params string[] command) => (await Program("/usr/bin/redis-cli").CallAsync(
+        async Task<string[]> AskAsync(params string[] command) => (await Program(InstalledPrograms.Current("valkey-cli")).CallAsync(
             ["-h", "127.0.0.1", "-p", $"{_port}", "--tls", "--cacert", "public.crt", "-a", Password, "--raw", .. command])).Lines;
     }
 
@@ -114,9 +115,8 @@ public sealed class BrokerTests : IDisposable
     [Fact]
     public async Task PostgreSQL_gets_both_formats_and_keys_stay_text()
     {
-        const string Root = "/usr/lib/postgresql";
-        ForeignProgram.Require(Root);
-        string programs = Path.Combine(Directory.GetDirectories(Root).Max()!, "bin");
+        string programs = InstalledPrograms.CurrentFolder;
+        ForeignProgram.Require(programs);
 
         // It refuses to run as root.
         string[] user = Environment.IsPrivilegedProcess ? ["--reuid=65534", "--regid=65534", "--clear-groups"] : [];

@@ -8,6 +8,7 @@ using static Cairn.SystemTests.Events.ReplicatingNode;
 namespace Cairn.SystemTests.Events;
 
 /// <summary>Replication rules between real nodes, and to a bad server.</summary>
+[Trait("suite", "system")]
 public sealed class ReplicationTests
 {
     private const string Changes =
@@ -168,42 +169,5 @@ public sealed class ReplicationTests
         await here.Sdk.DeleteBucketReplicationAsync(new() { BucketName = Bucket }, Token);
         await here.Admin.RemoveRemoteTargetAsync(arn, Token);
         Assert.Empty(await here.Admin.ListRemoteTargetsAsync(Token));
-    }
-
-    [Fact]
-    public async Task The_command_line_and_MinIOs_client_set_up_replication()
-    {
-        string program = Path.Combine(RepositoryFolder.Artifacts, "clients", "conda", "bin", "mc");
-        Assert.SkipUnless(File.Exists(program), "MinIO's client is not installed: eng/clients/install.sh does it with micromamba.");
-        await using ReplicatingNode here = await StartAsync(isVersioned: true);
-        await here.Client.CreateBucketAsync("copies", Token);
-        await here.Client.CreateBucketAsync("more", Token);
-        ProcessNode node = here.Node;
-        Dictionary<string, string> variables = new()
-        {
-            ["MC_HOST_here"] = $"http://{node.AccessKey}:{node.SecretKey}@{node.Endpoint.Authority}",
-            ["CAIRN_ROOT_USER"] = node.AccessKey,
-            ["CAIRN_ROOT_PASSWORD"] = node.SecretKey,
-        };
-        ForeignProgram mc = new(program, node.HomeFolder, variables);
-        ForeignProgram cairn = new(CairnExecutable.FilePath, node.HomeFolder, variables);
-        await mc.CallAsync("replicate", "add", "here/photos", "--remote-bucket", "here/copies", "--priority", "1");
-        await here.PutAsync("a", "x");
-        await Eventually.HoldsAsync(async () => await here.Client.DescribeObjectAsync("copies", "a", Token) is not null);
-        Assert.Contains("copies", (await mc.CallAsync("replicate", "ls", "here/photos")).Output, StringComparison.Ordinal);
-        await mc.CallAsync("replicate", "rm", "--all", "--force", "here/photos");
-
-        await File.WriteAllTextAsync(Path.Combine(node.HomeFolder, "secret"), node.SecretKey, Token);
-        string arn = await CallAsync("add", Bucket, node.Endpoint + "more", "--target-key", node.AccessKey, "--secret-file", "secret");
-        await File.WriteAllTextAsync(
-            Path.Combine(node.HomeFolder, "rules"),
-            $"<ReplicationConfiguration>{Rule(arn, "", "ExistingObject")}</ReplicationConfiguration>",
-            Token);
-        await CallAsync("rules", Bucket, "rules");
-        await Eventually.HoldsAsync(async () => await here.Client.DescribeObjectAsync("more", "a", Token) is not null);
-        Assert.Contains(arn, await CallAsync("status"), StringComparison.Ordinal);
-
-        async Task<string> CallAsync(params string[] arguments) =>
-            (await cairn.CallAsync(["admin", "replication", .. arguments, "--endpoint", $"{node.Endpoint}"])).Output.Trim();
     }
 }

@@ -9,6 +9,7 @@ namespace Cairn.SystemTests.Faults;
 /// Arranged: the node runs as an ordinary user, since root may enter every folder, and its drives are file systems of their own
 /// where mounts matter. Everything is given back without a restart.
 /// </remarks>
+[Trait("suite", "system")]
 public sealed class BadMomentTests
 {
     private const int Nobody = 65534;

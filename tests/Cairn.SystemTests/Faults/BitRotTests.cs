@@ -9,6 +9,7 @@ namespace Cairn.SystemTests.Faults;
 /// healing the damaged drive is put to the proof together with one other drive, the remaining two taken away.
 /// Damage to a shard file is repaired there; damage to the index has the whole drive rebuilt, by itself.
 /// </remarks>
+[Trait("suite", "system")]
 public sealed class BitRotTests
 {
     [Theory]

@@ -10,12 +10,13 @@ namespace Cairn.SystemTests.Faults;
 /// drive is really healed is not believed but tried: the two other drives are taken, so that every byte has to come
 /// from the healed ones.
 /// </remarks>
+[Trait("suite", "system")]
 public sealed class DriveLossTests
 {
     [Fact]
     public async Task Every_object_is_read_with_two_of_four_drives_gone_and_writes_go_on_with_one_gone()
     {
-        await using ProcessNode node = await ProcessNode.StartNewAsync();
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new() { Environment = ProcessNodeOptions.ShortWaits });
         var objects = new StoredObjects(node);
         await objects.CreateBucketAsync();
         await objects.WriteAsync("before", 2);
@@ -32,7 +33,7 @@ public sealed class DriveLossTests
     [Fact]
     public async Task Returned_drive_gets_what_it_missed()
     {
-        await using ProcessNode node = await ProcessNode.StartNewAsync();
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new() { Environment = ProcessNodeOptions.ShortWaits });
         var objects = new StoredObjects(node);
         await objects.CreateBucketAsync();
         await objects.WriteAsync("before", 1);
@@ -57,7 +58,7 @@ public sealed class DriveLossTests
     [Fact]
     public async Task Two_drives_lost_at_run_time_are_rebuilt_from_empty_replacements_after_a_restart()
     {
-        await using ProcessNode node = await ProcessNode.StartNewAsync();
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new() { Environment = ProcessNodeOptions.ShortWaits });
         var objects = new StoredObjects(node);
         await objects.CreateBucketAsync();
         await objects.WriteAsync("before", 3);
@@ -83,7 +84,7 @@ public sealed class DriveLossTests
     [Fact]
     public async Task All_drives_are_rebuilt_one_pair_after_the_other_without_the_master_key_of_their_objects()
     {
-        await using ProcessNode node = await ProcessNode.StartNewAsync();
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new() { Environment = ProcessNodeOptions.ShortWaits });
         var objects = new StoredObjects(node);
         await objects.CreateBucketAsync(isEncrypted: true);
         await objects.WriteAsync("encrypted", 1);
@@ -112,7 +113,7 @@ public sealed class DriveLossTests
     [Fact]
     public async Task Empty_replacement_found_at_the_start_is_rebuilt()
     {
-        await using ProcessNode node = await ProcessNode.StartNewAsync();
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new() { Environment = ProcessNodeOptions.ShortWaits });
         var objects = new StoredObjects(node);
         await objects.CreateBucketAsync();
         await objects.WriteAsync("before", 2);

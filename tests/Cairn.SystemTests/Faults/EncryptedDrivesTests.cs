@@ -6,6 +6,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Faults;
 
 /// <summary>What somebody finds who carries the drives of a node away, or exchanges files on them.</summary>
+[Trait("suite", "system")]
 public sealed class EncryptedDrivesTests
 {
     private const string Known = "Nobody but the owner may read this line of text. ";

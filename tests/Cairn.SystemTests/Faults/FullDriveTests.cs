@@ -9,6 +9,7 @@ namespace Cairn.SystemTests.Faults;
 
 /// <summary>Drives run full: one to its last byte, by somebody else's doing, or all of them by what is stored.</summary>
 /// <remarks>Not tested here: the room kept for deletes is of DriveFaultTests.</remarks>
+[Trait("suite", "system")]
 public sealed class FullDriveTests
 {
     private const int MebiBytes = 600;

@@ -12,6 +12,7 @@ namespace Cairn.SystemTests.Faults;
 /// threads of their own.
 /// </remarks>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "soak")]
 public sealed class HangingDriveTests
 {
     private const int Size = 1_500;

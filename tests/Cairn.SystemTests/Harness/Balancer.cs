@@ -32,8 +32,8 @@ internal sealed class Balancer : IAsyncDisposable
         "nginx/nginx.conf",
         (text, port) => Replace(
             Replace(text, "listen 80;", $"listen 127.0.0.1:{port};"), "127.0.0.1:8999", $"127.0.0.1:{port + 1}"),
-        "/usr/sbin/nginx",
-        file => ["-p", Path.GetDirectoryName(file)!, "-c", file, "-g", "daemon off; pid nginx.pid; error_log stderr;"]);
+        InstalledPrograms.Nginx,
+        NginxArguments);
 
     public async ValueTask DisposeAsync()
     {
@@ -45,6 +45,15 @@ internal sealed class Balancer : IAsyncDisposable
 
         _process?.Dispose();
         _scratch.Dispose();
+    }
+
+    private static string[] NginxArguments(string file)
+    {
+        // This build of nginx expects these folders below its prefix.
+        string prefix = Path.GetDirectoryName(file)!;
+        Directory.CreateDirectory(Path.Combine(prefix, "var", "log", "nginx"));
+        Directory.CreateDirectory(Path.Combine(prefix, "var", "tmp", "nginx"));
+        return ["-p", prefix, "-c", file, "-g", "daemon off; pid nginx.pid; error_log stderr;"];
     }
 
     private static async Task<Balancer> StartAsync(

@@ -10,15 +10,9 @@ namespace Cairn.SystemTests.Harness;
 /// </remarks>
 internal sealed class ForeignProgram(string filePath, string homeFolder, IReadOnlyDictionary<string, string> environment)
 {
-    /// <summary>Ends the test where a program or folder is missing: root can install it, anybody else skips the test.</summary>
-    public static void Require(string path)
-    {
-        if (!Path.Exists(path))
-        {
-            Assert.SkipUnless(Environment.IsPrivilegedProcess, $"{path} is not installed; as root, eng/clients/install.sh does it.");
-            Assert.Fail($"{path} is not installed: run eng/clients/install.sh.");
-        }
-    }
+    /// <summary>Fails the test if a program or folder is missing.</summary>
+    public static void Require(string path) =>
+        Assert.True(Path.Exists(path), $"{path} is not installed: run eng/programs.sh with the suite of this test.");
 
     /// <summary>Starts the program; the caller reads its output and ends it.</summary>
     public Process Start(IReadOnlyList<string> arguments)
@@ -36,6 +30,15 @@ internal sealed class ForeignProgram(string filePath, string homeFolder, IReadOn
         start.Environment.Clear();
         start.Environment["PATH"] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
         start.Environment["HOME"] = homeFolder;
+        // The server finds the .NET runtime by the first, and starts sooner with the second.
+        foreach (string name in (string[])["DOTNET_ROOT", "DOTNET_TieredPGO"])
+        {
+            if (Environment.GetEnvironmentVariable(name) is { } value)
+            {
+                start.Environment[name] = value;
+            }
+        }
+
         // File names outside ASCII are part of the sessions.
         start.Environment["LANG"] = "C.UTF-8";
         foreach (var (name, value) in environment)

@@ -3,6 +3,10 @@ namespace Cairn.SystemTests.Harness;
 /// <summary>How a node under test is started.</summary>
 internal sealed record ProcessNodeOptions
 {
+    /// <summary>With this environment a replaced drive votes after 15 seconds instead of a minute.</summary>
+    public static IReadOnlyDictionary<string, string> ShortWaits { get; } =
+        new Dictionary<string, string> { ["CAIRN_WAIT_PERCENT"] = "25" };
+
     public int DriveCount { get; init; } = 4;
 
     /// <summary>Where the drive folders are made; null for the system's folder for temporary files.</summary>

@@ -7,7 +7,7 @@ namespace Cairn.SystemTests.Harness;
 /// <remarks>It looks every three seconds instead of every fifteen, and alerts at once: waiting is Prometheus's own business.</remarks>
 internal sealed class PrometheusServer : IAsyncDisposable
 {
-    public const string Program = "/usr/bin/prometheus";
+    public static readonly string Program = InstalledPrograms.Current("prometheus");
 
     private readonly ScratchFolder _scratch = new();
     private readonly HttpClient _client;

@@ -9,6 +9,7 @@ namespace Cairn.SystemTests.Installation;
 /// Method: the program is installed outside of the sources and started there as an ordinary user; an object is put, read,
 /// and read again after a restart. The Debian package is installed into a copy of this system.
 /// </remarks>
+[Trait("suite", "release")]
 public sealed class InstallationTests(BuiltPackages built) : IClassFixture<BuiltPackages>
 {
     private static readonly string[] Serve = ["server", "data{1...4}"];

@@ -3,6 +3,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Lifecycle;
 
 /// <summary>A store without its console is better than none.</summary>
+[Trait("suite", "system")]
 public sealed class ConsolePortTests
 {
     [Fact]

@@ -7,6 +7,7 @@ namespace Cairn.SystemTests.Lifecycle;
 /// What is tried is the library, not the older build: RocksDB is what decides which of its files it reads. Every stop
 /// flushes, and from the fourth file of a family on they are compacted, so that all kinds of files are there.
 /// </remarks>
+[Trait("suite", "release")]
 public sealed class OlderRocksDbTests
 {
     private const int Restarts = 6;
@@ -20,7 +21,7 @@ public sealed class OlderRocksDbTests
             MaxRecursionDepth = 1,
             IgnoreInaccessible = true,
         }).FirstOrDefault();
-        Assert.SkipWhen(library is null, "Needs RocksDB 7.8 (Debian 12: librocksdb7.8).");
+        Assert.True(library is not null, "Needs RocksDB 7.8 (Debian 12: librocksdb7.8).");
         library = new FileInfo(library).ResolveLinkTarget(returnFinalTarget: true)?.FullName ?? library;
         await using ProcessNode node = await ProcessNode.StartNewAsync();
         StoredObjects objects = new(node);

@@ -10,9 +10,9 @@ using S3Object = Cairn.Client.S3.S3Object;
 namespace Cairn.SystemTests.Operation;
 
 /// <summary><c>cairn backup</c> with real nodes.</summary>
+[Trait("suite", "interop")]
 public sealed class BackupTests
 {
-    private const string FakeTime = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
     private const string Odd = "x/../a b+c %41 \u00fc\\//.";
 
     private static readonly string[] Buckets = ["plain", "versioned"];
@@ -26,13 +26,13 @@ public sealed class BackupTests
     [Fact]
     public async Task After_the_loss_of_the_store_a_new_one_is_what_the_old_one_was_at_a_chosen_minute()
     {
-        Assert.SkipUnless(File.Exists(FakeTime), "libfaketime is not installed.");
+        ForeignProgram.Require(InstalledPrograms.FakeTime);
         using ScratchFolder scratch = new();
         string clock = scratch.Combine("clock");
         string folder = scratch.Combine("backup");
         Dictionary<string, string> moved = new()
         {
-            ["LD_PRELOAD"] = FakeTime,
+            ["LD_PRELOAD"] = InstalledPrograms.FakeTime,
             ["FAKETIME_TIMESTAMP_FILE"] = clock,
             ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",
             ["FAKETIME_CACHE_DURATION"] = "1",

@@ -9,9 +9,9 @@ namespace Cairn.SystemTests.Operation;
 /// the wall clock of one process of four; a client with the same wrong time, whose signatures only that node accepts,
 /// writes through it in turn with a client of the right time.
 /// </summary>
+[Trait("suite", "interop")]
 public sealed class ClockSkewTests
 {
-    private const string FakeTime = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
     private const string Bucket = "skewed";
     private const int Wrong = 3;
     private static readonly TimeSpan Skew = TimeSpan.FromHours(1);
@@ -22,12 +22,12 @@ public sealed class ClockSkewTests
     [InlineData("-1h")]
     public async Task Clock_an_hour_off_is_named_and_decides_no_order(string offset)
     {
-        Assert.SkipUnless(File.Exists(FakeTime), "libfaketime is not installed.");
+        ForeignProgram.Require(InstalledPrograms.FakeTime);
         await using ProcessCluster cluster = ProcessCluster.Prepare(4, 1, number => number != Wrong
             ? new Dictionary<string, string>()
             : new Dictionary<string, string>
             {
-                ["LD_PRELOAD"] = FakeTime,
+                ["LD_PRELOAD"] = InstalledPrograms.FakeTime,
                 ["FAKETIME"] = offset,
                 // Timers keep their pace: a wrong clock is not a fast one.
                 ["FAKETIME_DONT_FAKE_MONOTONIC"] = "1",

@@ -9,6 +9,7 @@ namespace Cairn.SystemTests.Operation;
 /// <summary>Four processes delete what a rule says while two of them are killed: exactly that goes.</summary>
 /// <remarks>CAIRN_LIFECYCLE_VERSIONS sets how many versions there are; the longer the pass, the more the kills fall into it.</remarks>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "soak")]
 public sealed class LifecycleTests
 {
     private const string Bucket = "archive";

@@ -6,6 +6,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Operation;
 
 /// <summary>Master keys of a node over its restarts: made, lost, exchanged and brought back.</summary>
+[Trait("suite", "system")]
 public sealed class MasterKeyTests
 {
     private const string Other = "other:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\n";

@@ -5,6 +5,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Operation;
 
 /// <summary><c>cairn mirror</c> between real nodes.</summary>
+[Trait("suite", "system")]
 public sealed class MirrorTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

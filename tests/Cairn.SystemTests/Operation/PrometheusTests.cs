@@ -9,6 +9,7 @@ namespace Cairn.SystemTests.Operation;
 /// What deploy/prometheus gives to operators, checked by Prometheus's own tool. Method: promtool reads the files, plays a history
 /// against the alerts, and reads what a node answers on its port for metrics.
 /// </summary>
+[Trait("suite", "interop")]
 public sealed class PrometheusTests
 {
     private const string Promtool = "/usr/bin/promtool";
@@ -18,7 +19,7 @@ public sealed class PrometheusTests
     [Fact]
     public async Task Example_and_alerts_are_valid_and_the_alerts_fire()
     {
-        Assert.SkipUnless(File.Exists(Promtool), "promtool is not installed.");
+        ForeignProgram.Require(Promtool);
         string folder = Path.Combine(RepositoryFolder.Root, "deploy", "prometheus");
         ForeignProgram promtool = new(Promtool, folder, new Dictionary<string, string>());
         await promtool.CallAsync("check", "config", "--syntax-only", "prometheus.yml");
@@ -30,7 +31,7 @@ public sealed class PrometheusTests
     [Fact]
     public async Task Prometheus_sees_a_node_fall_and_return()
     {
-        Assert.SkipUnless(File.Exists(PrometheusServer.Program), "Prometheus is not installed.");
+        ForeignProgram.Require(PrometheusServer.Program);
         await using ProcessCluster cluster = ProcessCluster.Prepare(
             4, 1, _ => new Dictionary<string, string> { ["CAIRN_METRICS_ACCESS"] = "public" });
         await cluster.StartAsync();
@@ -71,7 +72,7 @@ public sealed class PrometheusTests
             Assert.Equal(System.Net.HttpStatusCode.NotFound, answer.StatusCode);
         }
 
-        Assert.SkipUnless(File.Exists(Promtool), "promtool is not installed.");
+        ForeignProgram.Require(Promtool);
         string file = Path.Combine(node.HomeFolder, "metrics");
         await File.WriteAllTextAsync(file, metrics, TestContext.Current.CancellationToken);
         ForeignProgram shell = new("/bin/sh", node.HomeFolder, new Dictionary<string, string>());

@@ -8,12 +8,10 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Operation;
 
 /// <summary>What is renewed beside a running node counts without a restart.</summary>
+[Trait("suite", "system")]
 public sealed class RenewalTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
-
-    // A key is derived from the password at a low priority, which takes long beside a test that loads the machine.
-    private static readonly TimeSpan DerivationLimit = TimeSpan.FromMinutes(2);
 
     [Fact]
     public async Task A_renewed_certificate_is_shown_to_new_connections_and_a_damaged_one_is_not()
@@ -58,11 +56,11 @@ public sealed class RenewalTests
         await WaitAsync(() => Task.FromResult(node.CountInLog("Root keeps its password") > 0));
         await File.WriteAllTextAsync(file, "the wrong password");
         await WaitAsync(() => IsAcceptedAsync(node, node.AccessKey, "the wrong password"));
-        await WaitAsync(() => Task.FromResult(node.CountInLog("The new root password opens the secret keys") == 1), DerivationLimit);
+        await WaitAsync(() => Task.FromResult(node.CountInLog("The new root password opens the secret keys") == 1));
         await File.WriteAllTextAsync(file, "the second password");
         await WaitAsync(() => IsAcceptedAsync(node, node.AccessKey, "the second password"));
         Assert.False(await IsAcceptedAsync(node, node.AccessKey, "the first password"));
-        await WaitAsync(() => Task.FromResult(node.CountInLog("The new root password opens the secret keys") == 2), DerivationLimit);
+        await WaitAsync(() => Task.FromResult(node.CountInLog("The new root password opens the secret keys") == 2));
         Assert.True(await IsAcceptedAsync(node, "alice", "the secret of alice"));
 
         Assert.Equal(0, await node.StopAsync());
@@ -101,12 +99,12 @@ public sealed class RenewalTests
         }
     }
 
-    private static async Task WaitAsync(Func<Task<bool>> isTrue, TimeSpan? limit = null)
+    private static async Task WaitAsync(Func<Task<bool>> isTrue)
     {
         var clock = Stopwatch.StartNew();
         while (!await isTrue())
         {
-            Assert.True(clock.Elapsed < (limit ?? Limit), "The node has not taken what was renewed.");
+            Assert.True(clock.Elapsed < Limit, "The node has not taken what was renewed.");
             await Task.Delay(100);
         }
     }

@@ -9,6 +9,7 @@ namespace Cairn.SystemTests.Operation;
 /// HAProxy. Method: a steady load of which no request may fail; the status before and after tells which processes are new.
 /// </summary>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "soak")]
 public sealed class RollingRestartTests
 {
     private const int Nodes = 4;

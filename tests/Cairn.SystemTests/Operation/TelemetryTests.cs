@@ -8,6 +8,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Operation;
 
 /// <summary>The history of metrics and the export by OTLP. The collector here looks for texts, and does not decode messages.</summary>
+[Trait("suite", "system")]
 public sealed class TelemetryTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

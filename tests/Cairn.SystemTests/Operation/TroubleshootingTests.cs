@@ -6,6 +6,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Operation;
 
 /// <summary>Method: an operator asks one node what another one does, how it is set up, and why it is gone.</summary>
+[Trait("suite", "system")]
 public sealed class TroubleshootingTests
 {
     /// <summary>A part of every secret that the test chooses.</summary>
@@ -60,28 +61,6 @@ public sealed class TroubleshootingTests
         AdminException early = await Assert.ThrowsAsync<AdminException>(
             () => client.RestartInTurnAsync(asked.Endpoint.Authority, limit.Token));
         Assert.Equal("RestartMustWait", early.Code);
-    }
-
-    [Fact]
-    public async Task Mc_shows_totals_drives_and_log_and_has_a_bucket_checked()
-    {
-        string program = Path.Combine(RepositoryFolder.Artifacts, "clients", "conda", "bin", "mc");
-        Assert.SkipUnless(File.Exists(program), "MinIO's client is not installed: eng/clients/install.sh does it with micromamba.");
-        await using ProcessNode node = await ProcessNode.StartNewAsync();
-        Dictionary<string, string> alias = new() { ["MC_HOST_a"] = $"http://{node.AccessKey}:{node.SecretKey}@{node.Endpoint.Authority}" };
-        ProgramResult said = await new ForeignProgram("/bin/bash", node.AsideFolder, alias).CallAsync(
-            "-ec",
-            """
-            printf hi >file; "$0" mb a/media; "$0" cp file "a/media/a b/c"
-            "$0" admin info a
-            "$0" admin heal --recursive --json "a/media/a b/"
-            ! "$0" admin config get a scanner
-            read -r line < <(exec "$0" admin logs --json a); echo "$line"; kill $! || true
-            """,
-            program);
-        Assert.Matches("(?s)2 B Used, 1 Bucket, 1 Object.*4 drives online, 0 drives offline, EC:2", said.Output);
-        Assert.Matches("(?s)[1-9][0-9]* shards and records checked.*Kernels checked", said.Output);
-        Assert.Matches("'get-config-kv'.*cairn admin settings", said.Errors);
     }
 
     private static async Task ChangeLevelAndFindDriveAsync(ProcessNode asked, AdminClient client, string name, CancellationToken limit)

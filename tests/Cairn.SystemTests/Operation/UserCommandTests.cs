@@ -3,6 +3,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Operation;
 
 /// <summary>Method: the real program as an administrator types it, against a real node.</summary>
+[Trait("suite", "system")]
 public sealed class UserCommandTests
 {
     [Fact]

@@ -8,6 +8,7 @@ namespace Cairn.SystemTests.Releases;
 /// the manifest that the release wrote; then an upload that it began is finished. Drives remember where they are, so all kinds
 /// use the same folder and run one after the other.
 /// </remarks>
+[Trait("suite", "release")]
 public sealed class ReleasedStoresTests
 {
     [Theory]
@@ -18,8 +19,10 @@ public sealed class ReleasedStoresTests
     public async Task Store_of_a_release_is_read_back_without_a_difference(string release, string kind)
     {
         using ScratchFolder home = new();
-        ForeignProgram check = new(
-            RepositoryFolder.Source("Releases", "check.sh"), home.Location, new Dictionary<string, string>());
+        ForeignProgram check = new(RepositoryFolder.Source("Releases", "check.sh"), home.Location, new Dictionary<string, string>
+        {
+            ["PATH"] = $"{InstalledPrograms.CurrentFolder}:/usr/bin:/bin",
+        });
         ProgramResult result = await check.CallAsync(CairnExecutable.FilePath, release, kind);
         Assert.Contains($"{release} {kind}: ok: 24 versions read back, 0 differences", result.Output, StringComparison.Ordinal);
     }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -12,16 +13,17 @@ namespace Cairn.SystemTests.Releases;
 /// may fail, goes on until all of them run this build and one of them the release again.
 /// </remarks>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "release")]
 public sealed class RollingUpdateTests
 {
     private const int Nodes = 4;
 
     [Theory]
     [InlineData("acf2481", "0.1.0")]
+    [InlineData("d2ce8137", "0.2.0")]
     public async Task Nodes_of_a_release_are_updated_and_one_goes_back_without_a_failed_request(string release, string version)
     {
-        string released = Path.Combine(RepositoryFolder.Artifacts, "releases", release, "cairn");
-        Assert.SkipUnless(File.Exists(released), $"{released} is missing: run eng/release.sh {release}.");
+        string released = FindRelease(release);
         await using DevProcess dev = await DevProcess.StartAsync(Nodes, drives: 1, released);
         await using Balancer balancer = await Balancer.StartHaproxyAsync(dev.Endpoints);
         Assert.All((await StatusAsync(dev)).Nodes, node => Assert.Equal(version, node.Version));
@@ -30,14 +32,21 @@ public sealed class RollingUpdateTests
         await objects.WriteAsync("released", 1);
 
         await using SteadyLoad load = await SteadyLoad.StartAsync([balancer.Endpoint], workers: 4, size: 16_000);
-        dev.InstallProgram($"exec {CairnExecutable.FilePath} \"$@\"");
+
+        // Two builds may have the same version, so each start also records which of them it runs.
+        using ScratchFolder scratch = new();
+        string starts = scratch.Combine("starts");
+        string current = FileVersionInfo.GetVersionInfo(CairnExecutable.FilePath + ".dll").ProductVersion!.Split('+')[0];
+        dev.InstallProgram($"echo new >>{starts}; exec {CairnExecutable.FilePath} \"$@\"");
         (await dev.AdminAsync("restart", "--rolling", "--patience", "60")).EnsureSuccess();
-        Assert.All((await StatusAsync(dev)).Nodes, node => Assert.NotEqual(version, node.Version));
+        Assert.All((await StatusAsync(dev)).Nodes, node => Assert.Equal(current, node.Version));
         await objects.WriteAsync("updated", 1);
 
-        dev.InstallProgram($"exec {released} \"$@\"");
+        dev.InstallProgram($"echo old >>{starts}; exec {released} \"$@\"");
         (await dev.AdminAsync("restart", "--patience", "60")).EnsureSuccess();
-        Assert.Single((await StatusAsync(dev)).Nodes, node => node.Version == version);
+        Assert.Equal(["new", "new", "new", "new", "old"], await File.ReadAllLinesAsync(starts));
+        Assert.Equal(
+            new[] { version, current, current, current }.Order(), (await StatusAsync(dev)).Nodes.Select(node => node.Version).Order());
         // The first node, which serves this, is the one that went back.
         await objects.VerifyAsync();
         await load.StopAsync();
@@ -49,8 +58,7 @@ public sealed class RollingUpdateTests
     [Fact]
     public async Task Users_of_a_release_go_on_while_its_nodes_are_updated_and_one_goes_back()
     {
-        string released = Path.Combine(RepositoryFolder.Artifacts, "releases", "48af523", "cairn");
-        Assert.SkipUnless(File.Exists(released), $"{released} is missing: run eng/release.sh 48af523.");
+        string released = FindRelease("48af523");
         using var scratch = new ScratchFolder();
         string secret = scratch.Combine("secret");
         await File.WriteAllTextAsync(secret, "the secret of alice");
@@ -75,8 +83,7 @@ public sealed class RollingUpdateTests
     [Fact]
     public async Task Lists_of_objects_wait_for_every_node_and_keep_the_release_out()
     {
-        string released = Path.Combine(RepositoryFolder.Artifacts, "releases", "acf2481", "cairn");
-        Assert.SkipUnless(File.Exists(released), $"{released} is missing: run eng/release.sh acf2481.");
+        string released = FindRelease("acf2481");
         await using DevProcess dev = await DevProcess.StartAsync(Nodes, drives: 1, released);
         using AmazonS3Client client = S3Clients.Create(dev.Endpoints[0]);
         await client.PutBucketAsync("lists");
@@ -96,6 +103,14 @@ public sealed class RollingUpdateTests
         Assert.NotEqual(0, (await dev.AdminAsync("restart", "--patience", "20")).ExitCode);
         Assert.Contains(
             "The layout on this drive has format 3; this program knows up to 2. Update it.", dev.NodeLogs(), StringComparison.Ordinal);
+    }
+
+    private static string FindRelease(string commit)
+    {
+        string program = Environment.GetEnvironmentVariable($"CAIRN_RELEASE_{commit}")
+            ?? Path.Combine(RepositoryFolder.Artifacts, "releases", commit, "cairn");
+        Assert.True(File.Exists(program), $"{program} is missing: run eng/release.sh {commit}.");
+        return Path.GetFullPath(program);
     }
 
     private static async Task<ClusterStatus> StatusAsync(DevProcess dev) => JsonSerializer.Deserialize(

@@ -8,6 +8,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.SignIn;
 
 /// <summary>Method: a node that asks a real directory, its command line for the rights, and AWS's client with the keys.</summary>
+[Trait("suite", "interop")]
 public sealed class LdapKeysTests : IAsyncLifetime
 {
     private static readonly XNamespace Sts = "https://sts.amazonaws.com/doc/2011-06-15/";

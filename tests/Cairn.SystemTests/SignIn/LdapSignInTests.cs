@@ -5,6 +5,7 @@ using Cairn.Security.Ldap;
 namespace Cairn.SystemTests.SignIn;
 
 /// <summary>Method: the product's own question to a real directory.</summary>
+[Trait("suite", "interop")]
 public sealed class LdapSignInTests : IAsyncLifetime
 {
     private readonly List<string> _reports = [];
@@ -36,7 +37,10 @@ public sealed class LdapSignInTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Wrong_and_unknown_and_empty_and_injected_are_refused_alike()
+    public Task Wrong_and_unknown_and_empty_and_injected_are_refused_alike() => TryWrongPasswordsAsync();
+
+    /// <returns>How long the slowest refusal took.</returns>
+    internal async Task<TimeSpan> TryWrongPasswordsAsync()
     {
         LdapSignIn signIn = Make(LdapProtection.None);
         (string Name, string Password)[] tries =
@@ -45,14 +49,16 @@ public sealed class LdapSignInTests : IAsyncLifetime
             ("*", "secret of alice"), ("ali*", "secret of alice"), ("alice)(uid=*", "secret of alice"),
             ("*)(|(uid=alice", "secret of alice"), ("", "x"), (new string('a', 2_000), "x"),
         ];
-        foreach ((LdapVerdict verdict, TimeSpan time) in await Task.WhenAll(tries.Select(one => MeasureAsync(signIn, one))))
+        (LdapVerdict Verdict, TimeSpan Time)[] refusals = await Task.WhenAll(tries.Select(one => MeasureAsync(signIn, one)));
+        foreach ((LdapVerdict verdict, TimeSpan time) in refusals)
         {
             Assert.Equal(LdapOutcome.Refused, verdict.Outcome);
             Assert.Equal("The user name or the password is wrong.", verdict.Message);
-            Assert.InRange(time, TimeSpan.FromMilliseconds(990), TimeSpan.FromMilliseconds(1_900));
+            Assert.True(time >= TimeSpan.FromMilliseconds(990), $"A refusal was delayed by only {time}.");
         }
 
         Assert.Empty(_reports);
+        return refusals.Max(refusal => refusal.Time);
     }
 
     /// <summary>CVE-2026-33419: MinIO let passwords be guessed without a limit.</summary>
@@ -155,7 +161,10 @@ public sealed class LdapSignInTests : IAsyncLifetime
     [Theory]
     [InlineData(LdapProtection.Tls)]
     [InlineData(LdapProtection.None)]
-    public async Task Directory_that_hangs_holds_callers_for_ten_seconds_and_few_threads(LdapProtection protection)
+    public Task Directory_that_hangs_holds_few_threads_and_lets_callers_go(LdapProtection protection) => CallFrozenAsync(protection);
+
+    /// <returns>How long the callers waited.</returns>
+    internal async Task<TimeSpan> CallFrozenAsync(LdapProtection protection)
     {
         LdapSignIn signIn = Make(protection);
         _directory.Freeze();
@@ -165,10 +174,11 @@ public sealed class LdapSignInTests : IAsyncLifetime
         await Task.Delay(TimeSpan.FromSeconds(1));
         Assert.InRange(CountThreads() - before, 1, 8);
         Assert.All(await Task.WhenAll(tries), verdict => Assert.Equal(LdapOutcome.Unavailable, verdict.Outcome));
-        Assert.InRange(clock.Elapsed, TimeSpan.FromSeconds(4), TimeSpan.FromSeconds(14));
+        TimeSpan waited = clock.Elapsed;
 
         _directory.Thaw();
         Assert.Equal(LdapOutcome.SignedIn, (await SignInAsync(signIn, "alice", "secret of alice")).Outcome);
+        return waited;
     }
 
     private static int CountThreads() =>

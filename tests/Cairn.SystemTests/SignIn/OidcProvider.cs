@@ -8,7 +8,7 @@ namespace Cairn.SystemTests.SignIn;
 /// <summary>An identity provider of others on this machine (npm's oidc-provider), and the browser that signs in to it.</summary>
 internal sealed partial class OidcProvider : IAsyncDisposable
 {
-    private const string Program = "/usr/bin/node";
+    private static readonly string Program = InstalledPrograms.Node;
 
     private readonly int _port = FreePorts.Pick(1);
     private Process? _process;

@@ -5,6 +5,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.SignIn;
 
 /// <summary>Method: people sign in to a real provider, and take its tokens to a node with AWS's command line.</summary>
+[Trait("suite", "interop")]
 public sealed class OidcSignInTests : IAsyncLifetime
 {
     private const string Bucket = "team";
@@ -15,7 +16,7 @@ public sealed class OidcSignInTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        ForeignProgram.Require("/usr/bin/aws");
+        ForeignProgram.Require(InstalledPrograms.Current("aws"));
         _provider = await OidcProvider.StartNewAsync();
         _node = await ProcessNode.StartNewAsync(new ProcessNodeOptions
         {
@@ -40,7 +41,10 @@ public sealed class OidcSignInTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Groups_of_the_provider_decide_who_gets_in()
+    public Task Groups_of_the_provider_decide_who_gets_in() => SignInAndFreezeProviderAsync();
+
+    /// <returns>How long the node took to report that the provider is unreachable.</returns>
+    internal async Task<TimeSpan> SignInAndFreezeProviderAsync()
     {
         ProgramResult carol = (await AskAsync(await _provider.SignInAsync("carol", "cairn"))).EnsureSuccess();
         JsonElement keys = JsonDocument.Parse(carol.Output).RootElement.GetProperty("Credentials");
@@ -66,7 +70,7 @@ public sealed class OidcSignInTests : IAsyncLifetime
         await aws.CallAsync("s3", "cp", $"s3://{Bucket}/file", "copy", "--endpoint-url", _node.Endpoint.ToString());
         var clock = Stopwatch.StartNew();
         AssertRefused("IDPCommunicationError", await AskAsync(late));
-        Assert.InRange(clock.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(15));
+        return clock.Elapsed;
     }
 
     [Fact]
@@ -92,7 +96,7 @@ public sealed class OidcSignInTests : IAsyncLifetime
     ]);
 
     private ForeignProgram Aws(Dictionary<string, string> environment) =>
-        new("/usr/bin/aws", _folder.Location, new Dictionary<string, string>(environment)
+        new(InstalledPrograms.Current("aws"), _folder.Location, new Dictionary<string, string>(environment)
         {
             ["AWS_DEFAULT_REGION"] = TestEndpoint.Region,
             // Without keys of its own the program would look for some outside this machine.

@@ -9,6 +9,7 @@ namespace Cairn.SystemTests.Sites;
 
 /// <summary>What rs3gw documents of its cluster module, with its environment and its curl lines.</summary>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "system")]
 public sealed class GatewayTests
 {
     [Fact]

@@ -17,6 +17,7 @@ namespace Cairn.SystemTests.Sites;
 /// own whose end can be judged. CAIRN_CHAOS_MINUTES sets the length.
 /// </remarks>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "soak")]
 public sealed class SiteChaosTests
 {
     private static readonly string[] Modes = ["async", "quorum", "sync"];

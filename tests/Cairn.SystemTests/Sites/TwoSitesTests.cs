@@ -12,6 +12,7 @@ using static Cairn.SystemTests.Sites.SiteProcesses;
 namespace Cairn.SystemTests.Sites;
 
 /// <summary>Two real stores that replicate with each other.</summary>
+[Trait("suite", "system")]
 public sealed class TwoSitesTests
 {
     private readonly int _northPort = FreePorts.Pick();

@@ -5,6 +5,7 @@ namespace Cairn.SystemTests.Tables;
 
 /// <summary>ClickHouse looks for the metadata service of a cloud, so it runs in a network that has only loopback.</summary>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "soak")]
 public sealed class ClickHouseTests
 {
     [Fact]
@@ -30,7 +31,7 @@ public sealed class ClickHouseTests
 
             ProgramResult result = await ip.RunAsync(
                 [
-                    "netns", "exec", network, "/usr/bin/node", RepositoryFolder.Source("Clients", "ClickHouse", "clickhouse.mjs"),
+                    "netns", "exec", network, InstalledPrograms.Node, RepositoryFolder.Source("Clients", "ClickHouse", "clickhouse.mjs"),
                     client.Address, TableClient.Key, node.AccessKey, node.SecretKey, $"{node.Endpoint}",
                 ],
                 TimeSpan.FromMinutes(10));

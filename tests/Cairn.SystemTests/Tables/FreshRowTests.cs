@@ -5,6 +5,7 @@ namespace Cairn.SystemTests.Tables;
 
 /// <summary>A row that one node has acknowledged is in the next query of another node. The times are printed, and not judged.</summary>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "soak")]
 public sealed class FreshRowTests
 {
     private const int Rows = 1000;

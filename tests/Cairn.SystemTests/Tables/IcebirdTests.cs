@@ -2,6 +2,7 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Tables;
 
+[Trait("suite", "interop")]
 public sealed class IcebirdTests
 {
     [Fact]
@@ -12,7 +13,8 @@ public sealed class IcebirdTests
         await using ProcessNode node = await ProcessNode.StartNewAsync(new() { Environment = client.NodeEnvironment });
         await Eventually.HoldsAsync(client.IsHealthyAsync);
 
-        ProgramResult result = await new ForeignProgram("/usr/bin/node", node.AsideFolder, new Dictionary<string, string>()).CallAsync(
+        ForeignProgram reader = new(InstalledPrograms.Node, node.AsideFolder, new Dictionary<string, string>());
+        ProgramResult result = await reader.CallAsync(
             RepositoryFolder.Source("Clients", "JavaScript", "icebird.mjs"),
             client.Address, TableClient.Key, node.AccessKey, node.SecretKey);
 

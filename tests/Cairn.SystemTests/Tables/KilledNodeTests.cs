@@ -9,6 +9,7 @@ namespace Cairn.SystemTests.Tables;
 /// <summary>The HAProxy file of the kits hides a killed node from clients of REST, and so do the lines that the manual adds.</summary>
 /// <remarks>Not checked here: gRPC, whose connections end with their node.</remarks>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "soak")]
 public sealed class KilledNodeTests : IDisposable
 {
     private const string Count = """{"sql": "SELECT count(*) AS rows, count(DISTINCT n) AS numbers FROM t"}""";

@@ -7,6 +7,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Tables;
 
 /// <summary>What MinIODB's deployment guide promises, with its own texts. Not checked here: Swarm and Kubernetes themselves.</summary>
+[Trait("suite", "interop")]
 public sealed class MinIODBDeploymentTests : IDisposable
 {
     private const string Checksum =

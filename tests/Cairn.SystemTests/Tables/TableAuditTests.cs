@@ -3,6 +3,7 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Tables;
 
+[Trait("suite", "system")]
 public sealed class TableAuditTests
 {
     [Fact]

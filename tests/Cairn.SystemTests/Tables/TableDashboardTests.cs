@@ -7,6 +7,7 @@ namespace Cairn.SystemTests.Tables;
 
 /// <summary>The dashboard and the alerts for tables, against what a node tells Prometheus.</summary>
 /// <remarks>Not checked: how Grafana draws the panels. PrometheusTests plays a history against the alerts.</remarks>
+[Trait("suite", "interop")]
 public sealed partial class TableDashboardTests
 {
     private const string Promtool = "/usr/bin/promtool";
@@ -46,7 +47,7 @@ public sealed partial class TableDashboardTests
             Assert.Contains(samples, sample => sample.Contains(status.Value, StringComparison.Ordinal));
         }
 
-        Assert.SkipUnless(File.Exists(Promtool), "promtool is not installed.");
+        ForeignProgram.Require(Promtool);
         using ScratchFolder folder = new();
         var rules = queries.Select((expr, index) => new { record = $"panel{index}", expr });
         string file = JsonSerializer.Serialize(new { groups = new[] { new { name = "dashboard", rules } } });

@@ -9,6 +9,7 @@ namespace Cairn.SystemTests.Tables;
 /// Not checked: a loss of power, since a killed process leaves its page cache behind. The simulation has that.
 /// </remarks>
 [Collection(AloneGroup.Name)]
+[Trait("suite", "system")]
 public sealed class TableKillTests
 {
     private const string Census = "SELECT request::int, count(*), count(DISTINCT part) FROM t GROUP BY ALL";

@@ -5,6 +5,7 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Tables;
 
 /// <summary>Tables in <c>cairn server</c>, as a person meets them at the first start.</summary>
+[Trait("suite", "system")]
 public sealed class TablePortTests
 {
     [Fact]

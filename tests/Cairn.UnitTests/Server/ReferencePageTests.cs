@@ -33,7 +33,7 @@ public sealed class ReferencePageTests
         page.Append("sign-in by other means than OpenID Connect and LDAP, or further places for the audit log stop the start: this\n");
         page.Append("version has none of it, and data would be less safe than was asked. So do names that are almost those of a\n");
         page.Append("storage class or of certificates.\n\nThe settings of tables have [a page of their own](tables.md).\n");
-        foreach (Setting setting in ServerSettings.All)
+        foreach (Setting setting in ServerSettings.All.Where(setting => !setting.IsHidden))
         {
             string title = setting.IsPositional || setting.IsSecret ? setting.EnvironmentName : setting.Flag;
             page.Append(null, $"\n## `{title}`\n\n{setting.Description}\n\n");

@@ -10,11 +10,15 @@ namespace Cairn.Cluster.Transport.Sockets;
 /// a request by then, which a proxy that streams it cannot repeat. There is no call that stops listening and keeps the
 /// queue, but a classic BPF filter (Documentation/networking/filter.rst) may drop the segments that begin a connection.
 /// Their senders repeat them after a second (RFC 6298, section 2), and are refused then if the socket is closed.
+/// Some kernels let only root filter a TCP socket. There the socket is bound to a network interface that does not exist, which any
+/// user may do since Linux 5.7: no new segment finds the socket, so new connections are refused at once, and the queue stays.
 /// </remarks>
 public static class ListeningSocket
 {
     private const int SocketLevel = 1;
     private const int AttachFilter = 26;
+    private const int BindToInterface = 62;
+    private const int NoSuchInterface = int.MaxValue;
 
     // Each: operation (16 bits), jumps where true and where false (8 bits each), operand (32 bits). The filter sees a
     // segment from its TCP header on, whose 14th byte holds the flags; SYN is 2.
@@ -26,8 +30,16 @@ public static class ListeningSocket
         Instruction(0x06, whereFalse: 0, uint.MaxValue), // keep all
     ];
 
-    /// <summary>From now on the kernel makes no connection; where it has no filters it goes on, and closing resets some.</summary>
+    /// <summary>Keeps the kernel from making new connections. If it allows neither method, closing the socket may reset some.</summary>
     public static void StopConnecting(Socket socket)
+    {
+        if (!TryFilter(socket))
+        {
+            _ = TrySet(socket, BindToInterface, BitConverter.GetBytes(NoSuchInterface));
+        }
+    }
+
+    private static bool TryFilter(Socket socket)
     {
         var program = GCHandle.Alloc(DropBeginnings, GCHandleType.Pinned);
         try
@@ -36,15 +48,24 @@ public static class ListeningSocket
             byte[] description = new byte[2 * sizeof(long)];
             BinaryPrimitives.WriteUInt16LittleEndian(description, (ushort)DropBeginnings.Length);
             BinaryPrimitives.WriteInt64LittleEndian(description.AsSpan(sizeof(long)), program.AddrOfPinnedObject());
-            socket.SetRawSocketOption(SocketLevel, AttachFilter, description);
-        }
-        catch (SocketException)
-        {
-            // Some sandboxes have none.
+            return TrySet(socket, AttachFilter, description);
         }
         finally
         {
             program.Free();
+        }
+    }
+
+    private static bool TrySet(Socket socket, int option, byte[] value)
+    {
+        try
+        {
+            socket.SetRawSocketOption(SocketLevel, option, value);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
         }
     }
 

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { findings, openBrowser, picture } from './browser.ts';
 import { freePort, Store } from './nodes.ts';
 
-/** The identity provider of the system tests; eng/clients/install.sh installs it. */
+/** The identity provider of the system tests; eng/programs.sh installs it. */
 const clients = resolve(import.meta.dirname, '../../../../tests/Cairn.SystemTests/Clients/JavaScript');
 
 it.runIf(existsSync(join(clients, 'node_modules/oidc-provider')))('signs in through a provider, and arrives where one wanted to go', async () => {

@@ -3,7 +3,8 @@ using Cairn.SystemTests.Harness;
 namespace Cairn.SystemTests.Clients;
 
 /// <summary>The generation that sends unsigned chunks with a checksum in the trailer.</summary>
-public sealed class AwsCliOfDebianUnstableTests(ClientNode node) : AwsCliSession(node, UnstableClients.Aws)
+[Trait("suite", "interop")]
+public sealed class CurrentAwsCliTests(ClientNode node) : AwsCliSession(node, InstalledPrograms.Current("aws"))
 {
     [Fact]
     public async Task Conditional_write_creates_once()

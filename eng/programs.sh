@@ -1,0 +1,59 @@
+#!/bin/bash
+# Installs the third-party programs that a test suite runs: eng/programs.sh interop | release | soak
+# They come from conda-forge, into artifacts/programs, and from npm; neither needs root. What conda-forge lacks comes from Debian:
+# root installs it, and anybody else is told the command. A second run finds everything in place.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/.."
+. eng/prerequisites.sh
+clients=$PWD/tests/Cairn.SystemTests/Clients
+
+# Creates a conda environment, unless it has exactly these packages: ensure_environment NAME PACKAGE=VERSION...
+ensure_environment() {
+  local folder=$PWD/artifacts/programs/$1
+  shift
+  # The folder is part of the stamp, because conda writes it into the programs.
+  local stamp="$folder $*"
+  if [ "$(cat "$folder/.installed" 2>/dev/null)" = "$stamp" ]; then
+    return
+  fi
+  if ! command -v micromamba >/dev/null; then
+    echo "micromamba is missing; see https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html" >&2
+    exit 3
+  fi
+  rm -rf "$folder"
+  micromamba create --yes --quiet --prefix "$folder" --override-channels --channel conda-forge "$@"
+  echo "$stamp" >"$folder/.installed"
+}
+
+ensure_current_programs() {
+  ensure_environment current awscli=2.36.47 boto3=1.43.107 libfaketime=0.9.8 minio-client=2025.08.13.08.35.41 nginx=1.31.1 \
+    postgresql=18.6 prometheus=2.34.0 rclone=1.73.3 restic=0.18.1 s3cmd=2.4.0 valkey-server=9.1.0
+}
+
+case ${1:-} in
+  interop)
+    # The conda-forge packages of OpenLDAP and Prometheus have neither slapd nor promtool.
+    ensure_packages curl chromium haproxy nats-server prometheus slapd
+    ensure_current_programs
+    # The last versions that send Content-MD5 and sign the whole payload.
+    ensure_environment older awscli=2.22.15 boto3=1.35.99
+    ensure_npm_packages "$clients/JavaScript"
+    ;;
+  release)
+    # The oldest release loads the system's RocksDB.
+    ensure_packages adduser curl haproxy librocksdb-dev
+    ensure_current_programs
+    ;;
+  soak)
+    ensure_packages curl e2fsprogs haproxy iproute2 mount slapd
+    ensure_current_programs
+    ensure_environment rabbitmq rabbitmq-server=4.2.5
+    ensure_npm_packages "$clients/JavaScript"
+    # 'npm ci' refuses this lock file, because it lacks the optional packages of other platforms.
+    ensure_npm_packages "$clients/ClickHouse" install
+    ;;
+  *)
+    echo "Usage: eng/programs.sh interop | release | soak" >&2
+    exit 2
+    ;;
+esac
