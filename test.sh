@@ -11,11 +11,11 @@ It can also be a part, such as Cairn.UnitTests or console: that runs its tests o
 
 # Suite, part, and the least number of tests that it must run: a filter that matches too little is a failure.
 steps='
-gate    Cairn.UnitTests       3000
-gate    Cairn.FunctionalTests  900
+gate    Cairn.UnitTests       3300
+gate    Cairn.FunctionalTests 1500
 gate    Cairn.SimulationTests  100
 gate    Cairn.SystemTests        5
-gate    console                 40
+gate    console                100
 sim     Cairn.SimulationTests   50
 system  Cairn.SystemTests       80
 interop Cairn.SystemTests       70
@@ -188,10 +188,12 @@ run_step() {
 ensure_dotnet
 mkdir -p "$results"
 
-# The compiler, the tests and the nodes that they start all end before profile-guided optimization would pay for itself.
-export DOTNET_TieredPGO=0
+# The compiler, the tests and their nodes are short-lived, so the runtime optimizes only their hottest methods, and without profiles.
+# They also share few processors, so an idle thread sleeps instead of spinning.
+export DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=1000 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 
 if $must_build; then
+  rm -rf "${results:?}"/* artifacts/system-tests
   prepare build env CI=true dotnet build Cairn.slnx -c Release --nologo -v quiet || finish
 fi
 

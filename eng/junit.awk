@@ -7,7 +7,7 @@ function attribute(key) {
 }
 
 function flush() {
-  if (outcome != "") print outcome, seconds + 0, name
+  if (outcome != "") print outcome, sprintf("%.3f", seconds), name
   outcome = ""
 }
 

@@ -1,4 +1,3 @@
-using Cairn.SystemTests.Clients;
 using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Balancers;

@@ -30,8 +30,8 @@ internal sealed class ForeignProgram(string filePath, string homeFolder, IReadOn
         start.Environment.Clear();
         start.Environment["PATH"] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
         start.Environment["HOME"] = homeFolder;
-        // The server finds the .NET runtime by the first, and starts sooner with the second.
-        foreach (string name in (string[])["DOTNET_ROOT", "DOTNET_TieredPGO"])
+        // The server finds the .NET runtime by the first, and test.sh sets the others to make it start sooner.
+        foreach (string name in (string[])["DOTNET_ROOT", "DOTNET_TieredPGO", "DOTNET_TC_CallCountThreshold"])
         {
             if (Environment.GetEnvironmentVariable(name) is { } value)
             {

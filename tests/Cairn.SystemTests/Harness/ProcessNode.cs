@@ -8,7 +8,7 @@ namespace Cairn.SystemTests.Harness;
 /// <remarks>
 /// <para>Purpose: start, kill, freeze, stop and start again what a user would run, and see its files and memory.</para>
 /// <para>Invariants: the drive folders, the port and the credentials stay the same over restarts; nothing survives
-/// disposal but the log of a failed test, which is kept below artifacts/system-tests.</para>
+/// disposal but the log, which is kept below artifacts/system-tests.</para>
 /// <para>Concurrency: one test drives a node; the log is appended by the process's output threads under a lock.</para>
 /// <para>Failure: a process that ends while it should become ready fails the test with its log.</para>
 /// </remarks>
@@ -172,11 +172,8 @@ internal sealed class ProcessNode : IAsyncDisposable
             await KillAsync();
         }
 
-        if (TestContext.Current.TestState?.Result == TestResult.Failed)
-        {
-            KeepLog(TestContext.Current.TestMethod?.MethodName ?? "node");
-        }
-
+        // A test disposes its nodes before the runner knows whether it has failed, so every log is kept.
+        KeepLog(TestContext.Current.TestMethod?.MethodName ?? "node");
         _process?.Dispose();
         _probe.Dispose();
         _scratch.Dispose();
