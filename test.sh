@@ -1,7 +1,7 @@
 #!/bin/bash
 # Builds once, runs the named suites, and ends with "N passed, N failed". docs/testing.md says what each suite holds and needs.
 set -uo pipefail
-cd "$(dirname "$(readlink -f "$0")")"
+cd "$(dirname "$(readlink -f "$0")")" || exit
 . eng/prerequisites.sh
 
 usage='Usage: ./test.sh [--no-build] [NAME...]
@@ -118,9 +118,9 @@ run_tests() {
     command=("artifacts/bin/$part/release/$part" -noLogo -noColor -longRunning 120 -junit "$report")
     if [ "$suite" = gate ]; then
       # The gate also takes the classes that name no suite.
-      for other in $(awk 'NF && $1 != "gate" { print $1 }' <<<"$steps" | sort -u); do
+      while read -r other; do
         command+=(-trait- "suite=$other")
-      done
+      done < <(awk 'NF && $1 != "gate" { print $1 }' <<<"$steps" | sort -u)
     else
       command+=(-trait "suite=$suite")
     fi

@@ -5,8 +5,9 @@
 #   install    only downloads the packages
 # Needs Node.js 20 or newer and npm.
 set -euo pipefail
-cd "$(dirname "$(readlink -f "$0")")/../src/Cairn.Console/app"
-. ../../../eng/prerequisites.sh
+cd "$(dirname "$(readlink -f "$0")")/.."
+. eng/prerequisites.sh
+cd src/Cairn.Console/app
 
 report=()
 if [ -n "${2:-}" ]; then

@@ -2,6 +2,7 @@ using Cairn.Api.Audit;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
+using Cairn.Objects.Quorum;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
@@ -83,6 +84,16 @@ public sealed class ServerOptionsTests
         Assert.True(model.IsSignatureV2Allowed);
         Assert.Equal(TimeSpan.FromSeconds(30), model.DrainTimeout);
         Assert.Equal(LogLevel.Information, model.LogLevel);
+    }
+
+    [Fact]
+    public void A_hidden_setting_shortens_the_deadline_of_drives()
+    {
+        Assert.Equal(new QuorumOptions(), QuorumOptions.WithWaitsOf(Accept().WaitPercent));
+        _environment["CAIRN_WAIT_PERCENT"] = "10";
+        Assert.Equal(TimeSpan.FromSeconds(3), QuorumOptions.WithWaitsOf(Accept().WaitPercent).DriveDeadline);
+        _environment["CAIRN_WAIT_PERCENT"] = "0";
+        Assert.Contains("1 to 100", Assert.Single(Refuse()), StringComparison.Ordinal);
     }
 
     [Fact]
