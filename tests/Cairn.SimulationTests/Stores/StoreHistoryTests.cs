@@ -26,6 +26,12 @@ public sealed class StoreHistoryTests
     public void Store_over_links_is_linearizable_and_durable_under_faults() =>
         Sweep.Pass(LinkedSeeds, seed => StoreRun.Run(new World(seed), StoreMutation.None, isLinked: true));
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Store_whose_allocations_fail_is_linearizable_and_durable_under_faults(bool isLinked) =>
+        Sweep.Pass(LinkedSeeds, seed => StoreRun.Run(new World(seed), StoreMutation.None, isLinked, hasMemoryFaults: true));
+
     [Fact]
     public void Store_whose_layout_changes_is_linearizable_and_durable_under_faults() =>
         Sweep.Pass(ElasticSeeds, seed => StoreRun.Run(new World(seed), StoreMutation.None, isElastic: true));

@@ -26,6 +26,17 @@ public sealed class NodeSmokeTests
     }
 
     [Fact]
+    public async Task A_node_with_the_least_memory_says_so_and_keeps_objects_of_every_size()
+    {
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new() { Arguments = ["--memory", "256MiB", "--tables", "off"] });
+        StoredObjects objects = new(node);
+        await objects.CreateBucketAsync(isEncrypted: true);
+        await objects.WriteAsync("small", 1);
+        await objects.VerifyAsync();
+        Assert.Contains("256 MiB (set by --memory)", node.Log, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Rows_of_a_table_survive_a_kill_and_a_flush()
     {
         const string Query = "SELECT count(*), sum(amount)::int FROM sales";
