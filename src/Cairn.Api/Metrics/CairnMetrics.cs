@@ -156,7 +156,7 @@ internal static class CairnMetrics
         "cairn_memory_limit_bytes", "Memory that the node may use, with its SQL workers.");
 
     public static readonly MetricFamily MemoryCapacity = Gauge(
-        "cairn_memory_capacity_bytes", "Size of each share of the memory budget: small_requests, large_requests and queries.");
+        "cairn_memory_capacity_bytes", "Size of each share of the memory budget: small_requests, large_requests, downloads and queries.");
 
     public static readonly MetricFamily MemoryUsed = Gauge("cairn_memory_used_bytes", "Memory that is reserved, by share.");
 

@@ -11,7 +11,12 @@ internal static class MemoryExposition
     public static MemoryReport Read(MemoryBudget budget) => new(
         budget.Limit.Bytes,
         budget.ToString(),
-        [Read("small_requests", budget.SmallRequests), Read("large_requests", budget.LargeRequests), Read(Queries, budget.Queries)]);
+        [
+            Read("small_requests", budget.SmallRequests),
+            Read("large_requests", budget.LargeRequests),
+            Read("downloads", budget.Downloads),
+            Read(Queries, budget.Queries),
+        ]);
 
     public static void Write(MetricWriter writer, MemoryReport memory)
     {

@@ -183,9 +183,8 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
             await endpoint.WriteErrorAsync(call, error);
         }
 
-        // A client that waits for 100-continue sends no body.
-        bool isBodyComing = call.Request.Headers.Expect.Count == 0 || call.ReceivedBytes > 0;
-        if (error.Code == S3Error.SlowDown.Code && !call.IsBodyRead && isBodyComing)
+        // Also after "Expect: 100-continue": most clients wait only a second for the response before they send the body.
+        if (error.Code == S3Error.SlowDown.Code && !call.IsBodyRead)
         {
             await DiscardBodyAsync(call);
         }

@@ -17,17 +17,14 @@ internal sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDi
     /// <summary>A page of 1,000 keys, as the drives return it and as a document.</summary>
     private const long ListingBytes = 896 << 10;
 
-    /// <summary>Reservations up to this size do not wait behind transfers, which may take minutes.</summary>
-    private const long MaxSmallBytes = 1 << 20;
-
     /// <summary>A document is held as bytes, as text, and as the objects that are read from it.</summary>
     private const int DocumentFactor = 4;
 
     private MemoryLease? _lease;
 
-    public static long? ForDocument(S3Call call) => DocumentFactor * Math.Min(call.Request.ContentLength ?? 0, BufferedBody.MaxSize);
+    public static long? ForDocument(S3Call call) => DocumentFactor * Math.Min(BodyClaims.FindLength(call), BufferedBody.MaxSize);
 
-    public static long? ForUpload(S3Call call) => call.Store.Transfers.EstimateWrite(call.Request.ContentLength);
+    public static long? ForUpload(S3Call call) => call.Store.Transfers.EstimateWrite(BodyClaims.FindLength(call));
 
     public static long? ForCopy(S3Call call) => call.Store.Transfers.Copying;
 
@@ -40,7 +37,24 @@ internal sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDi
 
     /// <summary>Makes sure that at least this much is reserved beside what every request needs. Waits briefly if necessary.</summary>
     /// <returns>SlowDown if the memory did not become free in time.</returns>
-    public async ValueTask<S3Error?> ReserveAsync(long bytes, CancellationToken cancellationToken)
+    public ValueTask<S3Error?> ReserveAsync(S3Call call, long bytes)
+    {
+        // Small requests do not wait behind transfers, which may take minutes.
+        bool isSmall = bytes <= Math.Max(ListingBytes, call.Store.Transfers.LargestInlineWrite);
+        return ReserveAsync(isSmall ? budget.SmallRequests : budget.LargeRequests, bytes, call.Cancellation);
+    }
+
+    /// <summary>The same for the body of a response, once its length is known.</summary>
+    public ValueTask<S3Error?> ReserveForDownloadAsync(S3Call call, long length) =>
+        ReserveAsync(budget.Downloads, call.Store.Transfers.EstimateRead(length), call.Cancellation);
+
+    public void Dispose()
+    {
+        _lease?.Dispose();
+        _lease = null;
+    }
+
+    private async ValueTask<S3Error?> ReserveAsync(MemoryShare share, long bytes, CancellationToken cancellationToken)
     {
         bytes += BaseBytes;
         if (_lease?.Bytes >= bytes)
@@ -49,14 +63,7 @@ internal sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDi
         }
 
         Dispose();
-        MemoryShare share = bytes <= MaxSmallBytes ? budget.SmallRequests : budget.LargeRequests;
         _lease = await share.TryReserveAsync(bytes, maxWait, cancellationToken);
         return _lease is null ? S3Error.NoMemory : null;
-    }
-
-    public void Dispose()
-    {
-        _lease?.Dispose();
-        _lease = null;
     }
 }

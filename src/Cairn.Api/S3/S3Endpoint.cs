@@ -49,7 +49,7 @@ internal sealed class S3Endpoint(HostStyle hosts) : IRequestEndpoint
     // Only a preflight comes this far without an operation.
     public async Task<S3Error?> RunAsync(S3Call call)
     {
-        if (call.Operation?.Memory(call) is { } bytes && await call.Memory.ReserveAsync(bytes, call.Cancellation) is { } refusal)
+        if (call.Operation?.Memory(call) is { } bytes && await call.Memory.ReserveAsync(call, bytes) is { } refusal)
         {
             return refusal;
         }

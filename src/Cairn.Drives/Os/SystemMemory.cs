@@ -26,8 +26,7 @@ public static class SystemMemory
         BufferPool.MaxIdleBytes = budget.IdleBufferBytes;
 
         // The runtime knows nothing of the indexes and the SQL workers, and would let garbage fill their shares.
-        bool isLimited = limit.Source is MemorySource.Cgroup or MemorySource.Setting;
-        if (isLimited && budget.HeapBytes < GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)
+        if (limit.Source != MemorySource.Machine && budget.HeapBytes < GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)
         {
             AppContext.SetData("GCHeapHardLimit", (ulong)budget.HeapBytes);
             GC.RefreshMemoryLimit();
@@ -82,7 +81,7 @@ public static class SystemMemory
             if ((isV1 || type == "cgroup2") && FindGroup(groups, isV1 ? "memory" : "") is { } group)
             {
                 string[] names = isV1 ? ["memory.limit_in_bytes"] : ["memory.max", "memory.high"];
-                foreach (string folder in ListFolders(Path.Join(root, point), top, group))
+                foreach (string folder in ListFolders(Path.Join(root, Unescape(point)), Unescape(top), group))
                 {
                     foreach (string name in names)
                     {
@@ -92,6 +91,10 @@ public static class SystemMemory
             }
         }
     }
+
+    // The list of mounts has octal escapes for these. Names of systemd's units often contain backslashes.
+    private static string Unescape(string path) =>
+        path.Replace(@"\040", " ", StringComparison.Ordinal).Replace(@"\134", @"\", StringComparison.Ordinal);
 
     // Each line is "id:controllers:path". The line of v2 names no controller.
     private static string? FindGroup(string[] groups, string controller) => groups

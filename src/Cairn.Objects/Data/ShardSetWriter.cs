@@ -125,6 +125,11 @@ internal sealed class ShardSetWriter(
     private void DropLate(int position, DriveFault fault)
     {
         DisposeLate(position, fault);
+        if (fault == DriveFault.Corrupt)
+        {
+            engine.Background.NoteFailure(new BufferCorruptedException("on its way to a slow drive"));
+        }
+
         if (fault == DriveFault.None)
         {
             engine.Background.Start(async _ => await partition.Drives[position].DropShardAsync(data));

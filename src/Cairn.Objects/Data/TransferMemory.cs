@@ -27,6 +27,9 @@ public sealed class TransferMemory
     /// <summary>For opening an object of unknown size: small ones come along with their record.</summary>
     public long Opening => (long)Code.Total * _engine.Options.InlineShardLimit;
 
+    /// <summary>For writing the largest object that travels with its record.</summary>
+    public long LargestInlineWrite => EstimateWrite((long)Code.DataShards * _engine.Options.InlineShardLimit);
+
     /// <summary>For a copy of any size.</summary>
     public long Copying => EstimateRead(long.MaxValue) + CopyReadAheadBytes + EstimateWrite(null);
 

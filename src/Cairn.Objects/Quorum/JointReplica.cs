@@ -217,6 +217,6 @@ internal sealed class JointReplica(DriveReplica leaving, DriveReplica arriving) 
             second = await right;
         }
 
-        return first == DriveFault.None ? second : first;
+        return first == DriveFault.None || second == DriveFault.Corrupt ? second : first;
     }
 }

@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.IO.Pipelines;
 using Cairn.Objects.Data;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Records;
@@ -16,9 +14,7 @@ internal sealed class CopyBody(
     ObjectDataReader? source, VersionRecord record, ObjectEncryption? encryption, ChecksumAlgorithm? checksum)
     : IObjectBody, IAsyncDisposable
 {
-    private readonly Pipe _pipe = new(new PipeOptions(
-        pauseWriterThreshold: TransferMemory.CopyReadAheadBytes, resumeWriterThreshold: TransferMemory.CopyReadAheadBytes / 2));
-
+    private readonly CopyPipe _pipe = new();
     private readonly CancellationTokenSource _abandoned = new();
     private readonly Md5 _md5 = new();
     private readonly ChecksumHash? _hash = checksum is { } algorithm ? ChecksumHash.TryStart(algorithm) : null;
@@ -35,14 +31,7 @@ internal sealed class CopyBody(
         }
 
         _feeding ??= FeedAsync(source);
-        ReadResult read = await _pipe.Reader.ReadAsync(cancellationToken);
-        ReadOnlySequence<byte> run = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, destination.Length));
-        run.CopyTo(destination.Span);
-
-        // Taken before the advance, which gives the run's segments back to the pipe.
-        int length = (int)run.Length;
-        _pipe.Reader.AdvanceTo(run.End);
-        return length;
+        return await _pipe.ReadAsync(destination, cancellationToken);
     }
 
     public ValueTask HashAsync(ReadOnlyMemory<byte> bytes)
@@ -54,6 +43,7 @@ internal sealed class CopyBody(
     private void Hash(ReadOnlySpan<byte> bytes)
     {
         _size += bytes.Length;
+        _pipe.NoteStored(bytes);
         _md5.Append(bytes);
         _hash?.Append(bytes);
     }
@@ -61,6 +51,7 @@ internal sealed class CopyBody(
     /// <exception cref="DataUnavailableException">The bytes are not those that the source's record describes.</exception>
     public ValueTask<BodyDigest> FinishAsync(CancellationToken cancellationToken)
     {
+        _pipe.Verify();
         byte[] md5 = new byte[ETag.Md5Size];
         _md5.WriteDigest(md5);
         ObjectChecksum? copied = _hash is null
@@ -76,7 +67,7 @@ internal sealed class CopyBody(
     public async ValueTask DisposeAsync()
     {
         _abandoned.Cancel();
-        await _pipe.Reader.CompleteAsync();
+        _pipe.EndReading();
         if (_feeding is not null)
         {
             await _feeding;
@@ -95,13 +86,13 @@ internal sealed class CopyBody(
         try
         {
             bytes.IsChecked = true;
-            await bytes.CopyToAsync(_pipe.Writer, 0, record.Size, _abandoned.Token);
-            await _pipe.Writer.CompleteAsync();
+            await bytes.CopyToAsync(_pipe, 0, record.Size, _abandoned.Token);
+            await _pipe.CompleteAsync();
         }
         catch (Exception e)
         {
             // The reading end throws it, which is where the copy waits.
-            await _pipe.Writer.CompleteAsync(e);
+            await _pipe.CompleteAsync(e);
         }
     }
 }

@@ -45,7 +45,8 @@ public sealed class MemoryBudget
         ShardWindowBytes = (int)Math.Clamp(total >> 12, 256 << 10, 1 << 20);
         int maxWaiting = (int)Math.Min(int.MaxValue, total / 16 / ReadAheadBytes);
         SmallRequests = new MemoryShare(HeapBytes / 16, maxWaiting, time);
-        LargeRequests = new MemoryShare(HeapBytes / 5, maxWaiting, time);
+        LargeRequests = new MemoryShare(HeapBytes / 6, maxWaiting, time);
+        Downloads = new MemoryShare(HeapBytes / 12, maxWaiting, time);
         Queries = new MemoryShare(queries, maxWaiting, time);
     }
 
@@ -54,7 +55,7 @@ public sealed class MemoryBudget
     /// <summary>For the block cache and the write buffers of all indexes, which are native memory.</summary>
     public long IndexBytes { get; }
 
-    /// <summary>For the managed heap. It contains <see cref="CacheBytes"/> and both shares for requests.</summary>
+    /// <summary>For the managed heap. It contains <see cref="CacheBytes"/> and <see cref="RequestBytes"/>.</summary>
     public long HeapBytes { get; }
 
     /// <summary>For all caches on the managed heap together.</summary>
@@ -72,8 +73,14 @@ public sealed class MemoryBudget
     /// <summary>For requests that need only a few buffers, and only for a moment.</summary>
     public MemoryShare SmallRequests { get; }
 
-    /// <summary>For uploads, downloads, copies, listings and large bodies of the table API.</summary>
+    /// <summary>For uploads, copies and large bodies of the table API.</summary>
     public MemoryShare LargeRequests { get; }
+
+    /// <summary>A share of their own, because a client may read a download only as fast as its own upload of it goes.</summary>
+    public MemoryShare Downloads { get; }
+
+    /// <summary>The three shares for requests together.</summary>
+    public long RequestBytes => SmallRequests.CapacityBytes + LargeRequests.CapacityBytes + Downloads.CapacityBytes;
 
     /// <summary>For the processes of SQL workers.</summary>
     public MemoryShare Queries { get; }
@@ -84,10 +91,9 @@ public sealed class MemoryBudget
     /// <summary>The limit and its main shares, as one line for people.</summary>
     public override string ToString()
     {
-        long requests = SmallRequests.CapacityBytes + LargeRequests.CapacityBytes;
         string queries = Queries.CapacityBytes == 0 ? "" : $", queries {Queries.CapacityBytes >> 20} MiB";
         string warning = Limit.Bytes < MinBytes ? $"; this is below the minimum of {MinBytes >> 20} MiB" : "";
-        return $"{Limit}: requests {requests >> 20} MiB, indexes and caches {(IndexBytes + CacheBytes) >> 20} MiB{queries}{warning}";
+        return $"{Limit}: requests {RequestBytes >> 20} MiB, indexes and caches {(IndexBytes + CacheBytes) >> 20} MiB{queries}{warning}";
     }
 
     /// <summary>The size of a cache or a queue on the managed heap. All of them shrink by the same factor.</summary>

@@ -22,14 +22,21 @@ public sealed class MemoryBudgetTests(S3Server server)
         using (_memory.LargeRequests.TryReserve(long.MaxValue))
         {
             ExpectSlowDown(await raw.SendAsync(put));
-            ExpectSlowDown(await raw.GetAsync(put.Path));
+            Assert.Equal(200, (await raw.GetAsync(put.Path)).Status);
             ExpectSlowDown(await raw.PutAsync($"/{bucket}/copy", "", ("x-amz-copy-source", put.Path)));
             Assert.Equal(200, (await raw.PutAsync($"/{bucket}/small", "text")).Status);
             Assert.Equal("text", (await raw.GetAsync($"/{bucket}/small")).Text);
             Assert.Equal(200, (await raw.GetAsync($"/{bucket}", "list-type=2")).Status);
         }
 
-        Assert.Equal(Large.Length, (await raw.GetAsync(put.Path)).Body.Length);
+        await WaitUntilAsync(() => _memory.Downloads.UsedBytes == 0);
+        using (_memory.Downloads.TryReserve(long.MaxValue))
+        {
+            ExpectSlowDown(await raw.GetAsync(put.Path));
+            Assert.Equal(200, (await raw.SendAsync(put)).Status);
+            Assert.Equal("text", (await raw.GetAsync($"/{bucket}/small")).Text);
+        }
+
         await WaitUntilAsync(() => _memory.LargeRequests.UsedBytes + _memory.SmallRequests.UsedBytes == 0);
     }
 

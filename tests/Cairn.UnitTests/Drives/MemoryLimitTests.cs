@@ -35,9 +35,9 @@ public sealed class MemoryLimitTests : IDisposable
     public void A_container_with_cgroup_v1_sees_its_group_at_the_mount_point() => Assert.Equal(
         Cgroup(512),
         Find(
-            "5:cpu,cpuacct:/other\n4:memory:/docker/abc\n0::/",
+            "5:cpu,cpuacct:/other\n4:memory:/a\\x2db c\n0::/",
             "39 32 0:34 /other /sys/fs/cgroup/cpu ro - cgroup cgroup rw,cpu,cpuacct\n"
-            + "40 32 0:35 /docker/abc /sys/fs/cgroup/memory ro master:9 - cgroup cgroup rw,memory",
+            + "40 32 0:35 /a\\134x2db\\040c /sys/fs/cgroup/memory ro master:9 - cgroup cgroup rw,memory",
             ("memory/memory.limit_in_bytes", "536870912")));
 
     [Theory]
@@ -59,8 +59,7 @@ public sealed class MemoryLimitTests : IDisposable
         OsDriveOptions options = Options().FitInto(budget, drives);
         Assert.InRange(options.Index.CacheBytes + (drives * options.Index.WriteBufferBytes), MiB, budget.IndexBytes);
         Assert.InRange(budget.IndexBytes + budget.HeapBytes + budget.Queries.CapacityBytes, MiB, (mebibytes - 64) * MiB);
-        Assert.InRange(
-            budget.SmallRequests.CapacityBytes + budget.LargeRequests.CapacityBytes + budget.CacheBytes, MiB, budget.HeapBytes * 2 / 3);
+        Assert.InRange(budget.RequestBytes + budget.CacheBytes + budget.IdleBufferBytes, MiB, budget.HeapBytes * 2 / 3);
     }
 
     [Fact]

@@ -20,6 +20,10 @@ internal sealed record BodyClaims(long Length, byte[]? PayloadHash, byte[]? Cont
     /// <summary>Something besides the signature says what the body must be.</summary>
     public bool HasIntegrity => ContentMd5 is not null || Checksum.Kind is not null;
 
+    /// <summary>The announced length of the payload. It is 0 if there is no valid one, since no body is read then.</summary>
+    public static long FindLength(S3Call call) =>
+        call.Signature.Payload.IsChunked && ReadLength(call, out long length) is null ? length : call.Request.ContentLength ?? 0;
+
     /// <summary>Reads length, Content-MD5 and checksum headers.</summary>
     public static S3Error? TryParse(S3Call call, long maxSize, out BodyClaims? claims) =>
         TryParse(call, maxSize, areChecksumsOfBody: true, out claims);

@@ -1,19 +1,15 @@
-using System.Buffers;
-using System.IO.Pipelines;
 using Cairn.Api.S3.Conditions;
 using Cairn.Objects;
+using Cairn.Objects.Data;
 using Cairn.Objects.Versions;
 
 namespace Cairn.Api.S3.Bodies;
 
 /// <summary>A range of a stored object on its way back into the store as a part.</summary>
-/// <remarks>
-/// A pipe couples the two: its limits bound the memory, and the source is only read as fast as the part is written.
-/// Concurrency: one reader.
-/// </remarks>
+/// <remarks>Concurrency: one reader.</remarks>
 internal sealed class CopiedBody : IObjectBody, IAsyncDisposable
 {
-    private readonly Pipe _pipe = new();
+    private readonly CopyPipe _pipe = new();
     private readonly BodyDigests _digests;
     private readonly CancellationTokenSource _stop;
     private readonly Task _copying;
@@ -32,21 +28,16 @@ internal sealed class CopiedBody : IObjectBody, IAsyncDisposable
 
     public async ValueTask<int> ReadAsync(Memory<byte> destination, CancellationToken cancellationToken)
     {
-        ReadResult result = await _pipe.Reader.ReadAsync(cancellationToken);
-        ReadOnlySequence<byte> bytes = result.Buffer;
-        if (bytes.Length > destination.Length)
-        {
-            bytes = bytes.Slice(0, destination.Length);
-        }
-
-        bytes.CopyTo(destination.Span);
-        int size = (int)bytes.Length;
-        _pipe.Reader.AdvanceTo(bytes.End);
+        int size = await _pipe.ReadAsync(destination, cancellationToken);
         _received += size;
         return size;
     }
 
-    public ValueTask HashAsync(ReadOnlyMemory<byte> bytes) => _digests.AppendAsync(bytes);
+    public ValueTask HashAsync(ReadOnlyMemory<byte> bytes)
+    {
+        _pipe.NoteStored(bytes.Span);
+        return _digests.AppendAsync(bytes);
+    }
 
     public ValueTask<BodyDigest> FinishAsync(CancellationToken cancellationToken)
     {
@@ -55,6 +46,7 @@ internal sealed class CopiedBody : IObjectBody, IAsyncDisposable
             throw new IOException("The source of a copy ended early.");
         }
 
+        _pipe.Verify();
         _digests.Finish(_received);
         return new ValueTask<BodyDigest>(new BodyDigest(_digests.Md5, _digests.Kept));
     }
@@ -62,7 +54,7 @@ internal sealed class CopiedBody : IObjectBody, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
-        await _pipe.Reader.CompleteAsync();
+        _pipe.EndReading();
         await _copying;
         _stop.Dispose();
         _digests.Dispose();
@@ -75,13 +67,13 @@ internal sealed class CopiedBody : IObjectBody, IAsyncDisposable
         try
         {
             source.CheckReads();
-            await source.CopyToAsync(_pipe.Writer, range.Offset, range.Length, cancellationToken);
+            await source.CopyToAsync(_pipe, range.Offset, range.Length, cancellationToken);
         }
         catch (Exception exception)
         {
             failure = exception;
         }
 
-        await _pipe.Writer.CompleteAsync(failure);
+        await _pipe.CompleteAsync(failure);
     }
 }

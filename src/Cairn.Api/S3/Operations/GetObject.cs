@@ -26,7 +26,7 @@ internal static class GetObject
         }
 
         S3Error? error = ObjectReading.Prepare(call, reader!.Description, reader.Parts, out ByteRange range)
-            ?? await call.Memory.ReserveAsync(call.Store.Transfers.EstimateRead(range.Length), call.Cancellation);
+            ?? await call.Memory.ReserveForDownloadAsync(call, range.Length);
         if (error is null)
         {
             await ReplicationStatus.WriteAsync(call, reader.Description);

@@ -58,7 +58,7 @@ internal static class PostObject
             ?? Put.Inputs.Check(call)
             ?? ObjectWrite.TryParse(call, out request)
             ?? ChecksumClaim.TryParse(call, out checksum)
-            ?? await call.Memory.ReserveAsync(call.Store.Transfers.EstimateWrite(sizeBytes: null), call.Cancellation);
+            ?? await call.Memory.ReserveAsync(call, call.Store.Transfers.EstimateWrite(sizeBytes: null));
         if (error is not null)
         {
             return error;
