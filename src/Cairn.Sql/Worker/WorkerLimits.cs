@@ -36,7 +36,7 @@ internal sealed record WorkerLimits(long ProcessBytes, long StatementBytes, long
         // DuckDB does not count all of its memory, so a process needs at least a quarter more than its statement.
         long needed = BaseBytes + (wantedBytes / 4 * 5), ample = AmpleBaseBytes + (wantedBytes / 2 * 3);
         long part = Math.Min(shareBytes, Math.Max(MinPartBytes, shareBytes / WantedParts));
-        if (needed <= part)
+        if (needed <= Math.Max(part, shareBytes / 2))
         {
             long process = Math.Clamp(shareBytes / maxWorkers, needed, ample);
             int threads = process == ample ? Environment.ProcessorCount : CountThreads(wantedBytes);
