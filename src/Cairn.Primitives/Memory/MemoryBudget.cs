@@ -17,8 +17,8 @@ public sealed class MemoryBudget
     /// <summary>Compiled code, thread stacks, and the native memory of the runtime and its libraries.</summary>
     private const long RuntimeBytes = 96L << 20;
 
-    /// <summary>The sum of all caches on the managed heap at their full sizes.</summary>
-    private const long FullCacheBytes = 640L << 20;
+    /// <summary>The sum of all caches and queues on the managed heap at their full sizes.</summary>
+    private const long FullCacheBytes = 1024L << 20;
 
     /// <summary>Enough for the block cache and for the write buffers of 32 drives at their full sizes.</summary>
     private const long MaxIndexBytes = 1536L << 20;
@@ -40,7 +40,7 @@ public sealed class MemoryBudget
         HeapBytes = rest - IndexBytes;
 
         // The heap also holds the buffers of connections, background work, and garbage that is not collected yet.
-        CacheBytes = Math.Min(FullCacheBytes, HeapBytes / 8);
+        CacheBytes = Math.Min(FullCacheBytes, HeapBytes / 5);
         ReadAheadBytes = (int)Math.Clamp(total >> 14, 32 << 10, 1 << 20);
         ShardWindowBytes = (int)Math.Clamp(total >> 12, 256 << 10, 1 << 20);
         int maxWaiting = (int)Math.Min(int.MaxValue, total / 16 / ReadAheadBytes);

@@ -106,14 +106,14 @@ internal sealed class Node : IAsyncDisposable
         AuditLog? audit = AuditLog.Open(model.Audit, environment.Time, logs.CreateLogger("Cairn.Audit"));
         // As given and not sorted: a drive's place in its node is its place among the arguments, also of older nodes.
         string[] paths = [.. model.Topology.AsGiven.Where(own.Endpoints.Contains).Select(endpoint => endpoint.Path)];
-        RememberedDriveFile memory = new(model.StateDirectory ?? RememberedDriveFile.FolderAbove(paths));
-        LocalDriveSet drives = await OwnDriveOpening.OpenAsync(paths, OptionsOf(model, environment, memory, paths.Length), logger, stop); // (2)
+        RememberedDriveFile known = new(model.StateDirectory ?? RememberedDriveFile.FolderAbove(paths));
+        LocalDriveSet drives = await OwnDriveOpening.OpenAsync(paths, OptionsOf(model, environment, known, paths), logger, stop); // (2)
         try
         {
             MasterKeyring masterKeys = new(environment);
             StoreFormation formation = await StoreFormation.RunAsync( // (3)
                 PartsOf(model, own, drives, environment, logs) with { MasterKeys = masterKeys }, stop);
-            await OwnDriveOpening.RememberAsync(drives, memory, logger); // (4)
+            await OwnDriveOpening.RememberAsync(drives, known, logger); // (4)
             (ObjectStore store, DriveLog driveLog) = (formation.Store, new(logger, drives.Bays));
             driveLog.Follow(store);
             store.Events.Start(model.EventTargets, NotificationDocument.Find);
@@ -264,20 +264,20 @@ internal sealed class Node : IAsyncDisposable
             Https = addresses.Api.Https,
         });
 
-    private static OsDriveOptions OptionsOf(ServerModel model, StoreEnvironment environment, RememberedDriveFile memory, int drives) =>
+    private static OsDriveOptions OptionsOf(ServerModel model, StoreEnvironment environment, RememberedDriveFile known, string[] paths) =>
         new OsDriveOptions
         {
             Time = environment.Time,
             Entropy = environment.Entropy,
             Scheduler = environment.Work,
             WalDirectory = model.WalDirectory,
-            Remembered = memory.Read() with
+            Remembered = known.Read() with
             {
                 Forgotten = model.ForgottenStore,
                 HasOtherNodes = model.Topology.IsDistributed,
             },
             DoNewDrivesRecover = model.Topology.IsDistributed,
-        }.FitInto(environment.Memory, drives);
+        }.FitInto(environment.Memory, paths.Length);
 
     private static async Task<TopologyNode> FindOwnNodeAsync(ServerModel model, ILogger logger, CancellationToken stop)
     {
