@@ -53,7 +53,10 @@ internal sealed class Balancer : IAsyncDisposable
         string prefix = Path.GetDirectoryName(file)!;
         Directory.CreateDirectory(Path.Combine(prefix, "var", "log", "nginx"));
         Directory.CreateDirectory(Path.Combine(prefix, "var", "tmp", "nginx"));
-        return ["-p", prefix, "-c", file, "-g", "daemon off; pid nginx.pid; error_log stderr;"];
+
+        // Started by root, it would run its workers in the group "nobody", which Debian does not have.
+        string user = Environment.IsPrivilegedProcess ? "user root;" : "";
+        return ["-p", prefix, "-c", file, "-g", $"daemon off; pid nginx.pid; error_log stderr; {user}"];
     }
 
     private static async Task<Balancer> StartAsync(
