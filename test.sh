@@ -16,13 +16,13 @@ gate    Cairn.FunctionalTests 1500
 gate    Cairn.SimulationTests  100
 gate    Cairn.SystemTests        5
 gate    console                100
-sim     Cairn.SimulationTests   50
-system  Cairn.SystemTests       80
-interop Cairn.SystemTests       70
+sim     Cairn.SimulationTests  125
+system  Cairn.SystemTests      100
+interop Cairn.SystemTests      145
 interop console                 20
 release Cairn.SystemTests       14
 soak    Cairn.UnitTests          2
-soak    Cairn.SystemTests       25
+soak    Cairn.SystemTests       38
 '
 
 results=artifacts/test-results
