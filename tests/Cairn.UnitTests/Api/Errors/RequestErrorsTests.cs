@@ -47,6 +47,6 @@ public sealed class RequestErrorsTests
         context.Request.Method = method;
         Array.ForEach(headers, header => context.Request.Headers[header] = "*");
         Assert.True(S3Query.TryParse(query, out S3Query parsed));
-        return new S3Call(new S3Services(null!, null!, TimeProvider.System, null!, null!), context, "") { Query = parsed };
+        return new S3Call(new S3Services(new S3Options(), null!, TimeProvider.System, null!, null!), context, "") { Query = parsed };
     }
 }

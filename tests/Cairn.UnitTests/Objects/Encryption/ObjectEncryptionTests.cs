@@ -105,7 +105,11 @@ public sealed class ObjectEncryptionTests
         Assert.Equal(ObjectError.CustomerKeyWrong, await OpenAsync(fixture, "c", Other));
         Assert.Equal(ObjectError.CustomerKeyNotUsed, await OpenAsync(fixture, "kms", Customer));
         Assert.Equal(ObjectError.CustomerKeyNotUsed, await OpenAsync(fixture, "plain", Customer));
-        await Assert.ThrowsAsync<InvalidOperationException>(() => fixture.ReadAsync("kms"));
+        await using (ObjectReader locked = (await fixture.Store.OpenAsync(StoreFixture.Bucket, "kms", null, default)).Value!)
+        {
+            await Assert.ThrowsAsync<InvalidOperationException>(async () => await locked.CopyToAsync(new Pipe().Writer, 0, 2, default));
+        }
+
         Assert.Equal(ObjectError.UnknownMasterKey, await TryPutAsync(fixture, SseKms with { MasterKey = "third" }));
 
         fixture.MasterKeys.Names.Clear();
