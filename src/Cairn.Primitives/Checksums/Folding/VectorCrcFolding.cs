@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 
 namespace Cairn.Primitives.Checksums.Folding;
 
@@ -14,6 +15,9 @@ internal sealed unsafe class VectorCrcFolding<TWide, TVector, TLane> : CrcFoldin
     where TVector : unmanaged
     where TLane : struct, ICarrylessOps<Vector128<ulong>>
 {
+    /// <summary>The processor's own prefetcher stops at each page. A prefetch past the end of the message is harmless.</summary>
+    private const int PrefetchDistance = 2048;
+
     public override string Name => TWide.Name;
 
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
@@ -66,6 +70,12 @@ internal sealed unsafe class VectorCrcFolding<TWide, TVector, TLane> : CrcFoldin
         var v3 = TWide.Load(at + 3 * width);
         for (at += 4 * width; end - at >= 4 * width; at += 4 * width)
         {
+            if (Sse.IsSupported)
+            {
+                Sse.Prefetch0(at + PrefetchDistance);
+                Sse.Prefetch0(at + PrefetchDistance + 2 * width);
+            }
+
             v0 = TWide.MultiplyAdd(v0, four, TWide.Load(at));
             v1 = TWide.MultiplyAdd(v1, four, TWide.Load(at + width));
             v2 = TWide.MultiplyAdd(v2, four, TWide.Load(at + 2 * width));
