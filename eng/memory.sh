@@ -78,7 +78,7 @@ watch_nodes() {
   local query='{"sql": "SELECT len(list(range)) FROM range(536870912)"}' endpoint response
   while sleep 10; do
     for endpoint in "${endpoints[@]}"; do
-      get --fail "$endpoint/health/ready" >/dev/null || echo "the health check of $endpoint failed" >>"$work/problems"
+      response=$(get --fail-with-body "$endpoint/health/ready") || echo "the health check of $endpoint got: $response" >>"$work/problems"
     done
     if [ "$mebibytes" -gt 0 ]; then
       response=$(get --header "X-API-Key: $table_key" --data "$query" http://127.0.0.1:8081/v1/query || true)

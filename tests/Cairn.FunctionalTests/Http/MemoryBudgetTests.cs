@@ -47,7 +47,7 @@ public sealed class MemoryBudgetTests(S3Server server)
         using MemoryLease? small = _memory.SmallRequests.TryReserve(long.MaxValue);
         using MemoryLease? large = _memory.LargeRequests.TryReserve(long.MaxValue);
         ExpectSlowDown(await raw.GetAsync($"/{bucket}/key"));
-        Assert.Equal(200, (await raw.GetAsync("/health/ready")).Status);
+        Assert.Equal(200, (await raw.SendAsync(new RawRequest("GET", "/health/ready") { IsSigned = false })).Status);
         Assert.Equal(200, (await raw.GetAsync("/cairn/admin/v1/cluster")).Status);
         Assert.Equal(403, (await raw.SendAsync(new RawRequest("GET", $"/{bucket}/key") { IsSigned = false })).Status);
     }

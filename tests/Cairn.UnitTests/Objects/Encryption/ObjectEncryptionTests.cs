@@ -107,7 +107,8 @@ public sealed class ObjectEncryptionTests
         Assert.Equal(ObjectError.CustomerKeyNotUsed, await OpenAsync(fixture, "plain", Customer));
         await using (ObjectReader locked = (await fixture.Store.OpenAsync(StoreFixture.Bucket, "kms", null, default)).Value!)
         {
-            await Assert.ThrowsAsync<InvalidOperationException>(async () => await locked.CopyToAsync(new Pipe().Writer, 0, 2, default));
+            await Assert.ThrowsAsync<InvalidOperationException>(
+                async () => await locked.CopyToAsync(new Pipe().Writer, 0, 2, CancellationToken.None));
         }
 
         Assert.Equal(ObjectError.UnknownMasterKey, await TryPutAsync(fixture, SseKms with { MasterKey = "third" }));
