@@ -20,6 +20,9 @@ internal sealed record ReplicaMark(string Place, string Source, string Stamp, st
 
     public const string Name = "cairn-replica";
 
+    /// <summary>Three digests, a stamp and an ETag, with room to spare.</summary>
+    public const int MaxLength = 192;
+
     /// <summary>The same for equal copies.</summary>
     public ulong Id => Convert.ToUInt64(Digest($"{Place}{Source}{Stamp}{Content}"), 16);
 

@@ -52,8 +52,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     private async Task<(SavedVersion[] Versions, bool IsStale, string? Problem)> TryUpdateAsync(
         KeyPair pair, IReadOnlyList<ChangeReport> changes, bool mayAnyBeAmended, bool isLast, CancellationToken cancellationToken)
     {
-        ILookup<(string Kind, string Id), DateTimeOffset> times =
-            changes.ToLookup(change => (change.Kind, change.Version), change => change.Time);
+        ILookup<(string Kind, string Id), DateTimeOffset> times = IndexChanges(pair, changes);
         Dictionary<string, SavedVersion> live = pair.Saved.Where(saved => saved.Until is null).ToDictionary(saved => saved.Id);
         List<SavedVersion> next = [.. pair.Saved.Where(saved => saved.Until is not null)];
         (bool isStale, string? problem) = (false, null);
@@ -94,6 +93,26 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
 
         next.AddRange(live.Values.Select(gone => gone with { Until = start, IsUntilEstimated = true }));
         return (Sort(next.Select(version => DateRemoval(version, next, times)), pair.Saved), isStale, problem);
+    }
+
+    /// <summary>The times of the changes, by their kind and by the version id that S3 shows.</summary>
+    /// <remarks>The log knows a version from another store by an internal id, which ends with the last 16 digits of its UUID.</remarks>
+    private static ILookup<(string Kind, string Id), DateTimeOffset> IndexChanges(KeyPair pair, IReadOnlyList<ChangeReport> changes)
+    {
+        const int SharedDigits = 16;
+        Dictionary<string, string> uuids = [];
+        foreach (string id in pair.Listed.Select(listed => listed.Id).Concat(pair.Saved.Select(saved => saved.Id)))
+        {
+            if (Guid.TryParseExact(id, "D", out Guid uuid))
+            {
+                uuids[uuid.ToString("N")[^SharedDigits..]] = id;
+            }
+        }
+
+        return changes.ToLookup(change => (change.Kind, Translate(change.Version)), change => change.Time);
+
+        string Translate(string version) =>
+            version.Length > SharedDigits ? uuids.GetValueOrDefault(version[^SharedDigits..], version) : version;
     }
 
     /// <summary>By date. Versions with the same date stay in the order that they had, and new ones follow.</summary>

@@ -157,8 +157,7 @@ internal sealed class UploadCompletion(
         CancellationToken cancellationToken)
     {
         Ballot version = clock.Next();
-        plan = plan with { Fields = plan.Fields.WithDefault(
-            origin is { IsNullVersion: true } ? null : bucket.Lock, origin?.Modified ?? version.Time) };
+        plan = plan with { Fields = plan.Fields.WithDefault(origin is null ? bucket.Lock : null, version.Time) };
         bool isVersioned = origin is null ? bucket.Versioning == BucketVersioning.Enabled : !origin.IsNullVersion;
         UploadRecord begun = upload.Record.Begin(version, isVersioned, plan.Pieces, origin?.Birth);
         ObjectResult<HeldUpload> moved = await uploads.MoveAsync(upload, begun, cancellationToken); // (4)

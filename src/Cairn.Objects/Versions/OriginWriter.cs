@@ -1,5 +1,4 @@
 using Cairn.Cluster.Transport;
-using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Commit;
 using Cairn.Objects.Rebalance;
@@ -36,7 +35,7 @@ internal sealed class OriginWriter(
     /// <summary>Whether the version can be taken, asked before its bytes are read.</summary>
     /// <returns>None; PreconditionFailed: it is here; VersioningRequired, NodesOutdated, DateAhead or a quorum error.</returns>
     public async ValueTask<ObjectError> CheckAsync(
-        BucketDescription bucket, RegisterKey register, VersionOrigin origin, CancellationToken cancellationToken)
+        BucketDescription bucket, string key, VersionOrigin origin, CancellationToken cancellationToken)
     {
         ObjectError error = await AllowAsync(bucket, cancellationToken);
         error = error == ObjectError.None ? await AwaitDateAsync(origin, cancellationToken) : error;
@@ -46,8 +45,11 @@ internal sealed class OriginWriter(
         }
 
         ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
-            register, origin.Slot, withInline: false, cancellationToken);
-        return read.Error != ObjectError.None ? read.Error : Judge(read.Value!.Slot, origin.Slot, origin.Birth);
+            RegisterNames.OfObject(bucket.Id, key), origin.Slot, withInline: false, cancellationToken);
+        error = read.Error != ObjectError.None ? read.Error : Judge(read.Value!.Slot, origin.Slot, origin.Birth);
+
+        // The same id with another date would have another slot.
+        return error == ObjectError.None ? await CheckUploadAsync(bucket, key, origin, cancellationToken) : error;
     }
 
     /// <summary>The same before its parts are sent. Its date, by which CheckAsync finds it, is not known yet.</summary>
@@ -100,8 +102,7 @@ internal sealed class OriginWriter(
             return bucket.Error;
         }
 
-        RegisterKey register = RegisterNames.OfObject(bucket.Value.Id, key);
-        ObjectError error = await CheckAsync(bucket.Value, register, origin, cancellationToken);
+        ObjectError error = await CheckAsync(bucket.Value, key, origin, cancellationToken);
         if (error == ObjectError.None)
         {
             VersionRecord marker = VersionRecord.DeleteMarker with { Fields = RecordFields.None.WithOrigin(origin.Id) };

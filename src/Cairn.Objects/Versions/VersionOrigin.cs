@@ -21,6 +21,9 @@ public sealed record VersionOrigin(Guid Id, DateTimeOffset Modified)
 
     public bool IsNullVersion => Id == Guid.Empty;
 
+    /// <summary>Whether this id and this date are those of a stored version.</summary>
+    public bool Describes(VersionId version) => Slot == version;
+
     /// <summary>The place among all versions of the key. What is finer than a millisecond goes where a clock has its count.</summary>
     internal Ballot Birth
     {

@@ -105,7 +105,7 @@ internal sealed class VersionWriter(
     private async ValueTask<ObjectError> CheckEarlyAsync(
         BucketDescription bucket, RegisterKey register, PutRequest request, long size, CancellationToken cancellationToken)
     {
-        ObjectError error = request.Origin is not null ? await origins.CheckAsync(bucket, register, request.Origin, cancellationToken)
+        ObjectError error = request.Origin is not null ? await origins.CheckAsync(bucket, request.Key, request.Origin, cancellationToken)
             : request.Condition is not null ? (await writes.CheckAsync(bucket, request.Key, request.Condition, cancellationToken)).Error
             : ObjectError.None;
         return error == ObjectError.None && request.Quota > 0 ? await quotas.CheckAsync(bucket.Id, size, request.Quota) : error;
@@ -141,8 +141,7 @@ internal sealed class VersionWriter(
             Pieces = [bytes.Piece],
             Metadata = request.Metadata,
             Tags = request.Tags,
-            Fields = bucket.Lock is null || request.Origin is { IsNullVersion: true } ? fields : fields.WithDefault(
-                bucket.Lock, request.Origin?.Modified ?? clock.Next().Time),
+            Fields = bucket.Lock is null || request.Origin is not null ? fields : fields.WithDefault(bucket.Lock, clock.Next().Time),
         };
         RegisterDraft draft = new()
         {

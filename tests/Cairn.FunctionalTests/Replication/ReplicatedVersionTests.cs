@@ -100,6 +100,70 @@ public sealed class ReplicatedVersionTests(S3Server server)
     }
 
     [Fact]
+    public async Task Marker_that_comes_again_stays_and_with_another_date_it_is_removed()
+    {
+        string path = await NewPathAsync();
+        await PutAsync(path, First, Yesterday, "x");
+        foreach ((int hours, int versions) in new[] { (1, 2), (1, 2), (2, 1) })
+        {
+            RawResponse marked = await SendAsync(
+                server.Signer, "DELETE", path, Marker, Yesterday.AddHours(hours), "", ("x-minio-source-deletemarker", "true"));
+            Assert.Equal((204, versions), (marked.Status, (await ListAsync(path)).Length));
+        }
+
+        Assert.Equal("x", (await server.Raw.GetAsync(path)).Text);
+    }
+
+    [Fact]
+    public async Task Version_id_is_unique_whatever_date_comes_with_it()
+    {
+        string path = await NewPathAsync();
+        await PutAsync(path, First, Yesterday, "one");
+        Assert.Equal(412, (await SendAsync(path, First, Yesterday.AddHours(1), "two")).Status);
+        Assert.Equal([First], await ListAsync(path));
+    }
+
+    [Fact]
+    public async Task Replica_gets_no_default_retention_and_may_name_a_checksum_type_alone()
+    {
+        string path = await NewPathAsync(hasLock: true);
+        await server.Raw.SendAsync(new RawRequest("PUT", path[..^2]) { Query = "object-lock" }.WithText("""
+            <ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled>
+            <Rule><DefaultRetention><Mode>COMPLIANCE</Mode><Years>7</Years></DefaultRetention></Rule></ObjectLockConfiguration>
+            """));
+        await PutAsync(path, First, Yesterday, "x");
+        Assert.Null((await server.Raw.GetAsync(path)).Header("x-amz-object-lock-mode"));
+
+        (string, string) replicates = ("x-minio-source-replication-request", "true");
+        RawResponse begun = await server.Raw.SendAsync(new RawRequest("POST", path)
+        {
+            Query = $"uploads&versionId={Second}", Headers = [replicates, ("x-amz-checksum-type", "COMPOSITE")],
+        });
+        string upload = $"uploadId={begun.Xml.Element(S3 + "UploadId")!.Value}";
+        RawResponse part = await server.Raw.SendAsync(new RawRequest("PUT", path) { Query = $"partNumber=1&{upload}" }.WithText("y"));
+        RawRequest completion = new("POST", path)
+        {
+            Query = upload, Headers = [replicates, ("x-minio-source-mtime", $"{Yesterday.UtcDateTime.AddHours(1):O}")],
+        };
+        string parts = $"<Part><PartNumber>1</PartNumber><ETag>{part.Header("ETag")}</ETag></Part>";
+        await server.Raw.SendAsync(completion.WithText($"<CompleteMultipartUpload>{parts}</CompleteMultipartUpload>"));
+        RawResponse read = await server.Raw.GetAsync(path);
+        Assert.Equal((Second, null), (read.Header("x-amz-version-id"), read.Header("x-amz-object-lock-mode")));
+
+        await server.Raw.PutAsync(path, "written here");
+        Assert.Equal("COMPLIANCE", (await server.Raw.GetAsync(path)).Header("x-amz-object-lock-mode"));
+    }
+
+    [Fact]
+    public async Task Mark_of_replication_does_not_count_toward_the_limit_of_metadata()
+    {
+        string path = await NewPathAsync();
+        (string, string) full = ("x-amz-meta-note", new string('n', 2044));
+        Assert.Equal(200, (await server.Raw.PutAsync(path, "x", full, ("x-amz-meta-cairn-replica", new string('m', 130)))).Status);
+        Assert.Equal(400, (await server.Raw.PutAsync(path, "x", full, ("x-amz-meta-cairn-replica", new string('m', 300)))).Status);
+    }
+
+    [Fact]
     public async Task Object_lock_protects_what_another_store_deletes_and_loosens()
     {
         string path = await NewPathAsync(hasLock: true);

@@ -17,7 +17,8 @@ internal static class UploadChecksum
         string? typeName = call.Header("x-amz-checksum-type");
         if (string.IsNullOrEmpty(name))
         {
-            return string.IsNullOrEmpty(typeName)
+            // MinIO names only the type when it replicates an upload.
+            return string.IsNullOrEmpty(typeName) || call.IsReplication
                 ? null
                 : S3Error.InvalidRequest.Because(
                     "The x-amz-checksum-type header can only be used with the x-amz-checksum-algorithm header.");

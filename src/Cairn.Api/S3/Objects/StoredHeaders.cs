@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Cairn.Api.Replication;
 using Cairn.Api.S3.Bodies;
 using Cairn.Api.S3.Errors;
 using Microsoft.Extensions.Primitives;
@@ -108,7 +109,9 @@ internal static class StoredHeaders
                 return S3Error.InvalidRedirectLocation;
             }
 
-            if (name.StartsWith(UserPrefix, StringComparison.Ordinal))
+            // Replication adds its mark to metadata that may be at the limit already.
+            bool isMark = name == ReplicaMark.Header && value.Length <= ReplicaMark.MaxLength;
+            if (name.StartsWith(UserPrefix, StringComparison.Ordinal) && !isMark)
             {
                 userBytes += name.Length - UserPrefix.Length + Encoding.UTF8.GetByteCount(value);
             }

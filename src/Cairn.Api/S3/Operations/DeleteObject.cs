@@ -16,7 +16,7 @@ internal static class DeleteObject
     {
         if (ReplicationHeaders.MakeVersion(call))
         {
-            return await PutMarkerAsync(call);
+            return await FollowMarkerAsync(call);
         }
 
         WriteCondition? condition = null;
@@ -39,15 +39,21 @@ internal static class DeleteObject
         return result.IsOk ? Respond(call, result.Value, name) : result.Error.ToS3();
     }
 
-    /// <summary>Another store has put a delete marker: the same one is put here.</summary>
-    private static async Task<S3Error?> PutMarkerAsync(S3Call call)
+    /// <summary>Adds or removes a delete marker as another store has done.</summary>
+    /// <remarks>MinIO sends the same request for both. A removal has the id of a marker that is here, and another date.</remarks>
+    private static async Task<S3Error?> FollowMarkerAsync(S3Call call)
     {
         if (ReplicationHeaders.TryReadOrigin(call, out VersionOrigin? origin) is { } error)
         {
             return error;
         }
 
-        ObjectResult<DeleteReceipt> result = await call.Store.PutMarkerAsync(call.Bucket, call.Key, origin!, call.Cancellation);
+        ObjectResult<VersionId> present = origin!.IsNullVersion
+            ? ObjectError.NoSuchVersion
+            : await call.Store.FindVersionAsync(call.Bucket, call.Key, origin.Id, call.Cancellation);
+        ObjectResult<DeleteReceipt> result = present.IsOk && !origin.Describes(present.Value)
+            ? await call.Store.DeleteAsync(call.Bucket, call.Key, present.Value, condition: null, call.Cancellation)
+            : await call.Store.PutMarkerAsync(call.Bucket, call.Key, origin, call.Cancellation);
         return result.IsOk
             ? Respond(call, result.Value, VersionName.Normalize(call.Query.Find("versionId")))
             : await ReplicationHeaders.ToErrorAsync(call, result.Error);

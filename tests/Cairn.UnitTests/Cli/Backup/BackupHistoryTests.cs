@@ -33,6 +33,17 @@ public sealed class BackupHistoryTests
     }
 
     [Fact]
+    public async Task Change_to_a_version_from_another_store_is_saved()
+    {
+        BackupBench bench = new(isVersioned: true);
+        bench.Bucket.Replicate("a", "migrated", Guid.Parse("11111111-2222-4333-8444-555555555551"));
+        await bench.RunAsync();
+        bench.Bucket.Amend(new Random(1), isPurged: false);
+        await bench.RunAsync();
+        Assert.Equal(bench.Bucket.Describe(withVersions: true), await bench.ReadAtAsync(null));
+    }
+
+    [Fact]
     public async Task Changes_during_a_run_are_saved_with_their_own_times()
     {
         BackupBench bench = new(isVersioned: false);

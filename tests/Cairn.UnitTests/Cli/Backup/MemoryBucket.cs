@@ -3,6 +3,8 @@ using System.Text;
 using Cairn.Cli.Backup.Buckets;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Objects.Versions;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.UnitTests.Cli.Backup;
 
@@ -64,6 +66,10 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
         }
     }
 
+    /// <summary>Adds a version as another store hands it over: S3 shows its UUID, and the log an internal id.</summary>
+    public void Replicate(string key, string content, Guid id) =>
+        _entries.Add(new(new(key, id.ToString(), Tick(), false, content.Length, content), content, []));
+
     /// <summary>Gives a version other tags, or purges it.</summary>
     public void Amend(Random random, bool isPurged)
     {
@@ -72,7 +78,9 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
             Tick();
             _entries[index] = entry with { Headers = new() { ["x-amz-tagging"] = $"+{Now.Ticks}" } };
             _entries.RemoveRange(index, isPurged ? 1 : 0);
-            Note(isPurged ? "remove" : "put", entry.Listed.Key, entry.Listed.Id);
+            Note(isPurged ? "remove" : "put", entry.Listed.Key, Guid.TryParse(entry.Listed.Id, out Guid origin)
+                ? new VersionId(new VersionOrigin(origin, entry.Listed.ModifiedAt).Birth).ToString()
+                : entry.Listed.Id);
         }
     }
 
