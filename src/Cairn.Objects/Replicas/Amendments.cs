@@ -1,9 +1,11 @@
+using Cairn.Objects.Locks;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Replicas;
 
-/// <summary>When each changeable property of a version was last changed; zero: never. The later change wins on all sites.</summary>
+/// <summary>When each changeable property of a version was last changed; zero: never.</summary>
+/// <remarks>The later change wins on all sites, unless it would shorten a retention in compliance mode.</remarks>
 /// <param name="Tags">Tags and stored headers.</param>
 /// <param name="Acl">The access control list.</param>
 /// <param name="Retention">The retention.</param>
@@ -19,19 +21,20 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
         before.Fields.Retention == after.Fields.Retention ? Retention : now,
         before.Fields.LegalHold == after.Fields.LegalHold ? LegalHold : now);
 
-    public Amendments With(Amendments other) =>
-        new(Max(Tags, other.Tags), Max(Acl, other.Acl), Max(Retention, other.Retention), Max(LegalHold, other.LegalHold));
-
-    /// <summary>A record with these times takes the properties that were changed later in another one.</summary>
-    public VersionRecord Merge(VersionRecord own, Amendments times, VersionRecord other)
+    /// <summary>Merges a record that has these times with another copy of it, one property at a time.</summary>
+    /// <returns>The record and its times. The times equal these if the other copy has nothing new.</returns>
+    public (VersionRecord Record, Amendments Times) Merge(VersionRecord own, Amendments times, VersionRecord other)
     {
+        bool takesRetention = Rank(other.Fields.Retention, times.Retention).CompareTo(Rank(own.Fields.Retention, Retention)) > 0;
         RecordFields fields = own.Fields;
         fields = times.Acl > Acl ? fields.WithAcl(other.Fields.Acl) : fields;
-        fields = times.Retention > Retention ? fields.WithRetention(other.Fields.Retention) : fields;
+        fields = takesRetention ? fields.WithRetention(other.Fields.Retention) : fields;
         fields = times.LegalHold > LegalHold ? fields.WithLegalHold(other.Fields.LegalHold) : fields;
-        return times.Tags > Tags
+        VersionRecord merged = times.Tags > Tags
             ? own with { Fields = fields, Tags = other.Tags, Metadata = other.Metadata }
             : own with { Fields = fields };
+        return (merged, new Amendments(
+            Max(Tags, times.Tags), Max(Acl, times.Acl), takesRetention ? times.Retention : Retention, Max(LegalHold, times.LegalHold)));
     }
 
     public static Amendments Read(ref RecordReader reader) =>
@@ -45,6 +48,13 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
             writer.Ballot(time);
         }
     }
+
+    /// <summary>
+    /// Orders retentions. One in compliance mode ranks as if it had been set at its end, so only a longer one or a change after its end
+    /// replaces it. Every change that a single site allows ranks above the retention that it replaces.
+    /// </summary>
+    private static (Ballot Effective, Ballot Changed) Rank(Retention? retention, Ballot changed) =>
+        (retention is { Mode: RetentionMode.Compliance } ? Max(changed, Ballot.At(retention.Until)) : changed, changed);
 
     private static Ballot Max(Ballot left, Ballot right) => left > right ? left : right;
 }

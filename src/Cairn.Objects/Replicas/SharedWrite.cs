@@ -38,7 +38,14 @@ public sealed record SharedWrite
     internal Ballot LatestStamp => Amended.Latest > Id.Birth ? Amended.Latest : Id.Birth;
 
     /// <summary>This write with what another copy of it has changed later; this very instance where that is nothing.</summary>
-    internal SharedWrite With(SharedWrite? copy) => copy is null || Amended.With(copy.Amended) == Amended
-        ? this
-        : this with { Record = Amended.Merge(Record, copy.Amended, copy.Record), Amended = Amended.With(copy.Amended) };
+    internal SharedWrite With(SharedWrite? copy)
+    {
+        if (copy is null || copy.Amended == Amended)
+        {
+            return this;
+        }
+
+        (VersionRecord record, Amendments times) = Amended.Merge(Record, copy.Amended, copy.Record);
+        return times == Amended ? this : this with { Record = record, Amended = times };
+    }
 }

@@ -232,8 +232,8 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
 
     private static RegisterDraft Amend(HeldWrite present, SharedWrite write, Lineage lineage)
     {
-        VersionRecord record = present.Lineage.Amended.Merge(present.Record, write.Amended, write.Record);
-        lineage = lineage with { Amended = present.Lineage.Amended.With(write.Amended) };
+        (VersionRecord record, Amendments times) = present.Lineage.Amended.Merge(present.Record, write.Amended, write.Record);
+        lineage = lineage with { Amended = times };
         return VersionDrafts.Change(present.Value, record with { Fields = record.Fields.WithLineage(lineage) });
     }
 

@@ -2,6 +2,7 @@ using Cairn.Cluster.Transport;
 using Cairn.Federation.Members;
 using Cairn.Federation.Wire;
 using Cairn.Objects.Data;
+using Cairn.Objects.Locks;
 using Cairn.Objects.Records;
 using Cairn.Objects.Replicas;
 using Cairn.Objects.Replicas.Intents;
@@ -29,6 +30,42 @@ public sealed class SlotStateTests
             Assert.Equal(Describe(a), Describe(SlotCodec.Decode(SlotCodec.Encode(a))));
 
             SlotState Pick() => told[random.Next(told.Count)];
+        }
+    }
+
+    [Fact]
+    public void No_merge_shortens_a_retention_in_compliance_mode_and_all_sites_agree()
+    {
+        Random random = new(3);
+        for (int round = 0; round < 500; round++)
+        {
+            SharedWrite[] sites = [.. Enumerable.Repeat(Write(new SlotState(Name), site: 1, clock: 1).Writes[0], 3)];
+            for (int day = 1; day <= 30; day++)
+            {
+                (int at, DateTimeOffset now) = (random.Next(sites.Length), DateTimeOffset.UnixEpoch.AddDays(day));
+                SharedWrite before = sites[at];
+                Retention? held = before.Record.Fields.Retention;
+                RetentionMode mode = random.Next(3) == 0 ? RetentionMode.Compliance : RetentionMode.Governance;
+                Retention wanted = new(mode, now.AddDays(random.Next(1, 9)));
+                if (random.Next(2) == 0)
+                {
+                    sites[at] = before.With(sites[random.Next(sites.Length)]);
+                    Assert.True(held?.AllowsChange(sites[at].Record.Fields.Retention, now, bypassesGovernance: true) != false);
+                }
+                else if (held?.AllowsChange(wanted, now, bypassesGovernance: true) != false)
+                {
+                    sites[at] = before with
+                    {
+                        Record = before.Record with { Fields = before.Record.Fields.WithRetention(wanted) },
+                        Amended = before.Amended with { Retention = Ballot.At(now) },
+                    };
+                    Assert.Equal(wanted, before.With(sites[at]).Record.Fields.Retention);
+                }
+            }
+
+            Assert.Equal(
+                sites[0].With(sites[1]).With(sites[2]).Record.Fields.Retention,
+                sites[2].With(sites[1].With(sites[0])).Record.Fields.Retention);
         }
     }
 
