@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Cairn.Sql.Files;
+using Cairn.Sql.Parquet;
 using Cairn.Sql.Safety;
 using Cairn.Sql.Scans;
 using Cairn.Sql.Worker;
@@ -100,6 +101,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     {
         await using FileStream copy = await OpenTemporaryAsync();
         await file.CopyToAsync(copy, cancellationToken);
+        RefuseWideDecimals(copy);
         WorkerRequest request = new(WorkerAction.Query, $"SELECT * FROM {ScanSql.Read([copy.Name])}") { MaxBytes = MaxUnpackedBytes };
         return await OnLocalFilesAsync(() =>
             _readers.RunAsync(WriteTimeout, (worker, stop) => worker.ReadResultAsync(request, stop), cancellationToken));
@@ -115,6 +117,26 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         await _writers.DisposeAsync();
         await _workers.DisposeAsync();
         _folder.Dispose();
+    }
+
+    private static void RefuseWideDecimals(FileStream file)
+    {
+        string? column;
+        try
+        {
+            column = ParquetFooter.FindWideDecimal(ParquetFooter.ReadFields(file.SafeFileHandle, file.Length));
+        }
+        catch (InvalidDataException failure)
+        {
+            throw TableException.Invalid($"The Parquet file cannot be read. {failure.Message}");
+        }
+
+        if (column is not null)
+        {
+            throw TableException.Invalid(
+                $"The column {column} is a decimal of more than {ColumnTypes.MaxPrecision} digits, which cannot be read exactly. "
+                + "Export it as a narrower decimal or as text.");
+        }
     }
 
     private static async Task<T> OnLocalFilesAsync<T>(Func<Task<T>> work)

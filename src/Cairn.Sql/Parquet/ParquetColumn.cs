@@ -4,11 +4,10 @@ using Cairn.Tables.Storage;
 namespace Cairn.Sql.Parquet;
 
 /// <summary>A top-level column of a Parquet file.</summary>
-/// <param name="Name">Its name in this file.</param>
-/// <param name="Id">Its field id, if the file has them.</param>
+/// <param name="Field">Its name, id and nested fields in this file.</param>
 /// <param name="BoundTypes">The Iceberg types whose binary form the bounds of its chunks have.</param>
 /// <param name="Chunks">One for each row group; several for a nested column.</param>
-internal sealed record ParquetColumn(string Name, int? Id, IReadOnlyList<string> BoundTypes, IReadOnlyList<ParquetChunk> Chunks)
+internal sealed record ParquetColumn(ParquetField Field, IReadOnlyList<string> BoundTypes, IReadOnlyList<ParquetChunk> Chunks)
 {
     /// <summary>The bytes that a reader of these rows needs. DuckDB also asks the bloom filters of row groups that it leaves out.</summary>
     /// <param name="span">Null: all rows.</param>

@@ -66,18 +66,19 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
         }
 
         List<ParquetColumn> columns = [];
+        ThriftStruct[] elements = [.. fields.GetList<ThriftStruct>(2).Skip(1)];
+        for (int position = 0; position < elements.Length;)
+        {
+            string[] boundTypes = BoundTypesOf(elements[position]);
+            ParquetField field = ParquetField.Read(elements, ref position);
+            columns.Add(new(field, boundTypes, chunks.GetValueOrDefault(field.Name) ?? []));
+        }
+
         StringBuilder signature = new();
-        long descendants = 0;
-        foreach (ThriftStruct element in fields.GetList<ThriftStruct>(2).Skip(1))
+        foreach (ThriftStruct element in elements)
         {
             string name = Encoding.UTF8.GetString(element.FindBytes(4) ?? []);
             signature.Append(SqlText.Name(name)).AppendJoin(',', Enumerable.Range(1, 9).Select(element.FindNumber));
-            if (descendants == 0)
-            {
-                columns.Add(new(name, (int?)element.FindNumber(9), BoundTypesOf(element), chunks.GetValueOrDefault(name) ?? []));
-            }
-
-            descendants = Math.Max(0, descendants - 1) + (element.FindNumber(5) ?? 0);
         }
 
         byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(signature.ToString()));
@@ -88,9 +89,16 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
     public static ILookup<string, ThriftStruct> ChunksOf(ThriftStruct fields) =>
         fields.GetList<ThriftStruct>(4).SelectMany(ChunksIn).ToLookup(NameOf);
 
-    /// <summary>A column by its field id; by its name in a file that has no ids.</summary>
-    public ParquetColumn? Find(Column column) => Columns.FirstOrDefault(own => own.Id == column.Id)
-        ?? (Columns.All(own => own.Id is null) ? Columns.FirstOrDefault(own => own.Name == column.Name) : null);
+    /// <summary>The first decimal in a file that has more digits than DuckDB reads correctly; null if there is none.</summary>
+    public static string? FindWideDecimal(ThriftStruct fields) => fields.GetList<ThriftStruct>(2)
+        .Where(element => (element.FindNumber(8) ?? element.FindStruct(10)?.FindStruct(5)?.FindNumber(2)) > ColumnTypes.MaxPrecision)
+        .Select(element => Encoding.UTF8.GetString(element.FindBytes(4) ?? []))
+        .FirstOrDefault();
+
+    /// <summary>Finds a column by its field id; in a file without ids, by the table's name mapping or else by its name.</summary>
+    public ParquetColumn? Find(Column column) => Columns.Any(own => own.Field.Id is not null)
+        ? Columns.FirstOrDefault(own => own.Field.Id == column.Id)
+        : Columns.FirstOrDefault(own => NameMapping.Matches(column.Mapping, column.Id, column.Name, own.Field.Name));
 
     private static IEnumerable<ThriftStruct> ChunksIn(ThriftStruct group) =>
         group.GetList<ThriftStruct>(1).Select(chunk => chunk.FindStruct(3)).OfType<ThriftStruct>();

@@ -73,18 +73,9 @@ internal sealed class ScanPruning(FileCache cache, FileLease files, Func<WorkerR
     private IEnumerable<RowSpan> GroupsOf(ScanFile rows) => FooterOf(rows).Groups.Where(group => group.Overlaps(rows.Span));
 
     /// <summary>The file with a span around these row groups; null if there are none.</summary>
-    private ScanFile? Narrow(ScanFile rows, IReadOnlyList<RowSpan> groups)
-    {
-        // A column of this name hides the positions of the rows.
-        if (FooterOf(rows).Columns.Any(column => ScanSql.IsPositionName(column.Name)))
-        {
-            return rows;
-        }
-
-        return groups is [] ? null
-            : groups[0] == FooterOf(rows).Groups[0] && groups[^1] == FooterOf(rows).Groups[^1] ? rows
-            : rows with { Span = new RowSpan(groups[0].First, groups[^1].Last) };
-    }
+    private ScanFile? Narrow(ScanFile rows, IReadOnlyList<RowSpan> groups) => groups is [] ? null
+        : groups[0] == FooterOf(rows).Groups[0] && groups[^1] == FooterOf(rows).Groups[^1] ? rows
+        : rows with { Span = new RowSpan(groups[0].First, groups[^1].Last) };
 
     private List<RowSpan> FindByBounds(TableScan scan, ScanFile rows)
     {
@@ -136,8 +127,7 @@ internal sealed class ScanPruning(FileCache cache, FileLease files, Func<WorkerR
     private ColumnCondition? FindKey(TableScan scan, IReadOnlyList<Column> columns, ScanFile[] lacking) =>
         scan.Conditions.FirstOrDefault(condition =>
         {
-            if (condition.FindColumn(columns) is not { } column || FindValue(column, condition) is null
-                || lacking.Any(rows => FooterOf(rows).Columns.Any(own => ScanSql.IsPositionName(own.Name))))
+            if (condition.FindColumn(columns) is not { } column || FindValue(column, condition) is null)
             {
                 return false;
             }

@@ -19,9 +19,6 @@ internal static class ScanSql
     public static string Read(IEnumerable<string> paths) =>
         $"read_parquet([{SqlText.List(paths.Select(SqlText.Text))}], hive_partitioning = false)";
 
-    /// <summary>Whether a column of this name would hide one that DuckDB adds to tell where a row lies.</summary>
-    public static bool IsPositionName(string name) => name.ToLowerInvariant() is "file_row_number" or "file_index";
-
     /// <param name="scan">The table.</param>
     /// <param name="files">Its local files.</param>
     /// <param name="log">SQL for the rows of its log; null if there are none.</param>
@@ -51,7 +48,7 @@ internal static class ScanSql
 
         return parts.Count > 0
             ? string.Join(" UNION ALL ", parts)
-            : $"SELECT {shown} FROM (SELECT {Casts(columns, _ => null)}, 0 AS {File}, 0::BIGINT AS {Position}) WHERE false";
+            : $"SELECT {shown} FROM (SELECT {Casts(columns, null)}, 0 AS {File}, 0::BIGINT AS {Position}) WHERE false";
     }
 
     private static string Group((int Index, ScanFile Item)[] group, IReadOnlyList<Column> columns, FileLease files, bool hasPositions)
@@ -59,11 +56,15 @@ internal static class ScanSql
         ParquetFooter footer = files.Take(group[0].Item.File).Footer;
         DataFile[] deletes = [.. group.SelectMany(rows => rows.Item.Deletes).DistinctBy(file => file.Path)];
         string positions = hasPositions || deletes.Length > 0
-            ? $", [{SqlText.List(group.Select(rows => $"{rows.Index}"))}][file_index::BIGINT + 1] AS {File}, file_row_number AS {Position}"
+            ? $", [{SqlText.List(group.Select(rows => $"{rows.Index}"))}][source.file_index::BIGINT + 1] AS {File}, "
+                + $"source.file_row_number AS {Position}"
             : "";
-        string paths = Read(group.Select(rows => files.Take(rows.Item.File).Path));
-        string where = group[0].Item.Span is var (first, last) ? $" WHERE file_row_number BETWEEN {first} AND {last}" : "";
-        string select = $"(SELECT {Casts(columns, footer.Find)}{positions} FROM {paths}{where})";
+
+        // The columns get aliases, so that none hides file_index or file_row_number, which DuckDB adds.
+        string aliases = SqlText.List(footer.Columns.Select((_, index) => $"c{index}"));
+        string paths = $"{Read(group.Select(rows => files.Take(rows.Item.File).Path))} AS source({aliases})";
+        string where = group[0].Item.Span is var (first, last) ? $" WHERE source.file_row_number BETWEEN {first} AND {last}" : "";
+        string select = $"(SELECT {Casts(columns, footer)}{positions} FROM {paths}{where})";
         string numbers = SqlText.List(group.Select(rows => $"({SqlText.Text(rows.Item.File.Path)}, {rows.Index})"));
         return deletes.Length == 0 ? select : $"""
             {select} ANTI JOIN (
@@ -72,6 +73,19 @@ internal static class ScanSql
             """;
     }
 
-    private static string Casts(IReadOnlyList<Column> columns, Func<Column, ParquetColumn?> find) => SqlText.List(columns.Select(column =>
-        $"{(find(column) is { } own ? SqlText.Name(own.Name) : "NULL")}::{SqlText.Type(column.Type)} AS {SqlText.Name(column.Name)}"));
+    private static string Casts(IReadOnlyList<Column> columns, ParquetFooter? footer)
+    {
+        Dictionary<ParquetColumn, int> places = new(ReferenceEqualityComparer.Instance);
+        foreach (ParquetColumn own in footer?.Columns ?? [])
+        {
+            places.Add(own, places.Count);
+        }
+
+        return SqlText.List(columns.Select(column =>
+        {
+            ParquetColumn? own = footer?.Find(column);
+            string value = own is null ? "NULL" : $"source.c{places[own]}";
+            return $"{new ColumnProjection(column.Mapping).Project(value, own?.Field, column.Type)} AS {SqlText.Name(column.Name)}";
+        }));
+    }
 }

@@ -17,10 +17,12 @@ internal sealed class TableMetadata
         LastSequenceNumber = root.GetProperty("last-sequence-number").GetInt64();
         LastColumnId = root.GetProperty("last-column-id").GetInt32();
         SchemaId = root.GetProperty("current-schema-id").GetInt32();
-        Schemas = Items(root, "schemas").ToDictionary(schema => schema.GetProperty("schema-id").GetInt32(), ReadColumns);
+        Properties = Texts(root, "properties");
+        NameMapping? mapping = FindMapping(Properties);
+        Schemas = Items(root, "schemas")
+            .ToDictionary(schema => schema.GetProperty("schema-id").GetInt32(), schema => ReadColumns(schema, mapping));
         Columns = Schemas[SchemaId];
         SchemaJson = Items(root, "schemas").First(schema => schema.GetProperty("schema-id").GetInt32() == SchemaId).GetRawText();
-        Properties = Texts(root, "properties");
         Snapshots = [.. Items(root, "snapshots").Select(ReadSnapshot)];
         Refs = root.GetProperty("refs").EnumerateObject()
             .ToDictionary(named => named.Name, named => named.Value.GetProperty("snapshot-id").GetInt64());
@@ -96,11 +98,27 @@ internal sealed class TableMetadata
             Total("total-records") - Total("total-position-deletes"));
     }
 
-    private static IReadOnlyList<Column> ReadColumns(JsonElement schema) => [.. Items(schema, "fields").Select(field => new Column(
-        field.GetProperty("id").GetInt32(),
-        Text(field, "name"),
-        field.GetProperty("type").ToString(),
-        field.GetProperty("required").GetBoolean()))];
+    // An earlier release stored any text in this property. Such a table still opens, and its files are matched by name.
+    private static NameMapping? FindMapping(IReadOnlyDictionary<string, string> properties)
+    {
+        try
+        {
+            return properties.TryGetValue(NameMapping.Property, out string? json) ? NameMapping.Parse(json) : null;
+        }
+        catch (Exception failure) when (JsonText.IsMalformed(failure))
+        {
+            return null;
+        }
+    }
+
+    private static IReadOnlyList<Column> ReadColumns(JsonElement schema, NameMapping? mapping) =>
+    [
+        .. Items(schema, "fields").Select(field => new Column(
+            field.GetProperty("id").GetInt32(),
+            Text(field, "name"),
+            field.GetProperty("type").ToString(),
+            field.GetProperty("required").GetBoolean()) { Mapping = mapping }),
+    ];
 
     private static string Text(JsonElement parent, string name) =>
         parent.GetProperty(name).GetString() ?? throw new JsonException($"{name} is null.");

@@ -135,7 +135,7 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
                 + "columns are optional, named in lower case, and of a type that Cairn writes.");
         }
 
-        // DuckDB matches the fields of a structure by name, and would read old files wrongly.
+        // A node of an earlier release matches the fields of a structure by name, and would read old files wrongly.
         (int Id, string Name)[] nested =
             [.. after.Schemas.Values.SelectMany(columns => columns).Where(column => column.Type.StartsWith('{'))
             .SelectMany(column => NestedFields(JsonNode.Parse(column.Type), $"{column.Id}")).Distinct()];

@@ -7,7 +7,7 @@ namespace Cairn.Tables.Schemas;
 /// <summary>The Iceberg types that rows can be written to, and how one is chosen for a new column.</summary>
 public static partial class ColumnTypes
 {
-    private const int MaxPrecision = 38;
+    public const int MaxPrecision = 38;
     private const long LargestExactDouble = 1L << 53;
 
     /// <summary>Checks a declared type, and returns Iceberg's spelling of it.</summary>
