@@ -87,4 +87,8 @@ public sealed record ImportOptions
         .Select(pair =>
             pair.Split(':', StringSplitOptions.TrimEntries) is [var name, var type] ? (name, type) : throw new FormatException())
         .ToDictionary(pair => ColumnName.Clean(pair.name), pair => ColumnTypes.Normalize(pair.type));
+
+    internal static string DescribeNumericIds(string column) =>
+        $"The numbers in the column {column} became the ids of the rows, which are text: 10 sorts before 9. To keep them as numbers, "
+        + "set the option id_column to none.";
 }

@@ -23,6 +23,9 @@ internal static partial class CellValues
     /// <summary>Digits with a zero or a plus before them are a postal code or a telephone number.</summary>
     public static bool IsCode(string text) => Code().IsMatch(text);
 
+    /// <summary>A number that could also be an IP address, such as 10.100.200.100, or a part number, such as 12E3.</summary>
+    public static bool MayBeCode(string text) => PossibleCode().IsMatch(text);
+
     public static bool? ReadTruth(string text) => text.Length > 9 ? null : text.ToUpperInvariant() switch
     {
         "TRUE" or "WAHR" or "VRAI" or "VERDADERO" => true,
@@ -85,6 +88,9 @@ internal static partial class CellValues
 
     [GeneratedRegex(@"^(0[0-9]+|\+[0-9]{7,})\z")]
     private static partial Regex Code();
+
+    [GeneratedRegex(@"^([0-9]+[eE][0-9]+|[0-9]{1,3}(\.[0-2][0-9]{2}){3})\z")]
+    private static partial Regex PossibleCode();
 
     [GeneratedRegex(
         """

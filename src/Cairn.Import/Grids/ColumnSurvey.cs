@@ -17,7 +17,10 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
     private (long Line, string Text)? _dotted;
     private string? _unit;
     private (long Line, string Text)? _code;
+    private (long Line, string Text)? _possibleCode;
     private long? _emptyLine;
+    private long? _trimmedLine;
+    private bool _hasOnlyDigits = true;
     private bool _hasFraction;
     private bool _hasTime;
     private bool _lacksZone;
@@ -45,6 +48,8 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
     {
         Cell cell = row[index];
         string text = cell.Text.Trim();
+        _trimmedLine ??= cell.IsTrimmed ? row.Line : null;
+        _hasOnlyDigits &= text.Length > 0 && !text.AsSpan().ContainsAnyExceptInRange('0', '9');
         if (wanted == "string" || cell.IsEmpty || CellValues.IsNull(text))
         {
             _emptyLine ??= row.Line;
@@ -63,6 +68,7 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
         Times.Add(row.Line, text, dayFirst, monthFirst);
         if ((point ?? comma) is var (json, unit))
         {
+            _possibleCode ??= CellValues.MayBeCode(text) ? (row.Line, text) : null;
             _otherUnit ??= (_unit ??= unit) == unit ? null : (row.Line, text);
             _hasFraction |= json.AsSpan().ContainsAny(".e");
             _digits = Math.Max(_digits, json.TrimStart('-').Length);
@@ -86,7 +92,8 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
             ? (Times, "date") : (Type == "boolean" ? _truths : null, "truth value");
         if (reading is null)
         {
-            return row => row[index].IsEmpty ? null : row[index].Text;
+            NoteText(notes, options);
+            return row => row[index].Text.Length == 0 || (row[index].IsEmpty && name == options.IdColumn) ? null : row[index].Text;
         }
 
         if ((reading.Misfit ?? (IsNumber ? _otherUnit : null)) is var (line, text))
@@ -133,6 +140,19 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
         };
     }
 
+    private void NoteText(List<string> notes, ImportOptions options)
+    {
+        if (_trimmedLine is { } line)
+        {
+            notes.Add($"In the column {name}, spaces around the text on line {line}, and the like, were removed; quotes keep them.");
+        }
+
+        if (name == options.IdColumn && _hasOnlyDigits)
+        {
+            notes.Add(ImportOptions.DescribeNumericIds(name));
+        }
+    }
+
     private void Note(List<string> notes, ImportOptions options)
     {
         string?[] assumed =
@@ -140,6 +160,9 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
             _null is var (line, text) ? $"{Problem.Show(text)} on line {line}, and the like, were read as no value" : null,
             !IsNumber || _unit is null or "" ? null : _unit == "%" ? "percentages were divided by 100" : $"the sign {_unit} was left out",
             IsNumber && _code is var (codeLine, code) ? $"{Problem.Show(code)} on line {codeLine}, and the like, became numbers" : null,
+            IsNumber && wanted is null && _possibleCode is var (likeLine, like)
+                ? $"{Problem.Show(like)} on line {likeLine}, and the like, became numbers; {name}:string in the option types keeps the text"
+                : null,
             Type == "double" && _digits > LongDigits
                 ? "digits beyond the 17th were rounded; a decimal in the option types keeps them"
                 : null,

@@ -14,6 +14,11 @@ internal static class ParquetRows
             throw TableException.Invalid($"The rows of the file take more than {file.Content.Length >> 30} GiB as text. Split it.");
         }
 
+        if (file.Columns.Any(column => ColumnName.Clean(column.Name) == options.IdColumn && TypeOf(column.Type) is "int" or "long"))
+        {
+            notes.Add(ImportOptions.DescribeNumericIds(options.IdColumn));
+        }
+
         IEnumerable<ColumnDeclaration> columns =
             from column in file.Columns
             let name = ColumnName.Clean(column.Name)

@@ -34,6 +34,7 @@ internal sealed class CsvReader(TextReader text, char separator)
     private int ReadField(int next, long first, List<Cell> cells)
     {
         _field.Clear();
+        bool isIndented = next is ' ' or '\t' && next != separator;
         next = SkipSpace(next, first);
         // Spreadsheets are told ="007" where they must keep the zeros.
         bool isText = next == '=' && text.Peek() == '"';
@@ -44,7 +45,8 @@ internal sealed class CsvReader(TextReader text, char separator)
                 _field.Append((char)next);
             }
 
-            cells.Add(new Cell(_field.ToString().Trim()));
+            string trimmed = _field.ToString().Trim();
+            cells.Add(new Cell(trimmed) { IsTrimmed = trimmed.Length > 0 && (isIndented || trimmed.Length < _field.Length) });
             return EndLine(next);
         }
 

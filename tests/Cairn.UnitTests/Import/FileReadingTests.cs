@@ -156,6 +156,19 @@ public sealed class FileReadingTests
         Assert.Equal(ImportFlags.Parameters.Order(), asked.Order());
     }
 
+    [Theory]
+    [InlineData("name,host\na,10.100.200.100\n", "'10.100.200.100' on line 2")]
+    [InlineData("name,part\na,7\nb,12E3\n", "'12E3' on line 3")]
+    [InlineData("k,note\n1,plain\n2,right \n", "spaces around the text on line 3")]
+    [InlineData("k,note\n1, left\n", "spaces around the text on line 2")]
+    [InlineData("id,name\n9,Ann\n10,Bob\n", "10 sorts before 9")]
+    public void What_does_not_stay_as_it_was_written_is_told(string text, string note) =>
+        Assert.Contains(note, Assert.Single(Read(Encoding.UTF8.GetBytes(text)).Notes), StringComparison.Ordinal);
+
+    [Fact]
+    public void Spaces_in_quotes_are_kept() =>
+        Assert.Equal("{'k':1,'note':' '} {'k':2,'note':' a '}", Read("k,note\n1,\" \"\n2,\" a \"\n"u8.ToArray()).Rows);
+
     [Fact]
     public void A_workbook_gives_the_same_rows()
     {
