@@ -47,10 +47,12 @@ internal sealed class BucketImport(S3Client client, AdminClient admin, ImportRep
             {
                 if (documents.Remove(file, out byte[]? document))
                 {
+                    (byte[] kept, IReadOnlyList<string> notes) = setting == "policy" ? MinioPolicy.Rewrite(document) : (document, []);
                     await report.TryAsync(
                         $"{setting} of bucket {bucket}",
-                        () => client.PutBucketSettingAsync(bucket, setting, document, cancellationToken),
-                        () => client.HasBucketSettingAsync(bucket, setting, cancellationToken));
+                        () => client.PutBucketSettingAsync(bucket, setting, kept, cancellationToken),
+                        () => client.HasBucketSettingAsync(bucket, setting, cancellationToken),
+                        notes);
                 }
             }
 
@@ -74,6 +76,9 @@ internal sealed class BucketImport(S3Client client, AdminClient admin, ImportRep
                 report.Refuse($"{file} of bucket {bucket}", "There is no such setting here.");
             }
         }
+
+        report.Note("MinIO answers CORS requests from every origin by default, and Cairn from none. If browser applications use these "
+            + "buckets, start the nodes with --cors-allow-origin (or MINIO_API_CORS_ALLOW_ORIGIN), or give each bucket CORS rules.");
     }
 
     /// <summary>MinIO exports some settings that nobody has made: elements without content, and a quota of 0.</summary>

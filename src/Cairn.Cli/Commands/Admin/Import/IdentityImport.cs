@@ -14,8 +14,9 @@ internal sealed class IdentityImport(AdminClient client, ImportReport report)
         HashSet<string> known = [.. (await client.ListPoliciesAsync(cancellationToken)).Select(policy => policy.Name)];
         foreach (JsonProperty policy in files.ReadIdentities("policies.json").Where(policy => !known.Contains(policy.Name)))
         {
-            byte[] document = Encoding.UTF8.GetBytes(policy.Value.GetRawText());
-            await report.TryAsync($"policy {policy.Name}", () => client.PutPolicyAsync(policy.Name, document, cancellationToken));
+            (byte[] document, IReadOnlyList<string> notes) = MinioPolicy.Rewrite(Encoding.UTF8.GetBytes(policy.Value.GetRawText()));
+            await report.TryAsync(
+                $"policy {policy.Name}", () => client.PutPolicyAsync(policy.Name, document, cancellationToken), notes: notes);
         }
 
         foreach (JsonProperty user in files.ReadIdentities("users.json"))
@@ -83,6 +84,8 @@ internal sealed class IdentityImport(AdminClient client, ImportReport report)
         string name, JsonElement key, HashSet<(string Key, string? User)> present, CancellationToken cancellationToken)
     {
         bool hasPolicy = key.TryGetProperty("sessionPolicy", out JsonElement policy) && policy.ValueKind == JsonValueKind.Object;
+        (byte[] rewritten, IReadOnlyList<string> notes) =
+            hasPolicy ? MinioPolicy.Rewrite(Encoding.UTF8.GetBytes(policy.GetRawText())) : ([], []);
         bool isExpiring = DateTimeOffset.TryParse(
             Text(key, "expiration"), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset expires);
         var request = new KeyRequest
@@ -90,7 +93,7 @@ internal sealed class IdentityImport(AdminClient client, ImportReport report)
             AccessKey = name,
             SecretKey = Text(key, "secretKey"),
             User = Text(key, "parent"),
-            Policy = hasPolicy ? policy : null,
+            Policy = hasPolicy ? JsonElement.Parse(rewritten) : null,
 
             // What stands for "never" in the file.
             Expires = isExpiring && expires.Year > 1970 ? expires : null,
@@ -99,7 +102,8 @@ internal sealed class IdentityImport(AdminClient client, ImportReport report)
         bool isThere = await report.TryAsync(
             $"access key {name} of {request.User}",
             () => client.CreateKeyAsync(request, cancellationToken),
-            () => Task.FromResult(present.Contains((name, request.User))));
+            () => Task.FromResult(present.Contains((name, request.User))),
+            notes);
         if (isThere && Text(key, "status") == "off")
         {
             await report.TryAsync($"access key {name} is disabled", () => client.DisableKeyAsync(name, cancellationToken));

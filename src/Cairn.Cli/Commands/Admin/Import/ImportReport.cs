@@ -14,8 +14,9 @@ internal sealed class ImportReport(TextWriter output)
     /// <param name="name">For people, such as "user alice".</param>
     /// <param name="act">An answer that it is there already is a success.</param>
     /// <param name="isPresent">Asked before; what is there stays as it is.</param>
+    /// <param name="notes">Sentences to print if it is taken over.</param>
     /// <returns>Whether it is there now.</returns>
-    public async Task<bool> TryAsync(string name, Func<Task> act, Func<Task<bool>>? isPresent = null)
+    public async Task<bool> TryAsync(string name, Func<Task> act, Func<Task<bool>>? isPresent = null, IReadOnlyList<string>? notes = null)
     {
         try
         {
@@ -28,6 +29,11 @@ internal sealed class ImportReport(TextWriter output)
             await act();
             _taken++;
             output.WriteLine($"taken    {SafeText.Of(name)}");
+            foreach (string note in notes ?? [])
+            {
+                Note($"{name}: {note}");
+            }
+
             return true;
         }
         catch (Exception failure) when (IsConflict(failure))
@@ -41,6 +47,8 @@ internal sealed class ImportReport(TextWriter output)
             return false;
         }
     }
+
+    public void Note(string sentence) => output.WriteLine($"note     {SafeText.Of(sentence)}");
 
     public void Refuse(string name, string reason)
     {

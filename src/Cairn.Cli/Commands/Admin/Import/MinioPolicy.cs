@@ -1,0 +1,162 @@
+using System.IO.Enumeration;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Cairn.Cli.Commands.Admin.Import;
+
+/// <summary>Rewrites a policy of MinIO so that it means here what it meant there. Cairn reads policies as AWS does.</summary>
+internal sealed class MinioPolicy
+{
+    private const string Arn = "arn:aws:s3:::";
+    private const string GetObject = "s3:GetObject";
+    private const string GetVersion = "s3:GetObjectVersion";
+    private const string ListVersions = "s3:ListBucketVersions";
+
+    /// <summary>MinIO asks for the first action of each pair where AWS asks for the second.</summary>
+    private static readonly (string Plain, string OnVersion)[] Pairs =
+    [
+        (GetObject, GetVersion),
+        ("s3:ListBucket", ListVersions),
+        ("s3:DeleteObject", "s3:DeleteObjectVersion"),
+        ("s3:GetObjectTagging", "s3:GetObjectVersionTagging"),
+        ("s3:PutObjectTagging", "s3:PutObjectVersionTagging"),
+        ("s3:DeleteObjectTagging", "s3:DeleteObjectVersionTagging"),
+    ];
+
+    /// <summary>MinIO does not ask for the second action of each pair when a request does both. Granting it would allow more.</summary>
+    private static readonly (string Action, string Further, string Request)[] Unchecked =
+    [
+        ("s3:PutObject", "s3:PutObjectTagging", "an upload with tags"),
+        (GetObject, "s3:GetObjectTagging", "a copy of an object with tags"),
+    ];
+
+    private readonly List<string> _notes = [];
+    private readonly List<string> _allowed = [];
+
+    private MinioPolicy()
+    {
+    }
+
+    /// <returns>The policy to store, and a sentence for each change and for each difference that remains.</returns>
+    public static (byte[] Policy, IReadOnlyList<string> Notes) Rewrite(byte[] json)
+    {
+        try
+        {
+            JsonNode? root = JsonNode.Parse(json);
+            MinioPolicy policy = new();
+            JsonNode? statements = root?["Statement"];
+            foreach (JsonObject statement in (statements is JsonArray list ? [.. list] : new[] { statements }).OfType<JsonObject>())
+            {
+                policy.RewriteActions(statement);
+                policy.RewriteResources(statement);
+            }
+
+            // A statement whose actions have all been removed had no effect.
+            (statements as JsonArray)?.RemoveAll(statement => statement?["Action"] is JsonArray { Count: 0 });
+            byte[] rewritten = policy._notes.Count == 0 ? json : Encoding.UTF8.GetBytes(root!.ToJsonString());
+            policy.NoteUnchecked();
+            return (rewritten, [.. policy._notes.Distinct()]);
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException or ArgumentException)
+        {
+            // The server says what is wrong with it.
+            return (json, []);
+        }
+    }
+
+    private void RewriteActions(JsonObject statement)
+    {
+        string element = statement.ContainsKey("NotAction") ? "NotAction" : "Action";
+        bool isGrant = element == "Action" && (string?)statement["Effect"] == "Allow";
+        List<string> actions = Read(statement, element);
+        if (Has(actions, GetVersion) && !Has(actions, GetObject))
+        {
+            Add(actions, GetObject, $"{GetVersion} includes it at MinIO");
+        }
+
+        foreach ((string plain, string onVersion) in Pairs)
+        {
+            if (Has(actions, plain) && !Has(actions, onVersion))
+            {
+                Add(actions, onVersion, $"{plain} includes it at MinIO");
+            }
+            else if (isGrant && onVersion != ListVersions && !Has(actions, plain) && Has(actions, onVersion))
+            {
+                actions.RemoveAll(action => action.Equals(onVersion, StringComparison.OrdinalIgnoreCase));
+                _notes.Add(Has(actions, onVersion)
+                    ? $"A wildcard allows {onVersion} here; at MinIO it had no effect without {plain}."
+                    : $"Removed {onVersion}, because it has no effect at MinIO without {plain}.");
+            }
+        }
+
+        _allowed.AddRange(isGrant ? actions : []);
+        Write(statement, element, actions);
+    }
+
+    private void RewriteResources(JsonObject statement)
+    {
+        string element = statement.ContainsKey("NotResource") ? "NotResource" : "Resource";
+        List<string> resources = Read(statement, element);
+        List<string> actions = Read(statement, "Action");
+        if (actions.Count > 0 && actions.All(IsOnlyForObjects))
+        {
+            return;
+        }
+
+        foreach (string resource in resources.ToArray())
+        {
+            if (!resource.StartsWith(Arn, StringComparison.Ordinal)
+                || resource.Split('/') is not [var bucket, "*"]
+                || resources.Contains(bucket))
+            {
+                continue;
+            }
+
+            // A wildcard in the middle of the name would also match the keys of other buckets.
+            if (bucket.TrimEnd('*').AsSpan().ContainsAny('*', '?'))
+            {
+                _notes.Add($"{resource} includes the buckets themselves at MinIO, but not here. Name them in {element}.");
+            }
+            else
+            {
+                Add(resources, bucket, $"{resource} includes the bucket at MinIO");
+            }
+        }
+
+        Write(statement, element, resources);
+    }
+
+    private void NoteUnchecked() => _notes.AddRange(Unchecked
+        .Where(pair => Has(_allowed, pair.Action) && !Has(_allowed, pair.Further))
+        .Select(pair => $"Here {pair.Request} also needs {pair.Further}, which this policy does not allow."));
+
+    private void Add(List<string> items, string item, string reason)
+    {
+        items.Add(item);
+        _notes.Add($"Added {item}, because {reason}.");
+    }
+
+    private static bool IsOnlyForObjects(string action) =>
+        !action.Contains("Bucket", StringComparison.OrdinalIgnoreCase)
+        && (action.Contains("Object", StringComparison.OrdinalIgnoreCase)
+            || action is "s3:AbortMultipartUpload" or "s3:ListMultipartUploadParts");
+
+    private static bool Has(List<string> patterns, string action) =>
+        patterns.Exists(pattern => FileSystemName.MatchesSimpleExpression(pattern, action));
+
+    private static List<string> Read(JsonObject statement, string element) => statement[element] switch
+    {
+        null => [],
+        JsonArray list => [.. list.Select(item => (string?)item ?? "")],
+        var one => [one.GetValue<string>()],
+    };
+
+    private static void Write(JsonObject statement, string element, List<string> items)
+    {
+        if (statement.ContainsKey(element))
+        {
+            statement[element] = new JsonArray([.. items.Select(item => JsonValue.Create(item))]);
+        }
+    }
+}

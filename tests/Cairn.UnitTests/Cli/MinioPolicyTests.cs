@@ -1,0 +1,51 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Cairn.Cli.Commands.Admin.Import;
+using Xunit;
+
+namespace Cairn.UnitTests.Cli;
+
+/// <summary>In the statements, ' stands for " and ~ for the beginning of an ARN.</summary>
+public sealed class MinioPolicyTests
+{
+    [Theory]
+    [InlineData(
+        "'Effect':'Deny','Action':'s3:DeleteObject','Resource':'~b/*'",
+        "'Effect':'Deny','Action':['s3:DeleteObject','s3:DeleteObjectVersion'],'Resource':'~b/*'")]
+    [InlineData(
+        "'Effect':'Allow','NotAction':'s3:DeleteObject','Resource':'*'",
+        "'Effect':'Allow','NotAction':['s3:DeleteObject','s3:DeleteObjectVersion'],'Resource':['*']")]
+    [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'~b/*'", "'Effect':'Allow','Action':['s3:*'],'Resource':['~b/*','~b']")]
+    [InlineData(
+        "'Effect':'Allow','Action':['s3:ListBucket','s3:DeleteObjectVersion'],'Resource':'~a*z/*'",
+        "'Effect':'Allow','Action':['s3:ListBucket','s3:ListBucketVersions'],'Resource':['~a*z/*']")]
+    public void Statement_keeps_the_meaning_that_it_had_and_the_change_is_told(string statement, string expected)
+    {
+        (byte[] policy, IReadOnlyList<string> notes) = MinioPolicy.Rewrite(Encode(statement));
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(Encode(expected)), JsonNode.Parse(policy)), Encoding.UTF8.GetString(policy));
+        Assert.NotEmpty(notes);
+    }
+
+    [Fact]
+    public void Right_that_cannot_be_kept_without_giving_more_is_named()
+    {
+        byte[] given = Encode("'Effect':'Allow','Action':'s3:PutObject','Resource':'~b/*'");
+        (byte[] policy, IReadOnlyList<string> notes) = MinioPolicy.Rewrite(given);
+        Assert.Equal(given, policy);
+        Assert.Contains("s3:PutObjectTagging", Assert.Single(notes), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'~*'")]
+    [InlineData("'Effect':7,'Action':{}")]
+    [InlineData("'Action':'s3:GetObject','Action':[")]
+    public void What_means_the_same_or_is_malformed_is_passed_on_as_it_is(string statement)
+    {
+        (byte[] policy, IReadOnlyList<string> notes) = MinioPolicy.Rewrite(Encode(statement));
+        Assert.Equal(Encode(statement), policy);
+        Assert.Empty(notes);
+    }
+
+    private static byte[] Encode(string statement) => Encoding.UTF8.GetBytes(
+        $"{{'Statement':[{{{statement}}}]}}".Replace('\'', '"').Replace("~", "arn:aws:s3:::", StringComparison.Ordinal));
+}
