@@ -69,7 +69,8 @@ internal sealed class Gate
         string proof = (string?)request.Headers["X-API-Key"]
             ?? (isBearer ? authorization![Bearer.Length..] : authorization)
             ?? (string?)request.Query["api_key"]
-            ?? throw new NotSignedInException("Send an API key in the header X-API-Key. The command cairn tables key prints one.");
+            ?? throw new NotSignedInException("Send an API key in the header X-API-Key. The command cairn tables key prints one. "
+                + "To serve tables without keys, write auth_enabled: false under server in their configuration file.");
         return Find(proof) is { } caller ? ValueTask.FromResult(caller)
             : proof.AsSpan().Count('.') == 2 ? Tokens.VerifyAsync(proof, request.HttpContext.RequestAborted)
             : throw new NotSignedInException("The API key is wrong.");

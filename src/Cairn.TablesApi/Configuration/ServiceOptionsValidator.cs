@@ -25,7 +25,10 @@ internal sealed class ServiceOptionsValidator(ServiceOptions options)
     {
         List<ApiKey> keys = ReadKeys();
         bool? asksForKeys = ReadSwitch(ServiceSettings.Authentication);
-        bool isOpen = options.IsOfMinIODB && keys.Count == 0 && !options.MentionsKeys && asksForKeys != true;
+
+        // Beside a store, a file without keys is not enough to open the tables: the operator has to say so.
+        bool mayBeOpen = options.IsOwnProcess ? asksForKeys != true : asksForKeys == false;
+        bool isOpen = options.IsOfMinIODB && keys.Count == 0 && !options.MentionsKeys && mayBeOpen;
         if (asksForKeys == false && !isOpen)
         {
             options.Ignored.Add($"{options.OriginOf(ServiceSettings.Authentication)} has no effect: tables ask for a key");

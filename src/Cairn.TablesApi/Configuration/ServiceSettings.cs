@@ -93,7 +93,9 @@ internal static class ServiceSettings
     };
 
     public static readonly ServiceSetting Authentication = new(
-        null, "on|off", "On asks for a key even where none is named. Off has no effect: named keys are always asked for.",
+        null, "on|off",
+        "On asks for a key even where none is named. Under cairn server, only off opens tables that have no keys. Named keys are "
+            + "always asked for.",
         Switch + ", api_key, jwt, disabled")
     {
         YamlKeys = ["server.auth_enabled", "security.mode"], PlainVariable = "AUTH_MODE", IsProtection = true,

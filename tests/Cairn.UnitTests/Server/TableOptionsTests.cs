@@ -36,21 +36,30 @@ public sealed class TableOptionsTests : IDisposable
     [InlineData("", null, false)]
     [InlineData("CAIRN_TABLES_FOLD_ROWS=5", null, false)]
     [InlineData("MINIODB_SERVICE_HOST=10.0.0.1 MINIODB_PORT=tcp://10.0.0.1:8080", null, false)]
-    [InlineData("MINIODB_BUFFER_SIZE=5", null, true)]
+    [InlineData("MINIODB_BUFFER_SIZE=5", null, false)]
+    [InlineData("MINIODB_SERVER_AUTH_ENABLED=false", null, true)]
     [InlineData("MINIODB_BUFFER_SIZE=5 MINIODB_SERVER_API_KEYS=", null, false)]
     [InlineData("MINIODB_BUFFER_SIZE=5 CAIRN_TABLES_API_KEY=production-key-1", null, false)]
     [InlineData("MINIODB_BUFFER_SIZE=5 AUTH_MODE=api_key", null, false)]
-    [InlineData("MINIODB_BUFFER_SIZE=5 AUTH_MODE=disabled", null, true)]
-    [InlineData("", "buffer: {size: 5}", true)]
+    [InlineData("MINIODB_BUFFER_SIZE=5 AUTH_MODE=disabled", null, false)]
+    [InlineData("", "buffer: {size: 5}", false)]
     [InlineData("", "server: {auth_enabled: false}", true)]
     [InlineData("", "server: {auth_enabled: true}", false)]
     [InlineData("", "api_keys: [production-key-1]", false)]
     [InlineData("", "server: {auth_enabled: false, api_keys: [production-key-1]}", false)]
-    public void Only_MinIODBs_settings_without_a_word_of_keys_open_the_tables(string variables, string? yaml, bool isOpen)
+    public void Beside_a_store_only_switching_authentication_off_opens_the_tables(string variables, string? yaml, bool isOpen)
     {
         Assert.Equal(isOpen, Read(variables, yaml).IsOpen);
         Assert.Empty(_problems);
     }
+
+    [Theory]
+    [InlineData("MINIODB_BUFFER_SIZE=5", true)]
+    [InlineData("MINIODB_BUFFER_SIZE=5 AUTH_MODE=disabled", true)]
+    [InlineData("MINIODB_BUFFER_SIZE=5 AUTH_MODE=api_key", false)]
+    [InlineData("MINIODB_BUFFER_SIZE=5 MINIODB_SERVER_API_KEYS=", false)]
+    public void On_their_own_MinIODBs_settings_without_a_word_of_keys_open_the_tables(string variables, bool isOpen) =>
+        Assert.Equal(isOpen, Read($"{Store} {variables}", isOwnProcess: true).IsOpen);
 
     [Theory]
     [InlineData("", "", true)]
