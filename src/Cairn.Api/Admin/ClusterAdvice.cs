@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cairn.Api.Metrics;
 using Cairn.Client.Admin;
+using Cairn.Federation.Reporting;
 
 namespace Cairn.Api.Admin;
 
@@ -45,6 +46,7 @@ internal static class ClusterAdvice
             .Select(reason => new Advice("clock", "Clocks", reason.Message, reason.IsBlocking ? Bad : Warn)),
         .. Describe("The certificate for clients", reading.CertificateEnd, reading, now),
         .. Describe("The certificate for other nodes", reading.ClusterCertificateEnd, reading, now),
+        .. Describe(reading.Site),
         .. waiting.Select(name => new Advice(
             "drivesWait", name, "It waits to become a part of the store. Plan the layout with it, or stop it.", Warn)),
         .. reading.Own?.Jobs?.Where(job => job.State == "failing").Select(job => new Advice(
@@ -53,6 +55,29 @@ internal static class ClusterAdvice
             $"This background work fails and is tried again: {job.Error}",
             Warn)) ?? [],
     ];
+
+    private static IEnumerable<Advice> Describe(SiteStatus? site)
+    {
+        if (site is null)
+        {
+            yield break;
+        }
+
+        string subject = $"Site {site.Own.Member.Name}";
+        if (!site.HasQuorum)
+        {
+            yield return new Advice(
+                "siteQuorumLost",
+                subject,
+                $"A write needs {site.WriteQuorum} sites, and fewer are connected. 'cairn admin site status' shows which are missing.",
+                Bad);
+        }
+
+        foreach (string problem in site.Problems)
+        {
+            yield return new Advice("siteProblem", subject, problem, Warn);
+        }
+    }
 
     private static Advice Describe(NodeStatus node, MetricReading reading) => new(
         "nodeAway",

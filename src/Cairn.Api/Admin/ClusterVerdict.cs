@@ -20,6 +20,7 @@ internal static class ClusterVerdict
             Code = ClusterAdvice.FindLost(reading) is not null ? "dataLost"
                 : !quorum.CanRead ? "readsFail"
                 : !quorum.CanWrite ? "writesFail"
+                : reading.Site is { HasQuorum: false } ? "siteQuorumLost"
                 : quorum.AtRisk > 0 ? "writesAtRisk"
                 : "well",
             SpareShards = quorum.SpareShards,

@@ -13,6 +13,7 @@ internal static class VerdictText
             "well" => "All is well.",
             "writesAtRisk" => $"If one more drive fails, writes to {Count(verdict.PartitionsAtRisk, verdict)} stop.",
             "writesFail" => $"Writes to {Count(verdict.PartitionsWithoutWrites, verdict)} are refused. All reads go on.",
+            "siteQuorumLost" => "Writes are refused, because too few of the other sites are connected.",
             "readsFail" => $"Nothing can be read of {Count(verdict.PartitionsWithoutReads, verdict)}: too few drives answer.",
             "dataLost" => "Something cannot be rebuilt.",
             _ => $"Not well: {verdict.Code}.",

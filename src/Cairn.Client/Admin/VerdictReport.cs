@@ -5,7 +5,7 @@ public sealed record VerdictReport
 {
     /// <summary>
     /// The first that is true: dataLost (something cannot be rebuilt), readsFail, writesFail (somewhere too few drives answer),
-    /// writesAtRisk (a further failure would stop writes), well.
+    /// siteQuorumLost (too few other sites are connected for a write), writesAtRisk (a further failure would stop writes), well.
     /// </summary>
     public required string Code { get; init; }
 

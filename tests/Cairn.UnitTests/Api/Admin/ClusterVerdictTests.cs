@@ -1,6 +1,9 @@
 using Cairn.Api.Admin;
 using Cairn.Api.Metrics;
 using Cairn.Client.Admin;
+using Cairn.Federation.Members;
+using Cairn.Federation.Reporting;
+using Cairn.Federation.Rules;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
 using Xunit;
@@ -25,6 +28,20 @@ public sealed class ClusterVerdictTests
     [InlineData(7, 212, 3, "readsFail")]
     public void Worst_that_is_true_is_the_verdict(int atRisk, int unwritable, int unreadable, string code) => Assert.Equal(
         code, Judge(new QuorumStatus(2, 3, 1_024, unreadable, unwritable) { AtRisk = atRisk, AbsentDrives = 1 }, Drive).Code);
+
+    [Fact]
+    public void Site_that_refuses_writes_is_not_well()
+    {
+        SiteStatus site = new()
+        {
+            Own = new MemberStatus(new SiteMember(1, "north", [], "", 1, default), default),
+            Mode = ReplicationMode.Quorum,
+            Problems = ["The clock of south is ahead."],
+        };
+        VerdictReport verdict = ClusterVerdict.Of(Read(Whole, [Drive]) with { Site = site }, [], Now);
+        Assert.Equal(["siteQuorumLost", "siteQuorumLost", "siteProblem"], [verdict.Code, .. verdict.Advice.Select(advice => advice.Code)]);
+        Assert.Equal("well", ClusterVerdict.Of(Read(Whole, [Drive]) with { Site = site with { HasQuorum = true } }, [], Now).Code);
+    }
 
     [Fact]
     public void Well_store_needs_nobody() => Assert.Empty(Judge(Whole, Drive).Advice);

@@ -15,7 +15,7 @@ export interface Session {
   lacks?: string[];
 }
 
-export type VerdictCode = 'well' | 'writesAtRisk' | 'writesFail' | 'readsFail' | 'dataLost';
+export type VerdictCode = 'well' | 'writesAtRisk' | 'siteQuorumLost' | 'writesFail' | 'readsFail' | 'dataLost';
 
 export interface Advice {
   code: string;

@@ -118,6 +118,13 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
         rest: 'All reads go on.',
         detail: `${few(verdict.partitionsWithoutWrites)} ${back} Nothing is lost.`,
       };
+    case 'siteQuorumLost':
+      return {
+        trouble: 'Writes are refused.',
+        state: 'bad',
+        rest: 'Too few of the other sites are connected.',
+        detail: 'Writes resume when enough sites are back. Nothing is lost.',
+      };
     case 'writesAtRisk':
       return {
         trouble: 'One more failure would stop writes.',
