@@ -3,6 +3,7 @@ using Cairn.Api.Admin.Minio;
 using Cairn.Api.Audit;
 using Cairn.Api.Events;
 using Cairn.Api.Health;
+using Cairn.Api.Http;
 using Cairn.Api.Live;
 using Cairn.Api.Metrics;
 using Cairn.Api.Replication;
@@ -32,6 +33,7 @@ namespace Cairn.Api;
 public sealed class ApiEndpoint
 {
     private readonly ServingState _serving;
+    private readonly TrustedProxies _proxies;
     private readonly HealthEndpoint _health;
     private readonly RequestPipeline _requests;
     private readonly S3Endpoint _s3;
@@ -46,7 +48,7 @@ public sealed class ApiEndpoint
     public ApiEndpoint(ApiParts parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
-        _serving = parts.Serving;
+        (_serving, _proxies) = (parts.Serving, parts.Options.TrustedProxies);
         S3Services services = new(
             parts.Options,
             parts.Store,
@@ -65,7 +67,7 @@ public sealed class ApiEndpoint
         }
 
         ReadinessCheck readiness = new(parts.Store, parts.Cluster, parts.Serving, parts.Time);
-        _health = new HealthEndpoint(parts.Store, parts.Cluster, parts.Serving, services.Hosts, readiness);
+        _health = new HealthEndpoint(parts.Store, parts.Cluster, parts.Serving, services.Hosts, readiness, parts.Site);
         _requests = new RequestPipeline(services, parts.Logs.CreateLogger<RequestPipeline>());
         _s3 = new S3Endpoint(services.Hosts);
         ClusterJobs jobs = parts.Cluster.Jobs ?? new ClusterJobs(parts.Store, parts.Cluster.OwnNode, static () => [], parts.Time);
@@ -120,6 +122,7 @@ public sealed class ApiEndpoint
     public Task HandleAsync(HttpContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
+        _proxies.Apply(context);
 
         // A connection that is kept would be cut when a node that leaves has gone, maybe under the next request.
         if (_serving.IsLeaving || IsWaitingForNothing(context))
@@ -149,6 +152,7 @@ public sealed class ApiEndpoint
     public Task HandleConsoleAsync(HttpContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
+        _proxies.Apply(context);
         return _console.HandleAsync(context);
     }
 

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Cairn.Api.Admin;
 using Cairn.Api.S3.Routing;
 using Cairn.Client.Admin;
+using Cairn.Federation;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
 using Microsoft.AspNetCore.Http;
@@ -15,13 +16,13 @@ namespace Cairn.Api.Health;
 /// because health is a bucket name like any other. The same goes for a host that names a bucket.
 /// </remarks>
 internal sealed class HealthEndpoint(
-    ObjectStore store, ClusterSources cluster, ServingState serving, HostStyle hosts, ReadinessCheck readiness)
+    ObjectStore store, ClusterSources cluster, ServingState serving, HostStyle hosts, ReadinessCheck readiness, Site? site)
 {
     private const string Live = "/health/live";
     private const string Ready = "/health/ready";
     private const string Whole = "/health/whole";
 
-    private readonly MinioHealth _minio = new(store, cluster, serving);
+    private readonly MinioHealth _minio = new(store, cluster, serving) { Site = site };
 
     /// <summary>Whether a request is a probe.</summary>
     public bool Matches(HttpRequest request)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cairn.Api.Admin;
+using Cairn.Federation;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
 using Microsoft.AspNetCore.Http;
@@ -9,7 +10,8 @@ namespace Cairn.Api.Health;
 /// <summary>The health addresses of MinIO, which balancers, charts and scripts have been set up for.</summary>
 /// <remarks>
 /// Bodies are empty, the answer is in status and headers. ?maintenance=true asks whether this node may be taken away:
-/// quorums are counted without its drives, and no is 412. Full drives make the cluster unhealthy for writes.
+/// quorums are counted without its drives, and no is 412. Full drives make the cluster unhealthy for writes, and so does a site
+/// that reaches too few other sites.
 /// See: MinIO documentation, "Healthcheck probe".
 /// </remarks>
 internal sealed class MinioHealth(ObjectStore store, ClusterSources cluster, ServingState serving)
@@ -18,6 +20,9 @@ internal sealed class MinioHealth(ObjectStore store, ClusterSources cluster, Ser
     private const string Ready = "/minio/health/ready";
     private const string Cluster = "/minio/health/cluster";
     private const string ClusterRead = "/minio/health/cluster/read";
+
+    /// <summary>Null if the store is no site.</summary>
+    public Site? Site { private get; init; }
 
     /// <summary>Whether a request is a probe, and not a link to an object, whose signature is in its query.</summary>
     public static bool Matches(string path, HttpRequest request) =>
@@ -34,6 +39,11 @@ internal sealed class MinioHealth(ObjectStore store, ClusterSources cluster, Ser
         {
             QuorumStatus quorum = await store.ReadQuorumStatusAsync(isMaintenance, context.RequestAborted);
             isGood = path == Cluster ? quorum.CanWrite : quorum.CanRead;
+            if (path == Cluster && !isMaintenance && Site?.GetStatus().HasQuorum == false)
+            {
+                isGood = false;
+            }
+
             headers[path == Cluster ? "X-Minio-Write-Quorum" : "X-Minio-Read-Quorum"] = Number(
                 path == Cluster ? quorum.WriteQuorum : quorum.ReadQuorum);
             headers["X-Minio-Storage-Class-Defaults"] = cluster.IsDefaultCode ? "true" : "false";

@@ -19,8 +19,8 @@ namespace Cairn.Api.Requests;
 /// <remarks>
 /// Steps: (1) address and query from the raw target, and the operation; (2) the settings of the bucket, with which a browser's
 /// preflight is answered; (3) signature; (4) authorisation by the operation's row, and whatever else stands against the request;
-/// (5) the operation; (6) the answer to an error. The body is not touched before (5), so a client that waits for 100-continue is
-/// only told to go on when nothing stands against its request.
+/// (5) the operation; (6) the answer to an error. Unless a policy has a condition on it, the body is not touched before (5). So a
+/// client that waits for 100-continue is only told to go on when nothing stands against its request.
 /// Failure: whatever happens ends in an error document of the protocol, or, when the answer has begun, in a broken connection,
 /// which is the only way left to say that it is not whole.
 /// Concurrency: any number of requests.
@@ -171,6 +171,12 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
         foreach (KeyValuePair<string, string> header in error.Headers)
         {
             response.Headers[header.Key] = header.Value;
+        }
+
+        if (HttpMethods.IsHead(call.Request.Method) && error.Status >= StatusCodes.Status400BadRequest)
+        {
+            // There is no body to name the error. MinIO's clients read this header.
+            response.Headers["x-minio-error-code"] = error.Code;
         }
 
         if (MustClose(call, error))

@@ -22,6 +22,7 @@ internal static class HttpDate
         "r",
         "ddd, d MMM yyyy HH:mm:ss 'GMT'",
         "ddd, dd MMM yyyy HH:mm:ss '+0000'",
+        "ddd, dd MMM yyyy HH:mm:ss '-0000'",
         "dddd, dd-MMM-yy HH:mm:ss 'GMT'",
         "ddd MMM d HH:mm:ss yyyy",
         "yyyyMMdd'T'HHmmss'Z'",

@@ -7,7 +7,8 @@ namespace Cairn.Api.S3;
 /// <summary>The memory that one S3 request has reserved in the budget of the node.</summary>
 /// <remarks>
 /// Invariants: a request holds one reservation at most, and none while it waits, so requests cannot deadlock. Only a request that is
-/// authorized reserves anything. Health checks and the admin API reserve nothing, so they work when the budget is used up.
+/// authorized, or whose policy has a condition on its body, reserves anything.
+/// Health checks and the admin API reserve nothing, so they work when the budget is used up.
 /// </remarks>
 internal sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisposable
 {

@@ -127,6 +127,12 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
     /// <summary>What the upload says might turn the last refusal into a permission.</summary>
     public bool LacksUpload { get; private set; }
 
+    /// <summary>The body, once it has been read as a document; null until then.</summary>
+    public ReadOnlyMemory<byte>? Document { get; set; }
+
+    /// <summary>The last refusal came from a condition on what the body says.</summary>
+    public bool LacksDocument { get; private set; }
+
     /// <summary>The last answer of authorisation, with the policy and statement that decided.</summary>
     public AccessDecision Decision { get; private set; }
 
@@ -205,7 +211,11 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
 
     /// <summary>Whether the signer may do something; every operation asks for its own action before it runs.</summary>
     public S3Error? Authorize(string action, string bucket, string key) =>
-        Authorize(action, bucket, key, isNamed: true, version: null);
+        Authorize(action, bucket, key, new AccessSubject(IsNamed: true) { Stored = key == Key && bucket == Bucket ? Stored : null });
+
+    /// <summary>Whether the signer may list the keys that begin with a prefix.</summary>
+    public S3Error? AuthorizeListing(string bucket, string prefix) =>
+        Authorize("s3:ListBucket", bucket, "", new AccessSubject(IsNamed: true) { Prefix = prefix });
 
     /// <summary>Whether the signer may see more of the object; the audit log keeps what was decided about the operation itself.</summary>
     public bool MaySee(string action)
@@ -218,15 +228,15 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
 
     /// <summary>As Authorize, for a version that the request does not name in its address.</summary>
     public S3Error? AuthorizeOther(string action, string bucket, string key, string? version) =>
-        Authorize(action, bucket, key, isNamed: false, version);
+        Authorize(action, bucket, key, new AccessSubject(IsNamed: false) { Version = version, Stored = StoredSource });
 
-    private S3Error? Authorize(string action, string bucket, string key, bool isNamed, string? version)
+    public S3Error? Authorize(string action, string bucket, string key, AccessSubject subject)
     {
         CallerPolicies? policies = Signature.Signer?.Policies;
         BucketAccess? access = BucketLookup.GetAccess(this, action, bucket);
-        StoredObject? stored = FindStored(bucket, key, isNamed);
+        StoredObject? stored = key.Length == 0 ? null : subject.Stored;
         S3RequestContext? context =
-            policies is null && access?.Policy is null ? null : new S3RequestContext(this, bucket, key, isNamed, version);
+            policies is null && access?.Policy is null ? null : new S3RequestContext(this, bucket, key, subject);
 
         // Several objects of one request are decided at a time: what others read there is for the audit log alone.
         AccessDecision decision = AccessRules.Decide(new AccessRequest(Signature.Identity, action, bucket, key)
@@ -235,9 +245,11 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
             BucketAccess = stored is null ? access : stored.Open(access),
             ObjectAcl = stored?.Acl,
             Context = context,
+            TablesBucket = Options.TablesBucket,
         });
         Decision = decision;
         LacksUpload = context is { LacksUpload: true };
+        LacksDocument = context is { LacksDocument: true };
         if (context?.Unknown is not null)
         {
             LacksStored = context.LacksStored;
@@ -256,13 +268,6 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
             && BucketLookup.GetModel(this, bucket).HasAcls(Options);
         return S3Error.AccessDenied;
     }
-
-    /// <summary>What was read of an object to decide about it; null: nothing.</summary>
-    public StoredObject? FindStored(string bucket, string key, bool isNamed) =>
-        key.Length == 0 ? null
-        : !isNamed ? StoredSource
-        : key == Key && bucket == Bucket ? Stored
-        : null;
 
     /// <summary>The version that the request names; null when it names none.</summary>
     public S3Error? ReadVersion(out VersionId? version)

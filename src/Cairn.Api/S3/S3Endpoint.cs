@@ -16,6 +16,11 @@ internal sealed class S3Endpoint(HostStyle hosts) : IRequestEndpoint
 
     public S3Error? Route(S3Call call)
     {
+        if (IsForS3Control(call))
+        {
+            return S3Error.MethodNotAllowed.Because("S3 Control is not implemented. Use GetBucketTagging and PutBucketTagging.");
+        }
+
         string? hostBucket = hosts.FindBucket(call.Request.Headers.Host.ToString());
         if (!S3Address.TryParse(hostBucket, call.Target.Path, out S3Address address))
         {
@@ -34,17 +39,24 @@ internal sealed class S3Endpoint(HostStyle hosts) : IRequestEndpoint
     /// ignore.
     /// </summary>
     public S3Error? Authorize(S3Call call) =>
-        OperationAuthorization.Check(call, call.Match)
+        (IsAnonymousForBucket(call) ? CheckExists(call) : null)
+            ?? OperationAuthorization.Check(call, call.Match)
             ?? CommonHeaders.Check(call)
             ?? call.Operation!.Inputs.Check(call)
             ?? CheckExists(call);
 
-    // A bucket of that name that somebody makes from now on is not the one that was decided about. Strangers, who have rights only where
-    // a bucket says so, are told nothing.
+    // A bucket of that name that somebody makes from now on is not the one that was decided about.
     private static S3Error? CheckExists(S3Call call) =>
-        call.BucketModel.Owner is null && call.Signature.Signer is not null && call.Operation!.Name != "CreateBucket"
-            ? S3Error.NoSuchBucket
-            : null;
+        call.BucketModel.Owner is null && call.Operation!.Name != "CreateBucket" ? S3Error.NoSuchBucket : null;
+
+    // As at AWS, anybody may learn that a bucket does not exist. A scrape of MinIO's metrics without a token ends here too, and is denied.
+    private static bool IsAnonymousForBucket(S3Call call) =>
+        call.Signature.Signer is null && call.Operation is not null && BucketName.IsValid(call.Bucket) && call.Bucket != "minio";
+
+    // Terraform asks S3 Control for the tags of a bucket. On MethodNotAllowed in the format of that API, it asks S3 instead.
+    private static bool IsForS3Control(S3Call call) =>
+        call.Target.Path.StartsWith("/v20180820/tags/arn", StringComparison.Ordinal)
+        && call.Request.Headers.ContainsKey("x-amz-account-id");
 
     // Only a preflight comes this far without an operation.
     public async Task<S3Error?> RunAsync(S3Call call)
@@ -66,5 +78,6 @@ internal sealed class S3Endpoint(HostStyle hosts) : IRequestEndpoint
 
     public S3Error Complete(S3Call call, S3Error error) => RequestErrors.Complete(call, error);
 
-    public Task WriteErrorAsync(S3Call call, S3Error error) => ErrorDocument.WriteAsync(call, error);
+    public Task WriteErrorAsync(S3Call call, S3Error error) =>
+        IsForS3Control(call) ? ErrorDocument.WriteWrappedAsync(call, error) : ErrorDocument.WriteAsync(call, error);
 }

@@ -1,4 +1,7 @@
+using Cairn.Api.Http;
+using Cairn.Api.S3.Cors;
 using Cairn.Objects.Lifecycle;
+using Cairn.Security.Policies;
 
 namespace Cairn.Api.S3;
 
@@ -34,6 +37,18 @@ public sealed record S3Options
     /// </summary>
     public bool AcceptsPlainCustomerKeys { get; init; }
 
+    public TrustedProxies TrustedProxies { get; init; } = TrustedProxies.None;
+
+    /// <summary>The origins whose pages may use the buckets that have no CORS rules. Each has one wildcard at most.</summary>
+    public IReadOnlyList<string> CorsOrigins
+    {
+        get => DefaultCors?.Rules[0].Origins ?? [];
+        init => DefaultCors = CorsRules.AllowAll(value);
+    }
+
+    /// <summary>The bucket that holds the tables. No other account may create it.</summary>
+    public string TablesBucket { get; init; } = AccessRequest.DefaultTablesBucket;
+
     /// <summary>The day by which lifecycle rules count.</summary>
     public LifecycleDay LifecycleDay { get; init; } = LifecycleDay.Real;
 
@@ -48,4 +63,6 @@ public sealed record S3Options
     /// do not give up on it.
     /// </summary>
     public TimeSpan KeepAliveInterval { get; init; } = TimeSpan.FromSeconds(10);
+
+    internal CorsRules? DefaultCors { get; private init; }
 }

@@ -52,6 +52,9 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version in which a shard comes with a checksum, which the receiving node checks before it stores it.</summary>
     public const byte WithShardChecksums = 14;
 
+    /// <summary>The first version whose nodes read policies with "ID", a repeated Sid, or actions of other services.</summary>
+    public const byte WithNewPolicySyntax = 14;
+
     /// <summary>The versions that this release speaks.</summary>
     public static ProtocolRange Current => new(1, WithShardChecksums);
 

@@ -54,6 +54,13 @@ public sealed class DocumentCatalog
             engine.Environment, peers, Mark.ToString(), static document => document.Content.Length + Overhead);
     }
 
+    /// <summary>Makes sure that every node reads the newest syntax of policies, and keeps older releases out from then on.</summary>
+    /// <returns>Null if such policies may be stored; otherwise a sentence that says why not.</returns>
+    public async ValueTask<string?> AllowNewPolicySyntaxAsync(CancellationToken cancellationToken) =>
+        await _requirement.EnsureAsync(ProtocolRange.WithNewPolicySyntax, cancellationToken) is { } obstacle
+            ? $"Not every node can read a policy with \"ID\", a repeated Sid or an action of another service yet. {obstacle}"
+            : null;
+
     /// <summary>As SharedCache.Changed.</summary>
     internal Action<string> Changed
     {

@@ -344,7 +344,15 @@ public sealed class IdentityStore(
         }
     }
 
-    /// <summary>The same for an administrator of the store, who is not of this account. Makes the account, too.</summary>
+    /// <summary>A node that cannot read a policy denies everything to its users. So a new syntax waits until all nodes know it.</summary>
+    internal async ValueTask<IdentityProblem?> AllowPolicyAsync(string? json, CancellationToken cancellationToken) =>
+        json is not null
+        && IdentityDirectory.ReadLimit(json).HasNewSyntax
+        && await documents.AllowNewPolicySyntaxAsync(cancellationToken) is { } obstacle
+            ? new IdentityProblem(IdentityError.Unavailable, obstacle)
+            : null;
+
+    /// <summary>As ChangeAsync, for an administrator of the store, who is not of this account. Makes the account, too.</summary>
     internal async Task<IdentityProblem?> AdministerAsync(
         Func<IdentityEdit, IdentityProblem?> change, bool isNew, CancellationToken cancellationToken)
     {
@@ -414,6 +422,7 @@ public sealed class IdentityStore(
             IdentityEdit edit = await BeginAsync(found.Document, before, cancellationToken);
             IdentityProblem? problem = change(edit) // (2)
                 ?? (present is { IsUnlimited: false } ? GrantRule.Check(present, before, edit.ToDirectory(), Now) : null); // (3)
+            problem ??= await AllowPolicyAsync(edit.NewPolicy, cancellationToken);
             if (problem is not null)
             {
                 return problem;

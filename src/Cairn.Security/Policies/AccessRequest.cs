@@ -10,6 +10,11 @@ namespace Cairn.Security.Policies;
 /// <param name="Key">Empty: the bucket itself.</param>
 public readonly record struct AccessRequest(Identity Identity, string Action, string Bucket, string Key)
 {
+    public const string DefaultTablesBucket = "cairn-tables";
+
+    /// <summary>The bucket that holds the tables; null for the default.</summary>
+    public string? TablesBucket { get; init; }
+
     /// <summary>Null when who asks has none.</summary>
     public CallerPolicies? Policies { get; init; }
 
@@ -21,6 +26,9 @@ public readonly record struct AccessRequest(Identity Identity, string Action, st
 
     /// <summary>What conditions may ask; null: nothing is known, so that no key has a value.</summary>
     public RequestContext? Context { get; init; }
+
+    /// <summary>The resource of the actions on tables: the locations of all of them.</summary>
+    internal string AllTables => $"{TablesBucket ?? DefaultTablesBucket}/tables/*";
 
     /// <summary>The account that the bucket belongs to, or for the service itself that of who asks.</summary>
     internal Account Owner => BucketAccess?.Owner ?? (Bucket.Length == 0 ? Identity.Account : Account.Store);

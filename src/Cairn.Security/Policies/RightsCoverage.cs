@@ -24,7 +24,7 @@ internal static class RightsCoverage
         if (own is null)
         {
             // A caller without policies, who is not root, has no rights.
-            return PolicyActions.GetName(statement.Actions[0]);
+            return statement.Actions.Select(PolicyActions.GetName).FirstOrDefault();
         }
 
         string[] resources = statement.Resources is { IsNegated: false } set
@@ -32,7 +32,7 @@ internal static class RightsCoverage
             : [Anything.ToString()];
         foreach (int action in statement.Actions)
         {
-            IEnumerable<string> asked = PolicyActions.HasResource(action) ? resources : [""];
+            IEnumerable<string> asked = PolicyActions.HasResource(action) ? resources : [Anything.ToString()];
             if (!asked.All(resource => (isRoot || IsAllowed(own.Identity, action, resource))
                 && (own.Session is null || IsAllowed([own.Session], action, resource))))
             {
@@ -48,7 +48,7 @@ internal static class RightsCoverage
         PolicyStatement[] about = [.. policies.SelectMany(policy => policy.Statements).Where(own => own.Actions.Contains(action))];
         return about.All(own => own.Effect == PolicyEffect.Allow)
             && about.Any(own => own.Conditions.Length == 0
-                && (!PolicyActions.HasResource(action)
+                && (!(PolicyActions.HasResource(action) || (PolicyActions.IsOfTables(action) && own.Resources is not null))
                     || (own.Resources is { IsNegated: false } set && set.Resources.Any(pattern => Covers(pattern, resource)))));
     }
 

@@ -106,7 +106,7 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
     }
 
     private static SessionOrigin OriginOf(SessionRecord record) =>
-        new(record.Name, record.Started) { Expires = record.Expires, IsOfConsole = record.IsOfConsole };
+        new(record.Name, record.Started) { Expires = record.Expires, Parent = record.Parent, IsOfConsole = record.IsOfConsole };
 
     private Signer MakeSigner(Credential credential, SessionRecord record, FederatedUser user) => new(
         credential,

@@ -115,7 +115,9 @@ public sealed class SessionIssuer
         CancellationToken cancellationToken)
     {
         TimeSpan duration = request.Duration ?? UsualDuration;
-        if (Check(request.Name, duration, request.Policy) is { } wrong)
+        IdentityProblem? wrong =
+            Check(request.Name, duration, request.Policy) ?? await _identities.AllowPolicyAsync(request.Policy, cancellationToken);
+        if (wrong is not null)
         {
             return (null, wrong);
         }

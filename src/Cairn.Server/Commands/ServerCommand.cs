@@ -85,6 +85,7 @@ internal static class ServerCommand
         }
 
         model = model with { Tables = tables.IsEnabled ?? !model.Topology.IsDistributed ? tables : null };
+        model = model with { S3 = model.S3 with { TablesBucket = tables.Bucket } };
 
         // Tables have one writer for each file, which two sites cannot promise.
         SiteModel? site = model.Site is { } given ? given with { Options = given.Options with { LocalBuckets = [tables.Bucket] } } : null;

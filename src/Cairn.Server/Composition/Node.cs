@@ -5,7 +5,6 @@ using Cairn.Api.Audit;
 using Cairn.Api.Events;
 using Cairn.Api.Health;
 using Cairn.Api.Metrics;
-using Cairn.Api.S3;
 using Cairn.Api.S3.Lifecycle;
 using Cairn.Api.Sites;
 using Cairn.Cluster.Topology;
@@ -132,7 +131,7 @@ internal sealed class Node : IAsyncDisposable
             {
                 Serving = serving,
                 Memory = environment.Memory,
-                Options = OptionsOf(model),
+                Options = S3Settings.Complete(model),
                 Store = store,
                 Credentials = credentials,
                 Cluster = SourcesOf(model, own, formation),
@@ -195,13 +194,18 @@ internal sealed class Node : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _driveLog.Unfollow();
-        await _endpoints.DisposeAsync();
-        await (Tables?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await Telemetry.DisposeAsync();
-        await (Site?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await (Audit?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await _formation.DisposeAsync();
-        await Drives.DisposeAsync();
+
+        // These are disposed from the last to the first, and each of them even if an earlier one throws.
+        await using (Drives)
+        await using (_formation)
+        await using (Audit)
+        await using (Site)
+        await using (Telemetry)
+        await using (Tables)
+        {
+            await _endpoints.DisposeAsync();
+        }
+
         DriveBay[] hanging = [.. Drives.Bays.Where(bay => !bay.IsClosed)];
         Array.ForEach(hanging, bay => Log.DriveHangs(_logger, bay.Name));
         if (hanging.Length == 0)
@@ -304,17 +308,6 @@ internal sealed class Node : IAsyncDisposable
             }
         }
     }
-
-    private static S3Options OptionsOf(ServerModel model) => new()
-    {
-        Region = model.Region ?? S3Options.DefaultRegion,
-        AcceptsAnyRegion = model.Region is null,
-        Domains = model.Domains,
-        AllowSignatureV2 = model.IsSignatureV2Allowed,
-        AcceptsPlainCustomerKeys = model.ArePlainCustomerKeysAllowed,
-        ObjectOwnership = model.ObjectOwnership,
-        LifecycleDay = model.LifecycleDay,
-    };
 
     private static StoreFormationParts PartsOf(
         ServerModel model, TopologyNode own, LocalDriveSet drives, StoreEnvironment environment, ILoggerFactory logs) => new()

@@ -1,6 +1,7 @@
 using Cairn.Api.Audit;
 using Cairn.Api.Http;
 using Cairn.Api.Metrics.Otlp;
+using Cairn.Api.S3;
 using Cairn.Api.Sites;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Client.Admin;
@@ -104,6 +105,8 @@ internal sealed record ServerModel
 
     /// <summary>Of buckets that do not say so themselves, in S3's words.</summary>
     public required string ObjectOwnership { get; init; }
+
+    public required S3Options S3 { get; init; }
 
     public required bool IsSignatureV2Allowed { get; init; }
 

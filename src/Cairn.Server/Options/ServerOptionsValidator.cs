@@ -86,6 +86,7 @@ internal sealed class ServerOptionsValidator
             ReducedParity = reduced,
             Certificate = ReadCertificate(),
             ObjectOwnership = ReadChoice(ServerSettings.ObjectOwnership, "BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter"),
+            S3 = S3Settings.Read(_options, _problems.Add),
             IsSignatureV2Allowed = ReadChoice(ServerSettings.SignatureV2, "on", "off") == "on",
             ArePlainCustomerKeysAllowed = ReadChoice(ServerSettings.PlainCustomerKeys, "on", "off") == "on",
             LeaveTime = ReadLeaveTime(topology),

@@ -218,7 +218,7 @@ internal static class ServerSettings
         "REGION", "name", "The region clients sign for. By default any is accepted, and us-east-1 is shown.",
         "1 to 64 lower-case letters, digits and dashes")
     {
-        Aliases = ["MINIO_REGION", "MINIO_SITE_REGION", "RUSTFS_REGION"],
+        Aliases = ["MINIO_REGION", "MINIO_REGION_NAME", "MINIO_SITE_REGION", "RUSTFS_REGION"],
     };
 
     public static readonly Setting Domain = new(
@@ -396,6 +396,7 @@ internal static class ServerSettings
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, RootUser, RootPassword, OldRootPassword, CredentialsFile,
         MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
+        S3Settings.Proxies, S3Settings.CorsOrigins,
         MemorySettings.Memory, ScrubSeconds, ScrubRate, LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All,
         .. WebhookSettings.All, .. SiteSettings.All, .. BrokerSettings.All, WaitPercent, LogFormat, LogLevel,
     ];

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.FunctionalTests.Identities;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Admin;
@@ -42,6 +43,21 @@ public sealed class ChangeApiTests(S3Server server)
         await client.EndFollowingAsync(bucket, Token);
         AdminException gone = await Assert.ThrowsAsync<AdminException>(() => client.GetChangesAsync(bucket, bucket, position, Token));
         Assert.Equal("NoSuchFollower", gone.Code);
+    }
+
+    [Fact]
+    public async Task Changes_name_keys_only_to_those_who_may_list_them()
+    {
+        (string own, string other) = (await server.NewBucketAsync(), await server.NewBucketAsync());
+        using TestUser user = await TestUser.AddWithAsync(server, $$"""
+            {"Effect":"Allow","Action":["admin:GetBucketTarget","admin:SetBucketTarget"]},
+            {"Effect":"Allow","Action":"s3:ListBucket","Resource":"arn:aws:s3:::{{own}}"}
+            """);
+        long position = (await user.Admin.FollowAsync(own, own, Token)).Position;
+        await user.Admin.GetChangesAsync(own, own, position, Token);
+        AdminException refused = await Assert.ThrowsAsync<AdminException>(() => user.Admin.GetChangesAsync(own, other, position, Token));
+        Assert.Equal("AccessDenied", refused.Code);
+        await user.Admin.EndFollowingAsync(own, Token);
     }
 
     [Theory]

@@ -2,6 +2,7 @@ using System.Net;
 using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
+using Cairn.FunctionalTests.Sessions;
 using Cairn.FunctionalTests.WebConsole;
 using Xunit;
 
@@ -78,6 +79,42 @@ public sealed class ShareTests(S3Server server) : IDisposable
         Assert.Equal(HttpStatusCode.OK, await StatusOfAsync(url));
         await root.Admin.DisableUserAsync(owner.Name, Cancellation);
         Assert.Equal(HttpStatusCode.Forbidden, await StatusOfAsync(url));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Link_ends_with_the_key_that_made_it(bool isRemoved)
+    {
+        (string bucket, TestUser user) = await PrepareAsync();
+        using TestUser owner = user, root = TestUser.Root(server);
+        using AdminClient admin = await ConnectAsync(owner), ofRoot = await ConnectAsync(root);
+        ShareReceipt share = await admin.CreateShareAsync(Request(bucket), Cancellation);
+        ShareReceipt other = await ofRoot.CreateShareAsync(Request(bucket), Cancellation);
+        await (isRemoved
+            ? root.Admin.RemoveKeyAsync(owner.AccessKey, Cancellation)
+            : root.Admin.DisableKeyAsync(owner.AccessKey, Cancellation));
+        Assert.Equal((HttpStatusCode.Forbidden, HttpStatusCode.OK), (await StatusOfAsync(share.Url), await StatusOfAsync(other.Url)));
+    }
+
+    [Fact]
+    public async Task Link_made_with_temporary_keys_ends_with_them()
+    {
+        (string bucket, TestUser user) = await PrepareAsync();
+        using TestUser owner = user, root = TestUser.Root(server);
+        Uri address = await server.StartAsync(new(), change: parts => parts with { PublicAddress = server.Address });
+        Amazon.SecurityToken.Model.Credentials keys = await StsRequests.AssumeRoleAsync(address, owner.AccessKey, owner.SecretKey);
+        RawRequest request = new("POST", AdminPaths.Root + AdminPaths.Shares)
+        {
+            Signer = new(keys.AccessKeyId, keys.SecretAccessKey, "us-east-1"), Headers = [("x-amz-security-token", keys.SessionToken)],
+        };
+        RawResponse made = await new RawS3(address, server.Signer).SendAsync(
+            request.WithText($$"""{"bucket":"{{bucket}}","key":"{{Key}}","version":null,"seconds":604800}"""));
+        ShareReceipt share = System.Text.Json.JsonSerializer.Deserialize(made.Body, AdminJson.Default.ShareReceipt)!;
+        Assert.Equal(keys.Expiration!.Value.ToUniversalTime(), share.End.UtcDateTime);
+        Assert.Equal(HttpStatusCode.OK, await StatusOfAsync(share.Url));
+        await root.Admin.RevokeSessionsAsync(owner.Name, Cancellation);
+        Assert.Equal(HttpStatusCode.Forbidden, await StatusOfAsync(share.Url));
     }
 
     [Fact]

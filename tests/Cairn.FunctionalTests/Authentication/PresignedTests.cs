@@ -43,7 +43,7 @@ public sealed class PresignedTests(S3Server server)
     [InlineData(60, -50, 200, null)]
     [InlineData(604_800, 0, 200, null)]
     [InlineData(604_801, 0, 400, "AuthorizationQueryParametersError")]
-    [InlineData(0, 0, 400, "AuthorizationQueryParametersError")]
+    [InlineData(0, -1, 403, "AccessDenied")]
     public async Task Lifetime_is_kept(int lifetimeSeconds, int startSeconds, int status, string? code)
     {
         string query = server.Raw.Presign(

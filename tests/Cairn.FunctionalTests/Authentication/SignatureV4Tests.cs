@@ -11,17 +11,17 @@ public sealed class SignatureV4Tests(S3Server server)
     // C2 99.
     [Theory]
     [InlineData("GET", "/")]
-    [InlineData("GET", "/no-such-bucket/k")]
-    [InlineData("PUT", "/no-such-bucket/k")]
-    [InlineData("HEAD", "/no-such-bucket")]
-    [InlineData("DELETE", "/no-such-bucket")]
-    [InlineData("PATCH", "/no-such-bucket/k")]
-    [InlineData("POST", "/no-such-bucket?delete")]
-    [InlineData("GET", "/no-such-bucket?policy")]
-    [InlineData("GET", "/no-such-bucket?unknownthing")]
+    [InlineData("GET", "/BUCKET/k")]
+    [InlineData("PUT", "/BUCKET/k")]
+    [InlineData("HEAD", "/BUCKET")]
+    [InlineData("DELETE", "/BUCKET")]
+    [InlineData("PATCH", "/BUCKET/k")]
+    [InlineData("POST", "/BUCKET?delete")]
+    [InlineData("GET", "/BUCKET?policy")]
+    [InlineData("GET", "/BUCKET?unknownthing")]
     public async Task Anonymous_is_refused_whatever_it_asks(string method, string target)
     {
-        string[] parts = target.Split('?');
+        string[] parts = target.Replace("BUCKET", await server.NewBucketAsync(), StringComparison.Ordinal).Split('?');
         RawResponse got = await server.Raw.SendAsync(new RawRequest(method, parts[0])
         {
             Query = parts.Length > 1 ? parts[1] : "",

@@ -90,8 +90,8 @@ public sealed class HealthTests(S3Server server)
 
     // health is a key like any other where the host names a bucket; a node may have its own name below the domain.
     [Theory]
-    [InlineData("photos." + S3Server.Domain, "/health/live", 403)]
-    [InlineData("photos." + S3Server.Domain, "/minio/health/live", 403)]
+    [InlineData("photos." + S3Server.Domain, "/health/live", 404)]
+    [InlineData("photos." + S3Server.Domain, "/minio/health/live", 404)]
     [InlineData(S3Server.Domain, "/health/live", 200)]
     [InlineData("127.0.0.1", "/health/live", 200)]
     public async Task Host_that_names_a_bucket_is_asked_for_an_object(string host, string path, int status)

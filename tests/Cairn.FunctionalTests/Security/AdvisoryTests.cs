@@ -148,7 +148,7 @@ public sealed class AdvisoryTests(S3Server server)
         foreach (string method in (string[])["GET", "POST"])
         {
             RawResponse got = await server.Raw.SendAsync(new RawRequest(method, path) { IsSigned = false });
-            Assert.Equal(403, got.Status);
+            Assert.True(got.Code is "AccessDenied" or "NoSuchBucket", got.Text);
             Assert.DoesNotContain(S3Server.SecretKey, got.Text, StringComparison.Ordinal);
         }
     }

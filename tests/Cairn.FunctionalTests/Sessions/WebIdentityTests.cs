@@ -28,6 +28,17 @@ public sealed class WebIdentityTests(S3Server server) : IAsyncLifetime
     public ValueTask DisposeAsync() => _provider.DisposeAsync();
 
     [Fact]
+    public async Task Token_may_end_with_a_line_break_and_hold_a_picture()
+    {
+        SecurityTokenDescriptor token = _provider.Describe("pictured", "readonly");
+        token.Claims["picture"] = "data:image/png;base64," + new Random(1).GetHexString(10_000);
+        using AmazonSecurityTokenServiceClient sts = StsRequests.CreateSts(_address, new AnonymousAWSCredentials());
+        AssumeRoleWithWebIdentityResponse answer = await sts.AssumeRoleWithWebIdentityAsync(
+            new() { WebIdentityToken = OpenIdServer.Write(token) + "\n", RoleSessionName = "laptop" }, Cancellation);
+        Assert.Equal("pictured", answer.SubjectFromWebIdentityToken);
+    }
+
+    [Fact]
     public async Task Token_gives_the_rights_of_its_policies_and_groups()
     {
         string bucket = await server.NewBucketAsync();

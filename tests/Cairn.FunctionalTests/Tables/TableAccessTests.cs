@@ -100,9 +100,42 @@ public sealed class TableAccessTests(S3Server server)
     }
 
     [Fact]
-    public async Task Open_tables_warn_and_refuse_web_pages()
+    public async Task Beside_a_store_a_configuration_without_keys_does_not_open_the_tables()
     {
         await using TestTables node = await TestTables.StartAsync(server, [("MINIODB_BUFFER_SIZE", "10000")]);
+        JsonNode refusal = await node.ExpectAsync(401, "GET /v1/tables", null, ("Accept", "*/*"));
+        Assert.Contains("auth_enabled: false", refusal.ToJsonString());
+    }
+
+    [Theory]
+    [InlineData("Resource", "*", 200)]
+    [InlineData("Resource", "arn:aws:s3:::cairn-tables/*", 200)]
+    [InlineData("Resource", "arn:aws:s3:::cairn-tables/tables/one/*", 403)]
+    [InlineData("Resource", "arn:aws:s3:::photos/*", 403)]
+    [InlineData("NotResource", "arn:aws:s3:::cairn-tables/tables/one/*", 403)]
+    public async Task A_resource_that_leaves_out_some_tables_does_not_open_them(string element, string resource, int status)
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        Uri address = await server.StartAsync(new(), change: parts => parts with { Tables = node.Host.Routes });
+        using TestUser user = await TestUser.AddWithAsync(
+            server, $$"""{"Effect":"Allow","Action":"admin:ReadTables","{{element}}":"{{resource}}"}""");
+        Assert.Equal(status, (await new RawS3(address, user.Signer).GetAsync("/_iceberg/v1/namespaces")).Status);
+    }
+
+    [Fact]
+    public async Task Another_account_cannot_create_the_bucket_of_the_tables()
+    {
+        string name = TestUser.NewName("reserved");
+        Uri address = await server.StartAsync(new() { TablesBucket = name });
+        using TestTenant tenant = await TestTenant.AddAsync(server);
+        Assert.Equal("BucketAlreadyExists", (await new RawS3(address, tenant.Root.Signer).PutAsync($"/{name}", "")).Code);
+        Assert.Equal(200, (await new RawS3(address, server.Signer).PutAsync($"/{name}", "")).Status);
+    }
+
+    [Fact]
+    public async Task Open_tables_warn_and_refuse_web_pages()
+    {
+        await using TestTables node = await TestTables.StartAsync(server, [("MINIODB_SERVER_AUTH_ENABLED", "false")]);
         await node.ExpectAsync(200, "POST /v1/data", Row, ("Accept-Language", "*"), ("Sec-Fetch-Mode", "cors"));
         Assert.Contains("MINIODB_SERVER_API_KEYS", (await node.ExpectAsync(200, "GET /v1/status", null, ("Accept", "*/*"))).ToJsonString());
         foreach (var header in new[] { ("Origin", "http://page.test"), ("Sec-Fetch-Site", "cross-site"), ("Accept-Language", "en") })

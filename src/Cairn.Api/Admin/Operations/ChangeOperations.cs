@@ -88,6 +88,9 @@ internal static class ChangeOperations
             return S3Error.AccessDenied.Because("The bucket belongs to another account, which alone can see what is in it.");
         }
 
+        // The prefix is what a condition on s3:prefix sees, so it also limits the answer.
+        await call.DemandAsync(bucket.Value.Name, UsageOperations.ListAction);
+        string prefix = call.Query("prefix") ?? "";
         List<ChangeReport> changes = [];
         bool isEnd = false;
         for (int pages = 0; pages < MostPages && changes.Count < EnoughChanges && !isEnd; pages++)
@@ -101,7 +104,7 @@ internal static class ChangeOperations
             position = page.Value.Position;
             isEnd = page.Value.Changes.Count == 0;
             changes.AddRange(page.Value.Changes
-                .Where(change => change.Bucket == bucket.Value.Id)
+                .Where(change => change.Bucket == bucket.Value.Id && change.Key.StartsWith(prefix, StringComparison.Ordinal))
                 .Select(change => Describe(change, bucket.Value.Name)));
         }
 

@@ -17,7 +17,7 @@ namespace Cairn.Api.Admin.Operations;
 /// <summary>Links to single objects, for people who have no access key.</summary>
 /// <remarks>
 /// Method: each link is signed with an access key of its own, which belongs to whoever made the link and may read this one object. So it
-/// outlives a session, can be ended alone, and ends with the rights of its maker.
+/// can be ended alone. It also ends with its maker's rights and credential, but outlives a session of the console.
 /// </remarks>
 internal static class ShareOperations
 {
@@ -68,11 +68,21 @@ internal static class ShareOperations
 
         // Answers and signatures have whole seconds.
         DateTimeOffset now = DateTimeOffset.FromUnixTimeSeconds(call.Request.Time.GetUtcNow().ToUnixTimeSeconds());
+        SessionOrigin? session = call.Author.Identity.Session;
+        string maker = session?.Parent ?? call.Author.Credential.AccessKey;
+        DateTimeOffset?[] ends =
+        [
+            now.AddSeconds(request.Seconds),
+            session is { IsOfConsole: false } ? session.Expires : null,
+            (await call.ReadIdentitiesAsync()).State.AccessKeys.GetValueOrDefault(maker)?.Expires,
+        ];
         var key = new AccessKeyRecord
         {
             Owner = OwnerOf(call.Author),
             Policy = policy.ToJson(),
-            Expires = now.AddSeconds(request.Seconds),
+            Expires = ends.Min(),
+            MadeWith = maker,
+            IsMadeInSession = session is { IsOfConsole: false },
             Description = "A link to an object",
         };
         string name = call.NewAccessKey();
@@ -80,7 +90,7 @@ internal static class ShareOperations
         await call.ChangeAsync(edit => Add(edit, name, secret, key));
         string url = Sign(address, policy, new SigV4Signer(name, secret, call.Request.Options.Region), now, request.Seconds);
         return await call.AnswerAsync(
-            new ShareReceipt(name, url, key.Expires.Value), AdminJson.Default.ShareReceipt, StatusCodes.Status201Created);
+            new ShareReceipt(name, url, key.Expires!.Value), AdminJson.Default.ShareReceipt, StatusCodes.Status201Created);
     }
 
     public static async Task<S3Error?> ListAsync(AdminCall call)

@@ -18,7 +18,7 @@ internal sealed class Authenticator(S3Options options, CredentialDirectory direc
     private readonly SigV2Verifier _v2 = new(directory, new SignatureClock(time));
 
     /// <summary>Where it is set, nothing else counts: signatures are for the port of the S3 API.</summary>
-    public SessionCookie? Cookie { private get; init; }
+    public SessionCookie? Cookie { get; init; }
 
     /// <summary>No answer for a client: load the identities and authenticate again.</summary>
     public static S3Error IdentitiesNotLoaded { get; } = S3Error.ServiceUnavailable.Because("The users are not loaded.");

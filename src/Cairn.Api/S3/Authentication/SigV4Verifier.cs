@@ -87,10 +87,10 @@ internal sealed class SigV4Verifier(S3Options options, CredentialDirectory direc
         }
 
         if (!long.TryParse(expires, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
-            || seconds is < 1 or > MaxLifetimeSeconds)
+            || seconds > MaxLifetimeSeconds)
         {
             return S3Error.AuthorizationQueryParametersError.Because(
-                "X-Amz-Expires must be a number of seconds from 1 to 604800");
+                "X-Amz-Expires must be a number of seconds from 0 to 604800");
         }
 
         S3Error? error = clock.CheckLifetime(time, TimeSpan.FromSeconds(seconds))?.With("X-Amz-Expires", expires)
@@ -203,7 +203,7 @@ internal sealed class SigV4Verifier(S3Options options, CredentialDirectory direc
                 return S3Error.InvalidUri;
             }
 
-            if (!SignedHeaderNames.TryAppendTo(ref canonical, claim.SignedHeaders, headers))
+            if (!SignedHeaderNames.TryAppendTo(ref canonical, claim.SignedHeaders, headers, call.Http))
             {
                 return (payload.Mechanism == SignatureMechanism.QueryV4
                     ? S3Error.AuthorizationQueryParametersError

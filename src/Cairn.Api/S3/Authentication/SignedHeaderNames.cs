@@ -1,6 +1,8 @@
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Objects;
 using Cairn.Primitives.SigV4;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 
 namespace Cairn.Api.S3.Authentication;
@@ -11,7 +13,7 @@ internal static class SignedHeaderNames
     /// <summary>Appends the covered headers in the list's order, with the values received.</summary>
     /// <returns>False when the list names a header twice.</returns>
     public static bool TryAppendTo(
-        ref CanonicalRequest canonical, scoped ReadOnlySpan<char> names, HeaderList headers)
+        ref CanonicalRequest canonical, scoped ReadOnlySpan<char> names, HeaderList headers, HttpContext http)
     {
         foreach (Range range in names.Split(';'))
         {
@@ -21,6 +23,7 @@ internal static class SignedHeaderNames
                 return false;
             }
 
+            values = values.Count == 0 ? RestoreDropped(name, http) : values;
             canonical.AppendHeaderName(name);
             for (int index = 0; index < values.Count; index++)
             {
@@ -47,7 +50,7 @@ internal static class SignedHeaderNames
                 && (name.StartsWith("x-amz-", StringComparison.OrdinalIgnoreCase)
                     || name.Equals(ForcedDelete.Header, StringComparison.OrdinalIgnoreCase)))
             {
-                missing = name;
+                missing = missing is null ? name : $"{missing}, {name}";
             }
         }
 
@@ -57,6 +60,14 @@ internal static class SignedHeaderNames
                 .Because("There were headers present in the request which were not signed")
                 .With("HeadersNotSigned", missing.ToLowerInvariant());
     }
+
+    /// <summary>Proxies drop these two headers even if they are signed. Each can have had only one value.</summary>
+    private static StringValues RestoreDropped(ReadOnlySpan<char> name, HttpContext http) => name switch
+    {
+        "expect" => "100-continue",
+        "content-length" when http.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false } => "0",
+        _ => StringValues.Empty,
+    };
 
     private static bool Contains(ReadOnlySpan<char> names, string name)
     {

@@ -1,5 +1,6 @@
 using Cairn.Api.Requests;
 using Cairn.Api.S3.Authentication;
+using Cairn.Api.S3.Bodies;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Multipart;
 using Cairn.Api.S3.Objects;
@@ -13,7 +14,7 @@ namespace Cairn.Api.S3.Authorization;
 /// <summary>Reads what it takes to decide about a request, where that is not in memory.</summary>
 /// <remarks>
 /// Purpose: nearly all requests are decided without waiting for anything. Only one that cannot be comes here, once for the users, once
-/// for its upload, and once for its object: for the tags, and for the access control list.
+/// for its upload, once for its body, and once for its object: for the tags, and for the access control list.
 /// </remarks>
 internal static class AccessInputs
 {
@@ -40,6 +41,11 @@ internal static class AccessInputs
             error = await ReadUploadAsync(call) ?? prepare(call, endpoint);
         }
 
+        if (error is not null && call is { LacksDocument: true, Document: null })
+        {
+            error = await ReadDocumentAsync(call) ?? prepare(call, endpoint);
+        }
+
         if (error is not null && call is { LacksStored: true, Stored: null })
         {
             await VersionName.FindAsync(call);
@@ -58,7 +64,21 @@ internal static class AccessInputs
             }
         }
 
-        return error;
+        // A statement may ask about the body only once its conditions on the object's tags have held.
+        return error is not null && call is { LacksDocument: true, Document: null }
+            ? await ReadDocumentAsync(call) ?? prepare(call, endpoint)
+            : error;
+    }
+
+    private static async ValueTask<S3Error?> ReadDocumentAsync(S3Call call)
+    {
+        if (await call.Memory.ReserveAsync(call, RequestMemory.ForDocument(call) ?? 0) is { } refusal)
+        {
+            return refusal;
+        }
+
+        await BufferedBody.ReadAsync(call, needsIntegrity: false);
+        return null;
     }
 
     private static async ValueTask<S3Error?> ReadUploadAsync(S3Call call)

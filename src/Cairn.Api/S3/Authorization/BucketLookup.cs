@@ -44,7 +44,8 @@ internal static class BucketLookup
             model = BucketModel.Unknown(S3Error.ServiceUnavailable.Because(exception.Message));
         }
 
-        return model.OwnedBy(found.Value.Owner);
+        model = model.OwnedBy(found.Value.Owner);
+        return found.Value.Tags.Count == 0 ? model : model with { Tags = found.Value.Tags };
     }
 
     /// <summary>Makes sure that the addressed bucket is still that of the account which was asked.</summary>

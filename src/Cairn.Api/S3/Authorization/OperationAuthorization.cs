@@ -59,6 +59,8 @@ internal static class OperationAuthorization
     private static S3Error Explain(OperationMatch match) => match.Kind switch
     {
         OperationMatchKind.WrongMethod => S3Error.MethodNotAllowed,
+        OperationMatchKind.ListingOfObject => S3Error.InvalidRequest.Because(
+            "Versions and uploads are listed for a bucket. Leave the key out of the path, and give it as the prefix."),
         OperationMatchKind.Conflicting => S3Error.InvalidArgument
             .Because("Conflicting query string parameters: " + match.Conflict),
         _ => S3Error.NotImplemented,

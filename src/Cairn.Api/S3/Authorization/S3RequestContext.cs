@@ -4,6 +4,7 @@ using Cairn.Api.S3.Encryption;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Locks;
 using Cairn.Api.S3.Objects;
+using Cairn.Api.S3.Xml;
 using Cairn.Primitives.SigV4;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Conditions;
@@ -19,11 +20,12 @@ namespace Cairn.Api.S3.Authorization;
 /// <param name="call">The request.</param>
 /// <param name="bucket">Of the resource that is asked for: a request can be about several.</param>
 /// <param name="key">Of the resource.</param>
-/// <param name="isNamed">The address of the request names it, and the version.</param>
-/// <param name="version">Of the resource, where the address does not name it; null: the current one.</param>
-internal sealed class S3RequestContext(S3Call call, string bucket, string key, bool isNamed, string? version) : RequestContext
+/// <param name="subject">What else is known about the resource.</param>
+internal sealed class S3RequestContext(S3Call call, string bucket, string key, AccessSubject subject) : RequestContext
 {
     private const string HeaderKey = "s3:x-amz-";
+
+    private XmlElement? _document;
 
     /// <summary>The key that a policy compared and that cannot be known; null while there is none.</summary>
     public string? Unknown { get; private set; }
@@ -33,6 +35,9 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, b
 
     /// <summary>Reading the upload would help.</summary>
     public bool LacksUpload { get; private set; }
+
+    /// <summary>Reading the body would help.</summary>
+    public bool LacksDocument { get; private set; }
 
     /// <summary>The error for a request that compares it.</summary>
     public S3Error Refuse() => S3Error.AccessDenied.Because(
@@ -51,7 +56,7 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, b
         "s3:signatureversion" => ConditionValue.Of(SignatureVersion),
         "s3:signatureAge" => FindSignatureAge(),
         "s3:TlsVersion" => FindTlsVersion(),
-        "s3:prefix" => Query("prefix"),
+        "s3:prefix" => ConditionValue.Of(subject.Prefix ?? call.Query.Find("prefix")),
         "s3:delimiter" => Query("delimiter"),
         "s3:max-keys" => Query("max-keys"),
         "s3:VersionId" => ConditionValue.Of(FindVersion()),
@@ -59,15 +64,18 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, b
         "s3:if-none-match" => Header("If-None-Match"),
         "s3:ObjectCreationOperation" => ConditionValue.Of(
             call.Operation?.Name is "PutObject" or "CopyObject" or "CompleteMultipartUpload" or "PostObject"),
-        "s3:RequestObjectTag/" => FindRequestTag(tag),
-        "s3:RequestObjectTagKeys" => FindRequestTagKeys(),
-        "aws:RequestTag/" or "aws:TagKeys" => InBody(name, "CreateBucket", "PutBucketTagging"),
-        "s3:LocationConstraint" => InBody(name, "CreateBucket"),
-        "s3:object-lock-legal-hold" => FindLock(name, LockHeaders.LegalHold, "PutObjectLegalHold"),
-        "s3:object-lock-mode" => FindLock(name, LockHeaders.Mode, "PutObjectRetention"),
+        "s3:RequestObjectTag/" => FindTag(FindObjectTags(name), tag),
+        "s3:RequestObjectTagKeys" => FindTagKeys(FindObjectTags(name)),
+        "aws:RequestTag/" => FindTag(FindBucketTags(name), tag),
+        "aws:TagKeys" => FindTagKeys(FindBucketTags(name)),
+        "s3:LocationConstraint" => ConditionValue.Of(
+            call.Operation?.Name == "CreateBucket" ? FindText(name, "CreateBucketConfiguration", "LocationConstraint") : null),
+        "s3:object-lock-legal-hold" => ConditionValue.Of(
+            call.Operation?.Name == "PutObjectLegalHold" ? FindText(name, "LegalHold", "Status") : call.Header(LockHeaders.LegalHold)),
+        "s3:object-lock-mode" => ConditionValue.Of(FindRetention(name, "Mode", LockHeaders.Mode)),
         "s3:object-lock-retain-until-date" or "s3:object-lock-remaining-retention-days" => FindLockEnd(name),
         "s3:ExistingObjectTag/" => FindStoredTag(tag),
-        "s3:BucketTag/" or "aws:ResourceTag/" => Refuse(name + tag),
+        "s3:BucketTag/" or "aws:ResourceTag/" => FindTag(BucketLookup.GetModel(call, bucket).Tags, tag),
         "s3:" + EncryptionHeaders.Method or "s3:" + EncryptionHeaders.KmsKey or "s3:" + CustomerKeyHeaders.Algorithm =>
             FindEncryption(name["s3:".Length..]),
         _ => name.StartsWith(HeaderKey, StringComparison.Ordinal)
@@ -100,9 +108,9 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, b
 
     private ConditionValue FindStoredTag(string tag)
     {
-        if (call.FindStored(bucket, key, isNamed) is { } stored)
+        if (key.Length > 0 && subject.Stored is { } stored)
         {
-            return ConditionValue.Of(stored.Tags.FirstOrDefault(known => known.Key == tag).Value);
+            return FindTag(stored.Tags, tag);
         }
 
         LacksStored |= key.Length > 0;
@@ -122,23 +130,34 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, b
         return ConditionValue.Of(call.Header(header));
     }
 
-    private ConditionValue InBody(string name, params ReadOnlySpan<string> operations) =>
-        call.Operation is { } operation && operations.Contains(operation.Name) ? Refuse(name) : default;
+    /// <summary>The document in the body; null if the body is empty or has not been read.</summary>
+    private XmlElement? FindDocument(string name, string root)
+    {
+        if (call.Document is { } body)
+        {
+            return body.IsEmpty ? null : _document ??= XmlInput.Parse(body, root);
+        }
 
-    private ConditionValue FindLock(string name, string header, string operation) =>
-        call.Operation?.Name == operation ? Refuse(name) : ConditionValue.Of(call.Header(header));
+        LacksDocument = true;
+        Refuse(name);
+        return null;
+    }
+
+    private string? FindText(string name, string root, string element) => FindDocument(name, root)?.ChildText(element)?.Trim();
+
+    private string? FindRetention(string name, string element, string header) =>
+        call.Operation?.Name == "PutObjectRetention" ? FindText(name, "Retention", element) : call.Header(header);
 
     private ConditionValue FindLockEnd(string name)
     {
-        string? text = call.Header(LockHeaders.Until);
-        if (call.Operation?.Name == "PutObjectRetention" || (text is not null && !LockText.TryParseDate(text, out _)))
-        {
-            return Refuse(name);
-        }
-
-        if (text is null || !LockText.TryParseDate(text, out DateTimeOffset until))
+        if (FindRetention(name, "RetainUntilDate", LockHeaders.Until) is not { } text)
         {
             return default;
+        }
+
+        if (!LockText.TryParseDate(text, out DateTimeOffset until))
+        {
+            return Refuse(name);
         }
 
         // A day that has begun counts, so that a longest period of ten days leaves no room for an eleventh.
@@ -152,7 +171,7 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, b
 
     private ConditionValue Query(string name) => ConditionValue.Of(call.Query.Find(name));
 
-    private string? FindVersion() => VersionName.Normalize(isNamed ? call.Query.Find("versionId") : version);
+    private string? FindVersion() => VersionName.Normalize(subject.IsNamed ? call.Query.Find("versionId") : subject.Version);
 
     // In milliseconds. Some signatures do not say when they were made: links of version 2 name their end.
     private ConditionValue FindSignatureAge()
@@ -181,21 +200,36 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, b
         _ => null,
     });
 
-    private ConditionValue FindRequestTag(string name) =>
-        FindRequestTags() is { } tags ? ConditionValue.Of(tags.FirstOrDefault(tag => tag.Key == name).Value) : default;
+    private static ConditionValue FindTag(IReadOnlyList<KeyValuePair<string, string>> tags, string name) =>
+        ConditionValue.Of(tags.FirstOrDefault(tag => tag.Key == name).Value);
 
-    private ConditionValue FindRequestTagKeys() =>
-        FindRequestTags() is { Count: > 0 } tags ? ConditionValue.Of(tags.Select(tag => tag.Key).ToArray()) : default;
+    private static ConditionValue FindTagKeys(IReadOnlyList<KeyValuePair<string, string>> tags) =>
+        tags.Count > 0 ? ConditionValue.Of(tags.Select(tag => tag.Key).ToArray()) : default;
 
-    private IReadOnlyList<KeyValuePair<string, string>>? FindRequestTags()
+    private IReadOnlyList<KeyValuePair<string, string>> FindObjectTags(string name)
     {
-        if (call.Operation?.Name == "PutObjectTagging"
-            || TagSet.TryParseHeader(call.Header("x-amz-tagging"), out IReadOnlyList<KeyValuePair<string, string>> tags) is not null)
+        if (call.Operation?.Name == "PutObjectTagging")
         {
-            Refuse("s3:RequestObjectTag");
-            return null;
+            return FindDocument(name, "Tagging")?.Child("TagSet") is { } set ? TagSet.Parse(set, TagSet.MaxOfObject) : [];
         }
 
-        return tags;
+        if (TagSet.TryParseHeader(call.Header("x-amz-tagging"), out IReadOnlyList<KeyValuePair<string, string>> tags) is null)
+        {
+            return tags;
+        }
+
+        Refuse("s3:RequestObjectTag");
+        return [];
+    }
+
+    private IReadOnlyList<KeyValuePair<string, string>> FindBucketTags(string name)
+    {
+        XmlElement? set = call.Operation?.Name switch
+        {
+            "CreateBucket" => FindDocument(name, "CreateBucketConfiguration")?.Child("Tags"),
+            "PutBucketTagging" => FindDocument(name, "Tagging")?.Child("TagSet"),
+            _ => null,
+        };
+        return set is null ? [] : TagSet.Parse(set, TagSet.MaxOfBucket);
     }
 }

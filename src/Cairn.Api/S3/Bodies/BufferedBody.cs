@@ -16,11 +16,13 @@ internal static class BufferedBody
     /// <exception cref="S3Exception">Headers, length or a digest do not hold.</exception>
     public static async Task<ReadOnlyMemory<byte>> ReadAsync(S3Call call, bool needsIntegrity)
     {
-        if (IsAbsent(call))
-        {
-            return default;
-        }
+        // Authorization has read the body already if a condition is about it.
+        call.Document ??= IsAbsent(call) ? ReadOnlyMemory<byte>.Empty : await ReadCheckedAsync(call, needsIntegrity);
+        return call.Document.Value;
+    }
 
+    private static async Task<ReadOnlyMemory<byte>> ReadCheckedAsync(S3Call call, bool needsIntegrity)
+    {
         if (BodyClaims.TryParse(call, MaxSize, out BodyClaims? claims) is { } error)
         {
             throw new S3Exception(error);

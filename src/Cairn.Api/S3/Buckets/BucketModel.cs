@@ -56,6 +56,9 @@ internal sealed record BucketModel
     /// <summary>Null when nothing goes by itself.</summary>
     public LifecycleRules? Lifecycle { get; private init; }
 
+    /// <summary>The tags of the bucket, which conditions of policies compare.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
+
     /// <summary>Whether it has replication rules.</summary>
     public bool HasReplication { get; private init; }
 

@@ -10,10 +10,19 @@ namespace Cairn.Api.S3.Buckets;
 internal static class BucketPolicy
 {
     /// <exception cref="S3Exception">MalformedPolicy, with the reason.</exception>
-    public static string Parse(S3Call call, ReadOnlyMemory<byte> document) =>
-        PolicyParser.ParseBucketPolicy(call.Bucket, document, out string? problem) is null
-            ? throw new S3Exception(S3Error.MalformedPolicy.Because(problem!))
-            : Encoding.UTF8.GetString(document.Span);
+    public static string Parse(S3Call call, ReadOnlyMemory<byte> document)
+    {
+        PolicyParser.ParseBucketPolicy(call.Bucket, document, out string? problem);
+        problem ??= BucketPolicyReach.FindProblem(call.Bucket, document);
+        return problem is null ? Encoding.UTF8.GetString(document.Span) : throw new S3Exception(S3Error.MalformedPolicy.Because(problem));
+    }
+
+    /// <summary>A node that cannot read the policy would close the bucket.</summary>
+    public static async ValueTask<S3Error?> PrepareAsync(S3Call call, string text) =>
+        PolicyParser.ParseBucketPolicy(call.Bucket, Encoding.UTF8.GetBytes(text), out _) is { HasNewSyntax: true }
+        && await call.Store.Documents.AllowNewPolicySyntaxAsync(call.Cancellation) is { } obstacle
+            ? S3Error.ServiceUnavailable.Because(obstacle)
+            : null;
 
     public static S3Error? FindObstacle(BucketSettings settings, string text) =>
         PublicAccess.Read(settings.Find(BucketSetting.PublicAccessBlock.Name)).BlocksPublicPolicy && IsPublic(settings.Bucket, text)

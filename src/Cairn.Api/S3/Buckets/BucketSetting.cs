@@ -29,6 +29,7 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
         ContentType = "application/json",
         PutStatus = StatusCodes.Status204NoContent,
         FindObstacle = BucketPolicy.FindObstacle,
+        PrepareAsync = BucketPolicy.PrepareAsync,
     };
 
     public static readonly BucketSetting PublicAccessBlock =

@@ -21,7 +21,7 @@ internal static class CorsAnswer
     /// <summary>Adds the headers by which a page may read this answer, be it a success or an error.</summary>
     public static void Write(S3Call call)
     {
-        if (call.BucketModel.Cors is not { } cors || HttpMethods.IsOptions(call.Request.Method))
+        if (FindRules(call) is not { } cors || HttpMethods.IsOptions(call.Request.Method))
         {
             return;
         }
@@ -29,7 +29,8 @@ internal static class CorsAnswer
         // Also for requests without an origin: a cache must not give their answers to a page.
         call.Response.Headers.Vary = Vary;
         string origin = call.Request.Headers.Origin.ToString();
-        if (origin.Length > 0 && cors.Find(origin, call.Request.Method, [], out bool isAny) is { } rule)
+        string method = (string?)call.Request.Headers.AccessControlRequestMethod ?? call.Request.Method;
+        if (origin.Length > 0 && cors.Find(origin, method, [], out bool isAny) is { } rule)
         {
             Write(call.Response.Headers, rule, isAny ? "*" : origin);
         }
@@ -40,6 +41,10 @@ internal static class CorsAnswer
 
     /// <summary>Answers OPTIONS.</summary>
     public static Task<S3Error?> HandlePreflightAsync(S3Call call) => Task.FromResult(AnswerPreflight(call));
+
+    // The default is for buckets only. The port of the console, where a cookie signs requests, has none.
+    private static CorsRules? FindRules(S3Call call) =>
+        call.BucketModel.Cors ?? (call.Bucket.Length > 0 && call.Authenticator.Cookie is null ? call.Options.DefaultCors : null);
 
     private static S3Error? AnswerPreflight(S3Call call)
     {
@@ -60,7 +65,7 @@ internal static class CorsAnswer
             return S3Error.BadRequest.Because("Invalid Access-Control-Request-Method: null");
         }
 
-        if (call.BucketModel.Cors is not { } cors)
+        if (FindRules(call) is not { } cors)
         {
             return Refuse(call, method, "CORSResponse: CORS is not enabled for this bucket.");
         }

@@ -18,6 +18,9 @@ internal sealed record CorsRules(IReadOnlyList<CorsRule> Rules)
     private const int MaxIdLength = 255;
     private const string Root = "CORSConfiguration";
 
+    /// <summary>A browser ignores the wildcard for a request with credentials, so the headers that uploads need are named too.</summary>
+    private const string ExposedByDefault = "ETag, Content-Range, Content-Disposition, x-amz-version-id, x-amz-request-id, *";
+
     private static readonly string[] KnownMethods = ["GET", "PUT", "POST", "DELETE", "HEAD"];
 
     /// <exception cref="S3Exception">MalformedXML or InvalidRequest, with the reason.</exception>
@@ -32,6 +35,10 @@ internal sealed record CorsRules(IReadOnlyList<CorsRule> Rules)
         _ = Read(root);
         return XmlText.Render(root);
     }
+
+    /// <summary>The rule that lets these origins send any request; null if there are none.</summary>
+    public static CorsRules? AllowAll(IReadOnlyList<string> origins) =>
+        origins.Count == 0 ? null : new CorsRules([new CorsRule([.. origins], KnownMethods, ["*"], ExposedByDefault, MaxAge: null)]);
 
     /// <summary>Reads a kept document.</summary>
     public static CorsRules Read(string text) => Read(XmlInput.Parse(Encoding.UTF8.GetBytes(text), Root));

@@ -15,6 +15,16 @@ internal static class ErrorDocument
         await xml.RespondAsync(call, error.Status);
     }
 
+    /// <summary>Responds in the format of S3 Control, which has one more element around the error.</summary>
+    public static async Task WriteWrappedAsync(S3Call call, S3Error error)
+    {
+        using var xml = new XmlOutput();
+        xml.Open("ErrorResponse"u8);
+        Render(xml, call, error);
+        xml.Close("ErrorResponse"u8);
+        await xml.RespondAsync(call, error.Status);
+    }
+
     /// <summary>Writes the error element; it has no namespace.</summary>
     public static void Render(XmlOutput xml, S3Call call, S3Error error)
     {

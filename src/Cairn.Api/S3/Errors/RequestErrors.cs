@@ -20,9 +20,9 @@ internal static class RequestErrors
     {
         error = ForCondition(error, IsConditionalWrite(call.Request));
         if (error.Code == S3Error.NoSuchKey.Code
-            && call.Authorize("s3:ListBucket", error.Find("BucketName") ?? call.Bucket, "") is { } denied)
+            && call.AuthorizeListing(error.Find("BucketName") ?? call.Bucket, error.Find("Key") ?? call.Key) is { } denied)
         {
-            // Whoever may not list a bucket shall not find out by asking which keys it has.
+            // Whoever may not list a key shall not find out whether it exists.
             return denied;
         }
 

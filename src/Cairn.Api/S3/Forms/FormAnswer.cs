@@ -1,3 +1,4 @@
+using Cairn.Api.Http;
 using Cairn.Api.S3.Objects;
 using Cairn.Api.S3.Xml;
 using Cairn.Objects.Versions;
@@ -13,7 +14,7 @@ internal static class FormAnswer
     {
         HttpResponse response = call.Response;
         string etag = ObjectHeaders.Quote(receipt.ETag);
-        string location = $"{call.Request.Scheme}://{call.Request.Host}/"
+        string location = $"{TrustedProxies.GetLinkScheme(call.Request)}://{call.Request.Host}/"
             + (call.Address.IsVirtualHost ? "" : call.Bucket + "/")
             + string.Join('/', call.Key.Split('/').Select(Uri.EscapeDataString));
         response.Headers.ETag = etag;

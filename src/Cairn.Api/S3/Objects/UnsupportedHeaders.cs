@@ -16,6 +16,12 @@ internal static class UnsupportedHeaders
             return S3Error.AccessControlListNotSupported;
         }
 
+        // From another account, "private" asks that the owner of the bucket cannot read the object.
+        if (call.Header("x-amz-acl") == "private" && call.Signature.Signer is { } signer && signer.Identity.Account != call.BucketOwner)
+        {
+            return S3Error.AccessControlListNotSupported;
+        }
+
         return call.Header("x-amz-grant-read") is null
             && call.Header("x-amz-grant-write") is null
             && call.Header("x-amz-grant-read-acp") is null

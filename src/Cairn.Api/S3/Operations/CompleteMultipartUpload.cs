@@ -1,3 +1,4 @@
+using Cairn.Api.Http;
 using Cairn.Api.S3.Bodies;
 using Cairn.Api.S3.Checksums;
 using Cairn.Api.S3.Conditions;
@@ -84,7 +85,7 @@ internal static class CompleteMultipartUpload
         xml.OpenResult("CompleteMultipartUploadResult"u8);
         xml.Element(
             "Location"u8,
-            $"{call.Request.Scheme}://{call.Request.Headers.Host}/"
+            $"{TrustedProxies.GetLinkScheme(call.Request)}://{call.Request.Headers.Host}/"
                 + (call.Address.IsVirtualHost ? "" : call.Bucket + "/")
                 + PercentEncoding.Encode(call.Key, keepSlash: true));
         xml.Element("Bucket"u8, call.Bucket);

@@ -25,7 +25,8 @@ internal static class CreateBucket
         }
 
         Account caller = call.Signature.Identity.Account;
-        if (call.BucketModel.Owner is { } present && present != caller)
+        Account? owner = call.BucketModel.Owner ?? (call.Bucket == call.Options.TablesBucket ? Account.Store : null);
+        if (owner is not null && owner != caller)
         {
             return S3Error.BucketAlreadyExists;
         }

@@ -1,4 +1,5 @@
 using Cairn.Api.Audit;
+using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Bodies;
 using Cairn.Api.S3.Conditions;
 using Cairn.Api.S3.Errors;
@@ -56,9 +57,7 @@ internal static class DeleteObjects
 
     private static async ValueTask DeleteAsync(S3Call call, Entry entry)
     {
-        entry.Error ??= ObjectKey.Check(entry.Key)
-            ?? call.AuthorizeOther(
-                entry.VersionText is null ? "s3:DeleteObject" : "s3:DeleteObjectVersion", call.Bucket, entry.Key, entry.VersionText);
+        entry.Error ??= ObjectKey.Check(entry.Key);
         if (entry.Error is not null)
         {
             return;
@@ -76,10 +75,31 @@ internal static class DeleteObjects
             }
         }
 
+        entry.Error = await AuthorizeAsync(call, entry, version);
+        if (entry.Error is not null)
+        {
+            return;
+        }
+
         ObjectResult<DeleteReceipt> result = await GovernanceBypass.DeleteAsync(
             call, entry.Key, version, VersionName.Normalize(entry.VersionText), entry.Condition);
         entry.Receipt = result.Value;
         entry.Error = result.IsOk ? null : RequestErrors.ForCondition(result.Error.ToS3(), entry.Condition is not null);
+    }
+
+    private static async ValueTask<S3Error?> AuthorizeAsync(S3Call call, Entry entry, VersionId? version)
+    {
+        string action = entry.VersionText is null ? "s3:DeleteObject" : "s3:DeleteObjectVersion";
+        AccessSubject subject = new(IsNamed: false) { Version = entry.VersionText };
+        S3Error? denied = call.Authorize(action, call.Bucket, entry.Key, subject);
+        if (denied is null || ReferenceEquals(denied, S3Error.AccessDenied))
+        {
+            return denied;
+        }
+
+        // Any other refusal says that a condition could not be evaluated. The tags of the object may be what it needs.
+        (S3Error? error, StoredObject stored) = await AccessInputs.ReadAsync(call, call.Bucket, entry.Key, version);
+        return error ?? call.Authorize(action, call.Bucket, entry.Key, subject with { Stored = stored });
     }
 
     private static void Render(XmlOutput xml, Entry[] entries, bool isQuiet)

@@ -11,6 +11,9 @@ internal enum OperationMatchKind
     /// <summary>A sub-resource that no operation of this level has.</summary>
     UnknownSubResource,
 
+    /// <summary>A listing of a bucket was asked of an object.</summary>
+    ListingOfObject,
+
     /// <summary>Two sub-resources at once.</summary>
     Conflicting,
 }

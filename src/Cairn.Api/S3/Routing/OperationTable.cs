@@ -80,6 +80,11 @@ internal static class OperationTable
             subResource = parameter.Key;
         }
 
+        if (level == ResourceLevel.Object && method == "GET" && subResource is "versions" or "uploads")
+        {
+            return new OperationMatch(OperationMatchKind.ListingOfObject, null);
+        }
+
         if (!ByResource.TryGetValue((level, subResource), out OperationRow[]? rows))
         {
             return OperationMatch.UnknownSubResource;

@@ -26,10 +26,13 @@ internal static class OpenIdClaims
             Claims = FederatedUser.ClaimKeys
                 .Where(key => key.StartsWith(Prefix, StringComparison.Ordinal))
                 .Select(key => (Key: key, Values: Find(claims, key[Prefix.Length..])))
-                .Where(claim => claim.Values.Length > 0)
+                .Where(claim => claim.Values.Length > 0 && !IsImage(claim.Values[0]))
                 .ToDictionary(claim => claim.Key, IReadOnlyList<string> (claim) => claim.Values),
         };
     }
+
+    // Some providers put the picture itself into its claim. No condition compares it, and it would not fit into a session token.
+    private static bool IsImage(string value) => value.StartsWith("data:image/", StringComparison.Ordinal);
 
     // Names may also come as one text with commas, as MinIO takes it. In a list each name is whole: a group can have a comma in it.
     private static string[] FindNames(JsonElement claims, string name) =>

@@ -15,7 +15,7 @@ internal static class AssumeRoleWithWebIdentity
         }
 
         SessionRequest request = call.ReadSession();
-        FederatedUser user = await call.Services.OpenId.VerifyAsync(token, call.Cancellation);
+        FederatedUser user = await call.Services.OpenId.VerifyAsync(token.Trim(), call.Cancellation);
         SessionKeys keys = await call.IssueAsync(user, request);
         return await call.AnswerAsync("AssumeRoleWithWebIdentity", keys, xml =>
         {

@@ -2,6 +2,7 @@ using System.Text;
 using Cairn.Objects.Quorum;
 using Cairn.Security.Identities.Records;
 using Cairn.Security.Keys;
+using Cairn.Security.Policies.Documents;
 
 namespace Cairn.Security.Identities.Changes;
 
@@ -32,6 +33,25 @@ public sealed class IdentityEdit
     public string RootAccessKey { get; }
 
     public DateTimeOffset Now { get; }
+
+    /// <summary>The policy that this change stores; null if it stores none.</summary>
+    internal string? NewPolicy { get; private set; }
+
+    /// <summary>Checks a policy that is to be stored.</summary>
+    internal IdentityProblem? CheckPolicy(string name, PolicyKind kind, string json)
+    {
+        NewPolicy = json;
+        return IdentityRules.CheckPolicy(name, kind, json);
+    }
+
+    /// <summary>Removes the share links that were made with a credential that has ended.</summary>
+    internal void EndLinks(Func<AccessKeyRecord, bool> isEnded)
+    {
+        foreach (string link in State.AccessKeys.Where(pair => isEnded(pair.Value)).Select(pair => pair.Key).ToArray())
+        {
+            State.AccessKeys.Remove(link);
+        }
+    }
 
     /// <summary>Encrypts the secret of an access key.</summary>
     /// <returns>Null when the store key is locked.</returns>

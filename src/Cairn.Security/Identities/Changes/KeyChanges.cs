@@ -46,6 +46,7 @@ public static class KeyChanges
     public static IdentityProblem? Remove(IdentityEdit edit, string name)
     {
         ArgumentNullException.ThrowIfNull(edit);
+        edit.EndLinks(link => link.MadeWith == name);
         return edit.State.AccessKeys.Remove(name) ? null : IdentityRules.NoSuchKey(name);
     }
 
@@ -78,6 +79,7 @@ public static class KeyChanges
         if (problem is null)
         {
             edit.State.AccessKeys[name] = changed;
+            edit.EndLinks(link => link.MadeWith == name && (changed.IsDisabled || secret is not null || link.Expires > changed.Expires));
         }
 
         return problem;
@@ -91,5 +93,5 @@ public static class KeyChanges
     private static IdentityProblem? Check(IdentityEdit edit, AccessKeyRecord key) =>
         IdentityRules.CheckExpiry(key.Expires, edit.Now)
         ?? IdentityRules.CheckDescription(key.Description)
-        ?? (key.Policy is null ? null : IdentityRules.CheckPolicy("", PolicyKind.Session, key.Policy));
+        ?? (key.Policy is null ? null : edit.CheckPolicy("", PolicyKind.Session, key.Policy));
 }

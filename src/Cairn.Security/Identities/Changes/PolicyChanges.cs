@@ -17,7 +17,7 @@ public static class PolicyChanges
         ArgumentNullException.ThrowIfNull(edit);
         IdentityProblem? problem = IdentityRules.CheckName("The policy", name, least: 1)
             ?? CheckOwn(name)
-            ?? IdentityRules.CheckPolicy(name, PolicyKind.Identity, json);
+            ?? edit.CheckPolicy(name, PolicyKind.Identity, json);
         if (problem is null)
         {
             edit.State.Policies[name] = new PolicyRecord(json, edit.Now);

@@ -25,6 +25,7 @@ public static class SessionChanges
             // No token opens any more, not even one that somebody made himself who has got hold of the key.
             state.SessionKey = null;
             state.Revocations.Clear();
+            edit.EndLinks(link => link.IsMadeInSession);
             return null;
         }
 
@@ -55,6 +56,8 @@ public static class SessionChanges
             state.Revocations.Remove(old);
         }
 
+        string owner = name == edit.RootAccessKey ? "" : name;
+        edit.EndLinks(link => link.IsMadeInSession && (link.Owner == owner || link.MadeWith == name));
         state.Revocations[name] = new RevocationRecord(++state.LastRevocation, edit.Now);
         return null;
     }

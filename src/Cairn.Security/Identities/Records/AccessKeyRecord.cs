@@ -20,5 +20,11 @@ public sealed record AccessKeyRecord
 
     public DateTimeOffset Created { get; init; }
 
+    /// <summary>For the key of a share link: the access key that made the link, or that began the session which made it.</summary>
+    public string? MadeWith { get; init; }
+
+    /// <summary>For the key of a share link: temporary keys made the link, so it ends when they are revoked.</summary>
+    public bool IsMadeInSession { get; init; }
+
     public bool IsActive(DateTimeOffset now) => !IsDisabled && (Expires is not { } end || now < end);
 }

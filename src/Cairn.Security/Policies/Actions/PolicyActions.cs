@@ -54,6 +54,14 @@ internal static class PolicyActions
     /// <summary>Whether an action is about buckets and objects, so that the Resource element counts.</summary>
     public static bool HasResource(int number) => number < S3Actions.Names.Length + RelatedNames.Length;
 
+    public static bool IsOfTables(int number) =>
+        !HasResource(number) && Names[number] is "admin:ReadTables" or "admin:WriteTables" or "admin:ManageTables";
+
+    /// <summary>Whether an Action element that matches nothing is about another service of AWS, and not a mistake.</summary>
+    public static bool IsOfOtherService(string text) =>
+        text.ToLowerInvariant().Split(':') is [{ Length: > 0 } service and not ("s3" or "admin"), { Length: > 0 }]
+        && service.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-');
+
     /// <summary>The numbers of all actions that an Action element means.</summary>
     /// <param name="text">A name with or without wildcards.</param>
     /// <param name="problem">What is wrong with it, and the way out; null when nothing is.</param>

@@ -31,5 +31,8 @@ public sealed class PolicyDocument
     /// <summary>Whether it opens a bucket to the public, in the sense of Block Public Access.</summary>
     public bool IsPublic { get; }
 
+    /// <summary>It has "ID", a repeated Sid or something of another service, which nodes below wire version 14 cannot read.</summary>
+    public bool HasNewSyntax { get; init; }
+
     internal StatementIndex Index { get; }
 }

@@ -4,7 +4,7 @@ using System.Text.Unicode;
 namespace Cairn.Security.Policies.Documents;
 
 /// <summary>Reads the JSON of a policy, without regard to what it means.</summary>
-internal static class PolicyJson
+public static class PolicyJson
 {
     /// <summary>A condition's list of values is the deepest place: document, statements, statement, Condition, operator, list.</summary>
     private const int MaxDepth = 8;

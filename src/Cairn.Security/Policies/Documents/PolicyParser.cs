@@ -6,7 +6,8 @@ namespace Cairn.Security.Policies.Documents;
 /// <summary>Reads policies in AWS's language, versions 2012-10-17 and 2008-10-17.</summary>
 /// <remarks>
 /// Purpose: accepts what AWS accepts and refuses what could not do what its author wants: an element, action, operator or
-/// condition key that does not exist. The names of elements and operators are written as AWS writes them; the case of
+/// condition key that does not exist. Actions and resources of other AWS services match nothing.
+/// The names of elements and operators are written as AWS writes them; the case of
 /// actions and condition keys does not count.
 /// Failure: a refusal names the statement, the element, and the way out.
 /// See: "Grammar of the IAM JSON policy language" in AWS's guide.
@@ -19,7 +20,7 @@ public static class PolicyParser
     private const string VersionWithVariables = "2012-10-17";
     private const string VersionWithoutVariables = "2008-10-17";
 
-    private static readonly string[] Elements = ["Version", "Id", "Statement"];
+    private static readonly string[] Elements = ["Version", "Id", "ID", "Statement"];
 
     /// <summary>Reads a policy for users, groups or sessions.</summary>
     /// <param name="name">What administrators know it by.</param>
@@ -94,16 +95,13 @@ public static class PolicyParser
                 return null;
             }
 
-            if (statement.Sid.Length > 0 && !sids.Add(statement.Sid))
-            {
-                problems.Add($"Statement {statement.Number}: Sid {statement.Sid} is taken by another statement; "
-                    + "write another name or leave it out.");
-            }
-
+            problems.HasNewSyntax |= statement.Sid.Length > 0 && !sids.Add(statement.Sid);
             statements.Add(statement);
         }
 
-        string? id = ElementReader.ReadText(elements, "Id", problems);
-        return problems.First is null ? new PolicyDocument(name, kind, statements) { Id = id } : null;
+        // MinIO writes "ID".
+        string? id = ElementReader.ReadText(elements, "Id", problems) ?? ElementReader.ReadText(elements, "ID", problems);
+        bool isNew = problems.HasNewSyntax || elements.ContainsKey("ID");
+        return problems.First is null ? new PolicyDocument(name, kind, statements) { Id = id, HasNewSyntax = isNew } : null;
     }
 }

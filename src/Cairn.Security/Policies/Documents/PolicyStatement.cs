@@ -47,6 +47,13 @@ public sealed class PolicyStatement
             return false;
         }
 
+        // An action on tables is granted for all of them, so a Resource that leaves any out grants nothing.
+        if (!isDeny && PolicyActions.IsOfTables(action) && Resources is { } resources
+            && (resources.IsNegated || !resources.Includes(request.AllTables, request, isDeny)))
+        {
+            return false;
+        }
+
         for (int index = 0; index < Conditions.Length; index++)
         {
             if (!Conditions[index].IsMet(request, isDeny))

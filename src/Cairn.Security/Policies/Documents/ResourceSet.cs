@@ -16,6 +16,9 @@ internal sealed record ResourceSet(PolicyText[] Resources, bool IsNegated)
         ? text
         : text.Split(':', ArnParts) is ["arn", not "", "s3" or "*", "" or "*", "" or "*", { Length: > 0 } path] ? path : null;
 
+    public static bool IsOfOtherService(string text) =>
+        text.Split(':', ArnParts) is ["arn", not "", not ("s3" or "*" or ""), _, _, { Length: > 0 }];
+
     /// <param name="resource">Bucket/key, the bucket alone, or empty for the service itself.</param>
     /// <param name="request">Where variables take their values from.</param>
     /// <param name="isDeny">The effect of the statement.</param>

@@ -22,10 +22,14 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
 
     private string _where = "";
 
+    /// <summary>The statement names a resource of another service, or excludes an action of one.</summary>
+    private bool _isAboutOtherServices;
+
     /// <summary>The statement; null when something is wrong with it.</summary>
     public PolicyStatement? Read(JsonElement json, int number)
     {
         _where = $"Statement {number}";
+        _isAboutOtherServices = false;
         if (ElementReader.ReadObject(json, _where, Elements, problems) is not { } elements || problems.First is not null)
         {
             return null;
@@ -37,6 +41,11 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         PrincipalSet? principals = ReadPrincipals(elements, effect);
         ResourceSet? resources = ReadResources(elements);
         int[] actions = ReadActions(elements, resources);
+        if (_isAboutOtherServices && effect == PolicyEffect.Allow)
+        {
+            // It was written for AWS, where "kms:*" or "all but iam:*" does not administer this store.
+            actions = [.. actions.Where(PolicyActions.HasResource)];
+        }
 
         // As in the policies of MinIO: its administration has no resources.
         if (resources is null && actions.Any(PolicyActions.HasResource))
@@ -143,13 +152,15 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
             {
                 actions = PolicyActions.Match(text, out string? problem);
                 _actions[text] = actions;
-                if (problem is not null)
+                if (problem is not null && !PolicyActions.IsOfOtherService(text))
                 {
                     Refuse($"{name} {problem}");
                     return [];
                 }
             }
 
+            problems.HasNewSyntax |= actions.Count == 0;
+            _isAboutOtherServices |= isNegated && actions.Count == 0;
             if (kind == PolicyKind.Bucket && !actions.Any(PolicyActions.HasResource))
             {
                 Refuse($"{name} has {text}, which is not about buckets; write actions of S3, such as s3:GetObject");
@@ -180,7 +191,11 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         List<string> texts = ElementReader.ReadTexts(json, $"{_where}: {name}", takesValues: false, problems);
         foreach (string text in texts)
         {
-            if (ResourceSet.FindPath(text) is not { } path)
+            if (kind != PolicyKind.Bucket && ResourceSet.IsOfOtherService(text))
+            {
+                problems.HasNewSyntax = _isAboutOtherServices = true;
+            }
+            else if (ResourceSet.FindPath(text) is not { } path)
             {
                 Refuse($"{name} has {text}, which names no bucket or object; "
                     + "write *, arn:aws:s3:::bucket or arn:aws:s3:::bucket/key");
