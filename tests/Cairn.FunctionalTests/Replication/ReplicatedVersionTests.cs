@@ -145,7 +145,8 @@ public sealed class ReplicatedVersionTests(S3Server server)
         {
             Query = upload, Headers = [replicates, ("x-minio-source-mtime", $"{Yesterday.UtcDateTime.AddHours(1):O}")],
         };
-        string parts = $"<Part><PartNumber>1</PartNumber><ETag>{part.Header("ETag")}</ETag></Part>";
+        string parts = $"<Part><PartNumber>1</PartNumber><ETag>{part.Header("ETag")}</ETag>"
+            + "<ChecksumCRC32C>W1esWg==</ChecksumCRC32C></Part>";
         await server.Raw.SendAsync(completion.WithText($"<CompleteMultipartUpload>{parts}</CompleteMultipartUpload>"));
         RawResponse read = await server.Raw.GetAsync(path);
         Assert.Equal((Second, null), (read.Header("x-amz-version-id"), read.Header("x-amz-object-lock-mode")));

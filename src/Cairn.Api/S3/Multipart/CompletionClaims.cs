@@ -2,6 +2,7 @@ using System.Globalization;
 using Cairn.Api.S3.Checksums;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Objects;
+using Cairn.Api.S3.Replication;
 using Cairn.Api.S3.Xml;
 using Cairn.Objects;
 using Cairn.Objects.Multipart;
@@ -97,7 +98,7 @@ internal static class CompletionClaims
                     "Part number must be an integer between 1 and 10000, inclusive"));
             }
 
-            ObjectChecksum? checksum = upload is null ? null : ChecksumText.Parse(element);
+            ObjectChecksum? checksum = upload is null || IsUnannounced(call, upload) ? null : ChecksumText.Parse(element);
             CompletedPart part = new((int)number, etag.Trim().Trim('"'), checksum);
             if (checksum is not null && checksum.Algorithm != UploadChecksum.KeptBy(upload!))
             {
@@ -143,6 +144,10 @@ internal static class CompletionClaims
             _ => UploadAddress.ToError(call, error),
         };
     }
+
+    // MinIO names no algorithm when it begins a replica, and then lists checksums. Each part was verified when it arrived.
+    private static bool IsUnannounced(S3Call call, UploadDescription upload) =>
+        upload.Checksum is null && ReplicationHeaders.IsSet(call, ReplicationHeaders.Request);
 
     private static S3Error? CheckType(S3Call call, UploadDescription? upload)
     {
