@@ -88,19 +88,17 @@ internal sealed class LinearizabilityChecker<TState>
         long horizon = Horizon();
         for (int i = _firstOpen; i < _certain.Length && _certain[i].Start < horizon; i++)
         {
-            if (_isDone[i])
-            {
-                continue;
-            }
-
-            IStep<TState> step = _certain[i].Step;
-            bool fits = step.TryApply(state, out TState next);
-            if (fits && Take(i, next))
+            if (!_isDone[i] && _certain[i].Step.TryApply(state, out TState next) && Take(i, next))
             {
                 return true;
             }
+        }
 
-            if ((!fits || step.IsPartial) && !step.IsBlind && TakeWithUnknown(i, state, horizon))
+        // The chains of operations of unknown outcome grow exponentially, so they are tried last.
+        for (int i = _firstOpen; i < _certain.Length && _certain[i].Start < horizon; i++)
+        {
+            IStep<TState> step = _certain[i].Step;
+            if (!_isDone[i] && !step.IsBlind && (step.IsPartial || !step.TryApply(state, out _)) && TakeWithUnknown(i, state, horizon))
             {
                 return true;
             }

@@ -20,7 +20,9 @@ public sealed class ListeningSocketTests
 
         ListeningSocket.StopConnecting(listening);
         using var late = new Socket(SocketType.Stream, ProtocolType.Tcp);
-        ValueTask connecting = late.ConnectAsync(listening.LocalEndPoint!, cancel);
+
+        // The ValueTask of a socket says that it has succeeded as soon as it has ended, even by a refusal. A Task tells the two apart.
+        Task connecting = late.ConnectAsync(listening.LocalEndPoint!, cancel).AsTask();
         using Socket accepted = await listening.AcceptAsync(cancel);
         await early.SendAsync(new byte[] { 7 }, cancel);
         byte[] received = new byte[1];
@@ -29,7 +31,7 @@ public sealed class ListeningSocketTests
         Assert.False(connecting.IsCompletedSuccessfully, "A connection was made after that was to end.");
 
         listening.Dispose();
-        SocketException refused = await Assert.ThrowsAsync<SocketException>(connecting.AsTask);
+        SocketException refused = await Assert.ThrowsAsync<SocketException>(() => connecting);
         Assert.Equal(SocketError.ConnectionRefused, refused.SocketErrorCode);
     }
 }
