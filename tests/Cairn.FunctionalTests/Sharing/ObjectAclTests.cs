@@ -198,10 +198,13 @@ public sealed class ObjectAclTests(S3Server server)
         {
             while (!stop.IsCancellationRequested)
             {
-                Assert.Equal(200, (await server.Raw.PutAsync(path, "open", PublicRead)).Status);
-                Assert.Equal(200, (await server.Raw.PutAsync(path, "closed")).Status);
+                ExpectWritten(await server.Raw.PutAsync(path, "open", PublicRead));
+                ExpectWritten(await server.Raw.PutAsync(path, "closed"));
             }
         }
+
+        // Readers settle writes that are under way. On a starved machine a writer that loses this race may get 503.
+        static void ExpectWritten(RawResponse put) => Assert.True(put.Status is 200 or 503, put.Text);
     }
 
     [Fact]

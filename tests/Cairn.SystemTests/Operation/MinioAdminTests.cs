@@ -19,7 +19,7 @@ public sealed class MinioAdminTests
             "$0" admin info a
             "$0" admin heal --recursive --json "a/media/a b/"
             ! "$0" admin config get a scanner
-            read -r line < <(exec "$0" admin logs --json a); echo "$line"; kill $! || true
+            grep -m 1 Kernels < <(exec "$0" admin logs --json a); kill $! || true
             """,
             program);
         Assert.Matches("(?s)2 B Used, 1 Bucket, 1 Object.*4 drives online, 0 drives offline, EC:2", said.Output);
