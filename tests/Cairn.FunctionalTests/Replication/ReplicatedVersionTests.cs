@@ -143,7 +143,8 @@ public sealed class ReplicatedVersionTests(S3Server server)
         RawResponse part = await server.Raw.SendAsync(new RawRequest("PUT", path) { Query = $"partNumber=1&{upload}" }.WithText("y"));
         RawRequest completion = new("POST", path)
         {
-            Query = upload, Headers = [replicates, ("x-minio-source-mtime", $"{Yesterday.UtcDateTime.AddHours(1):O}")],
+            Query = upload,
+            Headers = [replicates, ("x-amz-checksum-type", "COMPOSITE"), ("x-minio-source-mtime", $"{DateTime.UtcNow:O}")],
         };
         string parts = $"<Part><PartNumber>1</PartNumber><ETag>{part.Header("ETag")}</ETag>"
             + "<ChecksumCRC32C>W1esWg==</ChecksumCRC32C></Part>";

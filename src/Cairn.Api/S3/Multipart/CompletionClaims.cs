@@ -161,7 +161,7 @@ internal static class CompletionClaims
             return S3Error.InvalidRequest.Because("Value for x-amz-checksum-type header is invalid.");
         }
 
-        return upload is null || claimed == upload.ChecksumType
+        return upload is null || IsUnannounced(call, upload) || claimed == upload.ChecksumType
             ? null
             : S3Error.InvalidRequest.Because(
                 $"The upload was created using the {(upload.ChecksumType is { } type ? ChecksumText.FormatType(type) : "null")} "
