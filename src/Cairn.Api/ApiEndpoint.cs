@@ -49,18 +49,7 @@ public sealed class ApiEndpoint
     {
         ArgumentNullException.ThrowIfNull(parts);
         (_serving, _proxies) = (parts.Serving, parts.Options.TrustedProxies);
-        S3Services services = new(
-            parts.Options,
-            parts.Store,
-            parts.Time,
-            new Authenticator(parts.Options, parts.Credentials, parts.Time),
-            new HostStyle(parts.Options.Domains))
-        {
-            Memory = parts.Memory,
-            Listeners = new BucketListeners(parts.Serving, parts.Credentials.Identities),
-            Tracer = new RequestTracer(parts.Cluster, parts.Time),
-            Audit = parts.Audit is null ? null : new AuditTrail(parts.Audit, parts.Cluster.Deployment, parts.Cluster.OwnNode, parts.Time),
-        };
+        S3Services services = CreateServices(parts);
         if (services.Audit is { } audit)
         {
             parts.Tables?.UseAudit(audit.End);
@@ -93,12 +82,14 @@ public sealed class ApiEndpoint
                 Audit = parts.Audit,
                 Targets = targets,
                 Site = parts.Site,
+                Devices = new OwnDevices(parts.Setup?.FindMount),
                 CertificateEnd = parts.CertificateEnd,
                 ClusterCertificateEnd = parts.Cluster.CertificateEnd,
             },
         };
+        AutoDrain.Start(administration, parts.Cluster.AutoDrainAfter, parts.Time);
         _metrics = new MetricsEndpoint(services.Hosts, administration, parts.Credentials, parts.AreMetricsOpen);
-        Topics.Answer(parts, administration, services.Tracer, services.Meter.KeyUses);
+        Topics.Answer(parts, administration, services.Tracer!, services.Meter.KeyUses);
         _admin = new AdminEndpoint(services.Hosts, administration, AdminTable.Protocol);
         _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
         _catalog = new CatalogEndpoint(services.Hosts, administration);
@@ -112,7 +103,10 @@ public sealed class ApiEndpoint
             Authenticator = new Authenticator(parts.Options, parts.Credentials, parts.Time) { Cookie = cookie },
         };
         _console = new ConsoleEndpoint(
-            new RequestPipeline(ofConsole, parts.Logs.CreateLogger<RequestPipeline>()), administration, parts.ConsolePage);
+            new RequestPipeline(ofConsole, parts.Logs.CreateLogger<RequestPipeline>()),
+            administration,
+            parts.ConsolePage,
+            parts.Options.ConsoleRoot);
     }
 
     /// <summary>The host starts and disposes it.</summary>
@@ -170,4 +164,17 @@ public sealed class ApiEndpoint
         context.Response.Headers.Connection = "close";
         return Task.CompletedTask;
     }
+
+    private static S3Services CreateServices(ApiParts parts) => new(
+        parts.Options,
+        parts.Store,
+        parts.Time,
+        new Authenticator(parts.Options, parts.Credentials, parts.Time),
+        new HostStyle(parts.Options.Domains))
+    {
+        Memory = parts.Memory,
+        Listeners = new BucketListeners(parts.Serving, parts.Credentials.Identities),
+        Tracer = new RequestTracer(parts.Cluster, parts.Time),
+        Audit = parts.Audit is null ? null : new AuditTrail(parts.Audit, parts.Cluster.Deployment, parts.Cluster.OwnNode, parts.Time),
+    };
 }

@@ -8,13 +8,16 @@ namespace Cairn.Cli;
 /// <param name="withoutKey">What happens without an access key, for the help.</param>
 internal sealed class EndpointOptions(string endpoint, string withoutKey = "")
 {
+    /// <summary>The backoffs between so many attempts add up to about five seconds.</summary>
+    public const int MaxAttempts = 6;
+
     private readonly Option<string> _endpoint = Text("--endpoint", "url", endpoint, "http://127.0.0.1:9000");
 
     private readonly Option<string> _accessKey = Text(
         "--access-key", "key", $"Access key; also from AWS_ACCESS_KEY_ID or CAIRN_ROOT_USER. {withoutKey}".TrimEnd(), "");
 
     private readonly Option<string> _secretKey = Text(
-        "--secret-key", "secret", "Secret key; better from AWS_SECRET_ACCESS_KEY or CAIRN_ROOT_PASSWORD.", "");
+        "--secret-key", "secret", "Secret key; better from AWS_SECRET_ACCESS_KEY (with AWS_SESSION_TOKEN) or CAIRN_ROOT_PASSWORD.", "");
 
     private readonly Option<string> _region = Text("--region", "name", "The region to sign for.", "us-east-1");
 
@@ -32,11 +35,16 @@ internal sealed class EndpointOptions(string endpoint, string withoutKey = "")
             address = new Uri("http://invalid");
         }
 
+        string accessKey = FirstSet(parsed.GetValue(_accessKey), "AWS_ACCESS_KEY_ID", "CAIRN_ROOT_USER", environment);
         return new S3ClientOptions
         {
             Endpoint = address,
-            AccessKey = FirstSet(parsed.GetValue(_accessKey), "AWS_ACCESS_KEY_ID", "CAIRN_ROOT_USER", environment),
+            AccessKey = accessKey,
             SecretKey = FirstSet(parsed.GetValue(_secretKey), "AWS_SECRET_ACCESS_KEY", "CAIRN_ROOT_PASSWORD", environment),
+            SessionToken = accessKey == environment("AWS_ACCESS_KEY_ID") && environment("AWS_SESSION_TOKEN") is { Length: > 0 } token
+                ? token
+                : null,
+            MaxAttempts = MaxAttempts,
             Region = parsed.GetValue(_region)!,
             AcceptsAnyCertificate = parsed.GetValue(_insecure),
         };

@@ -597,6 +597,26 @@ public sealed class ObjectStore : IAsyncDisposable
         _engine.Background.Start(stopping => job.RunAsync(step, stopping));
     }
 
+    /// <summary>Does a step each time a wait ends, until the store is closed. The job is idle while it waits.</summary>
+    internal void StartWatch(string name, Func<CancellationToken, Task> wait, Func<CancellationToken, ValueTask> step)
+    {
+        Job job = _engine.Jobs.Add(name);
+        _engine.Background.Start(async stopping =>
+        {
+            while (true)
+            {
+                await wait(stopping);
+                await job.RunAsync(RunOnceAsync, stopping);
+            }
+        });
+
+        async ValueTask<TimeSpan?> RunOnceAsync(CancellationToken stopping)
+        {
+            await step(stopping);
+            return null;
+        }
+    }
+
     /// <summary>Lets objects go by the rules of their buckets, every day after midnight UTC, until the store is closed.</summary>
     public void StartLifecycle(LifecycleParts parts)
     {

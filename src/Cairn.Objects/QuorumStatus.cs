@@ -20,6 +20,9 @@ public sealed record QuorumStatus(int ReadQuorum, int WriteQuorum, int Partition
     /// <summary>How many drives of the weakest partition may fail for good without losing data.</summary>
     public int SpareShards { get; init; }
 
+    /// <summary>The drives of the weakest partition that vote.</summary>
+    public int FewestDrives { get; init; }
+
     /// <summary>Drives of the layout.</summary>
     public int Drives { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Cairn.Cli;
+using Cairn.Cli.Input;
 using Cairn.Server.Commands;
 using Cairn.Server.Lifecycle;
 using Cairn.Sql.Worker;
@@ -18,5 +19,5 @@ if (args is [WorkerProgram.CommandName, .. var ofWorker])
 }
 
 return await CairnCommandLine.RunAsync(
-    ImageCommand.Translate(args, ServerCommand.Variables),
+    MinioStart.Translate(ImageCommand.Translate(args, ServerCommand.Variables), ServerCommand.Variables),
     [ServerCommand.Build(), TablesCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build()]);

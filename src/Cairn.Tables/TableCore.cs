@@ -70,8 +70,19 @@ internal sealed class TableCore
             return (found, false);
         }
 
+        if (!name.IsPlain)
+        {
+            throw TableException.Invalid(
+                $"'{name}' cannot be the name of a table. Use a letter and up to 63 more letters, digits or underscores.");
+        }
+
         string id = Parts.NewId();
         MetadataEdit edit = Roots.Begin(id).SetColumns(columns).SetProperty(TableProperties.Settings, json);
+        foreach ((string property, string value) in TableProperties.ForEngines)
+        {
+            edit.SetProperty(property, value);
+        }
+
         edit.AddPartitionSpec(new JsonObject { ["fields"] = JsonNode.Parse(ManifestCodec.DayFields) });
         TableState holder = await Names.CreateAsync(name, id, edit, cancellationToken);
         return (holder, holder.Id == id);

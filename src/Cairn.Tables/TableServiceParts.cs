@@ -17,6 +17,9 @@ public sealed record TableServiceParts(
     /// <summary>The memory that the engine has for a flush or a compaction.</summary>
     public long WriterBytes { get; init; } = TableLimits.WriterBytes;
 
+    /// <summary>Takes the description of a feature that earlier releases lack. Says why it cannot be used yet; null if it can.</summary>
+    public Func<string, CancellationToken, ValueTask<string?>> AllowWiderTablesAsync { get; init; } = static (_, _) => default;
+
     /// <summary>Reserves memory for a large body or result, and waits briefly for it.</summary>
     /// <exception cref="TableException">Unavailable: other requests have it.</exception>
     public async ValueTask<MemoryLease> ReserveAsync(long bytes, CancellationToken cancellationToken) =>

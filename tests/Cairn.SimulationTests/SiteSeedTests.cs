@@ -15,6 +15,15 @@ public sealed class SiteSeedTests
         Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
     }
 
+    [Theory]
+    [InlineData(false, 12UL)]
+    [InlineData(true, 3UL)]
+    public void No_merge_shortens_a_compliance_retention_or_gives_back_a_permission(bool hasCluster, ulong seeds)
+    {
+        var (failures, _) = SeedSweep.Run(0, seeds, 1, seed => ProtectionRun.Run(new World(seed), hasCluster));
+        Assert.True(failures.Count == 0, failures.Values.FirstOrDefault()?.ToString());
+    }
+
     // The drives of one site refuse a bucket that its catalog still shows, and only other sites write to it afterwards.
     [Fact]
     public void A_bucket_that_is_half_deleted_does_not_hold_up_a_site() => SitesRun.Run(new World(1066), SiteMutation.None);

@@ -5,6 +5,9 @@ image: cairn:0.2.0
 nodes: 4
 drivesPerNode: 4
 
+# The chart refuses to lower the number of nodes. Set this for one upgrade, after the last nodes have been drained.
+drainedNodes: false
+
 # Of each drive. Drives are claimed from a storage class; without a name from the default one. Local disks are best: the store
 # keeps its own copies.
 driveSize: 100Gi

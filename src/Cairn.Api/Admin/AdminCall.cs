@@ -39,7 +39,14 @@ internal sealed class AdminCall(S3Call request, AdminServices services, string a
     /// <summary>The rest of the path, for an operation whose row has a parameter.</summary>
     public string Subject => Uri.UnescapeDataString(request.Target.Path[(AdminPaths.Root.Length + request.AdminOperation!.Path.Length)..]);
 
+    /// <summary>The caller lacks the action, and was let in only to manage their own access keys.</summary>
+    public bool IsLimitedToOwnKeys { get; private set; } = request.Decision.Reason == AccessReason.OwnKeys;
+
     public CancellationToken Cancellation => request.Cancellation;
+
+    /// <summary>Asks for the action of the request's operation.</summary>
+    public static S3Error? Authorize(S3Call call, string action) => call.Authorize(
+        action, bucket: "", key: "", new AccessSubject(IsNamed: true) { IsAboutOwnKeys = call.AdminOperation is { IsSelfService: true } });
 
     /// <summary>What a bucket and an object say of who may use them; null where they say nothing, or are not there.</summary>
     /// <exception cref="S3Exception">Nobody can know it now, or it is not for the caller to know.</exception>
@@ -193,9 +200,11 @@ internal sealed class AdminCall(S3Call request, AdminServices services, string a
         }
 
         request.Signature = request.Signature with { Identity = signer.Identity, Signer = signer };
-        if (request.AdminOperation is not { IsAuthorizedByObject: true } && request.Authorize(action, bucket: "", key: "") is { } denied)
+        if (request.AdminOperation is not { IsAuthorizedByObject: true } && Authorize(request, action) is { } denied)
         {
             throw new S3Exception(denied);
         }
+
+        IsLimitedToOwnKeys = request.Decision.Reason == AccessReason.OwnKeys;
     }
 }

@@ -35,7 +35,7 @@ internal sealed class AdminEndpoint(HostStyle hosts, AdminServices services, Adm
             ?? CheckAccount(call.Signature.Identity.Account, operation)
             ?? (operation is { IsAuthorizedByObject: true }
                 ? null
-                : call.Authorize(operation?.Action ?? AdminTable.NoAction, bucket: "", key: ""));
+                : AdminCall.Authorize(call, operation?.Action ?? AdminTable.NoAction));
         if (denied is not null || operation is not null)
         {
             return denied;

@@ -24,4 +24,7 @@ internal sealed record AdminOperation(string Name, string Method, string Path, s
 
     /// <summary>The action is asked for by the handler, for the object that the request names.</summary>
     public bool IsAuthorizedByObject { get; init; }
+
+    /// <summary>Users without the action may use it for their own access keys. The handler asks OwnKeys.</summary>
+    public bool IsSelfService { get; init; }
 }

@@ -86,18 +86,25 @@ internal static class AdminTable
         new("AttachPolicy", "POST", AdminPaths.PoliciesAttach, "admin:AttachUserOrGroupPolicy", PolicyOperations.AttachAsync),
         new("DetachPolicy", "POST", AdminPaths.PoliciesDetach, "admin:AttachUserOrGroupPolicy", PolicyOperations.DetachAsync),
         new("ExplainAccess", "POST", AdminPaths.PoliciesExplain, "admin:ListUserPolicies", ExplainAccess.HandleAsync),
-        new("ListKeys", "GET", AdminPaths.Keys, "admin:ListServiceAccounts", KeyOperations.ListAsync),
         new("GetKeyUsage", "GET", AdminPaths.KeysUsage, "admin:ListServiceAccounts", KeyOperations.GetUsageAsync),
+        new("RevokeSessions", "POST", AdminPaths.KeysRevokeSessions, "admin:RemoveServiceAccount", KeyOperations.RevokeSessionsAsync),
+    ];
+
+    private static readonly AdminOperation[] OfOwnKeys =
+    [
+        new("ListKeys", "GET", AdminPaths.Keys, "admin:ListServiceAccounts", KeyOperations.ListAsync),
         new("CreateKey", "POST", AdminPaths.Keys, "admin:CreateServiceAccount", KeyOperations.CreateAsync),
         new("RemoveKey", "DELETE", AdminPaths.Keys, "admin:RemoveServiceAccount", KeyOperations.RemoveAsync),
         new("EditKey", "POST", AdminPaths.KeysEdit, "admin:UpdateServiceAccount", KeyOperations.EditAsync),
         new("EnableKey", "POST", AdminPaths.KeysEnable, "admin:UpdateServiceAccount", KeyOperations.EnableAsync),
         new("DisableKey", "POST", AdminPaths.KeysDisable, "admin:UpdateServiceAccount", KeyOperations.DisableAsync),
-        new("RevokeSessions", "POST", AdminPaths.KeysRevokeSessions, "admin:RemoveServiceAccount", KeyOperations.RevokeSessionsAsync),
     ];
 
     public static readonly AdminOperation[] Rows =
-        [.. OfStore, .. SiteTable.Rows, .. OfAccounts.Select(row => row with { IsOfAccount = true })];
+    [
+        .. OfStore, .. SiteTable.Rows, .. OfAccounts.Select(row => row with { IsOfAccount = true }),
+        .. OfOwnKeys.Select(row => row with { IsOfAccount = true, IsSelfService = true }),
+    ];
 
     public static S3Error Unknown { get; } = new("NoSuchOperation", StatusCodes.Status404NotFound, "The admin API has no such operation.");
 

@@ -47,6 +47,7 @@ internal static class ClusterAdvice
         .. Describe("The certificate for clients", reading.CertificateEnd, reading, now),
         .. Describe("The certificate for other nodes", reading.ClusterCertificateEnd, reading, now),
         .. Describe(reading.Site),
+        .. reading.FailingServices,
         .. waiting.Select(name => new Advice(
             "drivesWait", name, "It waits to become a part of the store. Plan the layout with it, or stop it.", Warn)),
         .. reading.Own?.Jobs?.Where(job => job.State == "failing").Select(job => new Advice(

@@ -38,6 +38,9 @@ public sealed record ClusterSources
     /// <summary>Tells when the certificate ends that this node shows to the others; null of a node alone.</summary>
     public Func<DateTimeOffset?>? CertificateEnd { get; init; }
 
+    /// <summary>How long a node may be failed before it is drained; zero: never.</summary>
+    public TimeSpan AutoDrainAfter { get; init; }
+
     /// <summary>Nobody has set the parity of a storage class.</summary>
     public bool IsDefaultCode { get; init; } = true;
 

@@ -22,9 +22,11 @@ internal static class ClusterVerdict
                 : !quorum.CanWrite ? "writesFail"
                 : reading.Site is { HasQuorum: false } ? "siteQuorumLost"
                 : quorum.AtRisk > 0 ? "writesAtRisk"
+                : reading.FailingServices.Count > 0 ? "serviceFailing"
                 : "well",
             SpareShards = quorum.SpareShards,
             ParityShards = quorum.ParityShards,
+            DrivesOnOneDevice = reading.Devices.CountBy(drive => drive.Value).Max(device => device.Value > 1 ? device.Value : (int?)null),
             Partitions = quorum.Partitions,
             PartitionsAtRisk = quorum.AtRisk,
             PartitionsWithoutWrites = quorum.Unwritable,

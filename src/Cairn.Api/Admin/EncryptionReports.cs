@@ -9,7 +9,8 @@ namespace Cairn.Api.Admin;
 /// <summary>The master keys of all nodes, beside those that objects need.</summary>
 internal static class EncryptionReports
 {
-    public static EncryptionStatus Of(IReadOnlyList<NodeJobs> nodes, UsedMasterKeys used, PassStatus? rotation) => new()
+    public static EncryptionStatus Of(
+        IReadOnlyList<NodeJobs> nodes, UsedMasterKeys used, PassStatus? rotation, ILookup<string, string> bucketsByKey) => new()
     {
         Rotation = rotation is null ? null : Of(rotation),
         Keys =
@@ -18,7 +19,7 @@ internal static class EncryptionReports
                 .SelectMany(node => node.MasterKeys?.Keys ?? [])
                 .Concat(used.Keys.Select(key => new MasterKeyDescription(key.Name, key.Fingerprint)))
                 .Distinct()
-                .Select(key => Describe(key, nodes, used)),
+                .Select(key => Describe(key, nodes, used, [.. bucketsByKey[key.Name]])),
         ],
         Nodes =
         [
@@ -49,7 +50,7 @@ internal static class EncryptionReports
         };
     }
 
-    private static MasterKeyStatus Describe(MasterKeyDescription key, IReadOnlyList<NodeJobs> nodes, UsedMasterKeys used)
+    private static MasterKeyStatus Describe(MasterKeyDescription key, IReadOnlyList<NodeJobs> nodes, UsedMasterKeys used, string[] buckets)
     {
         UsedMasterKey? use = used.Keys.FirstOrDefault(use => use.Name == key.Name && use.Fingerprint == key.Fingerprint);
         return new MasterKeyStatus
@@ -57,7 +58,8 @@ internal static class EncryptionReports
             Name = key.Name,
             Fingerprint = key.Fingerprint,
             UsedSince = use?.Since,
-            UnusedSince = use?.Unused,
+            UnusedSince = buckets.Length == 0 ? use?.Unused : null,
+            DefaultOf = buckets.Length == 0 ? null : buckets,
             Nodes = NamesOf(node => node.MasterKeys?.Keys.Contains(key) == true),
             MissingOn = use is { Unused: null } ? NamesOf(node => node.MasterKeys?.Keys.Contains(key) == false) : [],
         };

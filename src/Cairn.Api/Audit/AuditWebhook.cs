@@ -1,4 +1,5 @@
 using Cairn.Api.Http;
+using Cairn.Objects.Events;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Api.Audit;
@@ -82,7 +83,7 @@ internal sealed class AuditWebhook : IAsyncDisposable
                     int batch = SizeOfBatch(buffer.AsSpan(sent, size - sent));
                     if (await PostAsync(buffer.AsMemory(sent, batch)) is { } problem)
                     {
-                        return problem;
+                        return problem.Reason;
                     }
 
                     _queue.Advance(batch);
@@ -109,7 +110,7 @@ internal sealed class AuditWebhook : IAsyncDisposable
         return size;
     }
 
-    private Task<string?> PostAsync(ReadOnlyMemory<byte> lines) => WebhookClient.PostAsync(
+    private Task<DeliveryFailure?> PostAsync(ReadOnlyMemory<byte> lines) => WebhookClient.PostAsync(
         _http,
         _options.Address,
         _options.Authorization,

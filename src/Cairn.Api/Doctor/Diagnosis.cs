@@ -33,6 +33,7 @@ internal static class Diagnosis
         {
             "certificate" => "certificates",
             "driveFailing" or "driveFull" or "dataLost" => "drives",
+            "replicationFailing" or "eventsFailing" or "tablesFailing" => "services",
             _ => "nodes",
         });
         return
@@ -46,6 +47,7 @@ internal static class Diagnosis
             new("limits", [.. machines.SelectMany(FindLimits)]),
             new("memory", [.. machines.SelectMany(FindMemory)]),
             new("certificates", [.. told["certificates"]]),
+            new("services", [.. told["services"]]),
             new("settings", [.. SettingRules.Find(settings)]),
         ];
     }

@@ -9,7 +9,7 @@ namespace Cairn.Api.Doctor;
 
 /// <summary>Gathers the facts about this node that the doctor judges. It only reads.</summary>
 /// <remarks>Concurrency: any caller. Callers share a running look at a drive, so a device that hangs holds one thread.</remarks>
-internal sealed class MachineSurvey(ApiParts parts, MetricSource metrics)
+internal sealed class MachineSurvey(ApiParts parts, AdminServices services)
 {
     private const string Limits = "/proc/self/limits";
 
@@ -18,7 +18,8 @@ internal sealed class MachineSurvey(ApiParts parts, MetricSource metrics)
 
     public async ValueTask<MachineReport> ReadAsync(CancellationToken cancellationToken)
     {
-        MetricReading reading = await metrics.ReadAsync(cancellationToken);
+        MetricReading reading = await services.Metrics.ReadAsync(cancellationToken);
+        reading = await ServiceAdvice.AddAsync(reading, services, cancellationToken);
         string[] paths = [.. (reading.Own?.Drives ?? []).Select(drive => drive.Path).OfType<string>().Order(StringComparer.Ordinal)];
         DriveMount?[] mounts = await Task.WhenAll(paths.Select(path => FindMountAsync(path, cancellationToken)));
         MetricReading own = reading with { Cluster = reading.Cluster with { Nodes = reading.Own is { } self ? [self] : [] } };

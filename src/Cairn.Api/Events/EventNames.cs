@@ -10,14 +10,13 @@ internal static class EventNames
     [
         ("s3:ObjectCreated:*", EventKinds.Created),
         ("s3:ObjectCreated:Put", EventKinds.Put),
+        ("s3:ObjectCreated:Copy", EventKinds.Copy),
+        ("s3:ObjectCreated:Post", EventKinds.Post),
         ("s3:ObjectCreated:CompleteMultipartUpload", EventKinds.Completion),
         ("s3:ObjectRemoved:*", EventKinds.Removed),
         ("s3:ObjectRemoved:Delete", EventKinds.Removal),
         ("s3:ObjectRemoved:DeleteMarkerCreated", EventKinds.DeleteMarker),
     ];
-
-    /// <summary>These writes are sent as Put, so a rule may name them beside it.</summary>
-    private static readonly string[] SentAsPut = ["s3:ObjectCreated:Copy", "s3:ObjectCreated:Post"];
 
     /// <summary>Never sent. mc asks for them beside the others by default, and would not work if they were refused.</summary>
     private static readonly string[] Tolerated = ["s3:ObjectAccessed:*", "s3:BucketCreated:*", "s3:BucketRemoved:*"];
@@ -29,11 +28,9 @@ internal static class EventNames
     {
         EventKinds kinds = names.Aggregate(EventKinds.None, (all, name) => all | Find(name));
         string? unknown = names.FirstOrDefault(name => Find(name) == EventKinds.None
-            && !(kinds != EventKinds.None && Tolerated.Contains(name))
-            && !(kinds.HasFlag(EventKinds.Put) && SentAsPut.Contains(name)));
+            && !(kinds != EventKinds.None && Tolerated.Contains(name)));
         return unknown is null && kinds != EventKinds.None ? kinds : throw new S3Exception(S3Error.InvalidArgument
-            .Because($"The event is not supported for notifications. Accepted: {string.Join(", ", Sent.Select(known => known.Name))}. "
-                + "Copies and forms count as Put.")
+            .Because($"The event is not supported for notifications. Accepted: {string.Join(", ", Sent.Select(known => known.Name))}.")
             .With("ArgumentName", "Event")
             .With("ArgumentValue", unknown ?? ""));
     }

@@ -61,11 +61,11 @@ public sealed class EventWebhook(string id, Uri address, string? token, string r
     internal static bool IsId(string id) =>
         id.Length <= LongestId && id.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-');
 
-    public async Task<string?> SendAsync(ObjectEvent told, CancellationToken cancellationToken)
+    public async Task<DeliveryFailure?> SendAsync(ObjectEvent told, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(told);
         byte[] body = EventRecord.ForTarget(told, region);
-        string? problem = await WebhookClient.PostAsync(
+        DeliveryFailure? problem = await WebhookClient.PostAsync(
             Http, address, WebhookClient.AuthorizationOf(token), body, "application/json", cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         return problem;

@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Api.S3;
+using Cairn.Api.S3.Buckets;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Xml;
 using Cairn.Objects.Buckets.Settings;
@@ -36,6 +37,9 @@ public static class NotificationDocument
     internal static string? Parse(ReadOnlyMemory<byte> document)
     {
         IReadOnlyList<XmlElement> elements = ElementsOf(document);
+
+        // 'mc event add --ignore-existing' sends a rule that is there once more.
+        elements = [.. elements.DistinctBy(ReadRule)];
         string[] ids = [.. elements.Select(element => ReadRule(element).Id).Where(id => id.Length > 0)];
         return elements.Count > MostRules || document.Length > MostBytes
                 ? throw Invalid($"A bucket can have {MostRules} rules for events, in {MostBytes} bytes.")
@@ -60,6 +64,13 @@ public static class NotificationDocument
                     + "'cairn admin events' lists them.")
                 .With("ArgumentName", "Queue")
                 .With("ArgumentValue", ArnStart + unknown);
+        }
+
+        // Earlier releases send copies and forms as Put, and cannot read a rule that asks for them alone.
+        if (Read(text).Any(rule => (rule.Kinds & (EventKinds.Copy | EventKinds.Post)) != 0 && !rule.Kinds.HasFlag(EventKinds.Put))
+            && await BucketSetting.AllowWiderAsync(call, "a rule for copies or forms alone") is { } tooEarly)
+        {
+            return tooEarly;
         }
 
         foreach (string target in targets)

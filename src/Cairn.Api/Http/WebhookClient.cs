@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using Cairn.Objects.Events;
 
 namespace Cairn.Api.Http;
 
@@ -23,7 +24,7 @@ internal static class WebhookClient
         token is null || token.Contains(' ', StringComparison.Ordinal) ? token : $"Bearer {token}";
 
     /// <returns>Null when the receiver has answered with success; otherwise what happened instead.</returns>
-    public static async Task<string?> PostAsync(
+    public static async Task<DeliveryFailure?> PostAsync(
         HttpClient http, Uri address, string? authorization, ReadOnlyMemory<byte> body, string type, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, address) { Content = new ReadOnlyMemoryContent(body) };
@@ -36,11 +37,12 @@ internal static class WebhookClient
         try
         {
             using HttpResponseMessage response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-            return response.IsSuccessStatusCode ? null : $"it answered {(int)response.StatusCode}";
+            int status = (int)response.StatusCode;
+            return response.IsSuccessStatusCode ? null : new DeliveryFailure($"it answered {status}", status is 400 or 413 or 422);
         }
         catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
         {
-            return failure is HttpRequestException ? failure.Message : "it did not answer in time";
+            return new DeliveryFailure(failure is HttpRequestException ? failure.Message : "it did not answer in time");
         }
     }
 }

@@ -42,7 +42,7 @@ internal static class Topics
         long started = parts.Time.GetTimestamp();
         NodeSetup setup = parts.Setup ?? new NodeSetup(new RecentLog(parts.Time), [], [], static _ => null);
         AuditSearch audit = new(parts.Audit?.File, node);
-        MachineSurvey machine = new(parts, services.Metrics);
+        MachineSurvey machine = new(parts, services);
         RunningSettings settings = new(setup, node);
         Trace.Answer(questions, (question, _) => new(tracer.Collect(question)));
         Log.Answer(questions, (question, _) => new(setup.Log.Find(question, node)));

@@ -142,6 +142,15 @@ internal static class CairnExposition
 
     private static void WriteDrives(MetricWriter writer, MetricReading reading)
     {
+        writer.Begin(CairnMetrics.DiskUsage);
+        foreach (DriveStatus drive in reading.Own?.Drives ?? [])
+        {
+            if (drive is { UsedBytes: { } used, FreeBytes: { } free } && used + free > 0)
+            {
+                writer.Add(100.0 * used / (used + free), ("node", reading.Node), ("drive", drive.Id));
+            }
+        }
+
         writer.Begin(CairnMetrics.DriveState);
         foreach ((NodeStatus node, DriveStatus drive) in reading.Drives)
         {

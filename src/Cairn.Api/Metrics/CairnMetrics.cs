@@ -83,6 +83,9 @@ internal static class CairnMetrics
 
     public static readonly MetricFamily DriveFree = Gauge("cairn_drive_free_bytes", "Free bytes of the drive's file system.");
 
+    public static readonly MetricFamily DiskUsage = Gauge(
+        "disk_usage_percent", "How full the file system of each drive of the answering node is, from 0 to 100.");
+
     public static readonly MetricFamily DriveFull = Gauge("cairn_drive_full", "1 if a drive has too little room left to take data.");
 
     public static readonly MetricFamily DriveAside = Gauge(

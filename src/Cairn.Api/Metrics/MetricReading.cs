@@ -24,6 +24,9 @@ internal sealed record MetricReading(
 
     public MemoryReport? Memory { get; init; }
 
+    /// <summary>The devices of this node's drives, by the ids of the drives.</summary>
+    public IReadOnlyDictionary<string, string> Devices { get; init; } = new Dictionary<string, string>();
+
     public MachineReading? Machine { get; init; }
 
     /// <summary>Null: the store does not keep the sizes of buckets, or cannot read them now.</summary>
@@ -49,6 +52,9 @@ internal sealed record MetricReading(
     /// <summary>Those of replication rules, on the node that sends to them.</summary>
     public IReadOnlyList<TargetProgress> Targets { get; init; } = [];
 
+    /// <summary>As ServiceAdvice finds it. It costs reads, so only the verdict and the doctor fill it in.</summary>
+    public IReadOnlyList<Advice> FailingServices { get; init; } = [];
+
     /// <summary>Null: the store is no site.</summary>
     public SiteStatus? Site { get; init; }
 
@@ -69,8 +75,9 @@ internal sealed record MetricReading(
     public CapacityReport ComputeCapacity(DateTimeOffset now)
     {
         var byKnown = Drives.ToLookup(pair => pair.Drive is { UsedBytes: not null, FreeBytes: not null });
-        long used = byKnown[true].Sum(pair => pair.Drive.UsedBytes!.Value);
-        long raw = used + byKnown[true].Sum(pair => pair.Drive.FreeBytes!.Value);
+        DriveStatus[] disks = [.. byKnown[true].Select(pair => pair.Drive).DistinctBy(one => Devices.GetValueOrDefault(one.Id, one.Id))];
+        long used = disks.Sum(drive => drive.UsedBytes!.Value);
+        long raw = used + disks.Sum(drive => drive.FreeBytes!.Value);
         double share = (double)(Cluster.Layout.Width - Cluster.Layout.StandardParity) / Cluster.Layout.Width;
         return new CapacityReport((long)(raw * share), (long)(used * share), raw, used)
         {

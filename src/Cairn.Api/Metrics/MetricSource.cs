@@ -47,6 +47,8 @@ internal sealed class MetricSource(
     /// <summary>Null: the store is no site.</summary>
     public Site? Site { get; init; }
 
+    public OwnDevices Devices { get; init; } = new(findMount: null);
+
     /// <summary>Of replication rules.</summary>
     public RemoteTargets? Targets { get; init; }
 
@@ -69,11 +71,15 @@ internal sealed class MetricSource(
         ReadinessReport ready = await readiness.RunAsync(CancellationToken.None);
         QuorumStatus quorum = await store.ReadQuorumStatusAsync(withoutOwnDrives: false, CancellationToken.None);
 
+        ClusterStatus status = cluster.Create([jobs.Own], ready);
+        Dictionary<string, string> devices = await Devices.FindAsync(status.Nodes.SelectMany(node => node.Drives));
+
         // The age counts from here. Otherwise a slow reading would be too old for the very next caller.
         _readAt = time.GetTimestamp();
-        return new MetricReading(cluster.Create([jobs.Own], ready), ready, quorum, store.GetHealStatus(), ProcessReading.Take())
+        return new MetricReading(status, ready, quorum, store.GetHealStatus(), ProcessReading.Take())
         {
             Requests = requests,
+            Devices = devices,
             Memory = MemoryExposition.Read(Memory),
             Machine = MachineReading.Take(),
             Buckets = _buckets.Get(),

@@ -49,7 +49,7 @@ public sealed class MetricText : MetricWriter
     }
 
     /// <summary>The upper bound of a class of durations, as labels have it.</summary>
-    public static string BoundOf(int index) =>
+    private static string BoundOf(int index) =>
         Format(index < DurationBounds.Seconds.Length ? DurationBounds.Seconds[index] : double.PositiveInfinity);
 
     private static string NameOf(MetricKind kind) => kind switch

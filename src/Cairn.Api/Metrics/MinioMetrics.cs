@@ -25,18 +25,23 @@ internal static class MinioMetrics
     private const string StoreUsage = "cluster/usage/objects";
     private const string BucketsUsage = "cluster/usage/buckets";
 
+    private static readonly string[] InBoth =
+        ["minio_node_process_", "minio_node_file_descriptor_", "minio_s3_", "minio_software_", "minio_cluster_nodes_"];
+
     /// <summary>The collections of version 3 that have something in them.</summary>
     public static IReadOnlyList<string> Collections { get; } =
         [Requests, Drive, Process, Internode, Health, ErasureSet, Config, StoreUsage, BucketsUsage];
 
-    public static IReadOnlyList<MinioMetric> All { get; } = [.. OfCluster(), .. OfRequests(), .. OfDrives(), .. OfProcess(), .. OfUsage()];
+    public static IReadOnlyList<MinioMetric> All { get; } =
+        [.. OfCluster(), .. OfErasureSet(), .. OfRequests(), .. OfDrives(), .. OfProcess(), .. OfUsage()];
 
     /// <summary>Writes one collection of version 2.</summary>
     public static void WriteSecond(MetricText text, MetricReading reading, string collection)
     {
         foreach (MinioMetric metric in All)
         {
-            if (metric.Second is (var own, var name) && own == collection)
+            if (metric.Second is (var own, var name)
+                && (own == collection || (collection is ClusterCollection or NodeCollection && IsInBoth(name))))
             {
                 Write(text, reading, metric, name);
             }
@@ -55,6 +60,9 @@ internal static class MinioMetrics
             }
         }
     }
+
+    /// <summary>MinIO serves these for the cluster and for the node.</summary>
+    private static bool IsInBoth(string name) => InBoth.Any(start => name.StartsWith(start, StringComparison.Ordinal));
 
     private static void Write(MetricText text, MetricReading reading, MinioMetric metric, string name)
     {
@@ -89,6 +97,32 @@ internal static class MinioMetrics
             Second = (ClusterCollection, "minio_software_version_info"),
         },
     ];
+
+    /// <summary>The weakest partition stands for MinIO's one erasure set, so that its alerts on the quorum fire when they should.</summary>
+    private static MinioMetric[] OfErasureSet() =>
+    [
+        OfSet("online_drives", "online_drives_count", "Drives of the weakest partition that are there.", reading =>
+            reading.Quorum.FewestDrives),
+        OfSet("healing_drives", "healing_drives_count", "Drives that are being rebuilt.", reading =>
+            reading.Drives.Count(pair => pair.Drive.Healing == "rebuilding")),
+        OfSet("read_quorum", "read_quorum", "Drives that a read needs.", reading => reading.Quorum.ReadQuorum),
+        OfSet("write_quorum", "write_quorum", "Drives that a write needs.", reading => reading.Quorum.WriteQuorum),
+        OfSet("status", "health", "1 if writes are taken everywhere.", reading => reading.Quorum.CanWrite ? 1 : 0),
+        OfSet(null, "read_health", "1 if everything can be read.", reading => reading.Quorum.CanRead ? 1 : 0),
+        OfSet(null, "write_health", "1 if writes are taken everywhere.", reading => reading.Quorum.CanWrite ? 1 : 0),
+        OfSet(null, "read_tolerance", "Drives that may fail before reads do.", reading =>
+            reading.Quorum.FewestDrives - reading.Quorum.ReadQuorum),
+        OfSet(null, "write_tolerance", "Drives that may fail before writes do.", reading =>
+            reading.Quorum.FewestDrives - reading.Quorum.WriteQuorum),
+    ];
+
+    private static MinioMetric OfSet(string? second, string third, string help, Func<MetricReading, int> read) =>
+        new(MetricKind.Gauge, help, (text, reading) =>
+            text.Add(read(reading), ("server", reading.Node), ("pool", "0"), ("set", "0"), ("pool_id", "0"), ("set_id", "0")))
+        {
+            Second = second is null ? null : (ClusterCollection, "minio_cluster_health_erasure_set_" + second),
+            Third = (ErasureSet, "minio_cluster_erasure_set_" + third),
+        };
 
     private static MinioMetric[] OfRequests() =>
     [
@@ -137,6 +171,11 @@ internal static class MinioMetrics
         OfProcess(
             MetricKind.Gauge, "How long the process runs.", "uptime_seconds", "uptime_seconds",
             reading => (DateTimeOffset.UtcNow - reading.Process.Started).TotalSeconds),
+        Gauge("Open files and sockets.", reading => reading.Process.OpenFiles) with
+        {
+            Second = (NodeCollection, "minio_node_file_descriptor_open_total"),
+            Third = (Process, "minio_system_process_file_descriptor_open_total"),
+        },
         OfLinks("sent", "sent", "Bytes sent to other nodes.", reading => reading.Process.LinkSentBytes),
         OfLinks("received", "recv", "Bytes received from other nodes.", reading => reading.Process.LinkReceivedBytes),
     ];
@@ -177,10 +216,9 @@ internal static class MinioMetrics
 
     private static bool IsOnline(NodeStatus node) => node.State == "active";
 
-    private static double? TotalBytes(MetricReading reading) =>
-        reading.Drives.Sum(entry => (double)((entry.Drive.UsedBytes + entry.Drive.FreeBytes) ?? 0));
+    private static double? TotalBytes(MetricReading reading) => reading.ComputeCapacity(default).Raw;
 
-    private static double? FreeBytes(MetricReading reading) => reading.Drives.Sum(entry => (double)(entry.Drive.FreeBytes ?? 0));
+    private static double? FreeBytes(MetricReading reading) => TotalBytes(reading) - reading.ComputeCapacity(default).RawUsed;
 
     private static double DataShare(MetricReading reading) =>
         1 - ((double)reading.Cluster.Layout.StandardParity / reading.Cluster.Layout.Width);
@@ -222,7 +260,7 @@ internal static class MinioMetrics
                     read(operation),
                     ("server", reading.Node),
                     ("api", NameOf(operation)),
-                    ("name", operation.Operation),
+                    ("name", MinioLabels.NameOf(operation.Operation)),
                     ("type", "s3"));
             }
         })
@@ -265,7 +303,7 @@ internal static class MinioMetrics
         reading.Requests.Operations.Where(operation => operation is { Api: "s3", IsUsed: true });
 
 #pragma warning disable CA1308 // MinIO's names of operations are lower case; nothing is compared with them.
-    private static string NameOf(OperationCounters operation) => operation.Operation.ToLowerInvariant();
+    private static string NameOf(OperationCounters operation) => MinioLabels.NameOf(operation.Operation).ToLowerInvariant();
 #pragma warning restore CA1308
 
     private static void WriteFirstBytes(MetricText text, MetricReading reading)
@@ -277,13 +315,18 @@ internal static class MinioMetrics
             for (int index = 0; index < histogram.Counts.Length; index++)
             {
                 count += histogram.Counts[index];
+                if (MinioLabels.FindBound(index) is not { } bound)
+                {
+                    continue;
+                }
+
                 text.Add(
                     count,
                     ("server", reading.Node),
                     ("api", NameOf(operation)),
-                    ("name", operation.Operation),
+                    ("name", MinioLabels.NameOf(operation.Operation)),
                     ("type", "s3"),
-                    ("le", MetricText.BoundOf(index)));
+                    ("le", bound));
             }
         }
     }

@@ -35,6 +35,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
     private readonly Lock _gate = new();
     private DateTimeOffset _paidUntil;
+    private volatile bool _keepsEncryption;
 
     /// <summary>What the target is known to have: the id of a mark, and the bytes sent for it; null where none had to be.</summary>
     public ConcurrentQueue<(ulong Id, long? Bytes)> Arrived { get; } = new();
@@ -50,7 +51,11 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
     /// <summary>A request that the target finds wrong is wrong by its object; all else would happen to every key.</summary>
     public static bool IsAboutKey(Exception failure) => failure is DataUnavailableException
-        or S3Exception { Status: HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.NotImplemented };
+        or S3Exception
+        {
+            Status: HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge or HttpStatusCode.NotImplemented,
+            IsTransient: false,
+        };
 
     public async Task SendAsync(ReplicationRule[] rules, KeyChange change, CancellationToken cancellationToken)
     {
@@ -160,6 +165,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         (ReplicaMark? held, long? size, bool isWhole) = await AskAsync(rule.KeyAtTarget(version.Key), version.Key, cancellationToken);
         if (held?.Id == mark.Id && size == version.Size && isWhole)
         {
+            await CheckEncryptionAsync(rule, version, cancellationToken);
             Arrived.Enqueue((mark.Id, null));
             return;
         }
@@ -183,8 +189,25 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             }
 
             await UploadAsync(reader, rule, mark, cancellationToken);
+            await CheckEncryptionAsync(rule, version, cancellationToken);
             Arrived.Enqueue((mark.Id, version.Size));
         }
+    }
+
+    /// <summary>Some servers accept the header for encryption and ignore it. Such a target fails until it encrypts.</summary>
+    private async Task CheckEncryptionAsync(ReplicationRule rule, ObjectDescription version, CancellationToken cancellationToken)
+    {
+        if (version.Encryption is null || _keepsEncryption)
+        {
+            return;
+        }
+
+        using CancellationTokenSource limit = Limit(0, cancellationToken);
+        string key = rule.KeyAtTarget(version.Key);
+        S3ObjectDescription? copy = await client.DescribeObjectAsync(target.TargetBucket, key, limit.Token);
+        _keepsEncryption = copy is { IsEncrypted: false }
+            ? throw new InvalidDataException($"it ignores x-amz-server-side-encryption, and has stored {key} unencrypted; delete that copy")
+            : copy is not null;
     }
 
     private async Task UploadAsync(ObjectReader reader, ReplicationRule rule, ReplicaMark mark, CancellationToken cancellationToken)

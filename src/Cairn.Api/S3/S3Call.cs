@@ -177,6 +177,9 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
         return Signature.IsInQuery ? Query.FindHeader(name) : null;
     }
 
+    /// <summary>The owner of an object or an upload of the addressed bucket, from the id in its record.</summary>
+    public Account FindOwner(string? stored) => BucketModel.FindOwner(stored, Options);
+
     /// <summary>An upload form says in its fields what other requests say in headers.</summary>
     public void TakeFields(UploadForm form)
     {
@@ -244,6 +247,8 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
             Policies = policies,
             BucketAccess = stored is null ? access : stored.Open(access),
             ObjectAcl = stored?.Acl,
+            IsNewObject = subject.IsNewObject,
+            IsAboutOwnKeys = subject.IsAboutOwnKeys,
             Context = context,
             TablesBucket = Options.TablesBucket,
         });
@@ -263,6 +268,7 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
         }
 
         LacksStored = stored is null
+            && !subject.IsNewObject
             && decision.Reason != AccessReason.StatementDenies
             && AclActions.OnObject(action) != AclPermission.None
             && BucketLookup.GetModel(this, bucket).HasAcls(Options);

@@ -1,5 +1,7 @@
 using Cairn.Api.Http;
 using Cairn.Api.S3.Cors;
+using Cairn.Api.WebConsole;
+using Cairn.Objects.Encryption;
 using Cairn.Objects.Lifecycle;
 using Cairn.Security.Policies;
 
@@ -36,6 +38,11 @@ public sealed record S3Options
     /// Clients may send keys of their own (SSE-C) without TLS: for a proxy in front that has taken it off.
     /// </summary>
     public bool AcceptsPlainCustomerKeys { get; init; }
+
+    /// <summary>How a new object is encrypted when neither its request nor its bucket says; null: not at all.</summary>
+    public EncryptionRequest? DefaultEncryption { get; init; }
+
+    public ConsoleRoot ConsoleRoot { get; init; } = ConsoleRoot.Top;
 
     public TrustedProxies TrustedProxies { get; init; } = TrustedProxies.None;
 

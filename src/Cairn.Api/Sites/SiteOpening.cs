@@ -19,19 +19,22 @@ public static class SiteOpening
     /// <summary>As for the store key: whoever records a handshake can try root passwords against it, and each try costs so much.</summary>
     private const int Iterations = 210_000;
 
+    /// <summary>Precedes the secret, so that the secret of a cluster's nodes never lets a site in, nor the reverse.</summary>
+    private const string Mark = "sites ";
+
     /// <exception cref="IOException">The port is taken.</exception>
     /// <exception cref="CertificateException">The certificates are not usable.</exception>
     public static Task<Site> StartAsync(
-        SiteModel model, Credential root, ObjectStore store, IdentityStore identities, StoreEnvironment environment, ILoggerFactory logs)
+        SiteModel model, CredentialDirectory credentials, ObjectStore store, StoreEnvironment environment, ILoggerFactory logs)
     {
         ArgumentNullException.ThrowIfNull(model);
+        ArgumentNullException.ThrowIfNull(credentials);
         ArgumentNullException.ThrowIfNull(environment);
         ArgumentNullException.ThrowIfNull(logs);
         ILogger logger = logs.CreateLogger("Cairn.Sites");
-
-        // Marked, so that the secret of a cluster's nodes never lets a site in, nor the reverse.
-        string? secret = model.Certificates is null ? "sites " + (model.Secret?.Trim() ?? Derive(root)) : null;
-        ClusterSecurity security = ClusterSecurity.From(secret, model.Certificates, environment.Time, logger);
+        ClusterSecurity security = model is { Certificates: null, Secret: null }
+            ? Follow(credentials)
+            : ClusterSecurity.From(Mark + model.Secret?.Trim(), model.Certificates, environment.Time, logger);
         RefusalLog refusals = new(environment.Time, logger);
         TcpOptions tcp = new();
         IPAddress host = model.Listen.Host ?? (Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any);
@@ -46,13 +49,34 @@ public static class SiteOpening
                 Transport = new TcpTransport(security, tcp),
                 Refusals = refusals,
                 Logger = logger,
-                Items = [new IdentityItems(store, identities)],
+                Items = [new IdentityItems(store, credentials.Identities!)],
             });
         }
         catch (SocketException taken)
         {
             throw new IOException($"--site-port (CAIRN_SITE_PORT): {model.Listen} cannot be listened on: {taken.Message}", taken);
         }
+    }
+
+    /// <summary>Takes the secret from the root password, also from one that is changed while the node runs.</summary>
+    private static ClusterSecurity Follow(CredentialDirectory credentials)
+    {
+        Lock gate = new();
+        Credential root = credentials.Root;
+        string secret = Derive(root);
+        return ClusterSecurity.WithCurrentSecret(() =>
+        {
+            lock (gate)
+            {
+                if (!ReferenceEquals(root, credentials.Root))
+                {
+                    root = credentials.Root;
+                    secret = Derive(root);
+                }
+
+                return Mark + secret;
+            }
+        });
     }
 
     private static string Derive(Credential root) => Convert.ToHexString(Rfc2898DeriveBytes.Pbkdf2(

@@ -8,4 +8,8 @@ namespace Cairn.Api.TableAccess;
 /// <param name="UseAudit">Is told what records the calls to the tables' own ports, if the node has an audit log.</param>
 public sealed record TableRoutes(
     Func<string, string, bool, TableRight?> FindRight, Func<HttpContext, TableRequest, Task> HandleAsync,
-    Action<Action<TableCallRecord>> UseAudit);
+    Action<Action<TableCallRecord>> UseAudit)
+{
+    /// <summary>Says why this node cannot serve its tables now; null if it can.</summary>
+    public Func<Task<string?>> FindProblemAsync { get; init; } = static () => Task.FromResult<string?>(null);
+}

@@ -28,11 +28,13 @@ internal sealed class ConsoleEndpoint
     private readonly ConsoleS3Endpoint _s3;
     private readonly ConsoleTablesEndpoint _tables;
     private readonly Lazy<PageFiles> _page;
+    private readonly ConsoleRoot _root;
 
     /// <param name="requests">Lets in who is signed in.</param>
     /// <param name="services">What the operations work on.</param>
     /// <param name="page">Holds the files of the page; null: there are none.</param>
-    public ConsoleEndpoint(RequestPipeline requests, AdminServices services, Assembly? page)
+    /// <param name="root">Where browsers see the console.</param>
+    public ConsoleEndpoint(RequestPipeline requests, AdminServices services, Assembly? page, ConsoleRoot root)
     {
         // Here no host names a bucket.
         HostStyle hosts = new([]);
@@ -42,12 +44,14 @@ internal sealed class ConsoleEndpoint
         _session = new SessionEndpoint(services, isSignIn: false);
         _s3 = new ConsoleS3Endpoint(new S3Endpoint(hosts));
         _tables = new ConsoleTablesEndpoint(services);
-        _page = new Lazy<PageFiles>(() => new PageFiles(page));
+        _page = new Lazy<PageFiles>(() => new PageFiles(page, root));
+        _root = root;
     }
 
     /// <summary>Answers one request.</summary>
     public Task HandleAsync(HttpContext context)
     {
+        _root.Strip(context);
         IHttpRequestFeature request = context.Features.GetRequiredFeature<IHttpRequestFeature>();
         string target = request.RawTarget;
         bool isS3 = IsAt(target, S3Root);

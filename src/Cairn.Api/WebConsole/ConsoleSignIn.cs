@@ -27,9 +27,6 @@ namespace Cairn.Api.WebConsole;
 /// <param name="time">The clock.</param>
 internal sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? ldap, SessionCookie cookie, TimeProvider time)
 {
-    /// <summary>Browsers drop a cookie above 4,096 bytes without a word; its name and the access key take the rest.</summary>
-    private const int MaxToken = 4000;
-
     /// <summary>A day at work.</summary>
     private static readonly TimeSpan Duration = TimeSpan.FromHours(12);
 
@@ -82,11 +79,6 @@ internal sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? l
 
     private async Task<S3Error?> AdmitAsync(S3Call call, SessionKeys keys, IdentityStore identities)
     {
-        if (keys.Credential.SessionToken!.Length > MaxToken)
-        {
-            return S3Error.InvalidRequest.Because("Your groups and claims do not fit into a cookie. Have the provider send fewer.");
-        }
-
         call.Audit?.IssuedKey = keys.Credential.AccessKey;
         call.KeyToLoad = keys.Credential.AccessKey;
         if (await call.Authenticator.LoadIdentitiesAsync(call) is { } problem)

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Cairn.Api.Admin;
+using Cairn.Api.Http;
 using Cairn.Api.S3.Authentication;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.Sts.OpenId;
@@ -68,6 +69,10 @@ internal static class OpenIdOperations
 
     private static CookieOptions OptionsOf(AdminCall call) => SessionCookie.OptionsOf(call.Request.Request);
 
-    private static CodeFlow FlowOf(AdminCall call, OpenIdProvider provider, string secret) =>
-        new(provider, secret, $"{(OptionsOf(call).Secure ? "https" : "http")}://{call.Request.Request.Headers.Host}{ReturnPath}");
+    private static CodeFlow FlowOf(AdminCall call, OpenIdProvider provider, string secret)
+    {
+        HttpRequest request = call.Request.Request;
+        string origin = $"{TrustedProxies.GetLinkScheme(request)}://{request.Headers.Host}";
+        return new CodeFlow(provider, secret, origin + call.Request.Options.ConsoleRoot.Path + ReturnPath);
+    }
 }

@@ -17,11 +17,12 @@ internal sealed class PageFile
 
     /// <param name="assembly">Holds the file.</param>
     /// <param name="name">Its path.</param>
-    public PageFile(Assembly assembly, string name)
+    /// <param name="root">The path that the file has to name.</param>
+    public PageFile(Assembly assembly, string name, ConsoleRoot root)
     {
         _type = TypeOf(Path.GetExtension(name));
-        _content = Read(assembly, name)!;
-        _compressed = Read(assembly, name + CompressedEnding);
+        _content = root.Path.Length == 0 ? Read(assembly, name)! : root.Rewrite(Read(assembly, name)!);
+        _compressed = root.Path.Length == 0 ? Read(assembly, name + CompressedEnding) : null;
         _tag = Convert.ToHexStringLower(SHA256.HashData(_content).AsSpan(0, 16));
     }
 

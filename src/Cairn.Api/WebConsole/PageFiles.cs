@@ -24,9 +24,11 @@ internal sealed class PageFiles
     private readonly FrozenDictionary<string, PageFile> _files;
 
     /// <param name="assembly">Holds them as resources that are named by their paths; null: there are none.</param>
-    public PageFiles(Assembly? assembly) => _files = (assembly?.GetManifestResourceNames() ?? [])
+    /// <param name="root">Where browsers see the console.</param>
+    public PageFiles(Assembly? assembly, ConsoleRoot root) => _files = (assembly?.GetManifestResourceNames() ?? [])
         .Where(name => !name.EndsWith(PageFile.CompressedEnding, StringComparison.Ordinal))
-        .ToFrozenDictionary(name => name, name => new PageFile(assembly!, name), StringComparer.Ordinal);
+        .ToFrozenDictionary(
+            name => name, name => new PageFile(assembly!, name, name == Index ? root : ConsoleRoot.Top), StringComparer.Ordinal);
 
     /// <summary>Answers with a file, or with the page.</summary>
     public Task AnswerAsync(HttpContext context)

@@ -12,16 +12,11 @@ namespace Cairn.Cli.Commands;
 /// <summary><c>cairn mirror</c>: copies a bucket to any S3 server, once or as it changes.</summary>
 internal sealed class MirrorCommand
 {
-    public const string KeyVariable = "TARGET_ACCESS_KEY_ID";
-    public const string SecretVariable = "TARGET_SECRET_ACCESS_KEY";
-
     private readonly Argument<string> _source = new("SOURCE") { Description = "BUCKET or BUCKET/FOLDER at --endpoint." };
     private readonly Argument<string> _target = new("TARGET") { Description = "The URL of a bucket, or of a folder in it." };
     private readonly Option<bool> _watch = new("--watch") { Description = "Go on copying changes until the command is stopped." };
     private readonly Option<bool> _remove = new("--remove") { Description = "Delete objects of the target that the source lacks." };
-
-    private readonly Option<string?> _region =
-        new("--target-region") { Description = "The region of the target (default: --region).", HelpName = "name" };
+    private readonly TargetOptions _far = new("The region of the target (default: --region).");
 
     public static Command Build()
     {
@@ -35,7 +30,8 @@ internal sealed class MirrorCommand
             ])
         {
             Notes = $"""
-                The credential for the target comes from {KeyVariable} and {SecretVariable}. Its bucket must exist.
+                The credential for the target comes from {TargetOptions.KeyVariable}, {TargetOptions.SecretVariable} and, if it is
+                temporary, {TargetOptions.TokenVariable}. Its bucket must exist.
                 Content, metadata and tags are copied; older versions, locks and encryption are not. --watch reads the change log of a
                 Cairn source; other sources are compared every minute. The exit code is 4 if some objects could not be copied.
                 """,
@@ -44,7 +40,7 @@ internal sealed class MirrorCommand
         command.Add(mirror._target);
         command.Add(mirror._watch);
         command.Add(mirror._remove);
-        command.Add(mirror._region);
+        mirror._far.AddTo(command);
         AdminAction.Set(command, "mirror", mirror.RunAsync);
         return command;
     }
@@ -57,15 +53,14 @@ internal sealed class MirrorCommand
             return await FailAsync(ExitCodes.Usage, "TARGET: accepted: a URL such as https://backup:9000/photos, without a password");
         }
 
-        if (Environment.GetEnvironmentVariable(KeyVariable) is not { Length: > 0 } key
-            || Environment.GetEnvironmentVariable(SecretVariable) is not { Length: > 0 } secret)
+        if (_far.Read(parsed, url, home.Region) is not { } far)
         {
-            return await FailAsync(ExitCodes.Usage, $"set {KeyVariable} and {SecretVariable} to a credential of the target");
+            return await FailAsync(
+                ExitCodes.Usage, $"set {TargetOptions.KeyVariable} and {TargetOptions.SecretVariable} to a credential of the target");
         }
 
         using S3Client sourceClient = new(home);
-        using S3Client targetClient = new(
-            home with { Endpoint = url, AccessKey = key, SecretKey = secret, Region = parsed.GetValue(_region) ?? home.Region });
+        using S3Client targetClient = new(far with { AcceptsAnyCertificate = home.AcceptsAnyCertificate });
         var source = MirrorSide.Parse(sourceClient, parsed.GetRequiredValue(_source));
         var target = MirrorSide.Parse(targetClient, Uri.UnescapeDataString(url.AbsolutePath));
         if (source.Bucket.Length == 0 || target.Bucket.Length == 0)

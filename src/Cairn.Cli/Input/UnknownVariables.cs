@@ -19,8 +19,7 @@ public sealed partial record UnknownVariables(IReadOnlyList<string> Refused, IRe
 
     private static readonly (Regex Names, string Reason)[] Protections =
     [
-        (Encryption(), "asks for keys of a service, or for encryption in all buckets, where this version stores objects as they come; it "
-            + "has CAIRN_MASTER_KEY_FILE, and default encryption of each bucket"),
+        (Encryption(), "asks for encryption with keys of a service; this version has CAIRN_MASTER_KEY_FILE and CAIRN_AUTO_ENCRYPTION"),
         (Audit(), "asks for an audit log where this version writes none; it has CAIRN_AUDIT_FILE and one CAIRN_AUDIT_WEBHOOK"),
         (Identity(), "asks for users or policies of another service; this version knows only OpenID Connect and LDAP"),
         (Immutability(), "asks for objects that nobody can change in all buckets; give each bucket an object lock instead"),

@@ -11,6 +11,7 @@ internal static class VerdictText
         output.WriteLine(verdict.Code switch
         {
             "well" => "All is well.",
+            "serviceFailing" => "Objects can be read and written, but tables, replication or events fail.",
             "writesAtRisk" => $"If one more drive fails, writes to {Count(verdict.PartitionsAtRisk, verdict)} stop.",
             "writesFail" => $"Writes to {Count(verdict.PartitionsWithoutWrites, verdict)} are refused. All reads go on.",
             "siteQuorumLost" => "Writes are refused, because too few of the other sites are connected.",
@@ -21,6 +22,11 @@ internal static class VerdictText
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{verdict.SpareShards} of {verdict.ParityShards} spare shards are there for the weakest data."));
+        if (verdict.DrivesOnOneDevice is { } shared)
+        {
+            output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{shared} drives share one disk, and fail together."));
+        }
+
         if (verdict.Missing.Count > 0)
         {
             output.WriteLine($"Without what {string.Join(", ", verdict.Missing)} would say.");

@@ -2,7 +2,8 @@ namespace Cairn.Client.Admin;
 
 /// <summary>How much room a store has, in bytes.</summary>
 /// <remarks>
-/// Counted by the file systems of the drives: what else is on them counts as used, and drives that share a file system count it once each.
+/// Counted by the file systems of the drives: other files there count as used,
+/// and drives of the answering node that share one count it once.
 /// </remarks>
 /// <param name="Usable">For data, with the parity of the class STANDARD taken off.</param>
 /// <param name="Used">The part of it that is taken.</param>

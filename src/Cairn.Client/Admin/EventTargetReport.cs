@@ -24,4 +24,7 @@ public sealed record EventTargetReport
 
     /// <summary>When events were last dropped because the change log was full; null: never.</summary>
     public DateTimeOffset? LostAt { get; init; }
+
+    /// <summary>The events that it has refused, each with its key and the reason; null if there are none.</summary>
+    public IReadOnlyList<string>? Quarantined { get; init; }
 }

@@ -19,4 +19,7 @@ public sealed record MasterKeyStatus
 
     /// <summary>The nodes that cannot read objects for lack of it.</summary>
     public required IReadOnlyList<string> MissingOn { get; init; }
+
+    /// <summary>The buckets whose default encryption names it, so that their next objects need it; null if there are none.</summary>
+    public IReadOnlyList<string>? DefaultOf { get; init; }
 }

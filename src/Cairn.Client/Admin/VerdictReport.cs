@@ -5,7 +5,8 @@ public sealed record VerdictReport
 {
     /// <summary>
     /// The first that is true: dataLost (something cannot be rebuilt), readsFail, writesFail (somewhere too few drives answer),
-    /// siteQuorumLost (too few other sites are connected for a write), writesAtRisk (a further failure would stop writes), well.
+    /// siteQuorumLost (too few other sites are connected for a write), writesAtRisk (a further failure would stop writes),
+    /// serviceFailing (tables, a replication target or an event target), well.
     /// </summary>
     public required string Code { get; init; }
 
@@ -14,6 +15,9 @@ public sealed record VerdictReport
 
     /// <summary>The same while every drive is there and whole.</summary>
     public required int ParityShards { get; init; }
+
+    /// <summary>The largest number of the answering node's drives on one device, which fail together; null if each has its own.</summary>
+    public int? DrivesOnOneDevice { get; init; }
 
     public required int Partitions { get; init; }
 

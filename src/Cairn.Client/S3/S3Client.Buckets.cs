@@ -12,7 +12,10 @@ public sealed partial class S3Client
     /// <summary>Makes a bucket; one that this account already owns is an exception (BucketAlreadyOwnedByYou).</summary>
     public async Task CreateBucketAsync(string bucket, CancellationToken cancellationToken)
     {
-        using HttpResponseMessage response = await SendAsync(new S3Request(HttpMethod.Put, bucket), cancellationToken);
+        // AWS refuses the constraint for its first region, and demands it for all others.
+        XElement location = new(Xmlns + "CreateBucketConfiguration", new XElement(Xmlns + "LocationConstraint", options.Region));
+        byte[] body = options.Region == "us-east-1" ? [] : Encoding.UTF8.GetBytes(location.ToString(SaveOptions.DisableFormatting));
+        using HttpResponseMessage response = await SendAsync(new S3Request(HttpMethod.Put, bucket) { Body = body }, cancellationToken);
     }
 
     /// <summary>Has the bucket encrypt with keys of the store (SSE-S3) what is put from then on.</summary>

@@ -12,6 +12,12 @@ public sealed record S3ClientOptions
 
     public required string SecretKey { get; init; }
 
+    /// <summary>The token of temporary credentials; null for others.</summary>
+    public string? SessionToken { get; init; }
+
+    /// <summary>How often S3Client sends a request that is throttled or cut off. A body from a stream is sent only once.</summary>
+    public int MaxAttempts { get; init; } = 1;
+
     public string Region { get; init; } = "us-east-1";
 
     /// <summary>True: endpoint/bucket/key. False: bucket.endpoint/key, which needs the names to resolve.</summary>

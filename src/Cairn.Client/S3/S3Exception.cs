@@ -23,6 +23,11 @@ public sealed class S3Exception : Exception
     /// <summary>The server's name for the request; empty when it gave none.</summary>
     public string RequestId { get; }
 
+    /// <summary>The server is busy or has failed, or the request came too slowly. The same request may succeed later.</summary>
+    public bool IsTransient => (int)Status is 408 or 429 or 500 or 502 or 503 or 504 || Code == "RequestTimeout";
+
+    internal TimeSpan? RetryAfter { get; private init; }
+
     internal static S3Exception From(HttpResponseMessage response, string body)
     {
         string code = response.StatusCode.ToString();
@@ -34,7 +39,10 @@ public sealed class S3Exception : Exception
         }
 
         string requestId = response.Headers.TryGetValues("x-amz-request-id", out IEnumerable<string>? ids) ? ids.First() : "";
-        return new S3Exception($"{(int)response.StatusCode} {code}: {message}", response.StatusCode, code, requestId);
+        return new S3Exception($"{(int)response.StatusCode} {code}: {message}", response.StatusCode, code, requestId)
+        {
+            RetryAfter = response.Headers.RetryAfter?.Delta,
+        };
     }
 
     internal static S3Exception From(HttpResponseMessage response, XElement error) =>

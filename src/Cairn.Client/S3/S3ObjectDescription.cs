@@ -18,6 +18,9 @@ public sealed record S3ObjectDescription(
     /// <summary>The ETag is no digest of the bytes, because of how they are encrypted.</summary>
     public bool HasOpaqueETag { get; init; }
 
+    /// <summary>The server says that it has encrypted the object with a key of its own.</summary>
+    public bool IsEncrypted { get; init; }
+
     internal static S3ObjectDescription From(HttpResponseMessage response) => new(
         response.Content.Headers.ContentLength ?? 0,
         response.Headers.TryGetValues("ETag", out IEnumerable<string>? tags) ? tags.First() : "",
@@ -29,5 +32,6 @@ public sealed record S3ObjectDescription(
                 header => header.Key[MetadataPrefix.Length..].ToLowerInvariant(), header => string.Join(',', header.Value)))
     {
         HasOpaqueETag = S3Client.HasOpaqueETag(response),
+        IsEncrypted = response.Headers.Contains("x-amz-server-side-encryption"),
     };
 }

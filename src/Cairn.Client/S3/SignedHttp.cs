@@ -69,6 +69,11 @@ internal sealed class SignedHttp : IDisposable
             new("x-amz-content-sha256", payloadHash),
             new("x-amz-date", SigV4Time.Format(now)),
         };
+        if (_options.SessionToken is { } token)
+        {
+            headers.Add(new("x-amz-security-token", token));
+        }
+
         headers.AddRange(request.Headers);
         SignedRequest signed = _signer.Sign(
             new SignableRequest

@@ -15,6 +15,9 @@ public abstract class ClusterSecurity
     /// <exception cref="ArgumentException">Too short to withstand guessing.</exception>
     public static ClusterSecurity WithSecret(string secret) => new SecretSecurity(ClusterSecret.Parse(secret));
 
+    /// <summary>The same with a secret that can change. Connections that are open stay open.</summary>
+    public static ClusterSecurity WithCurrentSecret(Func<string> secret) => new RenewedSecurity(secret);
+
     /// <summary>Mutual TLS: ca.crt, node.crt and node.key (PEM) in a folder, read again when they change.</summary>
     /// <exception cref="CertificateException">Missing, unreadable, or the key is not that of the certificate.</exception>
     public static ClusterSecurity WithCertificates(string folder, TimeProvider time, ILogger logger) =>

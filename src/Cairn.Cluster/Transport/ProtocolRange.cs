@@ -55,8 +55,14 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes read policies with "ID", a repeated Sid, or actions of other services.</summary>
     public const byte WithNewPolicySyntax = 14;
 
+    /// <summary>
+    /// The first version whose nodes read empty ACLs, blocked encryption types, event rules for copies and forms, quarantined events,
+    /// long session tokens, all names of tables and their further locations. It has no new messages.
+    /// </summary>
+    public const byte WithWiderSettings = 15;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithShardChecksums);
+    public static ProtocolRange Current => new(1, WithWiderSettings);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)

@@ -23,6 +23,8 @@ function precompressed(): Plugin {
 
 export default defineConfig({
   plugins: [mockServer(), precompressed()],
+  // The server puts the console's path before the addresses in the page. All other files find each other relatively.
+  experimental: { renderBuiltUrl: (name, { hostType }) => (hostType === 'html' ? `/${name}` : { relative: true }) },
   esbuild: { jsx: 'automatic' },
   build: {
     outDir: '../wwwroot',

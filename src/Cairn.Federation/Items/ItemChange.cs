@@ -6,6 +6,9 @@ namespace Cairn.Federation.Items;
 /// <param name="Content">Null: the item was removed, or contents were not asked for.</param>
 internal sealed record ItemChange(string Name, ItemStamp Stamp, string? Content)
 {
+    /// <summary>Null if the change replaces the item as a whole.</summary>
+    public ItemHistory? History { get; init; }
+
     /// <summary>Without the content, which may hold a secret.</summary>
     public override string ToString() => Name;
 }

@@ -56,7 +56,7 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
         {
             ItemChange[] page = [.. all.Where(item => string.CompareOrdinal(item.Name, request.Body.After) > 0).Take(PageSize)];
             return new SiteCalls.ItemList(
-                [.. page.Select(item => item with { Content = null })], page.Length == PageSize ? page[^1].Name : null);
+                [.. page.Select(item => item with { Content = null, History = null })], page.Length == PageSize ? page[^1].Name : null);
         }
 
         long size = 0;

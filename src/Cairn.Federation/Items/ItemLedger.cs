@@ -7,7 +7,7 @@ using Cairn.Objects.Replicas;
 
 namespace Cairn.Federation.Items;
 
-/// <summary>Gives each change of a shared item a stamp, and makes the later changes of other sites here.</summary>
+/// <summary>Gives each change of a shared item a stamp, and merges the later changes of other sites into it.</summary>
 /// <remarks>
 /// Purpose: whoever changes a bucket or a user needs to know nothing of sites. An item whose fingerprint differs from its entry in the
 /// ledger was changed here.
@@ -57,7 +57,7 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
     public ValueTask<IReadOnlyList<ItemChange>> ListAsync(CancellationToken cancellationToken) => WithRowsAsync(
         () => ValueTask.FromResult<IReadOnlyList<ItemChange>>(
             [.. _rows.OrderBy(row => row.Key, StringComparer.Ordinal)
-                .Select(row => new ItemChange(row.Key, row.Value.Entry.Stamp, row.Value.Content))]),
+                .Select(row => ChangeOf(row.Key, row.Value))]),
         cancellationToken);
 
     /// <summary>Makes the changes that are later than those here, in the given order.</summary>
@@ -75,6 +75,8 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
                     waiting.AddRange(!isBelow && await TryApplyAsync(change, cancellationToken) ? [] : [change.Name]);
                 }
 
+                // The next local change needs the fingerprints of the fields that were just put.
+                await CaptureAsync(cancellationToken);
                 return waiting;
             },
             cancellationToken);
@@ -122,22 +124,11 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
             }
         }
 
-        // What a store had before it became a site gives way to what the federation has.
         bool isFirst = (await site.Store.Documents.FindAsync(Begun, cancellationToken)).OrNone().Demand() is null;
-        long now = isFirst ? 1 : site.Time.GetUtcNow().UtcTicks;
+        long now = isFirst ? ItemStamp.BeforeJoining : site.Time.GetUtcNow().UtcTicks;
         foreach (string name in items.Keys.Union(_rows.Keys).Order(StringComparer.Ordinal).ToList())
         {
-            (Row? row, SharedItem? item) = (_rows.GetValueOrDefault(name), items.GetValueOrDefault(name));
-            LedgerEntry? entry = row?.Entry;
-            if (entry is not null && entry.Fingerprint == item?.Fingerprint)
-            {
-                _rows[name] = row! with { Content = item?.Content };
-                continue;
-            }
-
-            long ticks = entry?.Pending is { } pending ? pending.Ticks + 1 : Math.Max(now, (entry?.Stamp.Ticks ?? 0) + 1);
-            await WriteAsync(
-                name, new LedgerEntry(new ItemStamp(ticks, site.Id), item?.Fingerprint, null), item?.Content, cancellationToken);
+            await CaptureAsync(name, items.GetValueOrDefault(name), now, cancellationToken);
         }
 
         if (isFirst)
@@ -155,6 +146,33 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
 
         Digest = Convert.ToBase64String(hash.GetHashAndReset()[..12]);
     }
+
+    private async ValueTask CaptureAsync(string name, SharedItem? item, long now, CancellationToken cancellationToken)
+    {
+        Row? row = _rows.GetValueOrDefault(name);
+        LedgerEntry? entry = row?.Entry;
+        IItemFields? fields = SourceOf(name)?.FindFields(name);
+        if (entry is not null && entry.Fingerprint == item?.Fingerprint)
+        {
+            _rows[name] = row! with { Content = item?.Content };
+            if (entry.Prints is null && ItemMerge.ComputePrints(fields, item) is { } missing)
+            {
+                await WriteAsync(name, entry with { Prints = missing }, item?.Content, cancellationToken);
+            }
+
+            return;
+        }
+
+        long ticks = entry?.Pending is { } pending ? pending.Ticks + 1 : Math.Max(now, (entry?.Stamp.Ticks ?? 0) + 1);
+        ItemStamp stamp = new(ticks, site.Id);
+        Dictionary<string, string>? prints = ItemMerge.ComputePrints(fields, item);
+        ItemHistory? history = fields is null || ticks == ItemStamp.BeforeJoining ? null : ItemMerge.Note(entry, prints, stamp);
+        await WriteAsync(
+            name, new LedgerEntry(stamp, item?.Fingerprint, null) { History = history, Prints = prints }, item?.Content, cancellationToken);
+    }
+
+    private static ItemChange ChangeOf(string name, Row? row) =>
+        new(name, row?.Entry.Stamp ?? default, row?.Content) { History = row?.Entry.History };
 
     private async ValueTask<Dictionary<string, Row>> ReadLedgerAsync(CancellationToken cancellationToken)
     {
@@ -194,6 +212,7 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
             return false;
         }
 
+        change = ItemMerge.Merge(source.FindFields(change.Name), ChangeOf(change.Name, row), change, site.Id);
         (ItemOutcome outcome, string? fingerprint) = (ItemOutcome.Done, before.Fingerprint);
         if (row?.Content != change.Content)
         {
@@ -210,8 +229,12 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
             }
         }
 
+        LedgerEntry after = new(change.Stamp, fingerprint, null)
+        {
+            History = change.History, Prints = fingerprint == before.Fingerprint ? before.Prints : null,
+        };
         await (outcome == ItemOutcome.Done // (3)
-            ? WriteAsync(change.Name, new LedgerEntry(change.Stamp, fingerprint, null), change.Content, cancellationToken)
+            ? WriteAsync(change.Name, after, change.Content, cancellationToken)
             : WriteAsync(change.Name, before with { Pending = null }, row?.Content, cancellationToken));
         if (outcome == ItemOutcome.Refused)
         {
@@ -232,7 +255,7 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
             .ToList())
         {
             ItemStamp stamp = new(Math.Max(least, row.Entry.Stamp.Ticks + 1), site.Id);
-            await WriteAsync(name, row.Entry with { Stamp = stamp }, row.Content, cancellationToken);
+            await WriteAsync(name, row.Entry with { Stamp = stamp, History = null }, row.Content, cancellationToken);
         }
     }
 

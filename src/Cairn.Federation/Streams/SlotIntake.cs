@@ -22,6 +22,8 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
 
     private readonly ConcurrentDictionary<(ulong Site, bool IsLarge, bool IsForClient), Turns> _turns = new();
     private readonly ConcurrentDictionary<ConflictStrategy, long> _conflicts = new();
+    private readonly OrderedDictionary<object, (ulong Site, Exception Cause)> _stuck = [];
+    private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, bool> _otherOwners = new(StringComparer.Ordinal);
 
     /// <summary>Conflicts that this node has found since it started.</summary>
@@ -109,6 +111,20 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
 
     private async Task<MergeOutcome> PersistAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken)
     {
+        object attempt = new();
+        try
+        {
+            return await PersistAsync(from, state, drops, cause => Report(from, attempt, cause), cancellationToken);
+        }
+        finally
+        {
+            Report(from, attempt, null);
+        }
+    }
+
+    private async Task<MergeOutcome> PersistAsync(
+        SiteMember from, SlotState state, long drops, Action<Exception> report, CancellationToken cancellationToken)
+    {
         for (int failures = 0; ; failures++)
         {
             try
@@ -121,21 +137,41 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
                 MergeOutcome outcome = await MergeAsync(from, state, drops, cancellationToken);
                 if (outcome is not (MergeOutcome.BucketMissing or MergeOutcome.DateAhead))
                 {
-                    work.Note(WorkOf(from), null);
                     return outcome;
                 }
 
                 // What waits may have been removed meanwhile, with its bucket.
                 drops = (await site.Replicas.FindSiteAsync(cancellationToken)).Drops;
                 state = (await LookUpAsync(from, SiteCalls.Lookup, [state], cancellationToken))[0];
-                work.Note(WorkOf(from), failures == 0 ? null : new IOException(outcome == MergeOutcome.DateAhead
-                    ? $"{state.Name} is dated ahead of this site's clock, and waits until that time has come. Set the clocks."
-                    : $"{state.Name} waits for its bucket, or for the bucket's versioning."));
+                if (failures > 0)
+                {
+                    report(new IOException(outcome == MergeOutcome.DateAhead
+                        ? $"{state.Name} is dated ahead of this site's clock, and waits until that time has come. Set the clocks."
+                        : $"{state.Name} waits for its bucket, or for the bucket's versioning."));
+                }
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
             {
-                work.Note(WorkOf(from), failure);
+                report(SiteWork.IsExpected(failure) ? new IOException($"{state.Name}: {failure.Message}", failure) : failure);
             }
+        }
+    }
+
+    /// <summary>Notes why a merge is stuck, or that it has ended. A site has a problem as long as any of its merges is stuck.</summary>
+    private void Report(SiteMember from, object attempt, Exception? cause)
+    {
+        lock (_gate)
+        {
+            if (cause is not null)
+            {
+                _stuck[attempt] = (from.Id, cause);
+            }
+            else if (!_stuck.Remove(attempt))
+            {
+                return;
+            }
+
+            work.Note(WorkOf(from), cause ?? _stuck.Values.FirstOrDefault(other => other.Site == from.Id).Cause);
         }
     }
 

@@ -61,6 +61,14 @@ public sealed class DocumentCatalog
             ? $"Not every node can read a policy with \"ID\", a repeated Sid or an action of another service yet. {obstacle}"
             : null;
 
+    /// <summary>The same for what <see cref="ProtocolRange.WithWiderSettings"/> lists.</summary>
+    /// <param name="subject">What is to be stored, such as "an empty ACL".</param>
+    /// <param name="cancellationToken">Older releases may or may not be kept out.</param>
+    public async ValueTask<string?> AllowWiderSettingsAsync(string subject, CancellationToken cancellationToken) =>
+        await _requirement.EnsureAsync(ProtocolRange.WithWiderSettings, cancellationToken) is { } obstacle
+            ? $"Not every node can read {subject} yet. {obstacle}"
+            : null;
+
     /// <summary>As SharedCache.Changed.</summary>
     internal Action<string> Changed
     {

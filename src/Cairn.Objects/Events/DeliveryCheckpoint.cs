@@ -3,13 +3,16 @@ using Cairn.Objects.Documents;
 
 namespace Cairn.Objects.Events;
 
-/// <summary>How the delivery to a target went. For people: the position that counts is the follower's.</summary>
+/// <summary>How the delivery to a target went. The position in the log is kept with the follower.</summary>
 /// <param name="Sent">Events that the target has taken.</param>
 /// <param name="LastSent">When it took the last one.</param>
 /// <param name="Error">Why the last attempt failed; null: it did not.</param>
 /// <param name="FailingSince">Of the first failure in a row.</param>
 public sealed record DeliveryCheckpoint(long Sent, DateTimeOffset? LastSent, string? Error, DateTimeOffset? FailingSince)
 {
+    /// <summary>The events that the target has refused; null if there are none.</summary>
+    public IReadOnlyList<QuarantinedEvent>? Quarantined { get; init; }
+
     internal static string NameOf(string target) => "events/" + target;
 
     internal static DeliveryCheckpoint Of(Document? document) => document is null

@@ -6,13 +6,17 @@ public enum EventKinds
 {
     None = 0,
 
-    /// <summary>A version was written in one piece: by a put, a copy or a form.</summary>
     Put = 1,
 
     /// <summary>A version was made of parts.</summary>
     Completion = 2,
 
-    Created = Put | Completion,
+    Copy = 16,
+
+    /// <summary>A version was uploaded by a form.</summary>
+    Post = 32,
+
+    Created = Put | Completion | Copy | Post,
 
     /// <summary>A version is gone.</summary>
     Removal = 4,

@@ -9,10 +9,16 @@ namespace Cairn.Objects.Events;
 /// <summary>Sends one target the events that the rules of buckets ask for, in the order of the log for each key.</summary>
 /// <remarks>
 /// Failure: a segment is confirmed only when the target has taken all its events, so each is sent at least once. An event that is not
-/// taken fails the step, and the job tries again. Rules are read for each attempt: removing a rule drops what waits for it.
+/// taken fails the step, and the job tries again. An event that the target refuses for its content moves into the checkpoint, and is
+/// tried again every minute. Rules are read for each attempt: removing a rule drops what waits for it.
 /// </remarks>
 internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents, ChangeLog log, BucketCatalog buckets, EventCatalog events)
 {
+    /// <summary>A target that refuses more than this probably refuses everything. Further events then wait in the log.</summary>
+    private const int MaxQuarantined = 100;
+
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromMinutes(1);
+
     /// <summary>Each confirmation changes a document that all nodes remember. A crash repeats what was sent since.</summary>
     private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(2);
 
@@ -24,6 +30,7 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
     private DeliveryCheckpoint? _saved;
     private DeliveryCheckpoint _delivery = DeliveryCheckpoint.Of(null);
     private long _savedAt;
+    private long? _retriedAt;
 
     // The segment of the waiting changes.
     private long _read;
@@ -39,6 +46,7 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
         }
 
         bool isEnd = _waiting.Count == 0;
+        await RetryQuarantinedAsync(target, stopping);
         string? error = await SendSomeAsync(target, stopping);
         _delivery = _delivery with { Error = error, FailingSince = error is null ? null : _delivery.FailingSince ?? _time.GetUtcNow() };
 
@@ -51,7 +59,8 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
                 _saved = _delivery;
             }
 
-            if (done > follower.Position)
+            // The log must keep a refused event until the checkpoint has it.
+            if (done > follower.Position && ReferenceEquals(_delivery.Quarantined, _saved.Quarantined))
             {
                 await log.ConfirmAsync(follower.Name, done, stopping);
             }
@@ -61,20 +70,68 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
 
         return error is not null ? throw new IOException($"Events wait for {target}: {error}")
             : !isEnd ? TimeSpan.Zero
-            : isSaved ? null
+            : isSaved && _delivery.Quarantined is null ? null
             : Pause;
     }
 
     private async ValueTask ReadAsync(ChangeFollower follower, CancellationToken stopping)
     {
         ChangePage page = (await log.ReadAsync(follower.Name, Math.Max(_read, follower.Position), stopping)).Demand();
-        if (page.Changes.Any(change => !_buckets.ContainsKey(change.Bucket)))
+        await LearnBucketsAsync(page.Changes, stopping);
+        _waiting.AddRange(page.Changes);
+        _read = page.Position;
+    }
+
+    private async ValueTask LearnBucketsAsync(IEnumerable<ObjectChange> changes, CancellationToken stopping)
+    {
+        if (changes.Any(change => !_buckets.ContainsKey(change.Bucket)))
         {
             _buckets = (await buckets.ListAllAsync(stopping)).Demand().ToDictionary(bucket => bucket.Id);
         }
+    }
 
-        _waiting.AddRange(page.Changes);
-        _read = page.Position;
+    private async ValueTask RetryQuarantinedAsync(string target, CancellationToken stopping)
+    {
+        if (_delivery.Quarantined is not { } events || (_retriedAt is { } last && _time.GetElapsedTime(last) < RetryPeriod))
+        {
+            return;
+        }
+
+        await LearnBucketsAsync(events.Select(one => one.ToChange()), stopping);
+        List<QuarantinedEvent> left = [.. events];
+        foreach (QuarantinedEvent one in events)
+        {
+            DeliveryFailure? failure = (await SendAsync(target, one.ToChange(), stopping)).Failure;
+            if (failure is null)
+            {
+                left.Remove(one);
+            }
+            else if (!failure.IsAboutContent)
+            {
+                break;
+            }
+        }
+
+        _retriedAt = _time.GetTimestamp();
+        if (left.Count < events.Count)
+        {
+            _delivery = _delivery with { Quarantined = left.Count == 0 ? null : left };
+        }
+    }
+
+    private async ValueTask<bool> TryQuarantineAsync(ObjectChange change, DeliveryFailure failure, CancellationToken stopping)
+    {
+        if (!failure.IsAboutContent
+            || _delivery.Quarantined?.Count >= MaxQuarantined
+            || await documents.AllowWiderSettingsAsync("a quarantined event", stopping) is not null)
+        {
+            return false;
+        }
+
+        var refused = QuarantinedEvent.Of(change) with { Problem = $"{_buckets[change.Bucket].Name}/{change.Key}: {failure.Reason}" };
+        _delivery = _delivery with { Quarantined = [.. (_delivery.Quarantined ?? []).Union([refused])] };
+        _retriedAt ??= _time.GetTimestamp();
+        return true;
     }
 
     /// <returns>Why an event was not taken; null when all were.</returns>
@@ -83,23 +140,33 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
         // While the target fails, one event is enough to find out whether it is back.
         ObjectChange[] batch =
             [.. _waiting.DistinctBy(change => (change.Bucket, change.Key)).Take(_delivery.Error is null ? EventCatalog.AtOnce : 1)];
-        (bool IsWanted, string? Error)[] outcomes = await Task.WhenAll(batch.Select(change => SendAsync(target, change, stopping)));
-        foreach ((ObjectChange change, (bool isWanted, _)) in batch.Zip(outcomes).Where(pair => pair.Second.Error is null))
+        var outcomes = await Task.WhenAll(batch.Select(change => SendAsync(target, change, stopping)));
+        string? error = null;
+        foreach ((ObjectChange change, (bool isWanted, DeliveryFailure? failure)) in batch.Zip(outcomes))
         {
+            if (failure is not null && !await TryQuarantineAsync(change, failure, stopping))
+            {
+                error ??= failure.Reason;
+                continue;
+            }
+
             _waiting.Remove(change);
-            _delivery = isWanted ? _delivery with { Sent = _delivery.Sent + 1, LastSent = _time.GetUtcNow() } : _delivery;
+            if (isWanted && failure is null)
+            {
+                _delivery = _delivery with { Sent = _delivery.Sent + 1, LastSent = _time.GetUtcNow() };
+            }
         }
 
-        return outcomes.Select(outcome => outcome.Error).FirstOrDefault(error => error is not null);
+        return error;
     }
 
-    private async Task<(bool, string?)> SendAsync(string name, ObjectChange change, CancellationToken stopping)
+    private async Task<(bool IsWanted, DeliveryFailure? Failure)> SendAsync(string name, ObjectChange change, CancellationToken stopping)
     {
         ObjectEvent? told = _buckets.TryGetValue(change.Bucket, out BucketDescription? bucket)
             ? await ObjectEvent.FindAsync(engine.Quorum, bucket, change, await events.FindRulesAsync(bucket, name, stopping), stopping)
             : null;
         return told is null ? (false, null)
             : events.FindTarget(name) is { } target ? (true, await target.SendAsync(told, stopping))
-            : (true, "the node that sends has no such target; set it on all nodes, or remove the rules that name it");
+            : (true, new("the node that sends has no such target; set it on all nodes, or remove the rules that name it"));
     }
 }

@@ -8,6 +8,6 @@ public interface IEventTarget
     string Name { get; }
 
     /// <summary>Sends one event, within a limited time.</summary>
-    /// <returns>Null: the receiver has it. Otherwise the reason, without secrets; the event is then sent again.</returns>
-    Task<string?> SendAsync(ObjectEvent told, CancellationToken cancellationToken);
+    /// <returns>Null if the receiver has it. Otherwise the event is sent again later.</returns>
+    Task<DeliveryFailure?> SendAsync(ObjectEvent told, CancellationToken cancellationToken);
 }

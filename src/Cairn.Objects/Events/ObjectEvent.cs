@@ -26,26 +26,37 @@ public sealed record ObjectEvent(string Bucket, ObjectChange Change, EventKinds 
         }
 
         ObjectDescription? version = null;
+        WriteMethod method = WriteMethod.Put;
         if (!change.IsRemoval)
         {
             ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
                 RegisterNames.OfObject(bucket.Id, change.Key), change.Version, withInline: false, cancellationToken);
-            version = read.Demand().Slot is { } value
-                ? Descriptions.OfRow(
-                    change.Key, value, VersionRecordCodec.DecodeHead(value.Body.Span), !change.Version.IsNull, withMetadata: true)
-                : null;
+            if (read.Demand().Slot is { } value)
+            {
+                version = Descriptions.OfRow(
+                    change.Key, value, VersionRecordCodec.DecodeHead(value.Body.Span), !change.Version.IsNull, withMetadata: true);
+                method = VersionRecordCodec.DecodeFields(value.Body.Span).Method;
+            }
         }
 
         if (kinds == EventKinds.Created && version is { IsDeleteMarker: false })
         {
-            kinds = version.PartCount > 0 ? EventKinds.Completion : EventKinds.Put;
+            kinds = version.PartCount > 0 ? EventKinds.Completion : method switch
+            {
+                WriteMethod.Copy => EventKinds.Copy,
+                WriteMethod.Post => EventKinds.Post,
+                _ => EventKinds.Put,
+            };
         }
 
-        // Nobody knows how a version that is gone was written, so a rule for either way gets it.
-        return FindRule() is { } rule
-            ? new ObjectEvent(
-                bucket.Name, change, (kinds & rule.Kinds) == EventKinds.Created ? EventKinds.Put : kinds & rule.Kinds, version, rule.Id)
-            : null;
+        if (FindRule() is not { } rule)
+        {
+            return null;
+        }
+
+        // Nobody knows how a version that is gone was written, so a rule gets it as the first kind that it asks for.
+        EventKinds kind = (EventKinds)(1 << int.TrailingZeroCount((int)(kinds & rule.Kinds)));
+        return new ObjectEvent(bucket.Name, change, kind, version, rule.Id);
 
         EventRule? FindRule() => Array.Find(rules, rule => rule.Wants(change.Key, kinds));
     }

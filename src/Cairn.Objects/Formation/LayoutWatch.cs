@@ -27,19 +27,24 @@ public sealed class LayoutWatch
     /// <summary>There is, or may be, something new: look at once.</summary>
     public void Hurry() => _hurry.TrySetResult();
 
-    /// <summary>Waits until it is time, or there is a reason, and looks once. One call at a time.</summary>
+    /// <summary>Waits until it is time to look, or there is a reason.</summary>
+    /// <exception cref="OperationCanceledException">Stopped.</exception>
+    public async Task WaitAsync(CancellationToken stop)
+    {
+        using (_time.CreateTimer(static watch => ((LayoutWatch)watch!).Hurry(), this, Period, Timeout.InfiniteTimeSpan))
+        {
+            await _hurry.Task.WaitAsync(stop);
+        }
+    }
+
+    /// <summary>Waits as WaitAsync does, unless that has just returned, and looks once. One call at a time.</summary>
     /// <param name="changed">Told of a newer layout; it may have skipped some. If it throws, it is told again.</param>
     /// <param name="stop">Ends the watch.</param>
     /// <exception cref="OperationCanceledException">Stopped.</exception>
     public async ValueTask LookAsync(Func<StoreLayout, ValueTask> changed, CancellationToken stop)
     {
         ArgumentNullException.ThrowIfNull(changed);
-        using (_time.CreateTimer(
-            static watch => ((LayoutWatch)watch!).Hurry(), this, Period, Timeout.InfiniteTimeSpan))
-        {
-            await _hurry.Task.WaitAsync(stop);
-        }
-
+        await WaitAsync(stop);
         _hurry = new TaskCompletionSource();
         if (await _agreement.PeekVersionAsync(stop) > _version
             && await _agreement.ReadAsync(stop) is { } agreed

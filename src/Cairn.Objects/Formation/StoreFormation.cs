@@ -179,11 +179,7 @@ public sealed class StoreFormation : IAsyncDisposable
         Store.Outdated = formed.Watch.Hurry;
         standing.Take(Layout);
         await Arrival.AwaitKnownAsync(formed.Register, Layout, environment.Time, stop); // (3)
-        Store.StartJob("layout", async stopping => // (4)
-        {
-            await formed.Watch.LookAsync(TakeAsync, stopping);
-            return TimeSpan.Zero;
-        });
+        Store.StartWatch("layout", formed.Watch.WaitAsync, stopping => formed.Watch.LookAsync(TakeAsync, stopping)); // (4)
         Store.StartMoving(_own.Node, new MovePace());
     }
 

@@ -2,5 +2,5 @@ namespace Cairn.Objects.Lifecycle;
 
 /// <summary>The rules of a bucket.</summary>
 /// <param name="Rules">At least one is enabled.</param>
-/// <param name="Since">When they were set, or another setting of the bucket was changed after them.</param>
+/// <param name="Since">When they were set.</param>
 internal sealed record DatedRules(LifecycleRules Rules, DateTimeOffset Since);

@@ -6,7 +6,6 @@ namespace Cairn.Objects.Lifecycle;
 /// <summary>The rules by which a pass judges.</summary>
 /// <remarks>
 /// Invariants: rules count from the midnight on that follows them, so that whoever sets them can see before what they will delete.
-/// Which setting of a bucket was changed last is not known, so any change has its rules wait for the next midnight.
 /// Concurrency: any caller.
 /// </remarks>
 internal sealed class RulesCatalog(LifecycleParts parts, BucketSettingsCatalog settings)

@@ -65,7 +65,7 @@ internal static class UploadAssembly
             Pieces = Array.ConvertAll(parts, part => part.Record.Piece),
             Metadata = upload.Record.Metadata,
             Tags = upload.Record.Tags,
-            Fields = upload.Record.Fields,
+            Fields = upload.Record.Fields.WithInitiator(null),
             Upload = upload.Start,
             Parts = Array.ConvertAll(parts, part => new PartEntry(
                 part.Number, part.Record.ETag, part.Record.Checksum, part.Birth.Time.ToUnixTimeMilliseconds())),

@@ -25,7 +25,11 @@ internal sealed class UploadCatalog(
     VersionRequirement requirement)
 {
     public static UploadDescription Describe(string key, string uploadId, RegisterValue value, UploadRecord record) =>
-        new(key, uploadId, value.Birth.Time, record.StorageClass, record.Checksum, record.ChecksumType);
+        new(key, uploadId, value.Birth.Time, record.StorageClass, record.Checksum, record.ChecksumType)
+        {
+            Owner = record.Fields.Owner,
+            Initiator = record.Fields.Initiator,
+        };
 
     public async ValueTask<ObjectResult<UploadDescription>> CreateAsync(
         PutRequest request,
@@ -44,11 +48,12 @@ internal sealed class UploadCatalog(
             return ObjectError.NoObjectLock;
         }
 
-        if (request.Acl is not null && !await requirement.AllowsFieldsAsync(cancellationToken))
+        if (await requirement.AdmitFieldsAsync(request, cancellationToken) is not { } admitted)
         {
             return ObjectError.NodesOutdated;
         }
 
+        request = admitted;
         ObjectError refused = request.Origin is null ? ObjectError.None
             : await origins.CheckUploadAsync(bucket.Value, request.Key, request.Origin, cancellationToken);
         if (refused != ObjectError.None)
@@ -56,7 +61,7 @@ internal sealed class UploadCatalog(
             return refused;
         }
 
-        RecordFields fields = RecordFields.Of(request);
+        RecordFields fields = RecordFields.Of(request).WithInitiator(request.Initiator);
         ObjectEncryption? encryption = null;
         if (request.Encryption is not null)
         {

@@ -19,4 +19,10 @@ public sealed record UploadDescription(
 {
     /// <summary>How the object will be encrypted; null: not at all. Listings leave it out.</summary>
     public ObjectEncryption? Encryption { get; init; }
+
+    /// <summary>As in ObjectDescription.Owner.</summary>
+    public string? Owner { get; init; }
+
+    /// <summary>The ARN of whoever started the upload; null for the root of the bucket's account, and for anonymous users.</summary>
+    public string? Initiator { get; init; }
 }

@@ -29,13 +29,13 @@ internal static class QuorumCount
         int unwritable = 0;
         int withoutRoom = 0;
         int atRisk = 0;
-        int spareShards = layout.StandardParity;
+        int fewest = layout.Width;
         foreach (Partition partition in placement.Partitions)
         {
             int voting = Count(partition, isVoting);
             int taking = Count(partition, hasRoom);
             bool isReadable = voting >= readQuorum;
-            spareShards = Math.Min(spareShards, Math.Max(0, voting - layout.Standard.DataShards));
+            fewest = Math.Min(fewest, voting);
             unreadable += isReadable ? 0 : 1;
             if (isReadable && taking >= layout.WriteQuorum)
             {
@@ -57,7 +57,8 @@ internal static class QuorumCount
             WithoutRoom = withoutRoom,
             AtRisk = atRisk,
             ParityShards = layout.StandardParity,
-            SpareShards = spareShards,
+            SpareShards = Math.Max(0, fewest - layout.Standard.DataShards),
+            FewestDrives = fewest,
             Drives = present.Length,
             AbsentDrives = present.Count(index => !isThereOrFull[index]),
             FullDrives = present.Count(index => isFull[index]),

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Quorum;
+using Cairn.Objects.Versions;
 
 namespace Cairn.Objects.Rebalance;
 
@@ -119,6 +120,23 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
     /// <summary>Whether versions and uploads may have fields.</summary>
     public async ValueTask<bool> AllowsFieldsAsync(CancellationToken cancellationToken) =>
         await EnsureAsync(ProtocolRange.WithFields, cancellationToken) is null;
+
+    /// <summary>Leaves out the fields of a new version or upload that a node could not keep, or that nobody will read.</summary>
+    /// <returns>Null if the request cannot do without such a field.</returns>
+    public async ValueTask<PutRequest?> AdmitFieldsAsync(PutRequest request, CancellationToken cancellationToken)
+    {
+        if (request.Method != WriteMethod.Put && !IsMet(ProtocolRange.WithChanges))
+        {
+            request = request with { Method = WriteMethod.Put };
+        }
+
+        if (request is { Acl: null, Owner: null, Initiator: null } || await AllowsFieldsAsync(cancellationToken))
+        {
+            return request;
+        }
+
+        return request.Acl is null ? request with { Owner = null, Initiator = null } : null;
+    }
 
     private static IEnumerable<string> NodesOf(StoreLayout layout) =>
         layout.Drives.Where(drive => drive.Duty != LayoutDuty.Left).Select(drive => drive.Node)

@@ -21,9 +21,12 @@ internal sealed class RecordFields
     private const int OriginNumber = 2;
     private const int BirthNumber = 4;
     private const int LineageNumber = 6;
+    private const int OwnerNumber = 8;
     private const int AclNumber = 32;
     private const int RetentionNumber = 33;
+    private const int InitiatorNumber = 34;
     private const int LegalHoldNumber = 35;
+    private const int MethodNumber = 36;
     private const int EncryptionNumber = 37;
 
     private readonly byte[] _encoded;
@@ -50,7 +53,16 @@ internal sealed class RecordFields
     public Lineage Lineage => TryFind(LineageNumber, out ReadOnlySpan<byte> lineage) ? Lineage.Read(lineage) : Lineage.None;
 
     /// <summary>The access control list of an object, which only the edges understand; null: none of its own.</summary>
-    public string? Acl => TryFind(AclNumber, out ReadOnlySpan<byte> acl) ? Encoding.UTF8.GetString(acl) : null;
+    public string? Acl => FindText(_encoded, AclNumber);
+
+    /// <summary>As ObjectDescription.Owner.</summary>
+    public string? Owner => FindOwner(_encoded);
+
+    /// <summary>As UploadDescription.Initiator.</summary>
+    public string? Initiator => FindText(_encoded, InitiatorNumber);
+
+    public WriteMethod Method =>
+        TryFind(MethodNumber, out ReadOnlySpan<byte> method) && method is [var only] ? (WriteMethod)only : WriteMethod.Put;
 
     /// <summary>How long the version is kept; null: nothing says so.</summary>
     /// <exception cref="RecordFormatException">Malformed: what cannot be read does not set the version free.</exception>
@@ -67,6 +79,8 @@ internal sealed class RecordFields
     public static RecordFields Of(PutRequest request)
     {
         RecordFields fields = request.Acl is null ? None : None.WithAcl(request.Acl);
+        fields = request.Owner is null ? fields : fields.WithText(OwnerNumber, request.Owner);
+        fields = request.Method == WriteMethod.Put ? fields : fields.With(MethodNumber, [(byte)request.Method]);
         fields = request.Origin is null ? fields : fields.WithOrigin(request.Origin.Id);
         return request.HasLock ? fields.WithRetention(request.Retention).WithLegalHold(request.LegalHold) : fields;
     }
@@ -102,7 +116,7 @@ internal sealed class RecordFields
         }
     }
 
-    /// <summary>As Origin, of fields that are not read otherwise: listings look at nothing else.</summary>
+    /// <summary>As Origin, of fields that are not read otherwise, for listings.</summary>
     /// <exception cref="RecordFormatException">Malformed.</exception>
     public static Guid? FindOrigin(ReadOnlySpan<byte> encoded)
     {
@@ -118,6 +132,9 @@ internal sealed class RecordFields
             ? new Guid(id, bigEndian: true)
             : throw RecordFormatException.Malformed("the id that another store gave the version has not 16 bytes");
     }
+
+    /// <summary>As Owner, for listings.</summary>
+    public static string? FindOwner(ReadOnlySpan<byte> encoded) => FindText(encoded, OwnerNumber);
 
     public RecordFields WithOrigin(Guid id) => With(OriginNumber, id.ToByteArray(bigEndian: true));
 
@@ -135,7 +152,9 @@ internal sealed class RecordFields
 
     public RecordFields WithLineage(Lineage? lineage) => With(LineageNumber, lineage?.Encode());
 
-    public RecordFields WithAcl(string? acl) => With(AclNumber, acl is null ? null : Encoding.UTF8.GetBytes(acl));
+    public RecordFields WithAcl(string? acl) => WithText(AclNumber, acl);
+
+    public RecordFields WithInitiator(string? initiator) => WithText(InitiatorNumber, initiator);
 
     public RecordFields WithRetention(Retention? retention)
     {
@@ -169,22 +188,7 @@ internal sealed class RecordFields
 
     /// <summary>Finds the bytes of a field.</summary>
     /// <returns>False when the record does not have it.</returns>
-    public bool TryFind(int number, out ReadOnlySpan<byte> value)
-    {
-        RecordReader reader = new(_encoded);
-        while (!reader.IsAtEnd)
-        {
-            int found = reader.Int32();
-            value = reader.Run();
-            if (found == number)
-            {
-                return true;
-            }
-        }
-
-        value = default;
-        return false;
-    }
+    public bool TryFind(int number, out ReadOnlySpan<byte> value) => TryFind(_encoded, number, out value);
 
     /// <summary>The same fields with another value for one of them; null takes it away.</summary>
     public RecordFields With(int number, byte[]? value)
@@ -217,6 +221,28 @@ internal sealed class RecordFields
         byte[] encoded = writer.Detach();
         return encoded.Length == 0 ? None : new RecordFields(encoded);
     }
+
+    private static bool TryFind(ReadOnlySpan<byte> encoded, int number, out ReadOnlySpan<byte> value)
+    {
+        RecordReader reader = new(encoded);
+        while (!reader.IsAtEnd)
+        {
+            int found = reader.Int32();
+            value = reader.Run();
+            if (found == number)
+            {
+                return true;
+            }
+        }
+
+        value = default;
+        return false;
+    }
+
+    private static string? FindText(ReadOnlySpan<byte> encoded, int number) =>
+        TryFind(encoded, number, out ReadOnlySpan<byte> text) ? Encoding.UTF8.GetString(text) : null;
+
+    private RecordFields WithText(int number, string? text) => With(number, text is null ? null : Encoding.UTF8.GetBytes(text));
 
     private static Retention ReadRetention(ReadOnlySpan<byte> bytes)
     {

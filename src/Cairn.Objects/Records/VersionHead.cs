@@ -6,4 +6,7 @@ internal readonly record struct VersionHead(
 {
     /// <summary>As RecordFields.Origin.</summary>
     public Guid? Origin { get; init; }
+
+    /// <summary>As RecordFields.Owner.</summary>
+    public string? Owner { get; init; }
 }

@@ -41,7 +41,8 @@ internal sealed record VersionRecord
 
     /// <summary>The version with another list; Conflict when it does not have what the change names.</summary>
     public ObjectResult<VersionRecord> With(AclChange change) =>
-        (change.Present is null || change.Present == Fields.Acl) && change.PresentTags?.SequenceEqual(Tags) != false
+        change.Owner == Fields.Owner
+        && (change.Present is null || change.Present == Fields.Acl) && change.PresentTags?.SequenceEqual(Tags) != false
             ? this with { Fields = Fields.WithAcl(change.Acl) }
             : ObjectError.Conflict;
 }

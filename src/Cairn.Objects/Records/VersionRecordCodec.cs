@@ -62,7 +62,7 @@ internal static class VersionRecordCodec
         }
 
         RecordFields.Check(fields);
-        return head with { Origin = RecordFields.FindOrigin(fields) };
+        return head with { Origin = RecordFields.FindOrigin(fields), Owner = RecordFields.FindOwner(fields) };
     }
 
     /// <summary>Reads the fields alone; most versions have none.</summary>

@@ -5,7 +5,7 @@ using Cairn.Primitives.Ids;
 namespace Cairn.Objects.Replicas;
 
 /// <summary>When each changeable property of a version was last changed; zero: never.</summary>
-/// <remarks>The later change wins on all sites, unless it would shorten a retention in compliance mode.</remarks>
+/// <remarks>The later change wins on all sites, unless it would shorten a retention in compliance mode, or lift a lock unseen.</remarks>
 /// <param name="Tags">Tags and stored headers.</param>
 /// <param name="Acl">The access control list.</param>
 /// <param name="Retention">The retention.</param>
@@ -18,8 +18,12 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
     public Amendments Note(VersionRecord before, VersionRecord after, Ballot now) => new(
         before.Tags.SequenceEqual(after.Tags) && before.Metadata.SequenceEqual(after.Metadata) ? Tags : now,
         before.Fields.Acl == after.Fields.Acl ? Acl : now,
-        before.Fields.Retention == after.Fields.Retention ? Retention : now,
-        before.Fields.LegalHold == after.Fields.LegalHold ? LegalHold : now);
+        before.Fields.Retention == after.Fields.Retention ? Retention
+            : IsBypass(before.Fields.Retention, after.Fields.Retention) ? JustAfter(Retention, now)
+            : now,
+        before.Fields.LegalHold == after.Fields.LegalHold ? LegalHold
+            : after.Fields.LegalHold != true ? JustAfter(LegalHold, now)
+            : now);
 
     /// <summary>Merges a record that has these times with another copy of it, one property at a time.</summary>
     /// <returns>The record and its times. The times equal these if the other copy has nothing new.</returns>
@@ -55,6 +59,12 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
     /// </summary>
     private static (Ballot Effective, Ballot Changed) Rank(Retention? retention, Ballot changed) =>
         (retention is { Mode: RetentionMode.Compliance } ? Max(changed, Ballot.At(retention.Until)) : changed, changed);
+
+    private static bool IsBypass(Retention? before, Retention? after) =>
+        before is { Mode: RetentionMode.Governance } && (after is null || (after.Mode == before.Mode && after.Until < before.Until));
+
+    /// <summary>The time of a change that weakens a lock. It replaces the lock that it saw, and none that was set since.</summary>
+    private static Ballot JustAfter(Ballot seen, Ballot now) => new(seen.Clock + 1, now.Incarnation);
 
     private static Ballot Max(Ballot left, Ballot right) => left > right ? left : right;
 }

@@ -26,10 +26,13 @@ internal sealed class BucketItems(
     private const string Tags = "tags";
     private const string Setting = "setting-";
 
-    /// <summary>These name targets of one site. Followed at all sites, they would send everything several times.</summary>
-    private static readonly string[] LocalSettings = ["notification", "replication"];
+    /// <summary>Rules name the targets of one site, and would send everything several times. The last is a local date.</summary>
+    private static readonly string[] LocalSettings = ["notification", "replication", BucketSettingsCatalog.LifecycleSince];
 
     public string Prefix => ReplicaCatalog.BucketItemPrefix;
+
+    public IItemFields? FindFields(string name) =>
+        name.EndsWith($"/{Setting}policy", StringComparison.Ordinal) ? PolicyFields.Instance : null;
 
     public async ValueTask<IReadOnlyDictionary<string, SharedItem>> ReadAsync(CancellationToken cancellationToken)
     {

@@ -1,11 +1,14 @@
 namespace Cairn.Objects.Replicas;
 
-/// <summary>Small things that all sites share, such as the settings of buckets, or users. Each item is changed as a whole.</summary>
+/// <summary>Small things that all sites share, such as the settings of buckets, or users.</summary>
 /// <remarks>Failure: IOException where too few drives answer. Concurrency: one caller on each node.</remarks>
 public interface ISharedItems
 {
     /// <summary>Begins the names of all these items; ends with a slash. Items are put in the order of their names.</summary>
     string Prefix { get; }
+
+    /// <summary>How concurrent changes of an item are merged; null if the later one wins as a whole.</summary>
+    IItemFields? FindFields(string name) => null;
 
     /// <summary>All items as they are on the drives, by their whole names.</summary>
     ValueTask<IReadOnlyDictionary<string, SharedItem>> ReadAsync(CancellationToken cancellationToken);

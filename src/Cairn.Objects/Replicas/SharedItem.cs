@@ -8,6 +8,9 @@ namespace Cairn.Objects.Replicas;
 /// <param name="Fingerprint">Changes when the content does. It is stored, so it must not help to guess a secret.</param>
 public sealed record SharedItem(string Content, string Fingerprint)
 {
+    /// <summary>The content with its secrets encrypted. A fingerprint of any part of it may be stored.</summary>
+    public string Sealed { get; init; } = Content;
+
     /// <summary>An item without a secret; null for null.</summary>
     [return: System.Diagnostics.CodeAnalysis.NotNullIfNotNull(nameof(content))]
     public static SharedItem? Of(string? content) =>

@@ -49,6 +49,9 @@ public sealed record ObjectDescription
     /// <summary>An access control list of its own, as the caller wrote it; null: none. Listings leave it out.</summary>
     public string? Acl { get; init; }
 
+    /// <summary>The id of the account that owns the version; null if that is the account of the bucket.</summary>
+    public string? Owner { get; init; }
+
     /// <summary>How long the version is kept; null: nothing says so. Listings leave it out.</summary>
     public Retention? Retention { get; init; }
 

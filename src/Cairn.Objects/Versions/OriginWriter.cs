@@ -49,7 +49,7 @@ internal sealed class OriginWriter(
         error = read.Error != ObjectError.None ? read.Error : Judge(read.Value!.Slot, origin.Slot, origin.Birth);
 
         // The same id with another date would have another slot.
-        return error == ObjectError.None ? await CheckUploadAsync(bucket, key, origin, cancellationToken) : error;
+        return error == ObjectError.None ? await CheckIdAsync(bucket, key, origin, cancellationToken) : error;
     }
 
     /// <summary>The same before its parts are sent. Its date, by which CheckAsync finds it, is not known yet.</summary>
@@ -58,15 +58,7 @@ internal sealed class OriginWriter(
         BucketDescription bucket, string key, VersionOrigin origin, CancellationToken cancellationToken)
     {
         ObjectError error = await AllowAsync(bucket, cancellationToken);
-        if (error != ObjectError.None || origin.IsNullVersion)
-        {
-            return error;
-        }
-
-        ObjectResult<VersionId> present = await FindAsync(bucket.Name, key, origin.Id, cancellationToken);
-        return present.IsOk ? ObjectError.PreconditionFailed
-            : present.Error == ObjectError.NoSuchVersion ? ObjectError.None
-            : present.Error;
+        return error == ObjectError.None ? await CheckIdAsync(bucket, key, origin, cancellationToken) : error;
     }
 
     /// <summary>Commits a version that was checked.</summary>
@@ -176,4 +168,18 @@ internal sealed class OriginWriter(
         bucket.Versioning != BucketVersioning.Enabled ? ObjectError.VersioningRequired
         : await requirement.EnsureAsync(ProtocolRange.WithOrigins, cancellationToken) is not null ? ObjectError.NodesOutdated
         : ObjectError.None;
+
+    private async ValueTask<ObjectError> CheckIdAsync(
+        BucketDescription bucket, string key, VersionOrigin origin, CancellationToken cancellationToken)
+    {
+        if (origin.IsNullVersion)
+        {
+            return ObjectError.None;
+        }
+
+        ObjectResult<VersionId> present = await FindAsync(bucket.Name, key, origin.Id, cancellationToken);
+        return present.IsOk ? ObjectError.PreconditionFailed
+            : present.Error == ObjectError.NoSuchVersion ? ObjectError.None
+            : present.Error;
+    }
 }

@@ -25,6 +25,15 @@ public sealed record PutRequest
     /// <summary>As in ObjectDescription.Acl.</summary>
     public string? Acl { get; init; }
 
+    /// <summary>As in ObjectDescription.Owner.</summary>
+    public string? Owner { get; init; }
+
+    /// <summary>As in UploadDescription.Initiator. Only an upload keeps it.</summary>
+    public string? Initiator { get; init; }
+
+    /// <summary>It is kept only in a store that has a change log, because only events show it.</summary>
+    public WriteMethod Method { get; init; }
+
     /// <summary>Null: what the bucket gives to new versions.</summary>
     public Retention? Retention { get; init; }
 

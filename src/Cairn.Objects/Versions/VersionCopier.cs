@@ -70,12 +70,12 @@ internal sealed class VersionCopier(
         RegisterKey target = RegisterNames.OfObject(bucket.Value.Id, request.Destination.Key);
         if (source == target && CanKeepBytes(bucket.Value, version, request))
         {
-            if (request.Destination.Acl is not null && !await requirement.AllowsFieldsAsync(cancellationToken))
+            if (await requirement.AdmitFieldsAsync(request.Destination, cancellationToken) is not { } admitted)
             {
                 return ObjectError.NodesOutdated;
             }
 
-            return await ReplaceRecordAsync(bucket.Value, request, cancellationToken);
+            return await ReplaceRecordAsync(bucket.Value, request with { Destination = admitted }, cancellationToken);
         }
 
         PutRequest put = request.Destination with

@@ -44,11 +44,12 @@ internal sealed class VersionWriter(
             return ObjectError.NoObjectLock;
         }
 
-        if (request.Acl is not null && !await requirement.AllowsFieldsAsync(cancellationToken))
+        if (await requirement.AdmitFieldsAsync(request, cancellationToken) is not { } admitted)
         {
             return ObjectError.NodesOutdated;
         }
 
+        request = admitted;
         RegisterKey register = RegisterNames.OfObject(bucket.Value.Id, request.Key);
         ObjectError early = await CheckEarlyAsync(bucket.Value, register, request, body.Length ?? 0, cancellationToken);
         if (early != ObjectError.None)

@@ -20,6 +20,12 @@ public sealed class CredentialDirectory(Credential root, IdentityStore? identiti
     /// <summary>Null where there is only root.</summary>
     public IdentityStore? Identities => identities;
 
+    /// <summary>The root credential as it is now.</summary>
+    public Credential Root => _root.Credential;
+
+    /// <summary>False: the store's root cannot sign in, and neither can its access keys and temporary credentials.</summary>
+    public bool IsRootAllowed { get; init; } = true;
+
     /// <summary>Root has another password from now on.</summary>
     public void ChangeRootPassword(string password)
     {
@@ -37,7 +43,7 @@ public sealed class CredentialDirectory(Credential root, IdentityStore? identiti
         if (accessKey.SequenceEqual(root.AccessKey))
         {
             signer = _root;
-            return KeyLookup.Found;
+            return Admit(KeyLookup.Found, ref signer);
         }
 
         if (identities is null)
@@ -51,7 +57,7 @@ public sealed class CredentialDirectory(Credential root, IdentityStore? identiti
         }
 
         signer = known.FindSigner(accessKey, identities.Now);
-        return signer is null ? KeyLookup.Unknown : KeyLookup.Found;
+        return Admit(signer is null ? KeyLookup.Unknown : KeyLookup.Found, ref signer);
     }
 
     /// <summary>What a temporary key stands for; to be asked for keys that <see cref="Find"/> does not know.</summary>
@@ -73,7 +79,19 @@ public sealed class CredentialDirectory(Credential root, IdentityStore? identiti
         }
 
         known = known is { SessionKey: null, Account.IsStore: true } ? identities.RootAlone : known;
-        return known.Sessions.Find(accessKey, token, known.Account.IsStore ? identities.Root : null, identities.Now, out signer);
+        return Admit(
+            known.Sessions.Find(accessKey, token, known.Account.IsStore ? identities.Root : null, identities.Now, out signer), ref signer);
+    }
+
+    private KeyLookup Admit(KeyLookup lookup, ref Signer? signer)
+    {
+        if (IsRootAllowed || signer is not { Identity: { Kind: IdentityKind.Root, Account.IsStore: true } })
+        {
+            return lookup;
+        }
+
+        signer = null;
+        return KeyLookup.Unknown;
     }
 
     /// <summary>The identities of the account that a key names; null when they have to be loaded.</summary>

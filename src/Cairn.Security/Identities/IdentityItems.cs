@@ -30,6 +30,8 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
 
     public string Prefix => "identities/";
 
+    public IItemFields? FindFields(string name) => IdentityFields.Instance;
+
     public async ValueTask<IReadOnlyDictionary<string, SharedItem>> ReadAsync(CancellationToken cancellationToken)
     {
         List<Account> accounts = [Account.Store];

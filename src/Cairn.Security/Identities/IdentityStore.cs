@@ -352,6 +352,11 @@ public sealed class IdentityStore(
             ? new IdentityProblem(IdentityError.Unavailable, obstacle)
             : null;
 
+    internal async ValueTask<IdentityProblem?> AllowLongTokensAsync(CancellationToken cancellationToken) =>
+        await documents.AllowWiderSettingsAsync("a session token with so many groups and claims", cancellationToken) is { } obstacle
+            ? new IdentityProblem(IdentityError.Unavailable, obstacle)
+            : null;
+
     /// <summary>As ChangeAsync, for an administrator of the store, who is not of this account. Makes the account, too.</summary>
     internal async Task<IdentityProblem?> AdministerAsync(
         Func<IdentityEdit, IdentityProblem?> change, bool isNew, CancellationToken cancellationToken)

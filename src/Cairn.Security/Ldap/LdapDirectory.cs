@@ -44,9 +44,9 @@ internal sealed class LdapDirectory(LdapOptions options, FailureLimit failures)
             using LdapConnection connection = Connect(); // (1)
             SignInToSearch(connection);
             string attribute = LdapFilter.FindNameAttribute(options.UserFilter) ?? NoAttributes;
-            SearchResultEntryCollection found = Search( // (2)
+            SearchResultEntry[] found = SearchAll( // (2)
                 connection, options.UserBase, LdapFilter.Fill(options.UserFilter, name), attribute, most: 1);
-            if (found.Count != 1 || found[0].DistinguishedName is not { Length: > 0 } entry)
+            if (found.Length != 1 || found[0].DistinguishedName is not { Length: > 0 } entry)
             {
                 return (LdapOutcome.Refused, null);
             }
@@ -80,9 +80,9 @@ internal sealed class LdapDirectory(LdapOptions options, FailureLimit failures)
         }
 
         SignInToSearch(connection); // (4)
-        SearchResultEntryCollection groups = Search(
+        SearchResultEntry[] groups = SearchAll(
             connection, options.GroupBase, LdapFilter.Fill(options.GroupFilter, name, entry), NoAttributes, MostGroups);
-        return [.. groups.Cast<SearchResultEntry>().Select(group => group.DistinguishedName)];
+        return [.. groups.Select(group => group.DistinguishedName)];
     }
 
     private LdapConnection Connect()
@@ -171,6 +171,14 @@ internal sealed class LdapDirectory(LdapOptions options, FailureLimit failures)
     /// <summary>Whether a directory has judged a name and a password, and not failed to.</summary>
     private static bool IsRefusal(DirectoryException failure) => failure is LdapException { ErrorCode: InvalidCredentials }
         || (failure is DirectoryOperationException && !Troubles.Contains(failure.Message));
+
+    /// <summary>Bases may overlap, so an entry can be found twice.</summary>
+    private static SearchResultEntry[] SearchAll(LdapConnection connection, string bases, string filter, string attribute, int most) =>
+    [
+        .. LdapOptions.SplitBases(bases)
+            .SelectMany(root => Search(connection, root, filter, attribute, most).Cast<SearchResultEntry>())
+            .DistinctBy(entry => entry.DistinguishedName),
+    ];
 
     private static SearchResultEntryCollection Search(
         LdapConnection connection, string root, string filter, string attribute, int most)

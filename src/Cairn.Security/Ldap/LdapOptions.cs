@@ -21,17 +21,20 @@ public sealed record LdapOptions
 
     public string? LookupPassword { get; init; }
 
-    /// <summary>Below this entry the users are.</summary>
+    /// <summary>The entries below which the users are, separated by semicolons.</summary>
     public required string UserBase { get; init; }
 
     /// <summary>Finds one user; %s stands for the name that he gives.</summary>
     public required string UserFilter { get; init; }
 
-    /// <summary>Below this entry the groups are; null: groups do not count.</summary>
+    /// <summary>The same for groups; null: groups do not count.</summary>
     public string? GroupBase { get; init; }
 
     /// <summary>Finds the groups of a user; %d stands for the name of his entry, %s for the one he gives.</summary>
     public string? GroupFilter { get; init; }
+
+    internal static string[] SplitBases(string bases) =>
+        bases.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>Without the password.</summary>
     public override string ToString() => $"{Host}:{Port}";

@@ -98,9 +98,9 @@ public sealed class LdapOptionsReader
     private string? ReadBase(string name)
     {
         string? text = _find(name);
-        if (text is not null && (text.Contains(';', StringComparison.Ordinal) || !EntryName.TryNormalize(text, out _)))
+        if (text is not null && !(LdapOptions.SplitBases(text) is [_, ..] bases && bases.All(one => EntryName.TryNormalize(one, out _))))
         {
-            _refuse(name, $"'{text}' does not name one entry");
+            _refuse(name, $"'{text}' is not the name of an entry, or several separated by semicolons");
         }
 
         return text;

@@ -10,7 +10,7 @@ public readonly record struct AccessDecision(
     AccessReason Reason, PolicyDocument? Policy = null, PolicyStatement? Statement = null)
 {
     public AccessVerdict Verdict =>
-        Reason is AccessReason.Root or AccessReason.StatementAllows or AccessReason.AclAllows
+        Reason is AccessReason.Root or AccessReason.StatementAllows or AccessReason.AclAllows or AccessReason.OwnKeys
             ? AccessVerdict.Allowed
             : AccessVerdict.Denied;
 
@@ -30,6 +30,7 @@ public readonly record struct AccessDecision(
         AccessReason.Root => "Allowed: the root of an account may do everything in it.",
         AccessReason.StatementAllows => $"Allowed by {Source}.",
         AccessReason.AclAllows => "Allowed by an access control list.",
+        AccessReason.OwnKeys => "Allowed: users manage their own access keys unless a policy denies it.",
         _ => "Denied: no statement of any policy allows it.",
     };
 

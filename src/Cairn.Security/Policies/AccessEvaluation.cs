@@ -83,6 +83,12 @@ internal readonly ref struct AccessEvaluation
             return own;
         }
 
+        if (_request is { IsAboutOwnKeys: true, Identity: { Kind: IdentityKind.User, Session: null } }
+            && _request.Policies?.Session is null)
+        {
+            return new AccessDecision(AccessReason.OwnKeys);
+        }
+
         AccessDecision shared = FindShared(isForeignObject, out PrincipalReach reach, out bool isBlocked);
         if (IsAnonymous)
         {
@@ -203,7 +209,7 @@ internal readonly ref struct AccessEvaluation
             return PrincipalReach.None;
         }
 
-        AclPermission onBucket = AclActions.OnBucket(_name);
+        AclPermission onBucket = _request.IsNewObject ? AclPermission.Write : AclActions.OnBucket(_name);
         AclPermission onObject = AclActions.OnObject(_name);
         return onBucket != AclPermission.None ? bucket.Acl.Match(_request.Identity, onBucket, ignoresPublic)
             : onObject != AclPermission.None && _request.ObjectAcl is { } acl

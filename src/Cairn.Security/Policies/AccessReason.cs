@@ -35,4 +35,7 @@ public enum AccessReason
 
     /// <summary>Allowed: the access control list of the bucket or object does.</summary>
     AclAllows,
+
+    /// <summary>Allowed for the caller's own access keys only: no policy allows the action, and none denies it.</summary>
+    OwnKeys,
 }

@@ -24,6 +24,12 @@ public readonly record struct AccessRequest(Identity Identity, string Action, st
     /// <summary>The list of the object; null when there is no object yet, or lists do not count.</summary>
     public AccessControlList? ObjectAcl { get; init; }
 
+    /// <summary>The request creates the object. A grant of WRITE on the bucket then lets the caller choose its ACL.</summary>
+    public bool IsNewObject { get; init; }
+
+    /// <summary>The operation can be limited to the caller's own access keys, which users may manage unless a policy denies it.</summary>
+    public bool IsAboutOwnKeys { get; init; }
+
     /// <summary>What conditions may ask; null: nothing is known, so that no key has a value.</summary>
     public RequestContext? Context { get; init; }
 

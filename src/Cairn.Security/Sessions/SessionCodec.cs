@@ -18,7 +18,10 @@ internal static class SessionCodec
     /// <summary>
     /// Characters of a token. It travels in a header or a link, and proxies commonly refuse lines of more than 8 KiB.
     /// </summary>
-    public const int MostTokenLength = 4_096;
+    public const int MostTokenLength = 7_500;
+
+    /// <summary>Earlier releases open no longer token.</summary>
+    public const int EarlierTokenLength = 4_096;
 
     /// <summary>As many as AWS's have.</summary>
     private const int SecretLength = 40;

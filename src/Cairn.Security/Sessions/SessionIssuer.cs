@@ -156,6 +156,11 @@ public sealed class SessionIssuer
                 + "have the identity provider say less of the user, such as fewer groups."));
         }
 
+        if (token.Length > SessionCodec.EarlierTokenLength && await _identities.AllowLongTokensAsync(cancellationToken) is { } tooEarly)
+        {
+            return (null, tooEarly);
+        }
+
         // As every node will see the session, which also tells whether the caller's key has ended meanwhile.
         return directory.Sessions.Find(accessKey, token, _identities.Root, now, out Signer? signer) == KeyLookup.Found
             ? (new SessionKeys(signer!.Credential, record.Expires, signer.Identity), null)

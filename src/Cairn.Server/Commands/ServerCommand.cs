@@ -11,7 +11,10 @@ namespace Cairn.Server.Commands;
 /// <summary><c>cairn server</c>: reads and checks the options, then runs a node until it is told to stop.</summary>
 internal static class ServerCommand
 {
-    public static readonly Dictionary<string, string> Variables = NamedTargets.Unname(Environment.GetEnvironmentVariables());
+    private static readonly List<string> Unreadable = [];
+
+    public static readonly Dictionary<string, string> Variables =
+        MinioStart.ReadVariables(Environment.GetEnvironmentVariables(), Unreadable);
 
     public static Command Build()
     {
@@ -35,6 +38,8 @@ internal static class ServerCommand
                 The root credential comes from CAIRN_ROOT_USER and CAIRN_ROOT_PASSWORD, or from the files that
                 CAIRN_ROOT_USER_FILE and CAIRN_ROOT_PASSWORD_FILE name. Without them the first start generates one,
                 shows it once and keeps it in the credentials file.
+
+                MinIO's --quiet, --json, --anonymous and -S are understood, and so are MINIO_OPTS and MINIO_CONFIG_ENV_FILE.
 
                 SIGTERM or Ctrl+C lets requests in flight finish; a second one ends the node at once.
                 """,
@@ -73,7 +78,8 @@ internal static class ServerCommand
     {
         UnknownVariables unknown = UnknownVariables.Find(Variables, ServerSettings.FindKnown(Variables.Keys));
         ofTables = tables.IsEnabled == false ? [] : ofTables;
-        string[] problems = [.. ServerOptionsValidator.Validate(options, out ServerModel? model), .. ofTables, .. unknown.Refused];
+        string[] problems =
+            [.. Unreadable, .. ServerOptionsValidator.Validate(options, out ServerModel? model), .. ofTables, .. unknown.Refused];
         if (model is null || problems.Length > 0)
         {
             foreach (string problem in problems)

@@ -121,9 +121,8 @@ internal sealed class Node : IAsyncDisposable
 
             IdentityStore identities = new(
                 store.Documents, environment, new StoreKeyring(root.Password, model.OldRootPassword, environment), root.User);
-            Credential ofRoot = new(root.User, root.Password);
-            CredentialDirectory credentials = new(ofRoot, identities);
-            Site? site = model.Site is null ? null : await SiteOpening.StartAsync(model.Site, ofRoot, store, identities, environment, logs);
+            CredentialDirectory credentials = new(new(root.User, root.Password), identities) { IsRootAllowed = model.IsRootAllowed };
+            Site? site = model.Site is null ? null : await SiteOpening.StartAsync(model.Site, credentials, store, environment, logs);
             RootPasswordRenewal.Start(model, root, credentials, logger, stop);
             ServingState serving = new();
             TableHost? tables = TablesOf(model, root, addresses, own, (store, environment), logs);
@@ -131,7 +130,7 @@ internal sealed class Node : IAsyncDisposable
             {
                 Serving = serving,
                 Memory = environment.Memory,
-                Options = S3Settings.Complete(model),
+                Options = model.S3,
                 Store = store,
                 Credentials = credentials,
                 Cluster = SourcesOf(model, own, formation),
@@ -266,6 +265,7 @@ internal sealed class Node : IAsyncDisposable
             NodeName = model.Topology.IsDistributed ? own.Name : null,
             Host = model.Address.Host,
             Https = addresses.Api.Https,
+            DefaultEncryption = model.S3.DefaultEncryption,
         });
 
     private static OsDriveOptions OptionsOf(ServerModel model, StoreEnvironment environment, RememberedDriveFile known, string[] paths) =>
@@ -329,7 +329,7 @@ internal sealed class Node : IAsyncDisposable
     private static LifecycleParts LifecycleOf(ServerModel model, TopologyNode own, StoreFormation formation) =>
         new(LifecycleDocument.Find)
         {
-            Day = model.LifecycleDay,
+            Day = model.S3.LifecycleDay,
             ClockDeviation = () => ClockDeviationOf(own, formation),
         };
 
@@ -351,6 +351,7 @@ internal sealed class Node : IAsyncDisposable
         ClusterAddresses = model.Topology.IsDistributed
             ? model.Topology.Nodes.ToDictionary(node => node.Name, node => node.ClusterAddress)
             : new Dictionary<string, string>(),
+        AutoDrainAfter = model.AutoDrainAfter,
         IsDefaultCode = model is { StandardParity: null, ReducedParity: null },
         Layout = () => formation.Layout,
         Administration = formation.Administration,

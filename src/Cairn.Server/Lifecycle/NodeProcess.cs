@@ -28,13 +28,19 @@ internal static class NodeProcess
         model.Ignored.ToList().ForEach(sentence => Log.Ignored(logs.CreateLogger("Cairn.Server"), sentence));
         try
         {
+            if (model.AuthoritiesDirectory is { } authorities)
+            {
+                TrustedAuthorities.Add(authorities);
+            }
+
             Log.KernelsChecked(logs.CreateLogger("Cairn.Server"), KernelSelfCheck.Run()); // (1)
             (RootCredential Credential, bool IsNew) root = model.RootCredential is { } given // (2)
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
             await using Node node = await Node.StartAsync(model, root.Credential, logs, signals.Token); // (3)
             TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
-            StartSummary.Write(node, model, root, await node.ReadQuorumStatusAsync(signals.Token), elapsed, Console.Out); // (4)
+            TextWriter output = model.HasStartSummary || root.IsNew ? Console.Out : TextWriter.Null;
+            StartSummary.Write(node, model, root, await node.ReadQuorumStatusAsync(signals.Token), elapsed, output); // (4)
             if (root.IsNew)
             {
                 CredentialsFile.NoteShown(model.CredentialsFile);

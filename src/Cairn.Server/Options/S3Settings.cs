@@ -1,9 +1,12 @@
 using Cairn.Api.Http;
 using Cairn.Api.S3;
+using Cairn.Api.WebConsole;
+using Cairn.Objects.Encryption;
+using Cairn.Objects.Lifecycle;
 
 namespace Cairn.Server.Options;
 
-/// <summary>The settings for what stands in front of the S3 API: proxies and browsers.</summary>
+/// <summary>Reads the options of the S3 API, and holds the settings that only they use.</summary>
 internal static class S3Settings
 {
     public static readonly Setting Proxies = new(
@@ -22,32 +25,63 @@ internal static class S3Settings
         Aliases = ["MINIO_API_CORS_ALLOW_ORIGIN"],
     };
 
-    /// <summary>Reads these settings. <see cref="Complete"/> adds the other options.</summary>
-    public static S3Options Read(ServerOptions options, Action<string> refuse)
+    public static readonly Setting ConsolePath = new(
+        "CONSOLE_PATH",
+        "path",
+        "The path below which a proxy serves the web console. The proxy may pass the path on or remove it.",
+        "a path such as /console, or a URL that ends in it")
     {
-        TrustedProxies? proxies = TrustedProxies.Parse(options[Proxies] ?? "");
-        if (proxies is null)
+        Aliases = ["MINIO_BROWSER_REDIRECT_URL", "CONSOLE_SUBPATH"],
+    };
+
+    public static readonly Setting AutoEncryption = new(
+        "AUTO_ENCRYPTION",
+        "on|off",
+        "Whether new objects are encrypted with the current master key (SSE-KMS) when neither the request nor the bucket asks for it.",
+        "on, off")
+    {
+        Default = "off",
+        IsProtection = true,
+        Aliases = ["MINIO_KMS_AUTO_ENCRYPTION"],
+    };
+
+    public static S3Options Read(ServerOptions options, ServerOptionsValidator validator)
+    {
+        string? Check(Setting setting, Func<string, bool> isValid)
         {
-            refuse($"{Proxies.Key}: '{options[Proxies]}'; accepted: {Proxies.Accepted}");
+            if (options[setting] is { } text && !isValid(text))
+            {
+                validator.Refuse(setting, $"'{text}' cannot be used", null);
+                return null;
+            }
+
+            return options[setting];
         }
 
-        string[] origins = options[CorsOrigins]?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
-        if (Array.Find(origins, origin => origin.AsSpan().Count('*') > 1) is { } wrong)
+        string? region = Check(ServerSettings.Region, text => text.Length is > 0 and <= 64 && text.All(IsOfRegion));
+        string? domains = Check(ServerSettings.Domain, text => text.Split(',').All(IsHostName));
+        return new S3Options
         {
-            refuse($"{CorsOrigins.Key}: '{wrong}'; accepted: {CorsOrigins.Accepted}");
-        }
-
-        return new S3Options { TrustedProxies = proxies ?? TrustedProxies.None, CorsOrigins = origins };
+            Region = region ?? S3Options.DefaultRegion,
+            AcceptsAnyRegion = region is null,
+            Domains = [.. Split(domains).Select(name => name.Trim('.').ToLowerInvariant())],
+            TrustedProxies = TrustedProxies.Parse(Check(Proxies, text => TrustedProxies.Parse(text) is not null) ?? "")!,
+            CorsOrigins = Split(Check(CorsOrigins, text => Split(text).All(origin => origin.AsSpan().Count('*') <= 1))),
+            ConsoleRoot = ConsoleRoot.Parse(Check(ConsolePath, text => ConsoleRoot.Parse(text) is not null) ?? "")!,
+            AllowSignatureV2 = validator.IsOn(ServerSettings.SignatureV2),
+            AcceptsPlainCustomerKeys = validator.IsOn(ServerSettings.PlainCustomerKeys),
+            DefaultEncryption = validator.IsOn(AutoEncryption) ? new EncryptionRequest(EncryptionKind.SseKms) : null,
+            ObjectOwnership = validator.ReadChoice(
+                ServerSettings.ObjectOwnership, "BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter"),
+            LifecycleDay = new LifecycleDay(TimeSpan.FromSeconds(
+                validator.ReadNumber(ServerSettings.LifecycleDay, 1, ServerLimits.MaxLifecycleDaySeconds))),
+        };
     }
 
-    public static S3Options Complete(ServerModel model) => model.S3 with
-    {
-        Region = model.Region ?? S3Options.DefaultRegion,
-        AcceptsAnyRegion = model.Region is null,
-        Domains = model.Domains,
-        AllowSignatureV2 = model.IsSignatureV2Allowed,
-        AcceptsPlainCustomerKeys = model.ArePlainCustomerKeysAllowed,
-        ObjectOwnership = model.ObjectOwnership,
-        LifecycleDay = model.LifecycleDay,
-    };
+    private static bool IsOfRegion(char letter) => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '-';
+
+    private static bool IsHostName(string name) => Uri.CheckHostName(name.Trim()) == UriHostNameType.Dns;
+
+    private static string[] Split(string? list) =>
+        list?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 }

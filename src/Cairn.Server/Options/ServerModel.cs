@@ -8,7 +8,6 @@ using Cairn.Client.Admin;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
 using Cairn.Objects.Events;
-using Cairn.Objects.Lifecycle;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Memory;
 using Cairn.Security.Keys;
@@ -84,13 +83,7 @@ internal sealed record ServerModel
     /// <summary>The store that the operator gives up; null: none.</summary>
     public required DeploymentId? ForgottenStore { get; init; }
 
-    /// <summary>Null: none is given, and any will do.</summary>
-    public required string? Region { get; init; }
-
     public string? StoreName { get; init; }
-
-    /// <summary>Lower case, without leading or trailing dots.</summary>
-    public required IReadOnlyList<string> Domains { get; init; }
 
     public required string? WalDirectory { get; init; }
 
@@ -103,15 +96,17 @@ internal sealed record ServerModel
     /// <summary>Null: plain HTTP.</summary>
     public required CertificateFiles? Certificate { get; init; }
 
-    /// <summary>Of buckets that do not say so themselves, in S3's words.</summary>
-    public required string ObjectOwnership { get; init; }
+    /// <summary>Holds further certificate authorities to trust; null: there are none.</summary>
+    public string? AuthoritiesDirectory { get; init; }
 
     public required S3Options S3 { get; init; }
 
-    public required bool IsSignatureV2Allowed { get; init; }
+    public required bool IsRootAllowed { get; init; }
 
-    /// <summary>Clients may send keys of their own without TLS.</summary>
-    public required bool ArePlainCustomerKeysAllowed { get; init; }
+    public required bool HasStartSummary { get; init; }
+
+    /// <summary>As in ClusterSources.</summary>
+    public required TimeSpan AutoDrainAfter { get; init; }
 
     /// <summary>Between being told to stop and refusing connections.</summary>
     public required TimeSpan LeaveTime { get; init; }
@@ -125,9 +120,6 @@ internal sealed record ServerModel
     public required long ScrubBytesPerSecond { get; init; }
 
     public required MemoryLimit Memory { get; init; }
-
-    /// <summary>The day by which lifecycle rules count.</summary>
-    public required LifecycleDay LifecycleDay { get; init; }
 
     public required int WaitPercent { get; init; }
 

@@ -6,7 +6,6 @@ using Cairn.Api.Sites;
 using Cairn.Api.Sts.OpenId;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
-using Cairn.Objects.Lifecycle;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Keys;
 using Microsoft.Extensions.Logging;
@@ -78,24 +77,21 @@ internal sealed class ServerOptionsValidator
                 ? Path.GetDirectoryName(Path.GetFullPath(file))
                 : _options.ServiceFolder,
             ForgottenStore = ReadForgottenStore(),
-            Region = ReadRegion(),
             StoreName = _options[ServerSettings.StoreName],
-            Domains = ReadDomains(),
             WalDirectory = ReadWalDirectory(drives),
             StandardParity = standard,
             ReducedParity = reduced,
             Certificate = ReadCertificate(),
-            ObjectOwnership = ReadChoice(ServerSettings.ObjectOwnership, "BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter"),
-            S3 = S3Settings.Read(_options, _problems.Add),
-            IsSignatureV2Allowed = ReadChoice(ServerSettings.SignatureV2, "on", "off") == "on",
-            ArePlainCustomerKeysAllowed = ReadChoice(ServerSettings.PlainCustomerKeys, "on", "off") == "on",
+            AuthoritiesDirectory = FindAuthorities(),
+            S3 = S3Settings.Read(_options, this),
+            IsRootAllowed = IsOn(ServerSettings.RootAccess),
+            HasStartSummary = IsOn(ServerSettings.StartSummary),
+            AutoDrainAfter = TimeSpan.FromSeconds(ReadNumber(ServerSettings.AutoDrainSeconds, 0, ServerLimits.MaxScrubSeconds)),
             LeaveTime = ReadLeaveTime(topology),
             DrainTimeout = TimeSpan.FromSeconds(ReadNumber(ServerSettings.DrainSeconds, 0, ServerLimits.MaxDrainSeconds)),
             Memory = MemorySettings.Read(_options, _problems.Add),
             ScrubPeriod = TimeSpan.FromSeconds(ReadNumber(ServerSettings.ScrubSeconds, 0, ServerLimits.MaxScrubSeconds)),
             ScrubBytesPerSecond = (long)ReadNumber(ServerSettings.ScrubRate, 1, ServerLimits.MaxScrubRate) << 20,
-            LifecycleDay = new LifecycleDay(TimeSpan.FromSeconds(
-                ReadNumber(ServerSettings.LifecycleDay, 1, ServerLimits.MaxLifecycleDaySeconds))),
             WaitPercent = ReadNumber(ServerSettings.WaitPercent, 1, 100),
             Audit = AuditSettings.Read(
                 _options, Path.GetDirectoryName(credentials)!, path => drives.Any(drive => IsInside(path, drive)), _problems),
@@ -193,8 +189,7 @@ internal sealed class ServerOptionsValidator
 
     // Whoever has the S3 API on one address alone does not expect that the console opens the store on others.
     private ListenAddress? ReadConsoleAddress(ListenAddress api, int port) =>
-        ReadChoice(ServerSettings.ConsoleEnable, "on", "off", "true", "false") is "off" or "false"
-            || _options[ServerSettings.ConsoleAddress] is "" or "off" ? null
+        !IsOn(ServerSettings.ConsoleEnable) || _options[ServerSettings.ConsoleAddress] is "" or "off" ? null
         : _options[ServerSettings.ConsoleAddress] is null ? new ListenAddress(api.Host, port)
         : ReadAddress(ServerSettings.ConsoleAddress);
 
@@ -312,28 +307,6 @@ internal sealed class ServerOptionsValidator
         return new DeploymentId(store);
     }
 
-    private string? ReadRegion()
-    {
-        string? region = _options[ServerSettings.Region];
-        if (region is { Length: 0 or > 64 } || region?.Any(c => !char.IsAsciiLetterLower(c) && !char.IsAsciiDigit(c) && c != '-') == true)
-        {
-            Refuse(ServerSettings.Region, $"'{region}' is not a region", ServerSettings.Region.Accepted);
-        }
-
-        return region;
-    }
-
-    private List<string> ReadDomains()
-    {
-        string[] names = _options[ServerSettings.Domain]?.Split(',', StringSplitOptions.TrimEntries) ?? [];
-        foreach (string name in names.Where(n => Uri.CheckHostName(n) != UriHostNameType.Dns))
-        {
-            Refuse(ServerSettings.Domain, $"'{name}' is not a DNS name", ServerSettings.Domain.Accepted);
-        }
-
-        return [.. names.Select(n => n.Trim('.').ToLowerInvariant())];
-    }
-
     private string? ReadWalDirectory(string[] drives)
     {
         if (_options[ServerSettings.WalDirectory] is not { } given)
@@ -379,16 +352,20 @@ internal sealed class ServerOptionsValidator
         var files = new CertificateFiles(
             Path.GetFullPath(Path.Combine(directory, "public.crt")),
             Path.GetFullPath(Path.Combine(directory, "private.key")));
-        foreach (string missing in new[] { files.ChainPath, files.KeyPath }.Where(path => !File.Exists(path)))
+        string[] missing = [.. new[] { files.ChainPath, files.KeyPath }.Where(path => !File.Exists(path))];
+        if (missing.Length == 2 && FindAuthorities() is not null)
         {
-            Refuse(
-                ServerSettings.CertificateDirectory,
-                $"{missing} is not there",
-                ServerSettings.CertificateDirectory.Accepted);
+            return null;
         }
 
+        Array.ForEach(missing, path => Refuse(ServerSettings.CertificateDirectory, $"{path} is not there", null));
         return files;
     }
+
+    // MinIO creates this folder by itself, so an empty one says nothing.
+    private string? FindAuthorities() => _options[ServerSettings.CertificateDirectory] is { } directory
+        && Path.GetFullPath(Path.Combine(directory, "CAs")) is var folder && Directory.Exists(folder)
+        && Directory.EnumerateFiles(folder, "*", new EnumerationOptions()).Any() ? folder : null;
 
     private OpenIdOptions? ReadProvider(IGrouping<string, (Setting Setting, string Value)> provider) => new OpenIdSettings(provider.Key)
     {
@@ -429,7 +406,9 @@ internal sealed class ServerOptionsValidator
         return uri!;
     }
 
-    private int ReadNumber(Setting setting, int smallest, int largest)
+    public bool IsOn(Setting setting) => ReadChoice(setting, "on", "off", "true", "false") is "on" or "true";
+
+    public int ReadNumber(Setting setting, int smallest, int largest)
     {
         string text = _options[setting]!;
         if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
@@ -443,7 +422,7 @@ internal sealed class ServerOptionsValidator
         return smallest;
     }
 
-    private string ReadChoice(Setting setting, params string[] choices)
+    public string ReadChoice(Setting setting, params string[] choices)
     {
         string text = _options[setting]!;
         if (Array.Find(choices, choice => choice.Equals(text, StringComparison.OrdinalIgnoreCase)) is { } chosen)
@@ -455,6 +434,6 @@ internal sealed class ServerOptionsValidator
         return choices[0];
     }
 
-    private void Refuse(Setting setting, string found, string? accepted) =>
+    public void Refuse(Setting setting, string found, string? accepted) =>
         _problems.Add($"{setting.Key}: {found}; accepted: {accepted ?? setting.Accepted}");
 }

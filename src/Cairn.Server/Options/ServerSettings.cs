@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cairn.Api.Http;
 using Cairn.Api.Sts.OpenId;
+using Cairn.Cli.Input;
 using Cairn.Security.Keys;
 using Cairn.Server.Lifecycle;
 using Cairn.TablesApi.Configuration;
@@ -145,6 +146,15 @@ internal static class ServerSettings
         Default = "15",
     };
 
+    public static readonly Setting AutoDrainSeconds = new(
+        "AUTO_DRAIN_SECONDS",
+        "seconds",
+        "How long a node may be failed before its data is rebuilt on the other nodes and it leaves the cluster for good; 0 for never.",
+        string.Create(CultureInfo.InvariantCulture, $"0 to {ServerLimits.MaxScrubSeconds}"))
+    {
+        Default = "0",
+    };
+
     public static readonly Setting RootUser = new(
         "ROOT_USER",
         "name",
@@ -160,6 +170,17 @@ internal static class ServerSettings
     {
         IsSecret = true,
         Aliases = ["MINIO_ROOT_PASSWORD", "MINIO_SECRET_KEY", "RUSTFS_ROOT_PASSWORD", "RUSTFS_SECRET_KEY"],
+    };
+
+    public static readonly Setting RootAccess = new(
+        "ROOT_ACCESS",
+        "on|off",
+        "Whether root and its access keys may use the S3 API, the admin API and the console. Create another administrator first.",
+        "on, off")
+    {
+        Default = "on",
+        IsProtection = true,
+        Aliases = ["MINIO_API_ROOT_ACCESS"],
     };
 
     public static readonly Setting OldRootPassword = new(
@@ -259,8 +280,9 @@ internal static class ServerSettings
     public static readonly Setting CertificateDirectory = new(
         "CERTS_DIR",
         "directory",
-        "Serves HTTPS with the certificate chain and key found here, in PEM.",
-        "a directory with public.crt and private.key")
+        "Serves HTTPS with the certificate chain and key found here, in PEM. Webhooks, identity providers and replication targets may "
+            + "have certificates of the authorities in its folder CAs.",
+        "a directory with public.crt and private.key, or with certificates in CAs/")
     {
         IsProtection = true,
         Aliases = ["MINIO_CERTS_DIR", "RUSTFS_TLS_PATH"],
@@ -349,6 +371,12 @@ internal static class ServerSettings
         IsHidden = true,
     };
 
+    public static readonly Setting StartSummary = new(
+        "START_SUMMARY", "on|off", "Whether the node prints its addresses and drives. A generated credential is always shown.", "on, off")
+    {
+        Default = "on",
+    };
+
     public static readonly Setting LogFormat = new(
         "LOG_FORMAT", "plain|json", "The format of the log on standard error.", "plain, json")
     {
@@ -393,18 +421,21 @@ internal static class ServerSettings
     [
         Drives, Address, ServerUrl, ConsoleAddress, ConsoleEnable, MetricsAddress, MetricsAccess, OtlpEndpoint, OtlpTracePercent,
         ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode,
-        GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, RootUser, RootPassword, OldRootPassword, CredentialsFile,
+        GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, AutoDrainSeconds,
+        RootUser, RootPassword, RootAccess, OldRootPassword, CredentialsFile,
         MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
-        S3Settings.Proxies, S3Settings.CorsOrigins,
+        S3Settings.Proxies, S3Settings.CorsOrigins, S3Settings.ConsolePath, S3Settings.AutoEncryption,
         MemorySettings.Memory, ScrubSeconds, ScrubRate, LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All,
-        .. WebhookSettings.All, .. SiteSettings.All, .. BrokerSettings.All, WaitPercent, LogFormat, LogLevel,
+        .. WebhookSettings.All, .. SiteSettings.All, .. BrokerSettings.All, WaitPercent, StartSummary, LogFormat, LogLevel,
     ];
 
     /// <summary>Every variable that is read, and whether it decides how well data is protected.</summary>
     public static IReadOnlyDictionary<string, bool> Variables { get; } = All
         .SelectMany(setting => setting.EnvironmentNames.Concat(setting.FileNames), (setting, name) => (name, setting.IsProtection))
         .Append((NativeLibraries.RocksDbVariable, false))
+        .Append((MinioStart.FileVariable, true))
+        .Append((MinioStart.OptionsVariable, false))
         .Concat(ServiceFlags.Variables)
         .ToDictionary();
 

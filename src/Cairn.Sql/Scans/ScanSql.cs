@@ -32,7 +32,7 @@ internal static class ScanSql
         int run = 0;
         List<string> parts = [.. scan.Files.Index()
             .GroupBy(rows => $"{files.Take(rows.Item.File).Footer.Signature} {rows.Item.Deletes.Count > 0} "
-                + (rows.Item.Span is null ? run : -++run))
+                + $"{(rows.Item.Span is null ? run : -++run)} {FindConstants(rows.Item.File, columns, files)}")
             .Select(group => $"SELECT {shown} FROM {Group([.. group], columns, files, hasPositions)}")];
         if (log is not null && scan.HasUniqueIds && parts.Count > 0)
         {
@@ -48,7 +48,7 @@ internal static class ScanSql
 
         return parts.Count > 0
             ? string.Join(" UNION ALL ", parts)
-            : $"SELECT {shown} FROM (SELECT {Casts(columns, null)}, 0 AS {File}, 0::BIGINT AS {Position}) WHERE false";
+            : $"SELECT {shown} FROM (SELECT {Casts(columns, null, null)}, 0 AS {File}, 0::BIGINT AS {Position}) WHERE false";
     }
 
     private static string Group((int Index, ScanFile Item)[] group, IReadOnlyList<Column> columns, FileLease files, bool hasPositions)
@@ -64,7 +64,7 @@ internal static class ScanSql
         string aliases = SqlText.List(footer.Columns.Select((_, index) => $"c{index}"));
         string paths = $"{Read(group.Select(rows => files.Take(rows.Item.File).Path))} AS source({aliases})";
         string where = group[0].Item.Span is var (first, last) ? $" WHERE source.file_row_number BETWEEN {first} AND {last}" : "";
-        string select = $"(SELECT {Casts(columns, footer)}{positions} FROM {paths}{where})";
+        string select = $"(SELECT {Casts(columns, group[0].Item.File, footer)}{positions} FROM {paths}{where})";
         string numbers = SqlText.List(group.Select(rows => $"({SqlText.Text(rows.Item.File.Path)}, {rows.Index})"));
         return deletes.Length == 0 ? select : $"""
             {select} ANTI JOIN (
@@ -73,7 +73,14 @@ internal static class ScanSql
             """;
     }
 
-    private static string Casts(IReadOnlyList<Column> columns, ParquetFooter? footer)
+    /// <summary>Only files that agree in these values can be read together.</summary>
+    private static string FindConstants(DataFile file, IReadOnlyList<Column> columns, FileLease files) => file.PartitionValues is null
+        ? ""
+        : SqlText.List(columns
+            .Where(column => files.Take(file).Footer.Find(column) is null)
+            .Select(column => PartitionSql.Constant(file, column)));
+
+    private static string Casts(IReadOnlyList<Column> columns, DataFile? file, ParquetFooter? footer)
     {
         Dictionary<ParquetColumn, int> places = new(ReferenceEqualityComparer.Instance);
         foreach (ParquetColumn own in footer?.Columns ?? [])
@@ -84,8 +91,10 @@ internal static class ScanSql
         return SqlText.List(columns.Select(column =>
         {
             ParquetColumn? own = footer?.Find(column);
-            string value = own is null ? "NULL" : $"source.c{places[own]}";
-            return $"{new ColumnProjection(column.Mapping).Project(value, own?.Field, column.Type)} AS {SqlText.Name(column.Name)}";
+            string value = own is null
+                ? $"({(file is null ? "NULL" : PartitionSql.Constant(file, column))})::{SqlText.Type(column.Type)}"
+                : new ColumnProjection(column.Mapping).Project($"source.c{places[own]}", own.Field, column.Type);
+            return $"{value} AS {SqlText.Name(column.Name)}";
         }));
     }
 }

@@ -27,6 +27,8 @@ internal static class BackupName
 
     public static string TagOf(string name) => TagPrefix + name[..^Ending.Length];
 
+    public static bool IsTag(string tag) => tag.StartsWith(TagPrefix + Prefix, StringComparison.Ordinal);
+
     /// <summary>Whether this is the tag of a backup that has ended by now, one way or the other.</summary>
     public static bool IsSettledTag(string tag, DateTimeOffset now) =>
         tag.StartsWith(TagPrefix, StringComparison.Ordinal) && now - FindTime(tag[TagPrefix.Length..] + Ending) > LongestBackup;

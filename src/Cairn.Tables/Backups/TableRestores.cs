@@ -153,7 +153,7 @@ public sealed class TableRestores
     private async Task ValidateAsync(TableState state, Snapshot? snapshot, CancellationToken cancellationToken)
     {
         SnapshotFiles files = await _core.Snapshots.ReadAsync(state.Metadata, snapshot, cancellationToken);
-        List<ListedObject> listed = await _core.Store.ListAllAsync(StoreKeys.FolderOf(state.Id), cancellationToken);
+        List<ListedObject> listed = await TableFiles.ListAsync(_core.Store, state, cancellationToken);
         if (files.Live.Select(entry => (entry.File.Key, entry.File.SizeBytes)).Except(listed.Select(item => (item.Key, item.SizeBytes)))
             .ToArray() is [var first, ..] missing)
         {

@@ -14,6 +14,9 @@ public sealed partial record TableName
 
     public string Table { get; }
 
+    /// <summary>SQL needs no quotes for it. Only the catalog creates tables with other names.</summary>
+    internal bool IsPlain => IsPlainName(Namespace) && IsPlainName(Table);
+
     internal string Key => $"{StoreKeys.Names}{Namespace}/{Table}";
 
     /// <summary>Reads "table" or "namespace.table".</summary>
@@ -27,17 +30,19 @@ public sealed partial record TableName
 
     public override string ToString() => Namespace == DefaultNamespace ? Table : $"{Namespace}.{Table}";
 
+    internal static bool IsPlainName(string name) => char.IsAsciiLetter(name[0]) && !name.Contains('-', StringComparison.Ordinal);
+
     internal static string CheckNamespace(string space) =>
-        CheckName(space, "namespace") is not ("main" or "temp" or "system" or "memory" or "information_schema") and var name
+        CheckName(space, "namespace") is not ("main" or "temp" or "system" or "memory" or "information_schema" or "_cairn") and var name
             ? name
             : throw TableException.Invalid($"SQL uses the name '{space}' itself. Choose another namespace.");
 
     private static string CheckName(string name, string kind) => ValidName().IsMatch(name) && !IsSystemName(name)
         ? name.ToLowerInvariant()
-        : throw TableException.Invalid($"'{(name.Length > 80 ? name[..80] : name)}' cannot be the name of a {kind}. Use a letter and up "
-            + "to 63 more letters, digits or underscores, and do not begin with duckdb_, sqlite_, pragma_ or pg_.");
+        : throw TableException.Invalid($"'{(name.Length > 80 ? name[..80] : name)}' cannot be the name of a {kind}. Use up to 64 "
+            + "letters, digits, underscores or hyphens, and do not begin with a hyphen, duckdb_, sqlite_, pragma_ or pg_.");
 
-    [GeneratedRegex(@"^[a-zA-Z][a-zA-Z0-9_]{0,63}\z")]
+    [GeneratedRegex(@"^[a-zA-Z0-9_][a-zA-Z0-9_-]{0,63}\z")]
     private static partial Regex ValidName();
 
     [GeneratedRegex("^(duckdb|sqlite|pragma|pg)_", RegexOptions.IgnoreCase)]

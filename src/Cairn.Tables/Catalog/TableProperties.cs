@@ -17,4 +17,15 @@ internal static class TableProperties
 
     /// <summary>The files of the dropped table are being deleted, so it cannot be restored.</summary>
     public const string Purged = "cairn.purged";
+
+    /// <summary>
+    /// Every flush is a commit. With Iceberg's defaults, another engine's DELETE or UPDATE fails if a flush adds rows while it runs.
+    /// </summary>
+    public static IReadOnlyDictionary<string, string> ForEngines { get; } = new Dictionary<string, string>
+    {
+        ["write.delete.isolation-level"] = "snapshot",
+        ["write.update.isolation-level"] = "snapshot",
+        ["write.merge.isolation-level"] = "snapshot",
+        ["commit.retry.num-retries"] = "10",
+    };
 }

@@ -16,6 +16,9 @@ public sealed record DataFile(string Path, long Rows, long SizeBytes)
     /// <summary>The partition, in days since 1970; null in tables that are not partitioned by day.</summary>
     public int? Day { get; init; }
 
+    /// <summary>The values of its identity partitions as Avro has them, by the id of the column. The file may lack such a column.</summary>
+    public IReadOnlyDictionary<int, object>? PartitionValues { get; init; }
+
     /// <summary>For deletes: the one data file whose rows they are; null if they may be of several.</summary>
     public string? ReferencedPath { get; init; }
 

@@ -64,7 +64,8 @@ internal static class ManifestCodec
     }
 
     /// <summary>Entries that leave out their snapshot or their numbers inherit those of the manifest.</summary>
-    public static List<ManifestEntry> Decode(byte[] content, Manifest manifest, bool isPartitionedByDay) =>
+    public static List<ManifestEntry> Decode(
+        byte[] content, Manifest manifest, bool isPartitionedByDay, IReadOnlyList<IdentityPartition> identities) =>
         [.. AvroFile.Read(content, Ids).Select(record => new ManifestEntry(
             record.GetLong(0) is >= 0 and <= 2 and var status
                 ? (EntryStatus)status
@@ -72,9 +73,9 @@ internal static class ManifestCodec
             record.FindLong(1) ?? manifest.SnapshotId,
             record.FindLong(3) ?? manifest.SequenceNumber,
             record.FindLong(4) ?? manifest.SequenceNumber,
-            DecodeFile(record.Get<AvroRecord>(2), isPartitionedByDay)))];
+            DecodeFile(record.Get<AvroRecord>(2), isPartitionedByDay, identities)))];
 
-    private static DataFile DecodeFile(AvroRecord record, bool isPartitionedByDay)
+    private static DataFile DecodeFile(AvroRecord record, bool isPartitionedByDay, IReadOnlyList<IdentityPartition> identities)
     {
         long content = record.FindLong(134) ?? 0;
         if (content is not (0 or 1) || !record.Get<string>(101).Equals("PARQUET", StringComparison.OrdinalIgnoreCase))
@@ -92,10 +93,25 @@ internal static class ManifestCodec
         {
             IsDeletes = content == 1,
             Day = day is null ? null : int.CreateSaturating(day.Value),
+            PartitionValues = identities.Count == 0 ? null : DecodePartition(record.Find<AvroRecord>(102), identities),
             ReferencedPath = record.Find<string>(143) ?? onlyPath,
             LowerBounds = lower,
             UpperBounds = upper,
         };
+    }
+
+    private static Dictionary<int, object> DecodePartition(AvroRecord? partition, IReadOnlyList<IdentityPartition> identities)
+    {
+        Dictionary<int, object> values = [];
+        foreach (IdentityPartition identity in identities)
+        {
+            if (partition?.Fields.GetValueOrDefault(identity.FieldId) is { } value)
+            {
+                values[identity.ColumnId] = value;
+            }
+        }
+
+        return values;
     }
 
     private static Dictionary<int, byte[]> DecodeBounds(AvroRecord file, int id)

@@ -143,8 +143,14 @@ internal sealed class MetadataEdit
         return this;
     }
 
-    public MetadataEdit SetRef(string name, long snapshotId) =>
-        SetRef(name, new JsonObject { ["snapshot-id"] = snapshotId, ["type"] = name == TableMetadata.MainBranch ? "branch" : "tag" });
+    /// <summary>Moves a branch or tag, which keeps its retention settings.</summary>
+    public MetadataEdit SetRef(string name, long snapshotId)
+    {
+        JsonObject target = _root["refs"]![name]?.DeepClone().AsObject()
+            ?? new JsonObject { ["type"] = name == TableMetadata.MainBranch ? "branch" : "tag" };
+        target["snapshot-id"] = snapshotId;
+        return SetRef(name, target);
+    }
 
     public void RemoveSnapshots(IReadOnlySet<long> ids)
     {

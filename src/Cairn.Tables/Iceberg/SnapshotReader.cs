@@ -55,8 +55,9 @@ internal sealed class SnapshotReader(ITableStore store, MemoryBudget memory)
             return known;
         }
 
+        IdentityPartition[] identities = [.. table.IdentityPartitions[manifest.SpecId]];
         List<ManifestEntry> entries = await DecodeAsync(
-            key, content => ManifestCodec.Decode(content, manifest, table.IsPartitionedByDay), cancellationToken);
+            key, content => ManifestCodec.Decode(content, manifest, table.IsPartitionedByDay, identities), cancellationToken);
         entries.ForEach(entry => KeyOf(table, entry.File.Path));
         return _manifests.Put(key, entries, SizeOf(entries));
     }
@@ -67,7 +68,8 @@ internal sealed class SnapshotReader(ITableStore store, MemoryBudget memory)
     private static string KeyOf(TableMetadata table, string path)
     {
         string key = StoreKeys.KeyOf(path);
-        return key.StartsWith(StoreKeys.KeyOf(table.Location) + "/", StringComparison.Ordinal) && !key.Split('/').Contains("..")
+        bool IsBelow(string location) => key.StartsWith(StoreKeys.KeyOf(location) + "/", StringComparison.Ordinal);
+        return (IsBelow(table.Location) || table.MoreLocations.Any(IsBelow)) && !key.Split('/').Contains("..")
             ? key
             : throw new TableException(TableError.Damaged, $"The file {path} is not below the table's location {table.Location}.");
     }

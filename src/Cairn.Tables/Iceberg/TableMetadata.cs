@@ -7,6 +7,8 @@ namespace Cairn.Tables.Iceberg;
 /// <summary>An Iceberg metadata file of format version 2. It never changes; MetadataEdit makes the next one.</summary>
 internal sealed class TableMetadata
 {
+    public const string MoreLocationsProperty = "cairn.more-locations";
+
     /// <summary>Throws what JsonText.IsMalformed knows if the file has another shape.</summary>
     public TableMetadata(byte[] json)
     {
@@ -26,12 +28,21 @@ internal sealed class TableMetadata
         Snapshots = [.. Items(root, "snapshots").Select(ReadSnapshot)];
         Refs = root.GetProperty("refs").EnumerateObject()
             .ToDictionary(named => named.Name, named => named.Value.GetProperty("snapshot-id").GetInt64());
+        Retentions = root.GetProperty("refs").EnumerateObject().ToDictionary(named => named.Name, named => new RefRetention(
+            Number(named.Value, "min-snapshots-to-keep"),
+            Number(named.Value, "max-snapshot-age-ms"),
+            Number(named.Value, "max-ref-age-ms")));
         Dictionary<long, Snapshot> byId = Snapshots.ToDictionary(snapshot => snapshot.Id);
         Current = Refs.TryGetValue(MainBranch, out long current) ? byId[current] : null;
         History = [.. Items(root, "snapshot-log")
             .Select(entry => (entry.GetProperty("timestamp-ms").GetInt64(), entry.GetProperty("snapshot-id").GetInt64()))];
         EarlierFiles = [.. Items(root, "metadata-log").Select(entry => Text(entry, "metadata-file"))];
         JsonElement[] specs = [.. Items(root, "partition-specs")];
+        IdentityPartitions = specs
+            .SelectMany(spec => Items(spec, "fields"), (spec, one) => (Spec: Number(spec, "spec-id"), Field: one))
+            .Where(pair => pair.Field.TryGetProperty("transform", out JsonElement kind) && kind.ToString() == "identity")
+            .ToLookup(pair => pair.Spec, pair => new IdentityPartition(
+                int.CreateSaturating(Number(pair.Field, "field-id") ?? -1), int.CreateSaturating(Number(pair.Field, "source-id") ?? -1)));
         IsPartitionedByDay = specs is [var only] && only.GetProperty("spec-id").GetInt32() == 0
             && Items(only, "fields").ToArray() is [var field] && Text(field, "transform") == "day"
             && field.GetProperty("source-id").GetInt32() == FixedColumns.Timestamp.Id;
@@ -42,6 +53,9 @@ internal sealed class TableMetadata
     public byte[] Json { get; }
 
     public string Location { get; }
+
+    /// <summary>Further locations with files of the table. Trino writes each replacement of a table to a new one.</summary>
+    public IReadOnlyList<string> MoreLocations => Properties.GetValueOrDefault(MoreLocationsProperty)?.Split(' ') ?? [];
 
     public long LastSequenceNumber { get; }
 
@@ -64,6 +78,12 @@ internal sealed class TableMetadata
 
     /// <summary>Branches and tags.</summary>
     public IReadOnlyDictionary<string, long> Refs { get; }
+
+    /// <summary>By the names of branches and tags.</summary>
+    public IReadOnlyDictionary<string, RefRetention> Retentions { get; }
+
+    /// <summary>By the ids of partition specs.</summary>
+    public ILookup<long?, IdentityPartition> IdentityPartitions { get; }
 
     /// <summary>When each snapshot became the current one.</summary>
     public IReadOnlyList<(long TimeMs, long SnapshotId)> History { get; }
@@ -95,7 +115,10 @@ internal sealed class TableMetadata
             snapshot.TryGetProperty("schema-id", out JsonElement id) && id.ValueKind == JsonValueKind.Number ? id.GetInt32() : null,
             Text(snapshot, "manifest-list"),
             Summary("operation"),
-            Total("total-records") - Total("total-position-deletes"));
+            Total("total-records") - Total("total-position-deletes"))
+        {
+            ParentId = Number(snapshot, "parent-snapshot-id"),
+        };
     }
 
     // An earlier release stored any text in this property. Such a table still opens, and its files are matched by name.
@@ -122,6 +145,11 @@ internal sealed class TableMetadata
 
     private static string Text(JsonElement parent, string name) =>
         parent.GetProperty(name).GetString() ?? throw new JsonException($"{name} is null.");
+
+    private static long? Number(JsonElement parent, string name) =>
+        parent.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out long number)
+            ? number
+            : null;
 
     private static JsonElement.ArrayEnumerator Items(JsonElement parent, string name) => parent.GetProperty(name).EnumerateArray();
 

@@ -31,6 +31,7 @@ internal sealed class CatalogNamespaces(TableCore core)
     {
         string name = body.Namespace();
         Dictionary<string, string> properties = body.Pairs("properties").ToDictionary();
+        await AllowNameAsync(TableName.CheckNamespace(name), cancellationToken);
         return await FindAsync(name, cancellationToken) is null
             && await core.Store.PutAsync(KeyOf(name), JsonText.Encode(properties), PutCondition.Absent, cancellationToken) is not null
                 ? Describe(name, properties)
@@ -71,10 +72,23 @@ internal sealed class CatalogNamespaces(TableCore core)
     public async Task<(Dictionary<string, string> Properties, string? ETag)> ReadAsync(string name, CancellationToken cancellationToken) =>
         await FindAsync(name, cancellationToken) ?? throw new TableException(TableError.NotFound, $"There is no namespace {name}.");
 
+    /// <summary>A node of an earlier release could list no tables beside one whose name needs quotes.</summary>
+    public async Task AllowNameAsync(string name, CancellationToken cancellationToken)
+    {
+        if (!TableName.IsPlainName(name) && await core.Parts.AllowWiderTablesAsync("such a name", cancellationToken) is { } obstacle)
+        {
+            throw TableException.Invalid(obstacle);
+        }
+    }
+
     private static string KeyOf(string name) => StoreKeys.Namespaces + TableName.CheckNamespace(name);
 
-    private static CatalogAnswer Describe(string name, Dictionary<string, string> properties) =>
-        new(200, JsonText.Encode(new { Namespace = new[] { name }, Properties = properties }));
+    /// <summary>Trino creates no table in a namespace without a location, although the catalog chooses each table's own.</summary>
+    private CatalogAnswer Describe(string name, Dictionary<string, string> properties)
+    {
+        properties.TryAdd("location", core.Roots.AddressOf(StoreKeys.Tables.TrimEnd('/')));
+        return new(200, JsonText.Encode(new { Namespace = new[] { name }, Properties = properties }));
+    }
 
     private async Task<(Dictionary<string, string> Properties, string? ETag)?> FindAsync(
         string name, CancellationToken cancellationToken) =>

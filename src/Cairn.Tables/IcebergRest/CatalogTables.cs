@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Folding;
@@ -19,11 +20,11 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
             new { Identifiers = tables.Select(table => new { Namespace = new[] { table.Name.Namespace }, Name = table.Name.Table }) }));
     }
 
-    public async Task<CatalogAnswer> LoadAsync(TableName name, CatalogRequest request, CancellationToken cancellationToken) =>
-        Describe(await core.Names.ReadAsync(name, cancellationToken), request);
+    public async Task<CatalogAnswer> LoadAsync(TableName name, CancellationToken cancellationToken) =>
+        Describe(await core.Names.ReadAsync(name, cancellationToken));
 
     /// <summary>The catalog chooses the location, whatever the request asks for.</summary>
-    public async Task<CatalogAnswer> CreateAsync(string space, JsonObject body, CatalogRequest request, CancellationToken cancellationToken)
+    public async Task<CatalogAnswer> CreateAsync(string space, JsonObject body, CancellationToken cancellationToken)
     {
         TableName name = TableName.Of(space, body.Text("name"));
         await namespaces.ReadAsync(space, cancellationToken);
@@ -35,16 +36,18 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
         CatalogUpdates.SetProperties(edit, body.Pairs("properties")!);
         if ((bool?)body["stage-create"] != true)
         {
-            return Describe(await CreateAsync(name, id, edit, cancellationToken), request);
+            return Describe(await CreateAsync(name, id, edit, cancellationToken));
         }
 
+        // The engine now writes its files, and in a new store only a write of ours creates their bucket.
+        await core.Store.PutAsync(StoreKeys.Results + id, ReadOnlyMemory<byte>.Empty, PutCondition.None, cancellationToken);
+        await core.Store.DeleteAsync(StoreKeys.Results + id, cancellationToken);
         return await core.Names.FindAsync(name, cancellationToken) is null
-            ? Describe(null, edit.Finish(null), request)
+            ? Describe(null, edit.Finish(null))
             : throw Exists(name);
     }
 
-    public async Task<CatalogAnswer> CommitAsync(
-        TableName name, JsonObject body, CatalogRequest request, CancellationToken cancellationToken)
+    public async Task<CatalogAnswer> CommitAsync(TableName name, JsonObject body, CancellationToken cancellationToken)
     {
         if (body.Items("requirements").Any(requirement => requirement.Text("type") == "assert-create"))
         {
@@ -53,14 +56,14 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
             string id = Guid.ParseExact(location.TrimEnd('/').Split('/')[^1], "D").ToString();
             MetadataEdit edit = core.Roots.Begin(id);
             CatalogUpdates.Apply(edit, body, isNew: true);
-            return Describe(await CreateAsync(name, id, edit, cancellationToken), request);
+            return Describe(await CreateAsync(name, id, edit, cancellationToken));
         }
 
         // The log names columns and not their ids, so its rows have to be in files before a name changes.
         TableState table = body.Items("updates").Any(update => update.Text("action") == "set-current-schema")
             ? await folder.FoldAllAsync(name, cancellationToken)
             : await core.Names.ReadAsync(name, cancellationToken);
-        return Describe(await core.Roots.CommitAsync(table.Id, ChangeAsync, cancellationToken) ?? table, request);
+        return Describe(await core.Roots.CommitAsync(table.Id, ChangeAsync, cancellationToken) ?? table);
 
         async Task<MetadataEdit?> ChangeAsync(TableState state)
         {
@@ -75,8 +78,11 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
     public async Task<CatalogAnswer> DropAsync(TableName name, CatalogRequest request, CancellationToken cancellationToken)
     {
         bool purges = "true".Equals(request.Query.GetValueOrDefault("purgeRequested"), StringComparison.OrdinalIgnoreCase);
-        // Maintenance deletes the files of a table that is marked so.
-        await core.Names.DropAsync(name, purges, cancellationToken);
+        TableState table = await core.Names.ReadAsync(name, cancellationToken);
+
+        // Trino asks for a purge with every DROP TABLE. Files that a backup may need stay until the backups have expired.
+        bool mayBeRestored = table.IsManaged || table.Metadata.Refs.Keys.Any(BackupName.IsTag);
+        await core.Names.DropAsync(name, purges && !mayBeRestored, cancellationToken);
         return CatalogAnswer.Empty;
     }
 
@@ -86,6 +92,7 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
         (TableName from, TableName to) = (NameOf(body.Field("source")), NameOf(body.Field("destination")));
         TableState table = await core.Names.ReadAsync(from, cancellationToken);
         await namespaces.ReadAsync(to.Namespace, cancellationToken);
+        await namespaces.AllowNameAsync(to.Table, cancellationToken);
         return await core.Names.NameAsync(table.Id, to, undoesDrop: false, cancellationToken) ? CatalogAnswer.Empty : throw Exists(to);
     }
 
@@ -99,20 +106,20 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
 
     private static TableException Exists(TableName name) => new(TableError.Exists, $"The table {name} exists.");
 
-    private static CatalogAnswer Describe(string? location, TableMetadata metadata, CatalogRequest request) =>
-        CatalogAnswer.Of(new JsonObject
+    private static CatalogAnswer Describe(string? location, TableMetadata metadata) => CatalogAnswer.Of(new JsonObject
     {
         ["metadata-location"] = location,
         ["metadata"] = JsonNode.Parse(metadata.Json),
-        ["config"] = IcebergCatalog.StoreSettings(request),
+        ["config"] = new JsonObject(),
     });
 
-    private CatalogAnswer Describe(TableState state, CatalogRequest request) =>
-        Describe(core.Roots.AddressOf(state.Root.Metadata), state.Metadata, request);
+    private CatalogAnswer Describe(TableState state) => Describe(core.Roots.AddressOf(state.Root.Metadata), state.Metadata);
 
     private async Task<TableState> CreateAsync(TableName name, string id, MetadataEdit edit, CancellationToken cancellationToken)
     {
         await ValidateAsync(null, edit.Preview(), cancellationToken);
+        await namespaces.AllowNameAsync(name.Namespace, cancellationToken);
+        await namespaces.AllowNameAsync(name.Table, cancellationToken);
         return await core.Names.FindAsync(name, cancellationToken) is null
             && await core.Names.CreateAsync(name, id, edit, cancellationToken) is var holder && holder.Id == id
                 ? holder
@@ -135,20 +142,38 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
                 + "columns are optional, named in lower case, and of a type that Cairn writes.");
         }
 
+        if (before is { IsManaged: true } && before.Metadata.Schemas.Keys.Except(after.Schemas.Keys).Any())
+        {
+            throw TableException.Invalid("Cairn writes to this table, and needs its earlier schemas for rows that are not flushed yet.");
+        }
+
         // A node of an earlier release matches the fields of a structure by name, and would read old files wrongly.
         (int Id, string Name)[] nested =
             [.. after.Schemas.Values.SelectMany(columns => columns).Where(column => column.Type.StartsWith('{'))
             .SelectMany(column => NestedFields(JsonNode.Parse(column.Type), $"{column.Id}")).Distinct()];
-        if (nested.DistinctBy(field => field.Id).DistinctBy(field => field.Name).Count() < nested.Length)
+        if (nested.DistinctBy(field => field.Id).DistinctBy(field => field.Name).Count() < nested.Length
+            && await core.Parts.AllowWiderTablesAsync("a nested field that was renamed", cancellationToken) is { } obstacle)
         {
-            throw TableException.Invalid("Fields within a structure cannot be renamed, or take the name of a dropped one. Add a new one.");
+            throw TableException.Invalid(obstacle);
+        }
+
+        if (after.MoreLocations.Count > 0 && await core.Parts.AllowWiderTablesAsync("a replaced table", cancellationToken) is { } tooEarly)
+        {
+            throw TableException.Invalid(tooEarly);
         }
 
         try
         {
             foreach (Snapshot snapshot in after.Snapshots.Where(snapshot => before?.Metadata.FindSnapshot(snapshot.Id) is null))
             {
-                await core.Snapshots.ReadAsync(after, snapshot, cancellationToken);
+                SnapshotFiles files = await core.Snapshots.ReadAsync(after, snapshot, cancellationToken);
+                if (before is { Settings.HasUniqueIds: true } && snapshot.Operation != "replace"
+                    && files.Live.Any(entry => entry is { Status: EntryStatus.Added, File.IsDeletes: false }
+                        && entry.SnapshotId == snapshot.Id))
+                {
+                    throw TableException.Invalid("The table has unique_id, which rows of other engines would break. Write them through "
+                        + "Cairn's API. Other engines may read, compact, and delete by position.");
+                }
             }
         }
         catch (Exception failure) when (failure is FileGoneException or TableException { Error: TableError.Damaged })

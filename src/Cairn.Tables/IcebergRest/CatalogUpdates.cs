@@ -71,6 +71,14 @@ internal static class CatalogUpdates
                 case "set-default-sort-order":
                     Choose("default-sort-order-id", "sort-orders", "order-id", "sort-order-id");
                     break;
+                case "remove-schemas":
+                    Remove(edit, "schemas", "schema-id", update.Items("schema-ids"), "current-schema-id");
+                    break;
+                case "remove-partition-specs":
+                    Remove(edit, "partition-specs", "spec-id", update.Items("spec-ids"), "default-spec-id");
+                    break;
+                case "set-location" when !isNew && TableFiles.TryAddLocation(edit, update.Text("location").TrimEnd('/')):
+                    break;
                 case "assign-uuid" when isNew:
                     edit["table-uuid"] = Guid.Parse(update.Text("uuid")).ToString();
                     break;
@@ -85,6 +93,12 @@ internal static class CatalogUpdates
     {
         foreach ((string name, string? value) in properties.Where(property => property is not ("format-version", "2")))
         {
+            // An engine that replaces a table sends all its properties again.
+            if (value is not null && (string?)edit["properties"]![name] == value)
+            {
+                continue;
+            }
+
             edit.SetProperty(
                 name == "format-version" ? throw TableException.Invalid("This catalog has tables of format version 2 only.")
                 : name.StartsWith(TableProperties.Prefix, StringComparison.Ordinal)
@@ -92,6 +106,17 @@ internal static class CatalogUpdates
                 : name,
                 value);
         }
+    }
+
+    private static void Remove(MetadataEdit edit, string list, string idName, IEnumerable<JsonNode> ids, string current)
+    {
+        HashSet<int> removed = [.. ids.Select(id => (int)id)];
+        if (removed.Contains((int)edit[current]!))
+        {
+            throw TableException.Invalid($"The entry of {list} that {current} names cannot be removed.");
+        }
+
+        edit.GetList(list).RemoveAll(entry => removed.Contains((int)entry![idName]!));
     }
 
     /// <summary>A time that is no date could not be shown, and no fold could follow a sequence number at the end of its range.</summary>

@@ -56,8 +56,21 @@ public sealed class IcebergCatalog
         }
     }
 
-    /// <summary>The slash at the end keeps ClickHouse from doubling the path.</summary>
-    internal static JsonObject StoreSettings(CatalogRequest request) => request.StoreEndpoint is { } endpoint
+    /// <summary>Clients ask whether any name exists, and take every status but 404 for a failure.</summary>
+    private static T Find<T>(Func<T> parse)
+    {
+        try
+        {
+            return parse();
+        }
+        catch (TableException impossible)
+        {
+            throw new TableException(TableError.NotFound, impossible.Message);
+        }
+    }
+
+    /// <summary>These are only defaults, so a client's own settings win. The slash at the end keeps a path from being doubled.</summary>
+    private static JsonObject StoreSettings(CatalogRequest request) => request.StoreEndpoint is { } endpoint
         ? new() { ["s3.endpoint"] = endpoint.TrimEnd('/') + "/", ["s3.path-style-access"] = "true" }
         : [];
 
@@ -74,17 +87,17 @@ public sealed class IcebergCatalog
             })),
             ("GET", ["namespaces"]) => _namespaces.ListAsync(request.Query.GetValueOrDefault("parent"), cancellationToken),
             ("POST", ["namespaces"]) => _namespaces.CreateAsync(Body(), cancellationToken),
-            ("GET", ["namespaces", var space]) => _namespaces.LoadAsync(space, cancellationToken),
+            ("GET", ["namespaces", var space]) => _namespaces.LoadAsync(Find(() => TableName.CheckNamespace(space)), cancellationToken),
             ("DELETE", ["namespaces", var space]) => _namespaces.DropAsync(space, cancellationToken),
             ("POST", ["namespaces", var space, "properties"]) => _namespaces.ChangeAsync(space, Body(), cancellationToken),
             ("GET", ["namespaces", var space, "tables"]) => _tables.ListAsync(space, cancellationToken),
-            ("POST", ["namespaces", var space, "tables"]) => _tables.CreateAsync(space, Body(), request, cancellationToken),
+            ("POST", ["namespaces", var space, "tables"]) => _tables.CreateAsync(space, Body(), cancellationToken),
             ("GET", ["namespaces", var space, "tables", var table]) =>
-                _tables.LoadAsync(TableName.Of(space, table), request, cancellationToken),
+                _tables.LoadAsync(Find(() => TableName.Of(space, table)), cancellationToken),
             ("POST", ["namespaces", var space, "tables", var table]) =>
-                _tables.CommitAsync(TableName.Of(space, table), Body(), request, cancellationToken),
+                _tables.CommitAsync(TableName.Of(space, table), Body(), cancellationToken),
             ("DELETE", ["namespaces", var space, "tables", var table]) =>
-                _tables.DropAsync(TableName.Of(space, table), request, cancellationToken),
+                _tables.DropAsync(Find(() => TableName.Of(space, table)), request, cancellationToken),
             ("POST", ["namespaces", _, "tables", _, "metrics"]) => Task.FromResult(CatalogAnswer.Empty),
             ("POST", ["tables", "rename"]) => _tables.RenameAsync(Body(), cancellationToken),
             _ => Task.FromResult(CatalogAnswer.Error(

@@ -19,4 +19,29 @@ internal static class ExpiryPlan
             .Concat(Within(Hourly).GroupBy(snapshot => snapshot.TimeMs / TimeSpan.MillisecondsPerHour).Select(hour => hour.Last()));
         return [.. snapshots.Except(kept).Select(snapshot => snapshot.Id).Except(named)];
     }
+
+    /// <summary>The branches and tags that are older than their own limit.</summary>
+    public static IEnumerable<string> ChooseRefs(TableMetadata table, DateTimeOffset now) => table.Refs.Keys.Where(name =>
+        name != TableMetadata.MainBranch
+        && now.ToUnixTimeMilliseconds() - table.FindSnapshot(table.Refs[name])?.TimeMs > table.Retentions[name].MaxRefAgeMs);
+
+    /// <summary>The snapshot of a branch or tag, and the ancestors that its retention settings keep.</summary>
+    public static IEnumerable<long> FindKept(TableMetadata table, string name, DateTimeOffset now)
+    {
+        yield return table.Refs[name];
+        RefRetention retention = table.Retentions[name];
+        Dictionary<long, Snapshot> unseen = retention is { MinSnapshots: null, MaxSnapshotAgeMs: null }
+            ? []
+            : table.Snapshots.ToDictionary(snapshot => snapshot.Id);
+        long? next = table.Refs[name];
+        for (int count = 0; next is { } id && unseen.Remove(id, out Snapshot? snapshot); count++)
+        {
+            if (count < retention.MinSnapshots || now.ToUnixTimeMilliseconds() - snapshot.TimeMs < retention.MaxSnapshotAgeMs)
+            {
+                yield return id;
+            }
+
+            next = snapshot.ParentId;
+        }
+    }
 }

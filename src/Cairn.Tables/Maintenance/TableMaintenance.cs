@@ -110,10 +110,16 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
     private MetadataEdit? Expire(TableState state, IReadOnlySet<string> backupTags)
     {
         DateTimeOffset now = core.Time.GetUtcNow();
-        string[] stale = [.. state.Metadata.Refs.Keys.Where(tag => BackupName.IsSettledTag(tag, now) && !backupTags.Contains(tag))];
+        string[] stale =
+        [
+            .. state.Metadata.Refs.Keys.Where(tag => BackupName.IsSettledTag(tag, now) && !backupTags.Contains(tag)),
+            .. state.IsManaged ? ExpiryPlan.ChooseRefs(state.Metadata, now) : [],
+        ];
         HashSet<long> expired = !state.IsManaged ? []
             : ExpiryPlan.Choose(
-                state.Metadata.Snapshots, state.Metadata.Refs.ExceptBy(stale, tag => tag.Key).Select(tag => tag.Value), now);
+                state.Metadata.Snapshots,
+                state.Metadata.Refs.Keys.Except(stale).SelectMany(name => ExpiryPlan.FindKept(state.Metadata, name, now)),
+                now);
         if (stale.Length + expired.Count == 0)
         {
             return null;

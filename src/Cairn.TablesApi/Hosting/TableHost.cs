@@ -51,12 +51,16 @@ public sealed class TableHost : IAsyncDisposable
         _client = _model.Store is null ? null : new S3Client(_model.Store);
         TableMetrics metrics = new();
         Store = new WatchedStore(
-            _client is null ? new NodeTableStore(parts.Store!, _model.Bucket) : new S3TableStore(_client, _model.Bucket), metrics);
+            _client is null
+                ? new NodeTableStore(parts.Store!, _model.Bucket) { DefaultEncryption = parts.DefaultEncryption }
+                : new S3TableStore(_client, _model.Bucket),
+            metrics);
         _engine = new SqlEngine(_model.Engine with { Budget = parts.Memory }, Store);
         TableService service = new(new TableServiceParts(Store, _engine, _model.Tables, TimeProvider.System, parts.Entropy, parts.Work)
         {
             Memory = parts.Memory,
             WriterBytes = _engine.WriterBytes,
+            AllowWiderTablesAsync = (subject, token) => parts.Store?.Documents.AllowWiderSettingsAsync(subject, token) ?? default,
         });
         service.Events.Folded += metrics.CountFold;
         service.Events.Noted += sentence => Log.Noted(logger, sentence);
@@ -80,7 +84,12 @@ public sealed class TableHost : IAsyncDisposable
     public TableRoutes Routes => new(
         RestEndpoint.FindRight,
         (context, request) => _rest.HandleAsync(context, _client is null ? request : request with { StoreAddress = null }),
-        audit => _calls.Audit = audit);
+        audit => _calls.Audit = audit)
+    {
+        FindProblemAsync = async () => await _calls.Health.FindProblemAsync() == "unreachable"
+            ? "Their bucket cannot be read, so all requests for tables fail. The log of this node says why."
+            : null,
+    };
 
     /// <summary>True once requests are served; false if the store or the memory is not fit for tables, or after disposal.</summary>
     public Task<bool> Started { get; private set; } = Task.FromResult(false);

@@ -1,5 +1,6 @@
 using System.Net;
 using Cairn.Objects;
+using Cairn.Objects.Encryption;
 using Cairn.Primitives;
 using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
@@ -30,4 +31,7 @@ public sealed record TableHostParts(ServiceModel Model, IEntropy Entropy, IWorkS
 
     /// <summary>The certificate of the S3 API; null: it has none.</summary>
     public HttpsConnectionAdapterOptions? Https { get; init; }
+
+    /// <summary>As in S3Options.</summary>
+    public EncryptionRequest? DefaultEncryption { get; init; }
 }

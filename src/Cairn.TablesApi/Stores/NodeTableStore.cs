@@ -26,6 +26,9 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
 
     public string Bucket => bucket;
 
+    /// <summary>As in S3Options.</summary>
+    public EncryptionRequest? DefaultEncryption { get; init; }
+
     public async Task<StoredObject?> ReadAsync(string key, CancellationToken cancellationToken)
     {
         await using ObjectReader? reader = await OpenAsync(key, cancellationToken);
@@ -131,6 +134,7 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
         var settings = await store.GetBucketSettingsAsync(found, cancellationToken);
         PutRequest request = BucketDefaults.Apply(settings.IsOk ? settings.Value : throw Failed(settings.Error), new PutRequest
         {
+            Encryption = DefaultEncryption,
             Bucket = bucket,
             Key = key,
             Condition = condition == PutCondition.None

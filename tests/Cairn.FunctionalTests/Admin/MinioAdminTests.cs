@@ -167,7 +167,8 @@ public sealed class MinioAdminTests(S3Server server)
         await DoneAsync("PUT", "add-user", $"accessKey={Alice}", Seal($$"""{"secretKey":"{{Secret}}","status":"enabled"}"""));
         await OpenAsync("POST", "idp/builtin/policy/attach", "", Seal($$"""{"policies":["readwrite"],"user":"{{Alice}}"}"""));
         var signer = new SigV4Signer(Alice, Secret, "");
-        foreach (AdminRow row in MinioTable.Rows.Where(row => !row.IsAuthorizedByObject).Select(row => new AdminRow(row.Method, row.Path)))
+        foreach (AdminRow row in MinioTable.Rows.Where(row => !row.IsAuthorizedByObject && !row.IsSelfService)
+            .Select(row => new AdminRow(row.Method, row.Path)))
         {
             RawResponse got = await server.Raw.SendAsync(
                 new RawRequest(row.Method, Root + row.Path) { Query = $"accessKey={Alice}", Signer = signer });

@@ -82,7 +82,6 @@ public sealed class NotificationTests(S3Server server) : IClassFixture<S3Server>
     [Theory]
     [InlineData(Queue, "not supported")]
     [InlineData(Queue + "<Event>s3:ObjectAccessed:*</Event>", "not supported")]
-    [InlineData(Queue + "<Event>s3:ObjectCreated:Copy</Event>", "not supported")]
     [InlineData(Queue + Created + "<Event>s3:Unheard</Event>", "not supported")]
     [InlineData(Created + "<Queue>primary</Queue>", "not well-formed")]
     [InlineData(Created + "<Queue>arn:minio:sqs::other:kafka</Queue>", "does not exist")]

@@ -124,6 +124,17 @@ public sealed class ReplicatedVersionTests(S3Server server)
     }
 
     [Fact]
+    public async Task An_encrypted_version_that_comes_again_brings_its_new_tags()
+    {
+        string path = await NewPathAsync();
+        (string, string) encrypted = ("x-amz-server-side-encryption", "AES256");
+        Assert.Equal(200, (await SendAsync(path, First, Yesterday, "one", encrypted)).Status);
+        Assert.Equal(412, (await SendAsync(path, First, Yesterday, "one", encrypted, ("x-amz-tagging", "case=17"))).Status);
+        RawResponse tags = await server.Raw.SendAsync(new RawRequest("GET", path) { Query = "tagging" });
+        Assert.Contains("<Value>17</Value>", tags.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Replica_gets_no_default_retention_and_may_name_a_checksum_type_alone()
     {
         string path = await NewPathAsync(hasLock: true);

@@ -39,6 +39,15 @@ public sealed class WebIdentityTests(S3Server server) : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Token_with_two_hundred_groups_as_Entra_ID_sends_them_is_accepted()
+    {
+        SecurityTokenDescriptor token = _provider.Describe("many", "readonly");
+        token.Claims["groups"] = Enumerable.Range(0, 200).Select(_ => Guid.NewGuid().ToString()).ToArray();
+        using AmazonS3Client client = StsRequests.CreateS3(_address, (await AskAsync(token)).Credentials);
+        Assert.NotNull(await client.GetBucketLocationAsync(await server.NewBucketAsync(), Cancellation));
+    }
+
+    [Fact]
     public async Task Token_gives_the_rights_of_its_policies_and_groups()
     {
         string bucket = await server.NewBucketAsync();

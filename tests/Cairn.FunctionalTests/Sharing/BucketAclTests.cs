@@ -115,15 +115,14 @@ public sealed class BucketAclTests(S3Server server)
     }
 
     [Fact]
-    public async Task Deleting_the_ownership_closes_what_a_list_has_opened()
+    public async Task Deleting_the_ownership_leaves_ACLs_in_force_as_at_AWS()
     {
         string bucket = await server.NewBucketAsync();
         await server.SetOwnershipAsync(bucket, "ObjectWriter");
         Assert.Equal((200, null), await PutAclAsync(bucket, "public-read"));
         Assert.Equal(200, (await AnonymousAsync("GET", $"/{bucket}")).Status);
         await server.Client.DeleteBucketOwnershipControlsAsync(new DeleteBucketOwnershipControlsRequest { BucketName = bucket });
-        Assert.Equal(403, (await AnonymousAsync("GET", $"/{bucket}")).Status);
-        await server.SetOwnershipAsync(bucket, "BucketOwnerEnforced");
+        Assert.Equal(200, (await AnonymousAsync("GET", $"/{bucket}")).Status);
     }
 
     [Fact]

@@ -62,6 +62,25 @@ public sealed class ProjectionTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Equal($"{{'{name}':5}} {{'{name}':7}}", await AskAsync([new Column(1, name, "long")], new ScanFile(file, [deletes])));
     }
 
+    [Theory]
+    [InlineData("string", "it's", "'it's'")]
+    [InlineData("long", -7L, "-7")]
+    [InlineData("boolean", true, "true")]
+    [InlineData("date", 365L, "'1971-01-01'")]
+    [InlineData("decimal(9, 2)", new byte[] { 0xFF, 0x6A }, "-1.50")]
+    [InlineData("double", new byte[] { 0, 0, 0, 0, 0, 0, 0xF8, 0x3F }, "1.5")]
+    public async Task A_partition_column_that_a_file_lacks_has_the_value_of_its_manifest(string type, object value, string expected)
+    {
+        DataFile first = await UploadAsync("SELECT 1 AS n", ", FIELD_IDS {n: 1}");
+        DataFile second = await UploadAsync("SELECT 2 AS n", ", FIELD_IDS {n: 1}");
+        Assert.Equal(
+            $"{{'n':1,'p':{expected}}} {{'n':2,'p':null}}",
+            await AskAsync(
+                [new Column(1, "n", "long"), new Column(2, "p", type)],
+                new ScanFile(first with { PartitionValues = new Dictionary<int, object> { [2] = value } }, []),
+                new ScanFile(second, [])));
+    }
+
     [Fact]
     public async Task Decimal_that_is_too_wide_is_refused_by_name()
     {
@@ -97,11 +116,11 @@ public sealed class ProjectionTests(SqlTables tables) : IClassFixture<SqlTables>
         return file;
     }
 
-    private async Task<string> AskAsync(Column[] columns, ScanFile file)
+    private async Task<string> AskAsync(Column[] columns, params ScanFile[] files)
     {
         Statement statement = await tables.Engine.InspectAsync("SELECT * FROM t ORDER BY 1", default);
         using QueryOutput output = await tables.Engine.QueryAsync(
-            new QueryJob(statement, [new TableScan("other", columns, [file], [], HasUniqueIds: false)], []), default);
+            new QueryJob(statement, [new TableScan("other", columns, files, [], HasUniqueIds: false)], []), default);
         using StreamReader rows = new(output.Content);
         return (await rows.ReadToEndAsync()).Trim().Replace('\n', ' ').Replace('"', '\'');
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Reflection;
 using Amazon.S3.Model;
+using Cairn.Api.WebConsole;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Xunit;
@@ -29,6 +30,25 @@ public sealed class ConsolePortTests(S3Server server)
 
         Assert.Equal(HttpStatusCode.OK, await browser.StatusOfAsync(HttpMethod.Get, bucket, ("Origin", own)));
         Assert.Equal(HttpStatusCode.NoContent, await browser.StatusOfAsync(HttpMethod.Delete, bucket, ("Origin", own)));
+    }
+
+    [Theory]
+    [InlineData("/tools/store")]
+    [InlineData("")]
+    public async Task Below_a_path_it_works_whether_or_not_the_proxy_passes_the_path_on(string passed)
+    {
+        Uri console = await server.StartConsoleAsync(change: parts => parts with
+        {
+            Options = parts.Options with { ConsoleRoot = ConsoleRoot.Parse("https://example.com/tools/store/")! },
+        });
+        using Browser browser = await Browser.SignInAsync(console);
+        using HttpResponseMessage response = await browser.GetAsync($"{passed}/buckets/a.b/", ("Accept-Encoding", "br"));
+        string page = await response.Content.ReadAsStringAsync(Cancellation);
+        Assert.Contains("data-root=\"/tools/store\"", page, StringComparison.Ordinal);
+        string script = page.Split("src=\"/tools/store")[1].Split('"')[0];
+        using HttpResponseMessage file = await browser.GetAsync(passed + script);
+        Assert.Equal("text/javascript", file.Content.Headers.ContentType?.MediaType);
+        Assert.Equal(HttpStatusCode.NotFound, await browser.StatusOfAsync(HttpMethod.Get, $"{passed}/s3/no-such-bucket"));
     }
 
     /// <summary>Rules of a bucket are for pages that sign; a page of this port would have the rights of whoever is signed in.</summary>

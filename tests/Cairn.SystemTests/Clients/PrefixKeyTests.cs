@@ -17,9 +17,8 @@ public sealed class PrefixKeyTests(ClientNode node) : ClientSession(node)
         KeyReceipt key = await CreateKeyAsync();
         string tree = WriteTree("tree");
 
-        // restic 0.14 asks for the bucket itself before it makes a repository, which takes more than such a key has, at AWS as well.
-        await CreateRestic(Endpoint.AccessKey, Endpoint.SecretKey, "backup/laptop").CallAsync("init");
         ForeignProgram restic = CreateRestic(key.AccessKey!, key.SecretKey!, "backup/laptop");
+        await restic.CallAsync("init");
         await restic.CallAsync("backup", tree);
         await restic.CallAsync("check", "--read-data");
         await restic.CallAsync("restore", "latest", "--target", Scratch.Combine("restored"));
@@ -52,8 +51,8 @@ public sealed class PrefixKeyTests(ClientNode node) : ClientSession(node)
             ["RCLONE_LOW_LEVEL_RETRIES"] = "1",
         });
         string tree = WriteTree("tree");
-        // Without the slash rclone first asks whether there is an object of this name, and may not know.
-        string target = $"cairn:{Bucket}/backup/tree/";
+        // Without a slash at the end, rclone first asks whether there is an object of this name.
+        string target = $"cairn:{Bucket}/backup/tree";
         await rclone.CallAsync("sync", tree, target);
         await rclone.CallAsync("check", "--download", tree, target);
         File.Delete(Path.Combine(tree, "top.txt"));

@@ -29,21 +29,23 @@ internal sealed class ProcessCluster : IAsyncDisposable
     /// <param name="nodes">How many.</param>
     /// <param name="drivesPerNode">How many.</param>
     /// <param name="environment">More of a node's environment, by its number; null for nothing.</param>
+    /// <param name="parentFolder">As in ProcessNodeOptions.</param>
     public static ProcessCluster Prepare(
-        int nodes, int drivesPerNode, Func<int, IReadOnlyDictionary<string, string>>? environment = null)
+        int nodes, int drivesPerNode, Func<int, IReadOnlyDictionary<string, string>>? environment = null, string? parentFolder = null)
     {
         ProcessNode[] made =
-            [.. Enumerable.Range(0, nodes).Select(number => PrepareNode(drivesPerNode, environment?.Invoke(number)))];
+            [.. Enumerable.Range(0, nodes).Select(number => PrepareNode(drivesPerNode, environment?.Invoke(number), parentFolder))];
         string[] drives = [.. made.SelectMany(EndpointsOf)];
         Array.ForEach(made, node => node.DriveArguments = drives);
         return new ProcessCluster(made);
     }
 
     /// <summary>A node that knows the secret of all of these clusters, and is in none of them yet.</summary>
-    public static ProcessNode PrepareNode(int drives, IReadOnlyDictionary<string, string>? environment = null) =>
+    public static ProcessNode PrepareNode(int drives, IReadOnlyDictionary<string, string>? environment = null, string? parentFolder = null) =>
         ProcessNode.Prepare(new ProcessNodeOptions
         {
             DriveCount = drives,
+            ParentFolder = parentFolder,
             Environment = new Dictionary<string, string>(environment ?? new Dictionary<string, string>())
             {
                 ["CAIRN_CLUSTER_SECRET"] = "a secret of system tests",

@@ -19,7 +19,10 @@ public sealed class MinioAdminTests
             "$0" admin info a
             "$0" admin heal --recursive --json "a/media/a b/"
             ! "$0" admin config get a scanner
-            grep -m 1 Kernels < <(exec "$0" admin logs --json a); kill $! || true
+            exec 3< <(exec "$0" admin logs --json a 2>&1)
+            follower=$!
+            grep -m 1 Kernels <&3
+            kill "$follower" || true
             """,
             program);
         Assert.Matches("(?s)2 B Used, 1 Bucket, 1 Object.*4 drives online, 0 drives offline, EC:2", said.Output);

@@ -15,6 +15,13 @@ public sealed class MinioPolicyTests
     [InlineData(
         "'Effect':'Allow','NotAction':'s3:DeleteObject','Resource':'*'",
         "'Effect':'Allow','NotAction':['s3:DeleteObject','s3:DeleteObjectVersion'],'Resource':['*']")]
+    [InlineData(
+        "'Effect':'Deny','Action':['s3:PutObject','s3:GetObjectVersionTagging'],'Resource':'~b/*'",
+        "'Effect':'Deny','Action':['s3:PutObject'],'Resource':'~b/*'")]
+    [InlineData(
+        "'Effect':'Deny','Action':'s3:ListBucketVersions','Resource':'~b'",
+        "'Effect':'Deny','Action':['s3:ListBucketVersions'],'Resource':['~b']")]
+    [InlineData("'Effect':'Allow','Action':'s3:DeleteObjectVersion','Resource':'*'", "'Effect':'Deny','Action':'s3:*','Resource':'~-'")]
     [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'~b/*'", "'Effect':'Allow','Action':['s3:*'],'Resource':['~b/*','~b']")]
     [InlineData(
         "'Effect':'Allow','Action':['s3:ListBucket','s3:DeleteObjectVersion'],'Resource':'~a*z/*'",

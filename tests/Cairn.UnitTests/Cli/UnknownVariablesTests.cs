@@ -9,7 +9,7 @@ public sealed class UnknownVariablesTests
     private const string Secret = "my-key:c2VjcmV0";
 
     [Theory]
-    [InlineData("MINIO_KMS_AUTO_ENCRYPTION", "on", "encryption")]
+    [InlineData("MINIO_KMS_KES_ENDPOINT", "https://kes.test", "encryption")]
     [InlineData("RUSTFS_KMS_ENABLE", "true", "encryption")]
     [InlineData("CAIRN_KMS_SECRET_KEY", Secret, "encryption")]
     [InlineData("MINIO_AUDIT_WEBHOOK_ENDPOINT_ONE", "http://log", "audit log")]
@@ -47,7 +47,7 @@ public sealed class UnknownVariablesTests
     [InlineData("CAIRN_VOLUMES", "/d{1...4}")]
     [InlineData("MINIO_KMS_SECRET_KEY", Secret)]
     [InlineData("MINIO_KMS_SECRET_KEY_FILE", "/run/secrets/key")]
-    [InlineData("MINIO_KMS_AUTO_ENCRYPTION", "off")]
+    [InlineData("MINIO_KMS_KES_ENDPOINT", "")]
     [InlineData("RUSTFS_AUDIT_ENABLE", "false")]
     [InlineData("MINIO_PORT", "tcp://10.0.0.1:9000")]
     [InlineData("MINIO_PORT_9000_TCP_ADDR", "10.0.0.1")]

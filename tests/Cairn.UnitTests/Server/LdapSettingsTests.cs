@@ -41,7 +41,7 @@ public sealed class LdapSettingsTests
     [InlineData("CA_FILE", "/no/such/file")]
     [InlineData("USER_BASE", "")]
     [InlineData("USER_BASE", "people")]
-    [InlineData("USER_BASE", "ou=people,dc=org;ou=more,dc=org")]
+    [InlineData("USER_BASE", "ou=people,dc=org;more")]
     [InlineData("USER_FILTER", "uid=%s")]
     [InlineData("USER_FILTER", "(uid=alice)")]
     [InlineData("GROUP_FILTER", "(member=%d)", "GROUP_BASE")]

@@ -29,7 +29,7 @@ public sealed class ReferencePageTests
         page.Append("variable is as good as none. All problems of a configuration are reported at once, and the node does\n");
         page.Append("not start.\n\n");
         page.Append("Other variables that begin with `CAIRN_`, `MINIO_` or `RUSTFS_` have no effect, and the log names them. Those\n");
-        page.Append("that ask for keys of a service, encryption or a lock in all buckets (`MINIO_KMS_AUTO_ENCRYPTION`, `MINIO_WORM`),\n");
+        page.Append("that ask for keys of a service or a lock in all buckets (`MINIO_KMS_KES_ENDPOINT`, `MINIO_WORM`),\n");
         page.Append("sign-in by other means than OpenID Connect and LDAP, or further places for the audit log stop the start: this\n");
         page.Append("version has none of it, and data would be less safe than was asked. So do names that are almost those of a\n");
         page.Append("storage class or of certificates.\n\nThe settings of tables have [a page of their own](tables.md).\n");

@@ -71,17 +71,27 @@ public sealed class ServerOptionsTests
     }
 
     [Fact]
+    public void The_switches_of_MinIO_take_effect()
+    {
+        _environment["MINIO_API_ROOT_ACCESS"] = "off";
+        _environment["MINIO_KMS_AUTO_ENCRYPTION"] = "on";
+        _environment["MINIO_BROWSER_REDIRECT_URL"] = "https://example.com/minio/ui/";
+        ServerModel model = Accept();
+        Assert.Equal((false, true, "/minio/ui"), (model.IsRootAllowed, model.S3.DefaultEncryption is not null, model.S3.ConsoleRoot.Path));
+    }
+
+    [Fact]
     public void Drives_alone_are_enough()
     {
         ServerModel model = Accept();
         Assert.Equal(["/d1", "/d2", "/d3", "/d4"], model.Topology.AsGiven.Select(endpoint => endpoint.Path));
         Assert.Equal(":9000", model.Address.ToString());
-        Assert.Null(model.Region);
+        Assert.True(model.S3.AcceptsAnyRegion);
         Assert.Equal("/.cairn-credentials", model.CredentialsFile);
         Assert.Null(model.RootCredential);
         Assert.Null(model.StandardParity);
         Assert.Null(model.Certificate);
-        Assert.True(model.IsSignatureV2Allowed);
+        Assert.True(model.S3.AllowSignatureV2);
         Assert.Equal(TimeSpan.FromSeconds(30), model.DrainTimeout);
         Assert.Equal(LogLevel.Information, model.LogLevel);
     }
@@ -142,19 +152,19 @@ public sealed class ServerOptionsTests
     public void A_flag_wins_over_the_environment_and_our_own_name_over_an_alias()
     {
         _environment["MINIO_REGION"] = "alias";
-        Assert.Equal("alias", Accept().Region);
+        Assert.Equal("alias", Accept().S3.Region);
         _environment["CAIRN_REGION"] = "own";
-        Assert.Equal("own", Accept().Region);
+        Assert.Equal("own", Accept().S3.Region);
         _flags["--region"] = "flag";
-        Assert.Equal("flag", Accept().Region);
+        Assert.Equal("flag", Accept().S3.Region);
     }
 
     [Fact]
     public void Ownership_of_objects_is_one_of_three()
     {
-        Assert.Equal("BucketOwnerEnforced", Accept().ObjectOwnership);
+        Assert.Equal("BucketOwnerEnforced", Accept().S3.ObjectOwnership);
         _flags["--object-ownership"] = "ObjectWriter";
-        Assert.Equal("ObjectWriter", Accept().ObjectOwnership);
+        Assert.Equal("ObjectWriter", Accept().S3.ObjectOwnership);
         _flags["--object-ownership"] = "everybody";
         Assert.StartsWith("--object-ownership", Assert.Single(Refuse()), StringComparison.Ordinal);
     }
@@ -426,7 +436,7 @@ public sealed class ServerOptionsTests
     public void Domains_are_split_and_lowered()
     {
         _flags["--domain"] = "S3.Example.com, store.local";
-        Assert.Equal(["s3.example.com", "store.local"], Accept().Domains);
+        Assert.Equal(["s3.example.com", "store.local"], Accept().S3.Domains);
     }
 
     [Fact]

@@ -69,6 +69,30 @@ public sealed class SlotStateTests
         }
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Lifting_a_lock_replaces_the_lock_that_it_saw_and_no_later_one(bool isHold)
+    {
+        SharedWrite Amend(SharedWrite write, int day, int? until)
+        {
+            DateTimeOffset start = DateTimeOffset.UnixEpoch;
+            RecordFields fields = isHold
+                ? write.Record.Fields.WithLegalHold(until is not null)
+                : write.Record.Fields.WithRetention(until is { } end ? new(RetentionMode.Governance, start.AddDays(end)) : null);
+            VersionRecord record = write.Record with { Fields = fields };
+            return write with { Record = record, Amended = write.Amended.Note(write.Record, record, Ballot.At(start.AddDays(day))) };
+        }
+
+        static bool IsLocked(SharedWrite write) => !write.Record.Fields.AllowRemoval(DateTimeOffset.UnixEpoch, bypassesGovernance: false);
+        SharedWrite locked = Amend(Write(new SlotState(Name), site: 1, clock: 1).Writes[0], day: 1, until: 50);
+        SharedWrite lockedAgain = Amend(Amend(locked, day: 2, until: null), day: 3, until: 90);
+        SharedWrite lifted = Amend(locked, day: 4, until: null);
+
+        Assert.False(IsLocked(locked.With(lifted)));
+        Assert.True(IsLocked(lockedAgain.With(lifted)) && IsLocked(lifted.With(lockedAgain)));
+    }
+
     [Fact]
     public void Write_beats_a_removal_that_did_not_know_it_and_no_other()
     {

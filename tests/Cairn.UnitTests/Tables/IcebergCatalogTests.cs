@@ -4,6 +4,7 @@ using Cairn.Server.Composition;
 using Cairn.Tables;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.IcebergRest;
+using Cairn.Tables.Maintenance;
 using Cairn.Tables.Storage;
 using Cairn.Testing.Drives;
 using Cairn.Testing.Simulation.Tables;
@@ -49,7 +50,9 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
         Assert.Equal(
             "{'updated':['z'],'removed':['x'],'missing':['w']}",
             await ExpectAsync("200", "POST", "namespaces/a/properties", "{'updates':{'z':'3'},'removals':['x','w']}"));
-        Assert.Equal("{'namespace':['a'],'properties':{'z':'3','y':'2'}}", await ExpectAsync("200", "GET", "namespaces/a"));
+        Assert.Equal(
+            "{'namespace':['a'],'properties':{'z':'3','y':'2','location':'s3://tables/tables'}}",
+            await ExpectAsync("200", "GET", "namespaces/a"));
 
         await ExpectAsync("200", "POST", "namespaces/a/tables", Create);
         await ExpectAsync("409 NamespaceNotEmptyException", "DELETE", "namespaces/a");
@@ -77,6 +80,78 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
         await ExpectAsync("204", "DELETE", Tables + "/u");
         await ExpectAsync("404 NoSuchTableException", "HEAD", Tables + "/u");
         await ExpectAsync("501 UnsupportedOperationException", "POST", "namespaces/default/views", "{}");
+    }
+
+    [Theory]
+    [InlineData("my-table", "200")]
+    [InlineData("2024_sales", "200")]
+    [InlineData("_staging", "200")]
+    [InlineData("a b", Refused)]
+    public async Task Any_name_can_be_asked_for_and_those_of_engines_can_be_created(string name, string outcome)
+    {
+        await ExpectAsync("404 NoSuchTableException", "HEAD", $"{Tables}/{name}");
+        await ExpectAsync(outcome, "POST", Tables, Create.Replace("'t'", $"'{name}'", StringComparison.Ordinal));
+        Assert.Equal(outcome == Refused ? 0 : 1, (await _service.Definitions.ListAsync(null, Cancellation)).Count);
+    }
+
+    [Fact]
+    public async Task A_table_with_unique_ids_takes_no_rows_of_an_engine()
+    {
+        await _service.Definitions.CreateAsync("t", new() { HasUniqueIds = true }, [], ifNotExists: false, Cancellation);
+        await ExpectAsync("200", "GET", T);
+        Assert.Contains("unique_id", await ExpectAsync(Refused, "POST", T, $"{{'updates':[{await WriteSnapshotAsync(Location, 1)}]}}"));
+    }
+
+    [Fact]
+    public async Task An_engine_that_drops_a_table_of_Cairn_does_not_purge_it()
+    {
+        await _service.Definitions.CreateAsync("t", new(), [], ifNotExists: false, Cancellation);
+        await ExpectAsync("204", "DELETE", T + "?purgeRequested=true");
+        string newest = _bucket.Keys(StoreKeys.Tables).Max(StringComparer.Ordinal)!;
+        TableMetadata metadata = new((await _bucket.ReadAsync(newest, Cancellation))!.Content);
+        Assert.Equal((true, false), (metadata.Properties.ContainsKey("cairn.dropped-ms"), metadata.Properties.ContainsKey("cairn.purged")));
+    }
+
+    [Fact]
+    public async Task A_branch_keeps_its_retention_when_Cairn_moves_it_and_keeps_its_snapshots()
+    {
+        await ExpectAsync("200", "POST", Tables, Create);
+        string location = Location;
+        for (int number = 1; number <= 3; number++)
+        {
+            string updates = (await WriteSnapshotAsync(location, number))
+                .Replace("'schema-id':0", $"'schema-id':0,'parent-snapshot-id':{number - 1}", StringComparison.Ordinal);
+            await ExpectAsync("200", "POST", T, $"{{'updates':[{updates[..^1]},'min-snapshots-to-keep':2}}]}}");
+        }
+
+        TableMetadata before = new(Encoding.UTF8.GetBytes(_last!["metadata"]!.ToJsonString()));
+        TableMetadata after = new MetadataEdit(before, DateTimeOffset.UtcNow).SetRef("main", 3).Preview();
+        Assert.Equal([3, 2], ExpiryPlan.FindKept(after, "main", DateTimeOffset.UtcNow).Distinct());
+    }
+
+    [Fact]
+    public async Task An_unused_schema_is_removed_and_the_current_one_is_not()
+    {
+        const string Remove = "{'updates':[{'action':'remove-schemas','schema-ids':[0]}]}";
+        await ExpectAsync("200", "POST", Tables, Create);
+        await ExpectAsync(Refused, "POST", T, Remove);
+        string renamed = Schema.Replace("'n'", "'m'", StringComparison.Ordinal);
+        string updates = "{'action':'add-schema','schema':" + renamed + "},{'action':'set-current-schema','schema-id':-1}";
+        await ExpectAsync("200", "POST", T, $"{{'updates':[{updates}]}}");
+        await ExpectAsync("200", "POST", T, Remove);
+        Assert.Single(_last!["metadata"]!["schemas"]!.AsArray());
+    }
+
+    [Fact]
+    public async Task A_replacement_may_have_its_files_in_the_folder_that_Trino_chooses()
+    {
+        await ExpectAsync("200", "POST", Tables, Create);
+        string own = Location;
+        string chosen = $"s3://tables/tables/t-{new string('a', 32)}";
+        string snapshot = await WriteSnapshotAsync(chosen, 1);
+        await ExpectAsync(Refused, "POST", T, $"{{'updates':[{snapshot}]}}");
+        await ExpectAsync("200", "POST", T, $"{{'updates':[{{'action':'set-location','location':'{chosen}'}},{snapshot}]}}");
+        Assert.Equal((own, 10L), (Location, (await _service.Definitions.DescribeAsync("t", Cancellation)).Statistics.Rows));
     }
 
     [Fact]

@@ -146,7 +146,7 @@ public sealed class TableFuzzTests
     private static Func<Exception, bool> Is(TableError error) => failure => (failure as TableException)?.Error == error;
 
     private static object DecodeAvro(string kind, byte[] content) =>
-        kind == "/snap-" ? ManifestListCodec.Decode(content) : ManifestCodec.Decode(content, AnyManifest, true);
+        kind == "/snap-" ? ManifestListCodec.Decode(content) : ManifestCodec.Decode(content, AnyManifest, true, []);
 
     private static (string Schema, int Count, byte[] Records) OpenAvro(string kind)
     {

@@ -1,3 +1,9 @@
+{{- /* An upgrade without --reuse-values falls back to four nodes, which would delete the pods of all others. */}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+{{- if and (gt (int .spec.replicas) (int $.Values.nodes)) (not $.Values.drainedNodes) }}
+{{- fail (printf "The release has %d nodes, and nodes=%d would delete pods that hold data. Keep its values with --reuse-values. To shrink it, drain the last nodes first, and add --set drainedNodes=true." (int .spec.replicas) (int $.Values.nodes)) }}
+{{- end }}
+{{- end }}
 {{- $nodes := include "cairn.range" (list 0 (sub (int .Values.nodes) 1)) }}
 {{- $drives := include "cairn.range" (list 1 .Values.drivesPerNode) }}
 apiVersion: apps/v1
@@ -8,7 +14,7 @@ metadata:
     {{- include "cairn.labels" . | nindent 4 }}
 spec:
   serviceName: {{ .Release.Name }}-nodes
-  replicas: {{ .Values.nodes }}
+  replicas: {{ int .Values.nodes }}
   # All at once: none is ready before the others are there.
   podManagementPolicy: Parallel
   updateStrategy:
@@ -74,7 +80,7 @@ spec:
               value: {{ ternary "off" "on" (empty .Values.tables) | quote }}
             {{- range $name, $value := .Values.environment }}
             - name: {{ $name }}
-              value: {{ $value | quote }}
+              value: {{ ternary $value (toJson $value) (kindIs "string" $value) | quote }}
             {{- end }}
           ports:
             - name: s3

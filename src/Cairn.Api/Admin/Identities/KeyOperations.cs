@@ -16,9 +16,10 @@ internal static class KeyOperations
     public static async Task<S3Error?> ListAsync(AdminCall call)
     {
         IdentityDirectory directory = await call.ReadIdentitiesAsync();
+        var visible = directory.State.AccessKeys.Where(key => OwnKeys.MaySee(call, key.Value.Owner));
         KeyReport[] keys =
         [
-            .. directory.State.AccessKeys.OrderBy(key => key.Key, StringComparer.Ordinal).Select(key =>
+            .. visible.OrderBy(key => key.Key, StringComparer.Ordinal).Select(key =>
                 new KeyReport(key.Key, key.Value.Owner, !key.Value.IsDisabled, key.Value.Created)
                 {
                     Expires = key.Value.Expires,
@@ -59,7 +60,7 @@ internal static class KeyOperations
         };
         string name = request.AccessKey ?? call.NewAccessKey();
         string secret = request.SecretKey ?? IdentityCalls.NewSecretKey();
-        await call.ChangeAsync(edit => KeyChanges.Add(edit, name, secret, key));
+        await call.ChangeAsync(edit => OwnKeys.CheckNew(call, edit, key.Owner) ?? KeyChanges.Add(edit, name, secret, key));
         return await call.AnswerAsync(
             new KeyReceipt(name, request.SecretKey is null ? secret : null, key.Owner),
             IdentityJson.Default.KeyReceipt,
@@ -69,7 +70,7 @@ internal static class KeyOperations
     public static Task<S3Error?> RemoveAsync(AdminCall call)
     {
         string name = call.Name();
-        return call.ChangeAndAnswerAsync(edit => KeyChanges.Remove(edit, name));
+        return call.ChangeAndAnswerAsync(edit => OwnKeys.CheckChange(call, edit, name) ?? KeyChanges.Remove(edit, name));
     }
 
     public static async Task<S3Error?> EditAsync(AdminCall call)
@@ -80,12 +81,15 @@ internal static class KeyOperations
             return S3Error.InvalidRequest.Because("Name the access key, and no user: a key stays with its owner.");
         }
 
-        return await call.ChangeAndAnswerAsync(edit => KeyChanges.Update(edit, name, request.SecretKey, key => key with
+        return await call.ChangeAndAnswerAsync(
+            edit => OwnKeys.CheckChange(call, edit, name) ?? KeyChanges.Update(edit, name, request.SecretKey, Change));
+
+        AccessKeyRecord Change(AccessKeyRecord key) => key with
         {
             Policy = request.Clear.Contains("policy") ? null : request.Policy?.GetRawText() ?? key.Policy,
             Expires = request.Clear.Contains("expires") ? null : request.Expires ?? key.Expires,
             Description = request.Clear.Contains("description") ? null : request.Description ?? key.Description,
-        }));
+        };
     }
 
     public static Task<S3Error?> EnableAsync(AdminCall call) => SwitchAsync(call, isDisabled: false);
@@ -103,7 +107,7 @@ internal static class KeyOperations
     private static Task<S3Error?> SwitchAsync(AdminCall call, bool isDisabled)
     {
         string name = call.Name();
-        return call.ChangeAndAnswerAsync(
-            edit => KeyChanges.Update(edit, name, secret: null, key => key with { IsDisabled = isDisabled }));
+        return call.ChangeAndAnswerAsync(edit => OwnKeys.CheckChange(call, edit, name)
+            ?? KeyChanges.Update(edit, name, secret: null, key => key with { IsDisabled = isDisabled }));
     }
 }

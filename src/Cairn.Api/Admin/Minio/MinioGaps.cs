@@ -13,6 +13,7 @@ internal static class MinioGaps
     [
         (["config"], "Nodes are set by flags and variables; 'cairn admin settings' shows them."),
         (["pools/", "rebalance/"], "'cairn admin layout' adds and drains drives."),
+        (["export-"], "'cairn backup' saves buckets with their settings. Secret keys are never given out."),
         (["import-"], "'cairn admin import' reads MinIO's exports."),
         (["healthinfo", "inspect-data", "profil"], "See 'cairn admin doctor' and 'cairn admin support-bundle'."),
         (["speedtest"], "'cairn bench' measures a store."),

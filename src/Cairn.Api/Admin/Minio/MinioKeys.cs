@@ -17,7 +17,7 @@ internal static class MinioKeys
         string name = document.Text("accessKey") ?? call.NewAccessKey();
         string secret = document.Text("secretKey") ?? IdentityCalls.NewSecretKey();
         DateTimeOffset? expires = document.Time("expiration");
-        await call.ChangeAsync(edit => KeyChanges.Add(edit, name, secret, new AccessKeyRecord
+        await call.ChangeAsync(edit => OwnKeys.CheckNew(call, edit, owner) ?? KeyChanges.Add(edit, name, secret, new AccessKeyRecord
         {
             Owner = OwnerOf(call, edit.State, owner),
             Policy = document.Policy("policy"),
@@ -35,7 +35,8 @@ internal static class MinioKeys
         string name = call.Need("accessKey");
         MinioDocument document = await call.ReadSealedAsync();
         string? status = document.Text("newStatus");
-        await call.ChangeAsync(edit => KeyChanges.Update(edit, name, document.Text("newSecretKey"), key => key with
+        string? secret = document.Text("newSecretKey");
+        await call.ChangeAsync(edit => OwnKeys.CheckChange(call, edit, name) ?? KeyChanges.Update(edit, name, secret, key => key with
         {
             Policy = document.Policy("newPolicy") ?? key.Policy,
             Expires = document.Time("newExpiration") ?? key.Expires,
@@ -49,16 +50,28 @@ internal static class MinioKeys
     public static async Task<S3Error?> RemoveAsync(AdminCall call)
     {
         string name = call.Need("accessKey");
-        return await call.ChangeAndAnswerAsync(edit => KeyChanges.Remove(edit, name));
+        return await call.ChangeAndAnswerAsync(edit => OwnKeys.CheckChange(call, edit, name) ?? KeyChanges.Remove(edit, name));
     }
 
     public static async Task<S3Error?> GetAsync(AdminCall call)
     {
         string name = call.Need("accessKey");
         IdentityState state = (await call.ReadIdentitiesAsync()).State;
-        return state.AccessKeys.TryGetValue(name, out AccessKeyRecord? key)
-            ? await call.AnswerSealedAsync(Describe(call, name, key))
-            : new IdentityProblem(IdentityError.NoSuchAccessKey, $"There is no access key {name}.").ToError();
+        AccessKeyRecord? key = state.AccessKeys.GetValueOrDefault(name);
+        OwnKeys.DemandToSee(call, key?.Owner);
+        if (key is null)
+        {
+            return new IdentityProblem(IdentityError.NoSuchAccessKey, $"There is no access key {name}.").ToError();
+        }
+
+        // Unlike in a list, mc takes any time in this response for a real expiry.
+        JsonObject described = Describe(call, name, key);
+        if (key.Expires is null)
+        {
+            described.Remove("expiration");
+        }
+
+        return await call.AnswerSealedAsync(described);
     }
 
     /// <summary>Lists the service accounts of one user, by default of the caller.</summary>
@@ -110,6 +123,7 @@ internal static class MinioKeys
     private static JsonArray DescribeAll(AdminCall call, IdentityState state, string user)
     {
         string owner = OwnerOf(call, state, user);
+        OwnKeys.DemandToSee(call, owner);
         return [.. state.AccessKeys
             .Where(key => key.Value.Owner == owner && key.Key != user)
             .OrderBy(key => key.Key, StringComparer.Ordinal)

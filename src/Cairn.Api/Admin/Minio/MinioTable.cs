@@ -36,12 +36,23 @@ internal static class MinioTable
         new("SetQuota", "PUT", "set-bucket-quota", "admin:SetBucketQuota", MinioUsage.SetQuotaAsync),
     ];
 
+    private static readonly AdminOperation[] OfOwnKeys =
+    [
+        new("AddUser", "PUT", "add-user", "admin:CreateUser", MinioUsers.AddAsync),
+        new("CreateKey", "PUT", "add-service-account", "admin:CreateServiceAccount", MinioKeys.AddAsync),
+        new("EditKey", "POST", "update-service-account", "admin:UpdateServiceAccount", MinioKeys.UpdateAsync),
+        new("RemoveKey", "DELETE", "delete-service-account", "admin:RemoveServiceAccount", MinioKeys.RemoveAsync),
+        new("GetKey", "GET", "info-service-account", "admin:ListServiceAccounts", MinioKeys.GetAsync),
+        new("GetKey", "GET", "info-access-key", "admin:ListServiceAccounts", MinioKeys.GetAsync),
+        new("ListKeys", "GET", "list-service-accounts", "admin:ListServiceAccounts", MinioKeys.ListAsync),
+        new("ListAllKeys", "GET", "list-access-keys-bulk", "admin:ListServiceAccounts", MinioKeys.ListAllAsync),
+    ];
+
     public static readonly AdminOperation[] Rows =
     [.. new AdminOperation[]
     {
         new("GetDataUsage", "GET", "datausageinfo", "admin:DataUsageInfo", MinioUsage.GetUsageAsync),
         new("GetAccountUsage", "GET", "accountinfo", "s3:ListBucket", MinioUsage.GetAccountAsync) { IsAuthorizedByObject = true },
-        new("AddUser", "PUT", "add-user", "admin:CreateUser", MinioUsers.AddAsync),
         new("RemoveUser", "DELETE", "remove-user", "admin:DeleteUser", MinioUsers.RemoveAsync),
         new("SetUserStatus", "PUT", "set-user-status", "admin:EnableUser", MinioUsers.SwitchAsync),
         new("ListUsers", "GET", "list-users", "admin:ListUsers", MinioUsers.ListAsync),
@@ -58,15 +69,9 @@ internal static class MinioTable
         new("DetachPolicy", "POST", "idp/builtin/policy/detach", "admin:AttachUserOrGroupPolicy", MinioPolicies.DetachAsync),
         new("SetPolicies", "PUT", "set-user-or-group-policy", "admin:AttachUserOrGroupPolicy", MinioPolicies.SetAsync),
         new("ListPolicyEntities", "GET", "idp/builtin/policy-entities", "admin:ListUserPolicies", MinioPolicies.ListEntitiesAsync),
-        new("CreateKey", "PUT", "add-service-account", "admin:CreateServiceAccount", MinioKeys.AddAsync),
-        new("EditKey", "POST", "update-service-account", "admin:UpdateServiceAccount", MinioKeys.UpdateAsync),
-        new("RemoveKey", "DELETE", "delete-service-account", "admin:RemoveServiceAccount", MinioKeys.RemoveAsync),
-        new("GetKey", "GET", "info-service-account", "admin:ListServiceAccounts", MinioKeys.GetAsync),
-        new("GetKey", "GET", "info-access-key", "admin:ListServiceAccounts", MinioKeys.GetAsync),
-        new("ListKeys", "GET", "list-service-accounts", "admin:ListServiceAccounts", MinioKeys.ListAsync),
         new("RevokeSessions", "POST", "revoke-tokens/builtin", "admin:RemoveServiceAccount", MinioKeys.RevokeSessionsAsync),
-        new("ListAllKeys", "GET", "list-access-keys-bulk", "admin:ListServiceAccounts", MinioKeys.ListAllAsync),
-    }.Select(row => row with { IsOfAccount = true }), .. OfKeyService, .. OfNodes, .. OfQuotas, .. TargetOperations.MinioRows];
+    }.Concat(OfOwnKeys.Select(row => row with { IsSelfService = true })).Select(row => row with { IsOfAccount = true }),
+        .. OfKeyService, .. OfNodes, .. OfQuotas, .. TargetOperations.MinioRows];
 
     /// <summary>Clients sign for no region, which no client of S3 does: minio is a bucket name like any other.</summary>
     public static AdminProtocol Protocol { get; } = new(

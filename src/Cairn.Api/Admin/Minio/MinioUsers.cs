@@ -19,6 +19,16 @@ internal static class MinioUsers
         bool isDisabled = document.Text("status") is { } status && MinioCalls.IsDisabled(status);
         await call.ChangeAsync(edit =>
         {
+            if (call.IsLimitedToOwnKeys && !isDisabled)
+            {
+                return OwnKeys.CheckChange(call, edit, name) ?? KeyChanges.Update(edit, name, secret, key => key);
+            }
+
+            if (call.IsLimitedToOwnKeys)
+            {
+                call.Demand("admin:CreateUser");
+            }
+
             if (edit.State.Users.TryGetValue(name, out UserRecord? user) && user.IsDisabled != isDisabled)
             {
                 call.Demand(isDisabled ? "admin:DisableUser" : "admin:EnableUser");

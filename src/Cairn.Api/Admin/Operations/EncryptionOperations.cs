@@ -1,6 +1,9 @@
+using Cairn.Api.S3.Encryption;
 using Cairn.Api.S3.Errors;
 using Cairn.Client.Admin;
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Passes;
@@ -19,7 +22,8 @@ internal static class EncryptionOperations
         return !used.IsOk ? used.Error.ToS3()
             : rotation.Error is not (ObjectError.None or ObjectError.NoSuchDocument) ? rotation.Error.ToS3()
             : await call.AnswerAsync(
-                EncryptionReports.Of(await call.Services.Jobs.AskAsync(call.Cancellation), used.Value, rotation.Value),
+                EncryptionReports.Of(
+                    await call.Services.Jobs.AskAsync(call.Cancellation), used.Value, rotation.Value, await FindDefaultsAsync(call)),
                 AdminJson.Default.EncryptionStatus);
     }
 
@@ -41,6 +45,28 @@ internal static class EncryptionOperations
             ObjectError.UnknownMasterKey => S3Error.InvalidRequest.Because($"Nothing was ever encrypted with a master key {from}."),
             _ => started.Error.ToS3(),
         };
+    }
+
+    /// <summary>The buckets by the master key that their default encryption names.</summary>
+    private static async Task<ILookup<string, string>> FindDefaultsAsync(AdminCall call)
+    {
+        List<(string Key, string Bucket)> named = [];
+        for (string? after = ""; after is not null;)
+        {
+            BucketPage page = (await call.Services.Store.ListBucketsAsync("", after, limit: 1000, call.Cancellation)).OrThrow();
+            foreach (BucketDescription bucket in page.Buckets)
+            {
+                BucketSettings settings = (await call.Services.Store.GetBucketSettingsAsync(bucket, call.Cancellation)).OrThrow();
+                if (BucketEncryption.Read(settings)?.MasterKey is { } key)
+                {
+                    named.Add((key, bucket.Name));
+                }
+            }
+
+            after = page.Next;
+        }
+
+        return named.ToLookup(pair => pair.Key, pair => pair.Bucket, StringComparer.Ordinal);
     }
 
     // A node that lacks the new key could neither read what the others have changed nor do its share.

@@ -18,7 +18,7 @@ internal static class ListEventTargets
             {
                 Arn = NotificationDocument.ArnStart + name,
                 State = status is null ? "unused"
-                    : status.Delivery.Error is not null ? "failing"
+                    : status.Delivery is not { Error: null, Quarantined: null } ? "failing"
                     : events.FindTarget(name) is null ? "missing"
                     : "ok",
                 Sent = status?.Delivery.Sent ?? 0,
@@ -27,6 +27,7 @@ internal static class ListEventTargets
                 Error = status?.Delivery.Error,
                 FailingSince = status?.Delivery.FailingSince,
                 LostAt = status?.LostAt,
+                Quarantined = status?.Delivery.Quarantined?.Select(refused => refused.Problem).ToArray(),
             };
         return await call.AnswerAsync([.. reports], AdminJson.Default.EventTargetReportArray);
     }

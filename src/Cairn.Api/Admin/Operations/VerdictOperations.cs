@@ -12,6 +12,7 @@ internal static class VerdictOperations
     {
         AdminServices services = call.Services;
         MetricReading reading = await services.Metrics.ReadAsync(call.Cancellation);
+        reading = await ServiceAdvice.AddAsync(reading, services, call.Cancellation);
         ClusterStatus cluster = reading.Cluster;
         if (reading.Drives.Any(pair => pair.Node.Name != reading.Node && ClusterAdvice.IsFailing(pair.Node, pair.Drive)))
         {

@@ -51,6 +51,13 @@ internal static partial class PostgresAddress
         }
 
         values["sslmode"] = values["sslmode"].Replace("-", "", StringComparison.Ordinal);
+
+        // With a root certificate, libpq verifies the server's certificate in this mode too.
+        if (values["sslmode"] == "require" && values.ContainsKey("sslrootcert"))
+        {
+            values["sslmode"] = "verifyca";
+        }
+
         return values.ContainsKey("host")
             && values.Keys.All(Keywords.ContainsKey)
             && values["sslmode"] is "disable" or "allow" or "prefer" or "require" or "verifyca" or "verifyfull"

@@ -1,3 +1,4 @@
+using Cairn.Api.Http;
 using Cairn.Api.S3.Errors;
 using Cairn.Security.Identities;
 using Cairn.Security.Sessions;
@@ -17,6 +18,11 @@ internal sealed class SessionCookie(string name)
 {
     /// <summary>Base64url has none, nor have access keys.</summary>
     private const char Separator = '.';
+
+    /// <summary>Browsers drop a cookie above 4,096 bytes, its name included. The rest of a longer value is in a second cookie.</summary>
+    private const int MaxLength = 4040;
+
+    private string RestName => name + "-2";
 
     /// <summary>Nobody is signed in, or not any more.</summary>
     public static S3Error NotSignedIn { get; } = new S3Error(
@@ -62,15 +68,38 @@ internal sealed class SessionCookie(string name)
     }
 
     /// <summary>Has the browser keep a session until it is closed.</summary>
-    public void Set(S3Call call, SessionKeys keys) => call.Response.Cookies.Append(
-        name, $"{keys.Credential.AccessKey}{Separator}{keys.Credential.SessionToken}", OptionsOf(call.Request));
+    public void Set(S3Call call, SessionKeys keys)
+    {
+        string value = $"{keys.Credential.AccessKey}{Separator}{keys.Credential.SessionToken}";
+        call.Response.Cookies.Append(name, value[..Math.Min(value.Length, MaxLength)], OptionsOf(call.Request));
+        if (value.Length > MaxLength)
+        {
+            call.Response.Cookies.Append(RestName, value[MaxLength..], OptionsOf(call.Request));
+        }
+        else
+        {
+            ClearRest(call);
+        }
+    }
 
     /// <summary>Has the browser forget it.</summary>
-    public void Clear(S3Call call) => call.Response.Cookies.Delete(name, OptionsOf(call.Request));
+    public void Clear(S3Call call)
+    {
+        call.Response.Cookies.Delete(name, OptionsOf(call.Request));
+        ClearRest(call);
+    }
+
+    private void ClearRest(S3Call call)
+    {
+        if (call.Request.Cookies.ContainsKey(RestName))
+        {
+            call.Response.Cookies.Delete(RestName, OptionsOf(call.Request));
+        }
+    }
 
     private bool TryRead(HttpRequest request, out string accessKey, out string token)
     {
-        string[] parts = request.Cookies[name]?.Split(Separator) ?? [];
+        string[] parts = (request.Cookies[name] + request.Cookies[RestName]).Split(Separator);
         (accessKey, token) = parts.Length == 2 ? (parts[0], parts[1]) : ("", "");
         return accessKey.Length > 0 && token.Length > 0;
     }
@@ -81,6 +110,6 @@ internal sealed class SessionCookie(string name)
         HttpOnly = true,
         SameSite = SameSiteMode.Strict,
         Path = "/",
-        Secure = request.IsHttps || request.Headers["X-Forwarded-Proto"].ToString() == "https",
+        Secure = TrustedProxies.GetLinkScheme(request) == "https",
     };
 }

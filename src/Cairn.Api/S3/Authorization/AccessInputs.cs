@@ -104,10 +104,10 @@ internal static class AccessInputs
         return null;
     }
 
-    /// <summary>Decides again on the version that is answered, if another one may have decided until here.</summary>
+    /// <summary>Decides again on the version that is answered, if another version decided so far or another account owns it.</summary>
     public static S3Error? Confirm(S3Call call, ObjectDescription answered)
     {
-        if (call.Stored is null)
+        if (call.Stored is null && answered.Owner is null)
         {
             return null;
         }

@@ -10,6 +10,12 @@ internal readonly record struct AccessSubject(bool IsNamed)
     /// <summary>The tags and the ACL of the object; null if they have not been read.</summary>
     public StoredObject? Stored { get; init; }
 
+    /// <summary>As in AccessRequest.</summary>
+    public bool IsNewObject { get; init; }
+
+    /// <summary>As in AccessRequest.</summary>
+    public bool IsAboutOwnKeys { get; init; }
+
     /// <summary>The value of s3:prefix, instead of the one in the query.</summary>
     public string? Prefix { get; init; }
 }

@@ -23,7 +23,9 @@ internal sealed record StoredObject(IReadOnlyList<KeyValuePair<string, string>> 
     /// <param name="options">Say whether lists count in buckets that do not say so themselves.</param>
     /// <exception cref="S3Exception">A newer release wrote the list.</exception>
     public static StoredObject Of(ObjectDescription found, BucketModel bucket, S3Options options) =>
-        new(found.Tags, bucket.HasAcls(options) ? AclText.Read(found.Acl, bucket.Owner ?? Account.Store) : null);
+        new(found.Tags, bucket.HasAcls(options)
+            ? AclText.Read(found.Acl, bucket.FindOwner(found.Owner, options), bucket.Owner ?? Account.Store)
+            : null);
 
     /// <summary>What a bucket says, in the form that lets the object's own list count.</summary>
     public BucketAccess? Open(BucketAccess? bucket)

@@ -29,6 +29,10 @@ internal static class AclDocument
     /// <summary>None for a name that S3 does not have.</summary>
     public static AclPermission FindPermission(string? name) => Permissions.FirstOrDefault(known => known.Name == name).Permission;
 
+    /// <summary>Whether this is the ACL that applies when none is stored.</summary>
+    public static bool IsDefault(AccessControlList list) =>
+        list.Grants is [{ Permission: AclPermission.FullControl } only] && only.Grantee == list.Owner;
+
     public static bool IsPrivate(AccessControlList list) => list.Grants.All(grant => grant.Grantee == list.Owner);
 
     /// <summary>Reads what a client sent.</summary>

@@ -1,4 +1,5 @@
 using Cairn.Api.S3.Errors;
+using Cairn.Security.Identities;
 using Cairn.Security.Policies.Acls;
 
 namespace Cairn.Api.S3.Buckets;
@@ -16,8 +17,10 @@ internal static class AclHeaders
     ];
 
     /// <summary>Null when the request has none of these headers.</summary>
+    /// <param name="call">The request.</param>
+    /// <param name="owner">The owner of the bucket or object that gets the ACL.</param>
     /// <exception cref="S3Exception">A grantee is unknown.</exception>
-    public static S3Result<AccessControlList>? Read(S3Call call)
+    public static S3Result<AccessControlList>? Read(S3Call call, Account owner)
     {
         string? canned = call.Header("x-amz-acl") is { Length: > 0 } name ? name : null;
         List<AclGrant> grants = [];
@@ -32,19 +35,21 @@ internal static class AclHeaders
         if (canned is null)
         {
             return grants.Count == 0 ? null
-                : grants.Count <= AclDocument.MaxGrants ? new AccessControlList(call.BucketOwner.CanonicalId, grants)
+                : grants.Count <= AclDocument.MaxGrants ? new AccessControlList(owner.CanonicalId, grants)
                 : S3Error.InvalidArgument.Because($"A list has {AclDocument.MaxGrants} grants at most.");
         }
 
         return grants.Count > 0
             ? S3Error.InvalidRequest.Because("Specifying both Canned ACLs and Header Grants is not allowed")
-            : ReadCanned(canned, AclDocument.CreatePrivate(call.BucketOwner));
+            : ReadCanned(canned, AclDocument.CreatePrivate(owner), call.BucketOwner.CanonicalId);
     }
 
-    private static S3Result<AccessControlList> ReadCanned(string name, AccessControlList own) => name switch
+    private static S3Result<AccessControlList> ReadCanned(string name, AccessControlList own, string bucketOwner) => name switch
     {
-        // The owner of the bucket owns its objects, too.
-        "private" or "bucket-owner-read" or "bucket-owner-full-control" => own,
+        "private" => own,
+        "bucket-owner-read" or "bucket-owner-full-control" when own.Owner == bucketOwner => own,
+        "bucket-owner-read" => With(own, (bucketOwner, AclPermission.Read)),
+        "bucket-owner-full-control" => With(own, (bucketOwner, AclPermission.FullControl)),
         "public-read" => With(own, (AclGrant.AllUsers, AclPermission.Read)),
         "public-read-write" => With(own, (AclGrant.AllUsers, AclPermission.Read), (AclGrant.AllUsers, AclPermission.Write)),
         "authenticated-read" => With(own, (AclGrant.AuthenticatedUsers, AclPermission.Read)),

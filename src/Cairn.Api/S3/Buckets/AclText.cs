@@ -8,35 +8,38 @@ namespace Cairn.Api.S3.Buckets;
 /// <remarks>See: docs/formats/records.md.</remarks>
 internal static class AclText
 {
-    private const string Owner = "=";
+    private const string BucketOwner = "=";
 
     private static readonly (string Grantee, string Word)[] Groups =
         [(AclGrant.AllUsers, "*"), (AclGrant.AuthenticatedUsers, "+")];
 
-    /// <summary>Null for a list that gives nothing to others: it is not kept.</summary>
-    public static string? Write(AccessControlList list) => AclDocument.IsPrivate(list)
+    /// <summary>Null for the default ACL, which is not stored.</summary>
+    public static string? Write(AccessControlList list, Account bucketOwner) => AclDocument.IsDefault(list)
         ? null
-        : string.Join(' ', list.Grants.Select(grant => Write(list.Owner, grant)));
+        : string.Join(' ', list.Grants.Select(grant => Write(bucketOwner.CanonicalId, grant)));
 
     /// <summary>Reads what Write has made.</summary>
     /// <exception cref="S3Exception">A newer release wrote it.</exception>
-    public static AccessControlList Read(string? text, Account owner) => text is null
+    public static AccessControlList Read(string? text, Account owner, Account bucketOwner) => text is null
         ? AclDocument.CreatePrivate(owner)
-        : new AccessControlList(owner.CanonicalId, [.. text.Split(' ').Select(word => ReadGrant(owner.CanonicalId, word))]);
+        : new AccessControlList(
+            owner.CanonicalId,
+            [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(word => ReadGrant(bucketOwner.CanonicalId, word))]);
 
-    private static string Write(string owner, AclGrant grant)
+    private static string Write(string bucketOwner, AclGrant grant)
     {
         string? group = Groups.FirstOrDefault(known => known.Grantee == grant.Grantee).Word;
-        return $"{group ?? (grant.Grantee == owner ? Owner : grant.Grantee)}:{AclDocument.NameOf(grant.Permission)}";
+        return $"{group ?? (grant.Grantee == bucketOwner ? BucketOwner : grant.Grantee)}:{AclDocument.NameOf(grant.Permission)}";
     }
 
-    private static AclGrant ReadGrant(string owner, string text)
+    private static AclGrant ReadGrant(string bucketOwner, string text)
     {
         string[] parts = text.Split(':');
         AclPermission permission = parts.Length == 2 ? AclDocument.FindPermission(parts[1]) : AclPermission.None;
         return permission != AclPermission.None
             ? new AclGrant(
-                parts[0] == Owner ? owner : Groups.FirstOrDefault(known => known.Word == parts[0]).Grantee ?? parts[0], permission)
+                parts[0] == BucketOwner ? bucketOwner : Groups.FirstOrDefault(known => known.Word == parts[0]).Grantee ?? parts[0],
+                permission)
             : throw new S3Exception(S3Error.ServiceUnavailable.Because(
                 "This release cannot read the access control list of the object. Run the release that wrote it, or put the list again."));
     }

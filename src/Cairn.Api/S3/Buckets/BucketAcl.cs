@@ -13,8 +13,7 @@ namespace Cairn.Api.S3.Buckets;
 
 /// <summary>The access control list of a bucket where lists count, as clients put it and ask for it.</summary>
 /// <remarks>
-/// Invariant: a list that gives nothing to others is not kept. So a bucket has one exactly when somebody was let in by it, and
-/// then its ownership is written down as well: what the server takes for buckets that say nothing can change.
+/// Invariant: the default ACL is not stored. A bucket with an ACL also has its ownership stored, because the server's default can change.
 /// </remarks>
 internal static class BucketAcl
 {
@@ -58,7 +57,7 @@ internal static class BucketAcl
             return await OwnerAcl.CheckWriteAsync(call);
         }
 
-        S3Result<AccessControlList> list = AclHeaders.Read(call) ?? AclDocument.Parse(
+        S3Result<AccessControlList> list = AclHeaders.Read(call, call.BucketOwner) ?? AclDocument.Parse(
             await BufferedBody.ReadAsync(call, needsIntegrity: false), call.BucketOwner);
         if (!list.IsOk)
         {
@@ -85,14 +84,14 @@ internal static class BucketAcl
                         "The list would open the bucket to the public, which its public access block forbids (BlockPublicAcls).")
                 : null;
             return obstacle is null
-                ? settings.With(Name, AclDocument.IsPrivate(list) ? null : Render(list))
-                    .With(BucketSetting.Ownership.Name, ObjectOwnership.Render(present))
+                ? settings.With(Name, AclDocument.IsDefault(list) ? null : Render(list))
+                    .With(BucketSetting.Ownership.Name, settings.Find(BucketSetting.Ownership.Name) ?? ObjectOwnership.Render(present))
                 : settings;
         });
         return error ?? obstacle;
     }
 
-    /// <summary>The list of a bucket; null where it gives nothing to others.</summary>
+    /// <summary>The list of a bucket; null for the default.</summary>
     public static AccessControlList? Read(BucketSettings settings) => settings.Find(Name) is { } text
         ? AclDocument.Read(XmlInput.Parse(Encoding.UTF8.GetBytes(text), Root), Account.Store)
         : null;

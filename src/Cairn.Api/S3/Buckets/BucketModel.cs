@@ -53,6 +53,9 @@ internal sealed record BucketModel
     /// <summary>How new objects are encrypted that say nothing of it; null: not at all.</summary>
     public EncryptionRequest? Encryption { get; private init; }
 
+    /// <summary>Whether new objects must not be encrypted with keys of the client (SSE-C).</summary>
+    public bool BlocksCustomerKeys { get; private init; }
+
     /// <summary>Null when nothing goes by itself.</summary>
     public LifecycleRules? Lifecycle { get; private init; }
 
@@ -109,6 +112,7 @@ internal sealed record BucketModel
                 Access = ReadAccess(settings),
                 Ownership = ObjectOwnership.Read(settings),
                 Encryption = BucketEncryption.Read(settings),
+                BlocksCustomerKeys = BucketEncryption.BlocksCustomerKeys(settings),
                 Lifecycle = ReadLifecycle(settings),
                 HasReplication = settings.Find(BucketSetting.Replication.Name) is not null,
                 Quota = BucketQuota.Read(settings),
@@ -125,6 +129,10 @@ internal sealed record BucketModel
 
     /// <summary>Whether access control lists count in the bucket.</summary>
     public bool HasAcls(S3Options options) => (Ownership ?? options.ObjectOwnership) != ObjectOwnership.Enforced;
+
+    /// <summary>The owner of an object or an upload, from the id in its record.</summary>
+    public Account FindOwner(string? stored, S3Options options) =>
+        stored is not null && HasAcls(options) ? Account.Of(stored) : Owner ?? Account.Store;
 
     // Rules that only a newer release can read keep nobody from the bucket; the pass names them.
     private static LifecycleRules? ReadLifecycle(BucketSettings settings)

@@ -40,7 +40,7 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
         {
             FindDefault = static call => ObjectOwnership.Render(call.Options.ObjectOwnership),
             FindObstacle = ObjectOwnership.FindObstacle,
-            Remove = ObjectOwnership.Remove,
+            Deleted = ObjectOwnership.Deleted,
         };
 
     public static readonly BucketSetting Cors = new("cors", S3Error.NoSuchCorsConfiguration, CorsRules.Parse);
@@ -84,8 +84,8 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
     /// <summary>What has to be so in the store before a text is kept; null: nothing.</summary>
     public Func<S3Call, string, ValueTask<S3Error?>>? PrepareAsync { get; private init; }
 
-    /// <summary>Takes it away, with what counts only because of it; null: only the setting itself goes.</summary>
-    public Func<S3Options, BucketSettings, BucketSettings>? Remove { get; private init; }
+    /// <summary>The text that marks the setting as deleted, where that differs from never having been set.</summary>
+    public string? Deleted { get; private init; }
 
     /// <summary>What counts where nothing was set; null: the setting is then missing.</summary>
     public Func<S3Call, string>? FindDefault { get; private init; }
@@ -136,7 +136,7 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
     public async Task<S3Error?> DeleteAsync(S3Call call)
     {
         call.Response.StatusCode = DeleteStatus;
-        return await UpdateAsync(call, settings => Remove?.Invoke(call.Options, settings) ?? settings.With(Name, null));
+        return await UpdateAsync(call, settings => settings.With(Name, Deleted));
     }
 
     /// <summary>The text of the setting, or the error that says that it is not set.</summary>
@@ -150,9 +150,15 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
 
         ObjectResult<BucketSettings> settings = await call.Store.GetBucketSettingsAsync(bucket.Value, call.Cancellation);
         return !settings.IsOk ? settings.Error.ToS3()
-            : (settings.Value.Find(Name) ?? FindDefault?.Invoke(call)) is { } text ? text
+            : (settings.Value.Find(Name) ?? FindDefault?.Invoke(call)) is { } text && text != Deleted ? text
             : Missing.With("BucketName", call.Bucket);
     }
+
+    /// <summary>Refuses a value that a node of an earlier release could not read, until there is no such node.</summary>
+    public static async ValueTask<S3Error?> AllowWiderAsync(S3Call call, string subject) =>
+        await call.Store.Documents.AllowWiderSettingsAsync(subject, call.Cancellation) is { } obstacle
+            ? S3Error.ServiceUnavailable.Because(obstacle)
+            : null;
 
     /// <summary>Changes settings of the addressed bucket in one step.</summary>
     public static async Task<S3Error?> UpdateAsync(S3Call call, Func<BucketSettings, BucketSettings> change)

@@ -2,19 +2,33 @@ using System.Text;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Xml;
 using Cairn.Objects.Buckets.Settings;
+using Cairn.Security.Identities;
 
 namespace Cairn.Api.S3.Buckets;
 
-/// <summary>Whether access control lists count in a bucket: S3's setting of who owns its objects.</summary>
-/// <remarks>Objects belong to the account of their bucket, so that the two values under which lists count mean the same.</remarks>
+/// <summary>S3's setting of who owns the objects of a bucket, which also decides whether ACLs apply there.</summary>
 internal static class ObjectOwnership
 {
     /// <summary>The bucket's owner owns all objects, and lists do not count.</summary>
     public const string Enforced = S3Options.OwnershipEnforced;
 
+    private const string Preferred = "BucketOwnerPreferred";
+    private const string Writer = "ObjectWriter";
     private const string Root = "OwnershipControls";
 
-    public static bool IsKnown(string? value) => value is Enforced or "BucketOwnerPreferred" or "ObjectWriter";
+    /// <summary>As at AWS, a bucket whose controls were deleted behaves like ObjectWriter. Earlier releases skip the comment.</summary>
+    public static string Deleted { get; } = Render(Writer) + "<!--deleted-->";
+
+    public static bool IsKnown(string? value) => value is Enforced or Preferred or Writer;
+
+    /// <summary>The account that owns the object which a request creates.</summary>
+    /// <remarks>An anonymous upload belongs to the bucket's account. Otherwise everybody would have full control of it.</remarks>
+    public static Account ChooseOwner(S3Call call) => (call.BucketModel.Ownership ?? call.Options.ObjectOwnership) switch
+    {
+        Enforced => call.BucketOwner,
+        Preferred when call.Header("x-amz-acl") == "bucket-owner-full-control" => call.BucketOwner,
+        _ => call.Signature.Signer?.Identity.Account ?? call.BucketOwner,
+    };
 
     /// <exception cref="S3Exception">MalformedXML.</exception>
     public static string Parse(S3Call call, ReadOnlyMemory<byte> document)
@@ -42,18 +56,9 @@ internal static class ObjectOwnership
 
     /// <summary>Lists that open a bucket must go before they stop to count: nobody would see any more what they said.</summary>
     public static S3Error? FindObstacle(BucketSettings settings, string text) =>
-        settings.Find(BucketAcl.Name) is not null && text == Render(Enforced)
+        text == Render(Enforced) && BucketAcl.Read(settings) is { } list && !AclDocument.IsPrivate(list)
             ? S3Error.InvalidBucketAclWithObjectOwnership
             : null;
-
-    /// <summary>
-    /// Goes back to the default of the server. A list that would not count any more goes too, or it would go on letting others in;
-    /// where it does count, the bucket keeps it whatever a later default says.
-    /// </summary>
-    public static BucketSettings Remove(S3Options options, BucketSettings settings) =>
-        settings.Find(BucketAcl.Name) is null ? settings.With(BucketSetting.Ownership.Name, null)
-        : options.ObjectOwnership == Enforced ? settings.With(BucketSetting.Ownership.Name, null).With(BucketAcl.Name, null)
-        : settings.With(BucketSetting.Ownership.Name, Render(options.ObjectOwnership));
 
     private static string? ReadValue(XmlElement controls) => controls.Child("Rule")?.ChildText("ObjectOwnership")?.Trim();
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Cairn.Api.S3.Buckets;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Xml;
 using Cairn.Objects;
@@ -14,6 +15,8 @@ internal static class BucketEncryption
     public const string Name = "encryption";
 
     private const string Root = "ServerSideEncryptionConfiguration";
+    private const string Blocked = "BlockedEncryptionTypes";
+    private const string CustomerKeys = "SSE-C";
 
     /// <exception cref="S3Exception">MalformedXML, or what is wrong with the method or the key.</exception>
     public static string Parse(S3Call call, ReadOnlyMemory<byte> document)
@@ -26,7 +29,18 @@ internal static class BucketEncryption
     /// <summary>Nobody could write into a bucket whose key is missing, and an older program would do so without encryption.</summary>
     public static async ValueTask<S3Error?> PrepareAsync(S3Call call, string text)
     {
-        ObjectError error = await call.Store.CheckEncryptionAsync(Read(text), call.Cancellation);
+        XmlElement configuration = Load(text);
+        if (configuration.Child("Rule")!.Child(Blocked) is not null && await BucketSetting.AllowWiderAsync(call, Blocked) is { } tooEarly)
+        {
+            return tooEarly;
+        }
+
+        if (Read(configuration) is not { } request)
+        {
+            return null;
+        }
+
+        ObjectError error = await call.Store.CheckEncryptionAsync(request, call.Cancellation);
         return error is not (ObjectError.None or ObjectError.NodesOutdated) ? error.ToS3() : await AllowAsync(call);
     }
 
@@ -38,15 +52,31 @@ internal static class BucketEncryption
 
     /// <summary>What was set for a bucket; null: nothing.</summary>
     public static EncryptionRequest? Read(BucketSettings settings) =>
-        settings.Find(Name) is { } text ? Read(text) : null;
+        settings.Find(Name) is { } text ? Read(Load(text)) : null;
 
-    private static EncryptionRequest Read(string text) => Read(XmlInput.Parse(Encoding.UTF8.GetBytes(text), Root));
+    public static bool BlocksCustomerKeys(BucketSettings settings) =>
+        settings.Find(Name) is { } text && ReadBlocked(Load(text)).Contains(CustomerKeys);
 
-    private static EncryptionRequest Read(XmlElement configuration)
+    private static XmlElement Load(string text) => XmlInput.Parse(Encoding.UTF8.GetBytes(text), Root);
+
+    private static string[] ReadBlocked(XmlElement configuration) =>
+        [.. configuration.Child("Rule")?.Child(Blocked)?.Children.Select(type => type.Text.Trim()) ?? []];
+
+    private static EncryptionRequest? Read(XmlElement configuration)
     {
-        XmlElement? rule = configuration.ChildrenNamed("Rule").Count() == 1
-            ? configuration.Child("Rule")!.Child("ApplyServerSideEncryptionByDefault")
-            : null;
+        string[] blocked = ReadBlocked(configuration);
+        if (blocked is not ([] or ["NONE"] or [CustomerKeys]))
+        {
+            throw new S3Exception(DocumentShape.Malformed($"{Blocked} takes one EncryptionType, which is NONE or {CustomerKeys}."));
+        }
+
+        bool hasOneRule = configuration.ChildrenNamed("Rule").Count() == 1;
+        XmlElement? rule = hasOneRule ? configuration.Child("Rule")!.Child("ApplyServerSideEncryptionByDefault") : null;
+        if (hasOneRule && rule is null && blocked.Length > 0)
+        {
+            return null;
+        }
+
         if (rule?.ChildText("SSEAlgorithm")?.Trim() is not { } method)
         {
             throw new S3Exception(DocumentShape.Malformed(

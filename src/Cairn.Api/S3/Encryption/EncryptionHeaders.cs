@@ -34,6 +34,12 @@ internal static class EncryptionHeaders
             return error;
         }
 
+        if (customerKey is not null && call.BucketModel.BlocksCustomerKeys)
+        {
+            return S3Error.AccessDenied.Because(
+                "The bucket blocks uploads that are encrypted with a key of the client (SSE-C). Use AES256 or aws:kms.");
+        }
+
         if (customerKey is not null)
         {
             request = new EncryptionRequest(EncryptionKind.SseC) { CustomerKey = customerKey };
@@ -43,7 +49,7 @@ internal static class EncryptionHeaders
 
         if (method is null && kmsKey is null && context is null)
         {
-            request = call.BucketModel.Encryption;
+            request = call.BucketModel.Encryption ?? call.Options.DefaultEncryption;
             return null;
         }
 

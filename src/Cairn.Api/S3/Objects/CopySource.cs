@@ -113,9 +113,9 @@ internal sealed record CopySource(string Bucket, string Key)
     /// <summary>The error when the source that is copied must not be. A copy never answers 304.</summary>
     public S3Error? Check(S3Call call, ObjectDescription source)
     {
-        if (call.StoredSource is not null)
+        if (call.StoredSource is not null || source.Owner is not null)
         {
-            // Another version may have taken the place of the one that decided.
+            // Another version may have taken the place of the one that decided, or another account may own this one.
             call.StoredSource = AccessInputs.ToStored(call, Bucket, source);
             if (Authorize(call) is { } denied)
             {

@@ -1,20 +1,23 @@
+using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Buckets;
 using Cairn.Api.S3.Errors;
 using Cairn.Objects;
+using Cairn.Security.Identities;
 using Cairn.Security.Policies.Acls;
 
 namespace Cairn.Api.S3.Objects;
 
 /// <summary>The access control list that a request gives an object, where lists count in its bucket.</summary>
 /// <remarks>
-/// Invariant: a list that gives nothing to others is not kept. So the record of such an object stays one that every release reads.
+/// Invariant: the default ACL is not stored. So the record of such an object stays one that every release reads.
 /// </remarks>
 internal static class ObjectAcl
 {
     /// <summary>Reads the list from the headers of a request that makes an object.</summary>
     /// <param name="call">The request.</param>
+    /// <param name="owner">The owner of the object.</param>
     /// <param name="kept">What is to be kept; null: nothing.</param>
-    public static S3Error? TryReadHeaders(S3Call call, out string? kept)
+    public static S3Error? TryReadHeaders(S3Call call, Account owner, out string? kept)
     {
         kept = null;
         if (!call.BucketModel.HasAcls(call.Options))
@@ -22,7 +25,7 @@ internal static class ObjectAcl
             return UnsupportedHeaders.CheckAcl(call);
         }
 
-        if (AclHeaders.Read(call) is not { } list)
+        if (AclHeaders.Read(call, owner) is not { } list)
         {
             return null;
         }
@@ -32,9 +35,14 @@ internal static class ObjectAcl
             return list.Error;
         }
 
-        // What opens the object takes the same right as afterwards.
-        kept = AclText.Write(list.Value);
-        return CheckPublic(call, list.Value) ?? (kept is null ? null : call.Authorize("s3:PutObjectAcl", call.Bucket, call.Key));
+        kept = AclText.Write(list.Value, call.BucketOwner);
+        if (list.Value.Grants.All(grant => grant.Grantee == owner.CanonicalId || grant.Grantee == call.BucketOwner.CanonicalId))
+        {
+            return null;
+        }
+
+        return CheckPublic(call, list.Value)
+            ?? call.Authorize("s3:PutObjectAcl", call.Bucket, call.Key, new AccessSubject(IsNamed: true) { IsNewObject = true });
     }
 
     /// <summary>The error for a list that the bucket's public access block forbids.</summary>

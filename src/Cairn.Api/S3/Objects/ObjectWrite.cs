@@ -1,3 +1,4 @@
+using Cairn.Api.S3.Buckets;
 using Cairn.Api.S3.Conditions;
 using Cairn.Api.S3.Encryption;
 using Cairn.Api.S3.Errors;
@@ -8,6 +9,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Versions;
+using Cairn.Security.Identities;
 using Cairn.Security.Policies;
 
 namespace Cairn.Api.S3.Objects;
@@ -19,7 +21,8 @@ internal static class ObjectWrite
     {
         request = null;
         string? acl = null;
-        S3Error? error = ObjectKey.CheckNew(call.Key) ?? ObjectAcl.TryReadHeaders(call, out acl);
+        Account owner = ObjectOwnership.ChooseOwner(call);
+        S3Error? error = ObjectKey.CheckNew(call.Key) ?? ObjectAcl.TryReadHeaders(call, owner, out acl);
         if (error is not null)
         {
             return error;
@@ -68,6 +71,7 @@ internal static class ObjectWrite
             Metadata = metadata,
             Tags = tags,
             Acl = acl,
+            Owner = owner == call.BucketOwner ? null : owner.Id,
             Retention = retention,
             LegalHold = legalHold,
             Encryption = encryption,
@@ -82,10 +86,19 @@ internal static class ObjectWrite
     }
 
     /// <summary>The S3 error for a store error of what was parsed here.</summary>
-    public static async ValueTask<S3Error> ToErrorAsync(S3Call call, PutRequest request, ObjectError error) =>
-        request.Origin is not null ? await ReplicationHeaders.ToErrorAsync(call, error) :
+    public static async ValueTask<S3Error> ToErrorAsync(S3Call call, PutRequest request, ObjectError error)
+    {
+        if (request.Origin is not null)
+        {
+            bool isEncrypted = call.Request.Headers.ContainsKey("x-amz-server-side-encryption");
+            return error == ObjectError.PreconditionFailed && isEncrypted && !request.Origin.IsNullVersion
+                ? await ReplicatedChange.FollowAsync(call, request)
+                : await ReplicationHeaders.ToErrorAsync(call, error);
+        }
+
         // To ask whether lists are known would end the way back to a release before them, though nobody has given one.
-        error == ObjectError.NodesOutdated && request.Encryption is not null
+        return error == ObjectError.NodesOutdated && request.Encryption is not null
             ? await BucketEncryption.AllowAsync(call) ?? error.ToS3()
             : await ObjectAcl.ToErrorAsync(call, error);
+    }
 }

@@ -67,7 +67,7 @@ internal static class CopyObject
             SourceBucket = source!.Bucket,
             SourceKey = source.Key,
             SourceCustomerKey = sourceKey,
-            Destination = destination!,
+            Destination = destination! with { Method = WriteMethod.Copy },
             ReplaceMetadata = replaceMetadata,
             ReplaceTags = replaceTags,
             Checksum = checksum?.Algorithm,

@@ -128,9 +128,9 @@ internal static class CreateBucket
             return UnsupportedHeaders.CheckAcl(call);
         }
 
-        S3Result<AccessControlList>? read = AclHeaders.Read(call);
-        // A list that gives nothing to others needs no setting.
-        list = read is { IsOk: true } found && AclDocument.IsPrivate(found.Value) ? null : read;
+        S3Result<AccessControlList>? read = AclHeaders.Read(call, call.BucketOwner);
+        // The default ACL needs no setting.
+        list = read is { IsOk: true } found && AclDocument.IsDefault(found.Value) ? null : read;
         return read?.Error;
     }
 

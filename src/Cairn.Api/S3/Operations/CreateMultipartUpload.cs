@@ -7,6 +7,7 @@ using Cairn.Api.S3.Xml;
 using Cairn.Objects;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Versions;
+using Cairn.Security.Identities;
 
 namespace Cairn.Api.S3.Operations;
 
@@ -23,8 +24,10 @@ internal static class CreateMultipartUpload
             return error;
         }
 
+        Identity caller = call.Signature.Identity;
+        bool isNamed = caller.Kind == IdentityKind.User || (caller.Kind == IdentityKind.Root && caller.Account != call.BucketOwner);
         ObjectResult<UploadDescription> result = await call.Store.CreateUploadAsync(
-            request! with { Condition = null }, kind?.Algorithm, type, call.Cancellation);
+            request! with { Condition = null, Initiator = isNamed ? caller.Arn : null }, kind?.Algorithm, type, call.Cancellation);
         if (!result.IsOk)
         {
             return await ObjectWrite.ToErrorAsync(call, request!, result.Error);

@@ -4,7 +4,6 @@ using Cairn.Api.S3.Xml;
 using Cairn.Objects;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Multipart;
-using Cairn.Security.Identities;
 
 namespace Cairn.Api.S3.Operations;
 
@@ -44,12 +43,12 @@ internal static class ListMultipartUploads
         }
 
         using var xml = new XmlOutput();
-        Render(xml, encoding, query, page, call.BucketOwner);
+        Render(xml, encoding, query, page, call);
         await xml.RespondAsync(call);
         return null;
     }
 
-    private static void Render(XmlOutput xml, KeyEncoding encoding, UploadQuery query, UploadPage page, Account owner)
+    private static void Render(XmlOutput xml, KeyEncoding encoding, UploadQuery query, UploadPage page, S3Call call)
     {
         xml.OpenResult("ListMultipartUploadsResult"u8);
         xml.Element("Bucket"u8, query.Bucket);
@@ -71,7 +70,7 @@ internal static class ListMultipartUploads
             xml.Open("Upload"u8);
             encoding.Element(xml, "Key"u8, upload.Key);
             xml.Element("UploadId"u8, upload.UploadId);
-            UploadElements.Render(xml, upload, owner);
+            UploadElements.Render(xml, upload, call);
             xml.Element("Initiated"u8, upload.Initiated);
             xml.Close("Upload"u8);
         }

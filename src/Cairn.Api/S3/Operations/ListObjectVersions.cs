@@ -52,7 +52,7 @@ internal static class ListObjectVersions
         }
 
         using var xml = new XmlOutput();
-        Render(xml, encoding, (query, marker), page, ListedMetadata.Of(call), call.BucketOwner);
+        Render(xml, encoding, (query, marker), page, ListedMetadata.Of(call), call);
         await xml.RespondAsync(call);
         return null;
     }
@@ -84,7 +84,7 @@ internal static class ListObjectVersions
         (VersionQuery Query, string? Marker) request,
         VersionPage page,
         ListedMetadata metadata,
-        Account owner)
+        S3Call call)
     {
         VersionQuery query = request.Query;
         xml.OpenResult("ListVersionsResult"u8);
@@ -104,7 +104,7 @@ internal static class ListObjectVersions
         xml.Element("IsTruncated"u8, page.NextKey is not null);
         foreach (ObjectDescription version in page.Versions)
         {
-            RenderVersion(xml, encoding, version, metadata, owner);
+            RenderVersion(xml, encoding, version, metadata, call.FindOwner(version.Owner));
         }
 
         encoding.CommonPrefixes(xml, page.CommonPrefixes);

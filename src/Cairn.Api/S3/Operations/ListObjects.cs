@@ -4,7 +4,6 @@ using Cairn.Api.S3.Xml;
 using Cairn.Objects;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Versions;
-using Cairn.Security.Identities;
 
 namespace Cairn.Api.S3.Operations;
 
@@ -49,13 +48,13 @@ internal static class ListObjects
         }
 
         using var xml = new XmlOutput();
-        Render(xml, encoding, query, page, ListedMetadata.Of(call), call.BucketOwner);
+        Render(xml, encoding, query, page, ListedMetadata.Of(call), call);
         await xml.RespondAsync(call);
         return null;
     }
 
     private static void Render(
-        XmlOutput xml, KeyEncoding encoding, ObjectQuery query, ObjectPage page, ListedMetadata metadata, Account owner)
+        XmlOutput xml, KeyEncoding encoding, ObjectQuery query, ObjectPage page, ListedMetadata metadata, S3Call call)
     {
         xml.OpenResult("ListBucketResult"u8);
         xml.Element("Name"u8, query.Bucket);
@@ -73,7 +72,7 @@ internal static class ListObjects
         xml.Element("IsTruncated"u8, page.Next is not null);
         foreach (ObjectDescription entry in page.Objects)
         {
-            ObjectEntry.Render(xml, encoding, entry, owner, metadata);
+            ObjectEntry.Render(xml, encoding, entry, call.FindOwner(entry.Owner), metadata);
         }
 
         encoding.CommonPrefixes(xml, page.CommonPrefixes);

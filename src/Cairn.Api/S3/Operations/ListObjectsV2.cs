@@ -65,7 +65,7 @@ internal static class ListObjectsV2
         var metadata = ListedMetadata.Of(call);
         foreach (ObjectDescription entry in page.Objects)
         {
-            ObjectEntry.Render(xml, encoding, entry, hasOwner ? call.BucketOwner : null, metadata);
+            ObjectEntry.Render(xml, encoding, entry, hasOwner ? call.FindOwner(entry.Owner) : null, metadata);
         }
 
         encoding.CommonPrefixes(xml, page.CommonPrefixes);

@@ -37,7 +37,7 @@ internal static class ListParts
         encoding.Element(xml, "Key"u8, call.Key);
         encoding.Announce(xml);
         xml.Element("UploadId"u8, UploadAddress.IdOf(call));
-        UploadElements.Render(xml, result.Value.Upload, call.BucketOwner);
+        UploadElements.Render(xml, result.Value.Upload, call);
         xml.Element("PartNumberMarker"u8, marker);
         xml.Element("NextPartNumberMarker"u8, result.Value.Parts.Count > 0 ? result.Value.Parts[^1].Number : 0);
         xml.Element("MaxParts"u8, limit);

@@ -66,7 +66,7 @@ internal static class PostObject
 
         (long Least, long Most) size = (policy?.LeastSize ?? 0, Math.Min(policy?.MostSize ?? long.MaxValue, BodyClaims.MaxSize));
         using var body = new FormBody(call, form, size, checksum); // (5)
-        ObjectResult<PutReceipt> result = await call.Store.PutAsync(request!, body, call.Cancellation);
+        ObjectResult<PutReceipt> result = await call.Store.PutAsync(request! with { Method = WriteMethod.Post }, body, call.Cancellation);
         if (!result.IsOk)
         {
             return await ObjectWrite.ToErrorAsync(call, request!, result.Error);

@@ -1,3 +1,4 @@
+using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Bodies;
 using Cairn.Api.S3.Buckets;
 using Cairn.Api.S3.Errors;
@@ -5,6 +6,7 @@ using Cairn.Api.S3.Objects;
 using Cairn.Objects;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
+using Cairn.Security.Identities;
 using Cairn.Security.Policies.Acls;
 
 namespace Cairn.Api.S3.Operations;
@@ -18,15 +20,25 @@ internal static class PutObjectAcl
             return versionError;
         }
 
-        if (!call.BucketModel.HasAcls(call.Options))
+        ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(call.Bucket, call.Key, version, call.Cancellation);
+        if (!found.IsOk)
         {
-            ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(
-                call.Bucket, call.Key, version, call.Cancellation);
-            return found.IsOk ? await OwnerAcl.CheckWriteAsync(call) : ObjectReading.ToError(found.Error, found.Value);
+            return ObjectReading.ToError(found.Error, found.Value);
         }
 
-        S3Result<AccessControlList> list = AclHeaders.Read(call) ?? AclDocument.Parse(
-            await BufferedBody.ReadAsync(call, needsIntegrity: false), call.BucketOwner);
+        if (!call.BucketModel.HasAcls(call.Options))
+        {
+            return await OwnerAcl.CheckWriteAsync(call);
+        }
+
+        if (AccessInputs.Confirm(call, found.Value) is { } denied)
+        {
+            return denied;
+        }
+
+        Account owner = call.FindOwner(found.Value.Owner);
+        S3Result<AccessControlList> list =
+            AclHeaders.Read(call, owner) ?? AclDocument.Parse(await BufferedBody.ReadAsync(call, needsIntegrity: false), owner);
         if (!list.IsOk)
         {
             return list.Error;
@@ -37,10 +49,16 @@ internal static class PutObjectAcl
             return blocked;
         }
 
-        // Who may do this by the present list or tags alone may not do it to a version that has others.
-        var change = new AclChange(AclText.Write(list.Value))
+        if (list.Value.Grants.Count == 0 && await BucketSetting.AllowWiderAsync(call, "an empty ACL") is { } tooEarly)
         {
-            Present = call.Stored?.Acl is { } acl ? AclText.Write(acl) : null,
+            return tooEarly;
+        }
+
+        // A caller whom only the present ACL or tags allow this must not change a version that has others.
+        var change = new AclChange(AclText.Write(list.Value, call.BucketOwner))
+        {
+            Owner = found.Value.Owner,
+            Present = call.Stored?.Acl is { } acl ? AclText.Write(acl, call.BucketOwner) : null,
             PresentTags = call.Stored?.Tags,
         };
         ObjectResult<ObjectDescription> result = await call.Store.SetAclAsync(

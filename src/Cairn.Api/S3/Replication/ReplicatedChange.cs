@@ -46,6 +46,16 @@ internal static class ReplicatedChange
         return null;
     }
 
+    /// <summary>Takes the tags and locks of an encrypted version that is sent again. MinIO sends their changes in no other way.</summary>
+    /// <returns>PreconditionFailed if they were taken, which MinIO understands as success.</returns>
+    public static async ValueTask<S3Error> FollowAsync(S3Call call, PutRequest request)
+    {
+        ObjectResult<VersionId> version = await call.Store.FindVersionAsync(call.Bucket, call.Key, request.Origin!.Id, call.Cancellation);
+        ObjectResult<ObjectDescription> changed = !version.IsOk ? version.Error : await call.Store.FollowChangeAsync(
+            request, version.Value, endsRetention: false, call.MaySee("s3:BypassGovernanceRetention"), call.Cancellation);
+        return changed.IsOk ? ObjectError.PreconditionFailed.ToS3() : ObjectReading.ToError(changed.Error, changed.Value);
+    }
+
     private static S3Error? CheckSource(S3Call call, CopySource source) =>
         source.Bucket == call.Bucket && source.Key == call.Key
             && source.VersionText == VersionName.Normalize(call.Query.Find("versionId"))

@@ -94,7 +94,7 @@ internal static class DocumentShapes
                 "Rule",
                 Of("ApplyServerSideEncryptionByDefault", Text("SSEAlgorithm"), Text("KMSMasterKeyID")),
                 Text("BucketKeyEnabled"),
-                Refused("BlockedEncryptionTypes", "Refusing a kind of encryption in a bucket is not implemented. Use a bucket policy."))),
+                Of("BlockedEncryptionTypes", Repeated("EncryptionType")))),
         Of("Tagging", Of("TagSet", TagShape())),
         Of(
             "VersioningConfiguration",

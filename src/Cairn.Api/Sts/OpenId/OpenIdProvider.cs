@@ -47,7 +47,7 @@ internal sealed class OpenIdProvider(OpenIdOptions options, TimeProvider time, I
     public async Task<(FederatedUser? User, S3Error? Problem)> VerifyAsync(JsonWebToken token, CancellationToken cancellationToken)
     {
         OpenIdConnectConfiguration? known = await _discovery.GetAsync(than: null, cancellationToken);
-        if (known is not null && known.Issuer == token.Issuer && FindKeys(known, token).Length == 0)
+        if (known is not null && IsIssuer(known, token) && FindKeys(known, token).Length == 0)
         {
             known = await _discovery.GetAsync(known, cancellationToken);
         }
@@ -58,14 +58,14 @@ internal sealed class OpenIdProvider(OpenIdOptions options, TimeProvider time, I
                 $"The identity provider {Name} cannot be asked for its keys now. Try again; the server's log says why."));
         }
 
-        if (known.Issuer != token.Issuer)
+        if (!IsIssuer(known, token))
         {
             return default;
         }
 
         TokenValidationResult result = await Handler.ValidateTokenAsync(token, new TokenValidationParameters
         {
-            ValidIssuer = known.Issuer,
+            ValidIssuer = token.Issuer,
             IssuerSigningKeys = FindKeys(known, token),
             TryAllIssuerSigningKeys = true,
             ValidAlgorithms = Algorithms,
@@ -86,6 +86,10 @@ internal sealed class OpenIdProvider(OpenIdOptions options, TimeProvider time, I
         FederatedUser? user = OpenIdClaims.Read(token.EncodedPayload, options);
         return (user, user is null ? StsErrors.InvalidIdentityToken.Because("The token names no user: the claim sub is missing.") : null);
     }
+
+    /// <summary>Google documents that its tokens name their issuer with or without the scheme.</summary>
+    private static bool IsIssuer(OpenIdConnectConfiguration known, JsonWebToken token) =>
+        known.Issuer == token.Issuer || (known.Issuer == "https://accounts.google.com" && token.Issuer == "accounts.google.com");
 
     /// <summary>The keys that can have signed a token: the one that it names, else all.</summary>
     private static SecurityKey[] FindKeys(OpenIdConnectConfiguration known, JsonWebToken token) =>

@@ -7,22 +7,31 @@ namespace Cairn.Cli.Backup.Files;
 
 /// <summary>A backup in a bucket of any S3 server, or in a folder of it.</summary>
 /// <remarks>Failure: whatever the server causes is a <see cref="BackupException"/>, so nobody blames the store that is saved.</remarks>
-internal sealed class S3Files(MirrorSide side) : IBackupFiles
+internal sealed class S3Files(MirrorSide side, Action<string> warn) : IBackupFiles
 {
-    public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) => AskAsync(
-        async token =>
+    private bool _isProbed;
+
+    public async Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+    {
+        if (!await TryPutAsync(name, content, cancellationToken))
         {
-            try
+            // An earlier attempt may have created the file, and its response been lost.
+            return await ReadAsync(name, 0, content.Length + 1, cancellationToken) is { } present && content.Span.SequenceEqual(present);
+        }
+
+        // The same bytes once more do no harm, and show whether the server honors the condition.
+        if (!_isProbed && name.StartsWith("runs/", StringComparison.Ordinal))
+        {
+            _isProbed = true;
+            if (await TryPutAsync(name, content, cancellationToken))
             {
-                await side.Client.PutObjectAsync(side.Bucket, side.Prefix + name, content, [new("if-none-match", "*")], token);
-                return true;
+                warn("The server that keeps the backup ignores If-None-Match, so two runs at once can overwrite each other. "
+                    + "Make sure that only one command writes to this backup at a time.");
             }
-            catch (S3Exception taken) when (taken.Status == HttpStatusCode.PreconditionFailed)
-            {
-                return false;
-            }
-        },
-        cancellationToken);
+        }
+
+        return true;
+    }
 
     public Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken) => AskAsync<byte[]?>(
         async token =>
@@ -58,6 +67,21 @@ internal sealed class S3Files(MirrorSide side) : IBackupFiles
         {
             await side.Client.DeleteObjectAsync(side.Bucket, side.Prefix + name, token);
             return true;
+        },
+        cancellationToken);
+
+    private Task<bool> TryPutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) => AskAsync(
+        async token =>
+        {
+            try
+            {
+                await side.Client.PutObjectAsync(side.Bucket, side.Prefix + name, content, [new("if-none-match", "*")], token);
+                return true;
+            }
+            catch (S3Exception taken) when (taken.Status == HttpStatusCode.PreconditionFailed)
+            {
+                return false;
+            }
         },
         cancellationToken);
 

@@ -25,7 +25,7 @@ internal static class EventsCommand
             using var client = new AdminClient(endpoint);
             EventTargetReport[] targets = await client.ListEventTargetsAsync(cancellationToken);
             IdentityOutput.Write(targets, AdminJson.Default.EventTargetReportArray, parsed.GetValue(json), Write);
-            return targets.Any(target => target.Error is not null) ? ExitCodes.Findings : ExitCodes.Success;
+            return targets.Any(target => target.State == "failing") ? ExitCodes.Findings : ExitCodes.Success;
         });
         return command;
     }
@@ -49,6 +49,14 @@ internal static class EventsCommand
         foreach (EventTargetReport target in targets.Where(target => target.Error is not null))
         {
             output.WriteLine($"{target.Arn} has been failing since {Format(target.FailingSince)}: {SafeText.Of(target.Error!)}");
+        }
+
+        foreach (EventTargetReport target in targets)
+        {
+            foreach (string refused in target.Quarantined ?? [])
+            {
+                output.WriteLine($"{target.Arn} refuses the event for {SafeText.Of(refused)}. It is tried again every minute.");
+            }
         }
 
         foreach (EventTargetReport target in targets.Where(target => target.LostAt is not null))

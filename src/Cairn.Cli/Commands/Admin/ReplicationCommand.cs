@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Cairn.Cli.Commands.Admin.Identities;
+using Cairn.Cli.Input;
 using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
@@ -88,7 +89,7 @@ internal static class ReplicationCommand
         AdminAction.Set(command, "admin replication rules", async (parsed, endpoint, cancellationToken) =>
         {
             using var client = new S3Client(endpoint);
-            byte[] rules = await File.ReadAllBytesAsync(parsed.GetRequiredValue(file), cancellationToken);
+            byte[] rules = await TextInput.ReadAsync(parsed.GetRequiredValue(file), cancellationToken);
             try
             {
                 await client.PutBucketSettingAsync(parsed.GetRequiredValue(bucket), "replication", rules, cancellationToken);

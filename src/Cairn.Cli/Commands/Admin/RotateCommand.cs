@@ -39,15 +39,23 @@ internal static class RotateCommand
             RotationStatus rotation = null!;
             string[] needed = [];
             string[] free = [];
-            for (int round = 0; round < MostRounds && (round == 0 || (needed.Length > 0 && rotation.Failed == 0)); round++)
+            MasterKeyStatus[] defaults = [];
+            for (int round = 0; round < MostRounds && (round == 0 || (needed.Length > defaults.Length && rotation.Failed == 0)); round++)
             {
                 rotation = await client.RotateMasterKeysAsync(replaced, cancellationToken);
                 (rotation, EncryptionStatus status) = await FollowAsync(client, rotation, cancellationToken);
                 needed = [.. FindReplaced(status, rotation).Where(key => key.UnusedSince is null).Select(key => key.Name)];
+                defaults = [.. FindReplaced(status, rotation).Where(key => key.DefaultOf is not null)];
                 free = [.. FindReplaced(status, rotation).Where(key => key.UnusedSince is not null).Select(key => key.Name)];
             }
 
             Console.WriteLine($"Rotation to {rotation.Target}: {EncryptionText.ProgressOf(rotation)}");
+            foreach (MasterKeyStatus key in defaults)
+            {
+                string buckets = string.Join(", ", key.DefaultOf!);
+                Console.WriteLine($"The default encryption of {buckets} names {key.Name}. Change it, and rotate again.");
+            }
+
             if (free.Length > 0)
             {
                 Console.WriteLine($"Nothing needs {string.Join(", ", free)} any more.");

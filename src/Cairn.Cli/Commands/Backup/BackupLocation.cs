@@ -13,27 +13,21 @@ internal sealed class BackupLocation(string name)
 {
     public const string Notes = $"""
         The key of the backup comes from --key-file or {KeyVariable}. Make it once with 'openssl rand -base64 32', and keep a copy
-        elsewhere: without it nothing can be restored. The credential for a URL comes from {MirrorCommand.KeyVariable} and
-        {MirrorCommand.SecretVariable}.
+        elsewhere: without it nothing can be restored. The credential for a URL comes from {TargetOptions.KeyVariable},
+        {TargetOptions.SecretVariable} and, if it is temporary, {TargetOptions.TokenVariable}.
         """;
 
     private const string KeyVariable = "BACKUP_KEY";
 
     private readonly Argument<string> _place = new("BACKUP") { Description = "A folder, or the URL of a bucket or of a folder in it." };
     private readonly Option<string?> _keyFile = new("--key-file") { Description = "Holds the key of the backup.", HelpName = "path" };
-
-    private readonly Option<string> _region = new("--target-region")
-    {
-        Description = "The region of a BACKUP that is a URL.",
-        HelpName = "name",
-        DefaultValueFactory = _ => "us-east-1",
-    };
+    private readonly TargetOptions _far = new("The region of a BACKUP that is a URL (default: us-east-1).");
 
     public void AddTo(Command command)
     {
         command.Add(_place);
         command.Add(_keyFile);
-        command.Add(_region);
+        _far.AddTo(command);
     }
 
     /// <summary>Opens the backup for an action, and turns what goes wrong into a line and an exit code.</summary>
@@ -61,22 +55,15 @@ internal sealed class BackupLocation(string name)
             return Refuse("BACKUP: accepted: a folder, or a URL such as https://backup:9000/bucket/folder, without a password");
         }
 
-        if (Environment.GetEnvironmentVariable(MirrorCommand.KeyVariable) is not { Length: > 0 } accessKey
-            || Environment.GetEnvironmentVariable(MirrorCommand.SecretVariable) is not { Length: > 0 } secretKey)
+        if (_far.Read(parsed, url, "us-east-1") is not { } far)
         {
-            return Refuse($"set {MirrorCommand.KeyVariable} and {MirrorCommand.SecretVariable} to a credential of {url.Authority}");
+            return Refuse($"set {TargetOptions.KeyVariable} and {TargetOptions.SecretVariable} to a credential of {url.Authority}");
         }
 
-        using S3Client client = new(new S3ClientOptions
-        {
-            Endpoint = url,
-            AccessKey = accessKey,
-            SecretKey = secretKey,
-            Region = parsed.GetRequiredValue(_region),
-        });
+        using S3Client client = new(far);
         var side = MirrorSide.Parse(client, Uri.UnescapeDataString(url.AbsolutePath));
-        return await RunAsync(
-            new OpenBackup(name, $"{url.Authority}/{side}", new S3Files(side), new BackupKey(secret)) { Side = side }, action);
+        S3Files files = new(side, warning => Console.Error.WriteLine($"cairn {name}: {warning}"));
+        return await RunAsync(new OpenBackup(name, $"{url.Authority}/{side}", files, new BackupKey(secret)) { Side = side }, action);
     }
 
     public int Refuse(string message)

@@ -17,10 +17,13 @@ public sealed class RequestWriter
 
     private static readonly byte[] EmptyHash = Encoding.ASCII.GetBytes(SigV4Signature.EmptyPayloadHash);
 
-    private readonly byte[] _head = new byte[8 * 1024];
-    private readonly byte[] _canonical = new byte[8 * 1024];
+    private readonly byte[] _head = new byte[16 * 1024];
+    private readonly byte[] _canonical = new byte[16 * 1024];
     private readonly byte[] _host;
     private readonly byte[] _credentialPrefix;
+    private readonly byte[] _token;
+    private readonly string _signedHeaders;
+    private readonly byte[] _canonicalEnd;
     private readonly SigningKeyCache _keys = new();
     private readonly S3ClientOptions _options;
 
@@ -37,6 +40,10 @@ public sealed class RequestWriter
     {
         _options = options;
         _host = Encoding.ASCII.GetBytes(options.HostOf(bucket));
+        string token = options.SessionToken is null ? "" : $"x-amz-security-token:{options.SessionToken}";
+        _token = Encoding.ASCII.GetBytes(token.Length == 0 ? "" : token + "\r\n");
+        _signedHeaders = "host;x-amz-content-sha256;x-amz-date" + (token.Length == 0 ? "" : ";x-amz-security-token");
+        _canonicalEnd = Encoding.ASCII.GetBytes($"\n{(token.Length == 0 ? "" : token + "\n")}\n{_signedHeaders}\n");
         _credentialPrefix = Encoding.ASCII.GetBytes(
             $"authorization: {SigV4Signature.Algorithm} Credential={options.AccessKey}/");
     }
@@ -81,6 +88,7 @@ public sealed class RequestWriter
         head.Append("\r\n"u8);
         if (_options.AccessKey.Length > 0)
         {
+            head.Append(_token);
             head.Append(_credentialPrefix);
             head.Append(_credential);
             Sign(method, path, query, bodyHash, head.Reserve(HashHexLength));
@@ -118,7 +126,7 @@ public sealed class RequestWriter
         canonical.Append(bodyHash);
         canonical.Append("\nx-amz-date:"u8);
         canonical.Append(_timeBytes);
-        canonical.Append("\n\nhost;x-amz-content-sha256;x-amz-date\n"u8);
+        canonical.Append(_canonicalEnd);
         canonical.Append(bodyHash);
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
         SHA256.HashData(canonical.Written, hash);
@@ -140,6 +148,6 @@ public sealed class RequestWriter
         _scope = new SigV4Scope(SigV4Time.DayOf(now), _options.Region, "s3");
         _key = _keys.Get(_options.SecretKey, _scope);
         _credential = Encoding.ASCII.GetBytes(
-            $"{_scope},SignedHeaders=host;x-amz-content-sha256;x-amz-date,Signature=");
+            $"{_scope},SignedHeaders={_signedHeaders},Signature=");
     }
 }

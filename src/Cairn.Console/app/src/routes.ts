@@ -1,5 +1,6 @@
 import { useSyncExternalStore } from 'react';
 import { navigate as go, usePathname, useSearch } from 'wouter/use-browser-location';
+import { Root } from './root';
 
 // Paths are read raw: a router that decodes them first cannot tell the key a%2Fb from a/b.
 
@@ -61,11 +62,14 @@ export function readBucketRoute(path: string): BucketRoute {
 
 /** Goes to another address of the page; `replace` leaves no entry for Back. */
 export function navigate(to: string, options?: { replace?: boolean }): void {
-  go(to, options);
+  go(Root + to, options);
 }
 
-/** The path as the address bar has it: still encoded. */
-export { usePathname as usePath };
+/** The path below the console's root, as the address bar has it: still encoded. */
+export function usePath(): string {
+  const path = usePathname();
+  return path === Root || path.startsWith(`${Root}/`) ? path.slice(Root.length) || '/' : path;
+}
 
 /** The values after the question mark, and a way to change some of them; null removes one. */
 export function useValues(): [URLSearchParams, (change: Record<string, string | null>, options?: { replace?: boolean }) => void] {

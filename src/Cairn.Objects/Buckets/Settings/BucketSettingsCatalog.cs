@@ -1,5 +1,7 @@
+using System.Globalization;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Records;
+using Cairn.Objects.Replicas;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Buckets.Settings;
@@ -15,7 +17,11 @@ namespace Cairn.Objects.Buckets.Settings;
 /// </remarks>
 internal sealed class BucketSettingsCatalog(BucketCatalog buckets, DocumentCatalog documents)
 {
+    /// <summary>The setting that says since when the lifecycle rules are as they are, once another setting has changed.</summary>
+    public const string LifecycleSince = "lifecycleSince";
+
     private const string Folder = "buckets/";
+    private const string Lifecycle = "lifecycle";
 
     public static string NameOf(BucketId id) => Folder + id;
 
@@ -31,13 +37,13 @@ internal sealed class BucketSettingsCatalog(BucketCatalog buckets, DocumentCatal
         static async ValueTask<ObjectResult<BucketSettings>> WaitAsync(ValueTask<DocumentResult> found) => ToSettings(await found);
     }
 
-    /// <summary>The same, with the time when any of them was changed last; the earliest time where nothing is set.</summary>
+    /// <summary>The same, with the time when the lifecycle rules were set; the earliest time where nothing is set.</summary>
     public async ValueTask<ObjectResult<(BucketSettings Settings, DateTimeOffset Changed)>> FindDatedAsync(
         BucketDescription bucket, CancellationToken cancellationToken)
     {
         DocumentResult found = await documents.FindAsync(bucket.SettingsDocument, cancellationToken);
         ObjectResult<BucketSettings> settings = ToSettings(found);
-        return settings.IsOk ? (settings.Value, found.Document?.Changed ?? default) : settings.Error;
+        return settings.IsOk ? (settings.Value, DateRules(settings.Value, found.Document)) : settings.Error;
     }
 
     /// <summary>Changes settings in one step, whoever else is at it.</summary>
@@ -106,6 +112,20 @@ internal sealed class BucketSettingsCatalog(BucketCatalog buckets, DocumentCatal
         BucketSettings settings = present?.Decode(BucketSettingsCodec.Decode)
             ?? new BucketSettings(bucket, new Dictionary<string, string>());
         BucketSettings wanted = change(settings);
-        return ReferenceEquals(wanted, settings) ? null : BucketSettingsCodec.Encode(wanted);
+        if (ReferenceEquals(wanted, settings))
+        {
+            return null;
+        }
+
+        string? since = wanted.Find(Lifecycle) is { } rules && rules == settings.Find(Lifecycle)
+            ? $"{DateRules(settings, present):O} {SharedItem.Of(rules).Fingerprint}"
+            : null;
+        return BucketSettingsCodec.Encode(wanted.With(LifecycleSince, since));
     }
+
+    // The fingerprint ties the date to the rules: an earlier release replaces them and leaves the date.
+    private static DateTimeOffset DateRules(BucketSettings settings, Document? document) =>
+        settings.Find(LifecycleSince)?.Split(' ') is [var date, var rules] && rules == SharedItem.Of(settings.Find(Lifecycle))?.Fingerprint
+            ? DateTimeOffset.Parse(date, CultureInfo.InvariantCulture)
+            : document?.Changed ?? default;
 }

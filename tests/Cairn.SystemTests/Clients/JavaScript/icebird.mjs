@@ -7,6 +7,7 @@ import { icebergRead } from 'icebird';
 import { accessKey, address, followChanges, key, secretKey } from './tables.mjs';
 
 const catalog = new IcebergRestCatalog({ baseUrl: `${address}/iceberg`, auth: { type: 'bearer', token: key }, fetch });
+const realFetch = fetch;
 let store;
 
 // icebird turns each s3 address into one of Amazon, and signs nothing. This sends all of its requests to the store instead.
@@ -20,7 +21,9 @@ globalThis.fetch = async (url, options) => {
 await followChanges(async (column) => {
   const { identifiers } = await catalog.listTables({ namespace: ['default'] });
   assert.deepEqual(identifiers, [{ namespace: ['default'], name: 't' }]);
-  const { metadata, config } = await catalog.loadTableResult(identifiers[0]);
+  const { metadata } = await catalog.loadTableResult(identifiers[0]);
+  const response = await realFetch(`${address}/iceberg/v1/config`, { headers: { authorization: `Bearer ${key}` } });
+  const { defaults: config } = await response.json();
   assert.match(config['s3.endpoint'], /^http:\/\/127\.0\.0\.1:/);
   store ??= new S3Client({
     endpoint: config['s3.endpoint'],

@@ -18,13 +18,13 @@ public sealed class SimEventTarget : IEventTarget
         store.Events.Start([this], _ => [new EventRule("all", Name, EventKinds.Created | EventKinds.Removed, "", "")]);
     }
 
-    public Task<string?> SendAsync(ObjectEvent told, CancellationToken cancellationToken)
+    public Task<DeliveryFailure?> SendAsync(ObjectEvent told, CancellationToken cancellationToken)
     {
         if (!IsAway)
         {
             Received.Add(told);
         }
 
-        return Task.FromResult(IsAway ? "it is away" : null);
+        return Task.FromResult(IsAway ? new DeliveryFailure("it is away") : null);
     }
 }

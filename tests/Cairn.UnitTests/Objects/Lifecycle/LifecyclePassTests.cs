@@ -15,7 +15,7 @@ namespace Cairn.UnitTests.Objects.Lifecycle;
 /// <summary>Nothing goes too early: neither by rules that are new, nor by a clock that was set wrong. Days have ten minutes.</summary>
 public sealed class LifecyclePassTests
 {
-    private const string Setting = "rules";
+    private const string Setting = "lifecycle";
     private const string PrefixSetting = "prefix";
     private static readonly TimeSpan Day = TimeSpan.FromMinutes(10);
 
@@ -44,6 +44,19 @@ public sealed class LifecyclePassTests
         PassStatus pass = await RunPassAsync(store, midnight);
         Assert.Equal(default, pass.Counts);
         Assert.True(await IsThereAsync(store, "old"));
+    });
+
+    [Fact]
+    public void A_change_of_another_setting_does_not_postpone_the_rules() => StoreFixture.Run(async store =>
+    {
+        await store.PutAsync("old");
+        await SetRuleAsync(store, days: 1);
+        await store.DelayAsync(3.5 * Day);
+        await store.Store.UpdateBucketSettingsAsync(StoreFixture.Bucket, settings => settings.With("cors", "any"), default);
+        await store.Store.UpdateBucketSettingsAsync(StoreFixture.Bucket, settings => settings.With("cors", "other"), default);
+        await StartAsync(store);
+        await RunPassAsync(store, new LifecycleDay(Day).BeginOf(store.Environment.Time.GetUtcNow()));
+        Assert.False(await IsThereAsync(store, "old"));
     });
 
     [Fact]

@@ -218,7 +218,7 @@ public sealed class SessionTests
             alice.Identity with { Session = new SessionOrigin("job", here.Now) },
             alice.Policies);
         await RefuseAsync(IdentityError.ExceedsOwnRights, Usual);
-        string[] groups = [.. Enumerable.Range(0, 2_000).Select(number => $"group {number * 7_919 % 10_007}")];
+        string[] groups = [.. Enumerable.Range(0, 6_000).Select(number => $"group {number * 7_919 % 10_007}")];
         Assert.Equal(
             IdentityError.TooMany, (await here.Sessions.IssueAsync(Carol with { Groups = groups }, Usual, default)).Problem?.Error);
 

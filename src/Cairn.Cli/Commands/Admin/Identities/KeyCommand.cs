@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Cairn.Cli.Input;
 using Cairn.Client.Admin;
 
 namespace Cairn.Cli.Commands.Admin.Identities;
@@ -146,7 +147,7 @@ internal static class KeyCommand
         {
             SecretKey = await SecretInput.ReadAsync(parsed.GetValue(secret), cancellationToken),
             Policy = parsed.GetValue(policy) is { } file
-                ? Parse(file, await PolicyCommand.ReadAsync(file, cancellationToken))
+                ? Parse(file, await TextInput.ReadAsync(file, cancellationToken))
                 : null,
             Description = parsed.GetValue(description),
             Expires = parsed.GetValue(expires),

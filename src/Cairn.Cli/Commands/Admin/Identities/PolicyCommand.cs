@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Cairn.Cli.Input;
 using Cairn.Client.Admin;
 
 namespace Cairn.Cli.Commands.Admin.Identities;
@@ -47,27 +48,13 @@ internal static class PolicyCommand
         command.Add(file);
         AdminAction.Set(command, "admin policy put", async (parsed, target, cancellationToken) =>
         {
-            byte[] document = await ReadAsync(parsed.GetRequiredValue(file), cancellationToken);
+            byte[] document = await TextInput.ReadAsync(parsed.GetRequiredValue(file), cancellationToken);
             using var client = new AdminClient(target);
             await client.PutPolicyAsync(parsed.GetRequiredValue(name), document, cancellationToken);
             Console.WriteLine($"Stored {parsed.GetValue(name)}");
             return ExitCodes.Success;
         });
         return command;
-    }
-
-    /// <summary>A file, or standard input.</summary>
-    internal static async Task<byte[]> ReadAsync(string file, CancellationToken cancellationToken)
-    {
-        if (file != "-")
-        {
-            return await File.ReadAllBytesAsync(file, cancellationToken);
-        }
-
-        using var content = new MemoryStream();
-        await using Stream input = Console.OpenStandardInput();
-        await input.CopyToAsync(content, cancellationToken);
-        return content.ToArray();
     }
 
     private static CommandWithExamples BuildList()

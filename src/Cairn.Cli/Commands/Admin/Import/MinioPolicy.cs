@@ -52,8 +52,7 @@ internal sealed class MinioPolicy
                 policy.RewriteResources(statement);
             }
 
-            // A statement whose actions have all been removed had no effect.
-            (statements as JsonArray)?.RemoveAll(statement => statement?["Action"] is JsonArray { Count: 0 });
+            RemoveEmptyStatements(root, statements);
             byte[] rewritten = policy._notes.Count == 0 ? json : Encoding.UTF8.GetBytes(root!.ToJsonString());
             policy.NoteUnchecked();
             return (rewritten, [.. policy._notes.Distinct()]);
@@ -62,6 +61,16 @@ internal sealed class MinioPolicy
         {
             // The server says what is wrong with it.
             return (json, []);
+        }
+    }
+
+    /// <summary>A statement whose actions have all been removed had no effect. Users may still be attached to its policy.</summary>
+    private static void RemoveEmptyStatements(JsonNode? root, JsonNode? statements)
+    {
+        static bool IsEmpty(JsonNode? statement) => statement?["Action"] is JsonArray { Count: 0 };
+        if (statements is JsonArray list ? list.RemoveAll(IsEmpty) > 0 && list.Count == 0 : IsEmpty(statements))
+        {
+            root!["Statement"] = JsonNode.Parse($$"""[{"Effect":"Deny","Action":"s3:*","Resource":"{{Arn}}-"}]""");
         }
     }
 
@@ -75,17 +84,24 @@ internal sealed class MinioPolicy
             Add(actions, GetObject, $"{GetVersion} includes it at MinIO");
         }
 
+        bool isDenial = element == "Action" && !isGrant;
+        if (isDenial && Has(actions, "s3:ListBucket") != Has(actions, ListVersions))
+        {
+            _notes.Add("A Deny stops listings of versions here. MinIO allows them to whoever still has either action for listing.");
+        }
+
         foreach ((string plain, string onVersion) in Pairs)
         {
             if (Has(actions, plain) && !Has(actions, onVersion))
             {
                 Add(actions, onVersion, $"{plain} includes it at MinIO");
             }
-            else if (isGrant && onVersion != ListVersions && !Has(actions, plain) && Has(actions, onVersion))
+            else if (!Has(actions, plain) && Has(actions, onVersion)
+                && (isGrant ? onVersion != ListVersions : isDenial && onVersion.EndsWith("Tagging", StringComparison.Ordinal)))
             {
                 actions.RemoveAll(action => action.Equals(onVersion, StringComparison.OrdinalIgnoreCase));
                 _notes.Add(Has(actions, onVersion)
-                    ? $"A wildcard allows {onVersion} here; at MinIO it had no effect without {plain}."
+                    ? $"A wildcard {(isGrant ? "allows" : "denies")} {onVersion} here; at MinIO it had no effect without {plain}."
                     : $"Removed {onVersion}, because it has no effect at MinIO without {plain}.");
             }
         }

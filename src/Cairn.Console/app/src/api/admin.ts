@@ -1,7 +1,8 @@
+import { Root } from '../root';
 import { ApiError, query, retryAfter, send } from './request';
 import type * as T from './types';
 
-export const Base = '/cairn/admin/v1/';
+export const Base = `${Root}/cairn/admin/v1/`;
 
 export async function readError(response: Response): Promise<ApiError> {
   const text = await response.text();

@@ -1,3 +1,4 @@
+import { Root } from '../root';
 import { md5Of } from './md5';
 import { ApiError, query, retryAfter, send } from './request';
 import { escapeXml, Xml } from './xml';
@@ -55,7 +56,7 @@ export function s3Path(bucket: string, key = '', values: Query = {}): string {
 
   const path =
     bucket === '' ? '' : `${encodeURIComponent(bucket)}${key === '' ? '' : `/${segments.map(encodeURIComponent).join('/')}`}`;
-  return `/s3/${path}${query(values)}`;
+  return `${Root}/s3/${path}${query(values)}`;
 }
 
 export async function readError(response: Response): Promise<ApiError> {

@@ -15,7 +15,7 @@ export interface Session {
   lacks?: string[];
 }
 
-export type VerdictCode = 'well' | 'writesAtRisk' | 'siteQuorumLost' | 'writesFail' | 'readsFail' | 'dataLost';
+export type VerdictCode = 'well' | 'serviceFailing' | 'writesAtRisk' | 'siteQuorumLost' | 'writesFail' | 'readsFail' | 'dataLost';
 
 export interface Advice {
   code: string;
@@ -31,6 +31,8 @@ export interface Verdict {
   spareShards: number;
   /** The same while every drive is there and whole. */
   parityShards: number;
+  /** How many drives of the answering node share one device, if several do. */
+  drivesOnOneDevice?: number | null;
   partitions: number;
   partitionsAtRisk: number;
   partitionsWithoutWrites: number;

@@ -1,3 +1,4 @@
+import { Root } from '../root';
 import type { ComponentProps, ReactNode } from 'react';
 import { navigate } from '../routes';
 import css from './Button.module.css';
@@ -58,7 +59,7 @@ export function Link({ to, className, onClick, ...rest }: { to: string } & Compo
   return (
     <a
       {...rest}
-      href={to}
+      href={Root + to}
       className={className}
       onClick={e => {
         onClick?.(e);

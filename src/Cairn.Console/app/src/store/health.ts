@@ -134,7 +134,23 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
           `${count(verdict.partitionsAtRisk)} of ${counted(verdict.partitions, 'partition')} ` +
           `${verdict.partitionsAtRisk === 1 ? 'has' : 'have'} no drive to spare for writes${since}. ${away.length === 0 ? '' : back}`.trimEnd(),
       };
+    case 'serviceFailing':
+      return {
+        trouble: 'A part of the store does not work.',
+        state: 'warn',
+        rest: 'Objects can be read and written.',
+        detail: 'Tables, replication or events fail: see below.',
+      };
     case 'well':
+      if ((verdict.drivesOnOneDevice ?? 0) > verdict.spareShards) {
+        return {
+          trouble: null,
+          state: 'ok',
+          rest: 'All is well, but the drives share one disk.',
+          detail: `${count(verdict.drivesOnOneDevice!)} drives fail together if that disk does, which can lose data. Give each drive a disk of its own.`,
+        };
+      }
+
       return {
         trouble: null,
         state: 'ok',

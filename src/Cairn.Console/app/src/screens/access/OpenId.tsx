@@ -1,3 +1,4 @@
+import { Root } from '../../root';
 import { useQuery } from '@tanstack/react-query';
 import { readSettings, type Settings } from '../../api/diagnostics';
 import { counted, names } from '../../format';
@@ -33,7 +34,7 @@ function Providers({ report }: { report: Settings }) {
       <header>
         <h1>{endings.length === 0 ? 'No identity provider is set up' : `${counted(endings.length, 'identity provider is', 'identity providers are')} set up`}</h1>
         <p className="second">
-          With one, people sign in with their company account. Register <code>{location.origin}/oauth_callback</code> there as the
+          With one, people sign in with their company account. Register <code>{location.origin + Root}/oauth_callback</code> there as the
           return address. Nodes read these settings when they start.
         </p>
       </header>

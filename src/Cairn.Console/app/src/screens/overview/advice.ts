@@ -37,6 +37,10 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
       return show(`${name} is ${advice.urgency === 'bad' ? 'full' : 'nearly full'}`);
     case 'quota':
       return { title: `${subject} ${advice.urgency === 'bad' ? 'has reached' : 'is near'} its quota`, button: 'Raise or clean', to: bucketSettingsPath(subject) };
+    case 'replicationFailing':
+    case 'eventsFailing':
+    case 'tablesFailing':
+      return { title: `${subject}: failing`, button: 'Show', to: code === 'tablesFailing' ? '/tables' : '/buckets' };
     case 'clock':
       return show('The clocks of the nodes differ');
     case 'jobFailing':

@@ -146,7 +146,7 @@ function Room() {
             <p className="second">
               {share >= 0.85
                 ? 'Add drives soon: a store that is full refuses writes, and healing needs room, too.'
-                : `With what protects them, objects take ${bytesOf(c.rawUsed, c.raw)} of the drives.`}
+                : `On the disks, ${bytesOf(c.rawUsed, c.raw)} are in use. That includes parity and any other files there.`}
             </p>
             {c.missing.length === 0 && may('admin:Prometheus') && <Forecast capacity={c} />}
             {c.missing.length > 0 && <p className="note">Without drives of {names(c.missing)}, which do not tell their size.</p>}

@@ -1,3 +1,4 @@
+import { Root } from '../../root';
 import { admin } from '../../api/admin';
 import type { Session } from '../../api/types';
 
@@ -14,7 +15,7 @@ async function finish(): Promise<Session> {
   const given = new URLSearchParams(location.search);
   const begun = JSON.parse(sessionStorage.getItem(Key) ?? 'null') as { state: string; from: string } | null;
   sessionStorage.removeItem(Key);
-  history.replaceState(null, '', begun?.from ?? '/');
+  history.replaceState(null, '', begun?.from ?? `${Root}/`);
   if (begun === null || begun.state !== given.get('state')) throw new Error('This sign-in was not begun in this tab. Sign in again.');
   const code = given.get('code');
   if (code === null) throw new Error(`The identity provider refused: ${given.get('error_description') ?? given.get('error')}`);
@@ -30,5 +31,5 @@ export function forgetRefusal(): void {
 
 /** Finishes a sign-in if a provider has sent the browser here. Call it once, before the page is drawn. */
 export async function comeBack(): Promise<void> {
-  if (location.pathname === '/oauth_callback') await finish().catch((e: unknown) => (refusal = e));
+  if (location.pathname === `${Root}/oauth_callback`) await finish().catch((e: unknown) => (refusal = e));
 }

@@ -1,0 +1,59 @@
+using Cairn.Api.Metrics;
+using Cairn.Api.Replication;
+using Cairn.Api.S3.Errors;
+using Cairn.Client.Admin;
+using Cairn.Objects.Events;
+
+namespace Cairn.Api.Admin;
+
+/// <summary>Finds what fails beside the drives and nodes: tables, replication targets and event targets.</summary>
+internal static class ServiceAdvice
+{
+    private const string Bad = "bad";
+
+    /// <summary>The reading with its failing services. Without a quorum all of them fail, and nobody is asked.</summary>
+    public static async Task<MetricReading> AddAsync(MetricReading reading, AdminServices services, CancellationToken cancellationToken) =>
+        reading.Quorum is { CanRead: true, CanWrite: true }
+            ? reading with { FailingServices = await FindAsync(services, reading.Node, cancellationToken) }
+            : reading;
+
+    private static async Task<List<Advice>> FindAsync(AdminServices services, string node, CancellationToken cancellationToken)
+    {
+        List<Advice> found = [];
+        if (services.Tables is { } tables && await tables.FindProblemAsync() is { } problem)
+        {
+            found.Add(new Advice("tablesFailing", $"Tables on {node}", problem, Bad));
+        }
+
+        try
+        {
+            foreach (RemoteTarget target in (await RemoteTargets.FindAllAsync(services.Store, cancellationToken)).OrThrow())
+            {
+                if (await services.Targets.ReportAsync(target, cancellationToken) is { State: "failing" } report)
+                {
+                    string cause = report.Error ?? "it refuses some objects";
+                    found.Add(new Advice(
+                        "replicationFailing",
+                        $"Replication of {report.Bucket} to {report.Address}",
+                        $"The target fails: {cause}. See 'cairn admin replication status'.",
+                        Bad));
+                }
+            }
+
+            foreach (DeliveryStatus status in (await services.Store.Events.ReadStatusAsync(cancellationToken)).OrThrow())
+            {
+                if ((status.Delivery.Error ?? status.Delivery.Quarantined?[0].Problem) is { } cause)
+                {
+                    found.Add(new Advice(
+                        "eventsFailing", $"Events to {status.Target}", $"The target fails: {cause}. See 'cairn admin events'.", Bad));
+                }
+            }
+        }
+        catch (S3Exception)
+        {
+            // Too few drives answer, which the verdict says itself.
+        }
+
+        return found;
+    }
+}

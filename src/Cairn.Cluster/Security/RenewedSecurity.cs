@@ -1,0 +1,13 @@
+using Cairn.Cluster.Transport;
+
+namespace Cairn.Cluster.Security;
+
+/// <summary>Proves each new connection with the secret that is current then.</summary>
+internal sealed class RenewedSecurity(Func<string> secret) : ClusterSecurity
+{
+    internal override ValueTask<SecuredStream> ConnectAsync(Stream stream, NodeAddress address, CancellationToken cancellationToken) =>
+        WithSecret(secret()).ConnectAsync(stream, address, cancellationToken);
+
+    internal override ValueTask<SecuredStream> AcceptAsync(Stream stream, CancellationToken cancellationToken) =>
+        WithSecret(secret()).AcceptAsync(stream, cancellationToken);
+}

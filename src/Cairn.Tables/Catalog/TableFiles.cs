@@ -1,0 +1,39 @@
+using System.Text.RegularExpressions;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Catalog;
+
+/// <summary>Knows the folders that hold the files of a table.</summary>
+internal static partial class TableFiles
+{
+    public static async Task<List<ListedObject>> ListAsync(ITableStore store, TableState table, CancellationToken cancellationToken)
+    {
+        List<ListedObject> files = await store.ListAllAsync(StoreKeys.FolderOf(table.Id), cancellationToken);
+        foreach (string location in table.Metadata.MoreLocations)
+        {
+            files.AddRange(await store.ListAllAsync(StoreKeys.KeyOf(location) + "/", cancellationToken));
+        }
+
+        return files;
+    }
+
+    /// <summary>Adds a location that Trino has chosen beside the table's own. Its name is random, and never the id of a table.</summary>
+    /// <returns>False for any other location.</returns>
+    public static bool TryAddLocation(MetadataEdit edit, string location)
+    {
+        string own = (string)edit["location"]!;
+        string parent = own[..(own.LastIndexOf('/') + 1)];
+        if (!location.StartsWith(parent, StringComparison.Ordinal) || !UniqueFolder().IsMatch(location.AsSpan(parent.Length)))
+        {
+            return false;
+        }
+
+        string[] present = ((string?)edit["properties"]![TableMetadata.MoreLocationsProperty])?.Split(' ') ?? [];
+        edit.SetProperty(TableMetadata.MoreLocationsProperty, string.Join(' ', present.Union([location])));
+        return true;
+    }
+
+    [GeneratedRegex(@"^[a-zA-Z0-9_-]{1,64}-[0-9a-f]{32}\z")]
+    private static partial Regex UniqueFolder();
+}
