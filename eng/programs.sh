@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs the third-party programs that a test suite runs: eng/programs.sh interop | release | soak
+# Installs the third-party programs that a test suite runs: eng/programs.sh interop | release | soak | lint
 # They come from conda-forge, into artifacts/programs, and from npm; neither needs root. What conda-forge lacks comes from Debian:
 # root installs it, and anybody else is told the command. A second run finds everything in place.
 set -euo pipefail
@@ -37,6 +37,9 @@ case ${1:-} in
     ensure_current_programs
     # The last versions that send Content-MD5 and sign the whole payload.
     ensure_environment older awscli=2.22.15 boto3=1.35.99
+    ensure_environment peers python=3.13 boto3=1.43.107 garage=2.2.0 minio-client=2025.08.13.08.35.41 minio-server=2025.01.20.14.49.07 \
+      nginx=1.31.1 opentofu=1.11.5 pyarrow=25.0.0 pyiceberg=0.11.1 terraform-provider-aws=6.46.0
+    ensure_environment trino trino-server=434
     ensure_npm_packages "$clients/JavaScript"
     ;;
   release)
@@ -52,8 +55,11 @@ case ${1:-} in
     # 'npm ci' refuses this lock file, because it lacks the optional packages of other platforms.
     ensure_npm_packages "$clients/ClickHouse" install
     ;;
+  lint)
+    ensure_environment lint ruff=0.16.9
+    ;;
   *)
-    echo "Usage: eng/programs.sh interop | release | soak" >&2
+    echo "Usage: eng/programs.sh interop | release | soak | lint" >&2
     exit 2
     ;;
 esac

@@ -8,6 +8,11 @@ internal static class InstalledPrograms
 
     public static string RabbitMqFolder { get; } = Find("rabbitmq", "bin");
 
+    /// <summary>A Python with MinIO, Garage, OpenTofu and PyIceberg beside it.</summary>
+    public static string PeersPython { get; } = Find("peers", "bin/python");
+
+    public static string TrinoFolder { get; } = Find("trino", "");
+
     public static string Nginx { get; } = Find("current", "sbin/nginx");
 
     /// <summary>The library that shifts the clock of a process.</summary>

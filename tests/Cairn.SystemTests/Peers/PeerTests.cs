@@ -1,0 +1,35 @@
+using Cairn.SystemTests.Harness;
+
+namespace Cairn.SystemTests.Peers;
+
+/// <summary>Runs the scripts that test Cairn with real peers. Each starts its own servers, and says at its top what it checks.</summary>
+[Trait("suite", "interop")]
+[Collection(AloneGroup.Name)]
+public sealed class PeerTests
+{
+    [Theory]
+    [InlineData("migration.py", "50")]
+    [InlineData("permissions.py", "100")]
+    [InlineData("iceberg.py", "20")]
+    public async Task Random_histories_show_no_difference(string script, string histories) => Assert.Contains(
+        $"{histories} histories without a difference", await RunAsync(script, "--histories", histories), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("garage.py")]
+    [InlineData("opentofu.py")]
+    [InlineData("proxy.py")]
+    public async Task A_session_with_a_peer_succeeds(string script) => Assert.Equal("ok", (await RunAsync(script)).Trim());
+
+    private static async Task<string> RunAsync(string script, params string[] arguments)
+    {
+        using ScratchFolder scratch = new();
+        ForeignProgram python = new(InstalledPrograms.PeersPython, scratch.Location, new Dictionary<string, string>
+        {
+            ["CAIRN_EXECUTABLE"] = CairnExecutable.FilePath,
+            ["TRINO_HOME"] = InstalledPrograms.TrinoFolder,
+            ["TMPDIR"] = scratch.Location,
+        });
+        string path = Path.Combine(RepositoryFolder.Root, "tests", "Cairn.SystemTests", "Peers", "Python", script);
+        return (await python.RunAsync(["-B", path, .. arguments], TimeSpan.FromMinutes(30))).EnsureSuccess().Output;
+    }
+}
