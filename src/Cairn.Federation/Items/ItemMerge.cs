@@ -59,12 +59,20 @@ internal static class ItemMerge
         }
 
         bool isSame = merged.Count == theirs.Count && !merged.Except(theirs).Any();
-        string? content = isSame ? later.Content : merged.Remove(Existence) ? fields.Join(merged) : null;
+        string? content = isSame ? later.Content : merged.Remove(Existence) || !fields.RemovalWins ? fields.Join(merged) : null;
         return content == later.Content && history.Covers(known)
             ? later
             : new ItemChange(later.Name, new ItemStamp(later.Stamp.Ticks + 1, site), content) { History = history.Join(known) };
     }
 
-    private static Dictionary<string, string> Split(IItemFields fields, string? content) =>
-        content is null ? [] : new(fields.Split(content), StringComparer.Ordinal) { [Existence] = "" };
+    private static Dictionary<string, string> Split(IItemFields fields, string? content)
+    {
+        Dictionary<string, string> values = content is null ? [] : fields.Split(content);
+        if (content is not null && fields.RemovalWins)
+        {
+            values[Existence] = "";
+        }
+
+        return values;
+    }
 }

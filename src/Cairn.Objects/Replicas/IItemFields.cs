@@ -3,6 +3,9 @@ namespace Cairn.Objects.Replicas;
 /// <summary>Splits a shared item into fields, so that changes of different fields at different sites all take effect.</summary>
 public interface IItemFields
 {
+    /// <summary>Whether a removal beats a concurrent edit. Otherwise it counts as the removal of each field.</summary>
+    bool RemovalWins { get; }
+
     /// <summary>The values by the names of their fields. No name is empty.</summary>
     Dictionary<string, string> Split(string content);
 

@@ -8,8 +8,12 @@ public sealed class PolicyFields : IItemFields
 {
     private const string Field = "document";
     private const string Statement = "Statement";
+    private const string Empty = """{"Statement":[]}""";
 
     public static PolicyFields Instance { get; } = new();
+
+    /// <summary>Removing the policy of a bucket also lifts its Deny statements, so those of a concurrent edit must stay.</summary>
+    public bool RemovalWins => false;
 
     /// <summary>The policy that has the Allow statements which both have, and the Deny statements of either.</summary>
     /// <returns>Null if no statement is left.</returns>
@@ -35,7 +39,7 @@ public sealed class PolicyFields : IItemFields
     public string? Join(IReadOnlyDictionary<string, string> fields) => fields.GetValueOrDefault(Field);
 
     public string? Restrict(string field, string? earlier, string? later) =>
-        earlier is null || later is null ? null : Intersect(earlier, later);
+        earlier is null || later is null ? Intersect(Empty, earlier ?? later ?? Empty) : Intersect(earlier, later);
 
     private static JsonObject? Parse(string policy)
     {

@@ -14,6 +14,8 @@ public sealed class IdentityFields : IItemFields
 
     public static IdentityFields Instance { get; } = new();
 
+    public bool RemovalWins => true;
+
     public Dictionary<string, string> Split(string content)
     {
         Dictionary<string, string> fields = new(StringComparer.Ordinal);

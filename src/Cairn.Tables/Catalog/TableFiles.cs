@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.RegularExpressions;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
@@ -32,6 +33,24 @@ internal static partial class TableFiles
         string[] present = ((string?)edit["properties"]![TableMetadata.MoreLocationsProperty])?.Split(' ') ?? [];
         edit.SetProperty(TableMetadata.MoreLocationsProperty, string.Join(' ', present.Union([location])));
         return true;
+    }
+
+    /// <summary>Marks a further location as the table's, so that no other table can purge it.</summary>
+    /// <exception cref="TableException">Another table has it, or a node could not read such a table yet.</exception>
+    public static async Task ClaimAsync(TableServiceParts parts, TableMetadata table, string location, CancellationToken cancellationToken)
+    {
+        if (await parts.AllowWiderTablesAsync("a replaced table", cancellationToken) is { } obstacle)
+        {
+            throw TableException.Invalid(obstacle);
+        }
+
+        string key = StoreKeys.KeyOf(location) + "/_owner";
+        byte[] owner = Encoding.UTF8.GetBytes(table.Location);
+        await parts.Store.PutAsync(key, owner, PutCondition.Absent, cancellationToken);
+        if (await parts.Store.ReadAsync(key, cancellationToken) is not { } claim || !owner.AsSpan().SequenceEqual(claim.Content))
+        {
+            throw TableException.Invalid($"The location {location} belongs to another table.");
+        }
     }
 
     [GeneratedRegex(@"^[a-zA-Z0-9_-]{1,64}-[0-9a-f]{32}\z")]

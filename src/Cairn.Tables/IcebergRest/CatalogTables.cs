@@ -157,9 +157,9 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
             throw TableException.Invalid(obstacle);
         }
 
-        if (after.MoreLocations.Count > 0 && await core.Parts.AllowWiderTablesAsync("a replaced table", cancellationToken) is { } tooEarly)
+        foreach (string location in after.MoreLocations.Except(before?.Metadata.MoreLocations ?? []))
         {
-            throw TableException.Invalid(tooEarly);
+            await TableFiles.ClaimAsync(core.Parts, after, location, cancellationToken);
         }
 
         try

@@ -34,6 +34,26 @@ public sealed class OwnKeyTests(S3Server server)
     }
 
     [Fact]
+    public async Task A_user_can_neither_fill_the_document_of_all_keys_nor_break_the_list_of_links()
+    {
+        using TestUser user = await TestUser.AddAsync(server, "readonly");
+        KeyRequest large = new()
+        {
+            Policy = JsonElement.Parse($$"""
+                {"Version":"2012-10-17","Statement":[{"Sid":"ShareOfOneObject","Effect":"Allow","Action":"s3:GetObject",
+                "Resource":"arn:aws:s3:::photos/a","Condition":{"StringLike":{"aws:UserAgent":"{{new string('a', 18_000)}}"} } }]}
+                """),
+        };
+        await user.Admin.CreateKeyAsync(large, Token);
+        AdminException refused = await Assert.ThrowsAsync<AdminException>(() => user.Admin.CreateKeyAsync(large, Token));
+        Assert.Contains("Remove a key", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(2, (await user.Admin.ListKeysAsync(Token)).Length);
+
+        using TestUser root = TestUser.Root(server);
+        Assert.NotNull(await root.Admin.ListSharesAsync(await server.NewBucketAsync(), "a", Token));
+    }
+
+    [Fact]
     public async Task The_keys_of_others_are_out_of_reach()
     {
         using TestUser user = await TestUser.AddAsync(server, "readwrite");

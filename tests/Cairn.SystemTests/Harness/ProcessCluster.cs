@@ -41,7 +41,8 @@ internal sealed class ProcessCluster : IAsyncDisposable
     }
 
     /// <summary>A node that knows the secret of all of these clusters, and is in none of them yet.</summary>
-    public static ProcessNode PrepareNode(int drives, IReadOnlyDictionary<string, string>? environment = null, string? parentFolder = null) =>
+    public static ProcessNode PrepareNode(
+        int drives, IReadOnlyDictionary<string, string>? environment = null, string? parentFolder = null) =>
         ProcessNode.Prepare(new ProcessNodeOptions
         {
             DriveCount = drives,

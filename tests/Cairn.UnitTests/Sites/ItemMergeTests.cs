@@ -36,6 +36,23 @@ public sealed class ItemMergeTests
         Assert.All(_sites, site => Assert.Equal(Enabled, site.Content));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_removal_of_a_bucket_policy_keeps_a_Deny_that_it_has_not_seen(bool isRemovalLater)
+    {
+        ItemChange Make(ulong site, bool isLater, string? policy)
+        {
+            ItemStamp stamp = new(isLater ? 300 : 200, site);
+            return new("policy", stamp, policy) { History = ItemHistory.Of(new(100, 1)).Note(policy is null ? null : ["document"], stamp) };
+        }
+
+        ItemChange removal = Make(1, isRemovalLater, null);
+        ItemChange edit = Make(2, !isRemovalLater, """{"Statement":[{"Effect":"Allow"},{"Effect":"Deny"}]}""");
+        ItemChange merged = ItemMerge.Merge(PolicyFields.Instance, isRemovalLater ? edit : removal, isRemovalLater ? removal : edit, 3);
+        Assert.Equal("""{"Statement":[{"Effect":"Deny"}]}""", merged.Content);
+    }
+
     [Fact]
     public void A_change_of_an_earlier_release_replaces_the_item_and_later_changes_build_on_it()
     {

@@ -152,6 +152,9 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
         await ExpectAsync(Refused, "POST", T, $"{{'updates':[{snapshot}]}}");
         await ExpectAsync("200", "POST", T, $"{{'updates':[{{'action':'set-location','location':'{chosen}'}},{snapshot}]}}");
         Assert.Equal((own, 10L), (Location, (await _service.Definitions.DescribeAsync("t", Cancellation)).Statistics.Rows));
+
+        await ExpectAsync("200", "POST", Tables, Create.Replace("'t'", "'other'", StringComparison.Ordinal));
+        await ExpectAsync(Refused, "POST", $"{Tables}/other", $"{{'updates':[{{'action':'set-location','location':'{chosen}'}}]}}");
     }
 
     [Fact]

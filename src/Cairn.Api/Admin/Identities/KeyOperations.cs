@@ -60,7 +60,7 @@ internal static class KeyOperations
         };
         string name = request.AccessKey ?? call.NewAccessKey();
         string secret = request.SecretKey ?? IdentityCalls.NewSecretKey();
-        await call.ChangeAsync(edit => OwnKeys.CheckNew(call, edit, key.Owner) ?? KeyChanges.Add(edit, name, secret, key));
+        await call.ChangeAsync(edit => OwnKeys.Add(call, edit, name, secret, key));
         return await call.AnswerAsync(
             new KeyReceipt(name, request.SecretKey is null ? secret : null, key.Owner),
             IdentityJson.Default.KeyReceipt,
@@ -81,8 +81,7 @@ internal static class KeyOperations
             return S3Error.InvalidRequest.Because("Name the access key, and no user: a key stays with its owner.");
         }
 
-        return await call.ChangeAndAnswerAsync(
-            edit => OwnKeys.CheckChange(call, edit, name) ?? KeyChanges.Update(edit, name, request.SecretKey, Change));
+        return await call.ChangeAndAnswerAsync(edit => OwnKeys.Update(call, edit, name, request.SecretKey, Change));
 
         AccessKeyRecord Change(AccessKeyRecord key) => key with
         {

@@ -12,6 +12,8 @@ internal static class OwnKeys
     /// <summary>All keys of an account share one document, which a single user must not fill.</summary>
     private const int MaxKeys = 100;
 
+    private const int MaxTextLength = 32 << 10;
+
     private static readonly IdentityProblem NotYours =
         new(IdentityError.ExceedsOwnRights, "You may manage only your own access keys. Ask an administrator.");
 
@@ -26,15 +28,20 @@ internal static class OwnKeys
         }
     }
 
-    public static IdentityProblem? CheckNew(AdminCall call, IdentityEdit edit, string owner)
+    public static IdentityProblem? Add(AdminCall call, IdentityEdit edit, string name, string secret, AccessKeyRecord key) =>
+        Check(call, edit, key.Owner) ?? KeyChanges.Add(edit, name, secret, key) ?? CheckLimits(call, edit);
+
+    public static IdentityProblem? Update(
+        AdminCall call, IdentityEdit edit, string name, string? secret, Func<AccessKeyRecord, AccessKeyRecord> change)
     {
-        if (call.IsLimitedToOwnKeys && edit.State.AccessKeys.Values.Count(key => key.Owner == owner && key.MadeWith is null) >= MaxKeys)
+        // Links have a limit of their own, so they must not be turned into ordinary keys.
+        if (call.IsLimitedToOwnKeys && edit.State.AccessKeys.GetValueOrDefault(name) is { MadeWith: not null } link)
         {
-            return Check(call, edit, owner)
-                ?? new IdentityProblem(IdentityError.TooMany, $"You have {MaxKeys} access keys. Remove one, or ask an administrator.");
+            return Check(call, edit, link.Owner)
+                ?? new IdentityProblem(IdentityError.ExceedsOwnRights, "The key of a share link cannot be edited. Create another link.");
         }
 
-        return Check(call, edit, owner);
+        return CheckChange(call, edit, name) ?? KeyChanges.Update(edit, name, secret, change) ?? CheckLimits(call, edit);
     }
 
     public static IdentityProblem? CheckChange(AdminCall call, IdentityEdit edit, string name)
@@ -46,6 +53,22 @@ internal static class OwnKeys
         }
 
         return Check(call, edit, edit.State.AccessKeys.GetValueOrDefault(name)?.Owner);
+    }
+
+    private static IdentityProblem? CheckLimits(AdminCall call, IdentityEdit edit)
+    {
+        if (!call.IsLimitedToOwnKeys)
+        {
+            return null;
+        }
+
+        AccessKeyRecord[] own = [.. edit.State.AccessKeys.Values.Where(key => MaySee(call, key.Owner) && key.MadeWith is null)];
+        return own.Length > MaxKeys || own.Sum(key => (key.Policy?.Length ?? 0) + (key.Description?.Length ?? 0)) > MaxTextLength
+            ? new IdentityProblem(
+                IdentityError.TooMany,
+                $"You may have {MaxKeys} access keys, with {MaxTextLength:N0} characters of policies and descriptions in all. "
+                    + "Remove a key, or ask an administrator.")
+            : null;
     }
 
     private static IdentityProblem? Check(AdminCall call, IdentityEdit edit, string? owner)

@@ -17,7 +17,7 @@ internal static class MinioKeys
         string name = document.Text("accessKey") ?? call.NewAccessKey();
         string secret = document.Text("secretKey") ?? IdentityCalls.NewSecretKey();
         DateTimeOffset? expires = document.Time("expiration");
-        await call.ChangeAsync(edit => OwnKeys.CheckNew(call, edit, owner) ?? KeyChanges.Add(edit, name, secret, new AccessKeyRecord
+        await call.ChangeAsync(edit => OwnKeys.Add(call, edit, name, secret, new AccessKeyRecord
         {
             Owner = OwnerOf(call, edit.State, owner),
             Policy = document.Policy("policy"),
@@ -36,7 +36,7 @@ internal static class MinioKeys
         MinioDocument document = await call.ReadSealedAsync();
         string? status = document.Text("newStatus");
         string? secret = document.Text("newSecretKey");
-        await call.ChangeAsync(edit => OwnKeys.CheckChange(call, edit, name) ?? KeyChanges.Update(edit, name, secret, key => key with
+        await call.ChangeAsync(edit => OwnKeys.Update(call, edit, name, secret, key => key with
         {
             Policy = document.Policy("newPolicy") ?? key.Policy,
             Expires = document.Time("newExpiration") ?? key.Expires,

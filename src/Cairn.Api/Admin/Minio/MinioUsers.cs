@@ -19,7 +19,7 @@ internal static class MinioUsers
         bool isDisabled = document.Text("status") is { } status && MinioCalls.IsDisabled(status);
         await call.ChangeAsync(edit =>
         {
-            if (call.IsLimitedToOwnKeys && !isDisabled)
+            if (call.IsLimitedToOwnKeys && !isDisabled && name == call.Author.Identity.Name)
             {
                 return OwnKeys.CheckChange(call, edit, name) ?? KeyChanges.Update(edit, name, secret, key => key);
             }

@@ -34,8 +34,11 @@ internal sealed record SharePolicy(string Bucket, string Key, string? Version)
             return null;
         }
 
+        // Any user can write such a Sid into a policy of any form.
         string? version = statements[0].TryGetProperty("Condition", out JsonElement condition)
-            ? condition.GetProperty("StringEquals").GetProperty("s3:VersionId").GetString()
+            && condition.ValueKind == JsonValueKind.Object && condition.TryGetProperty("StringEquals", out JsonElement equal)
+            && equal.ValueKind == JsonValueKind.Object && equal.TryGetProperty("s3:VersionId", out JsonElement id)
+            ? id.ToString()
             : null;
         SharePolicy found = new(bucket[Arn.Length..], Unescape(name), version);
         return found.ToJson() == key.Policy ? found : null;

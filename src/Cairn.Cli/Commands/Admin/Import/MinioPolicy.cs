@@ -32,7 +32,7 @@ internal sealed class MinioPolicy
     ];
 
     private readonly List<string> _notes = [];
-    private readonly List<string> _allowed = [];
+    private readonly List<string> _differences = [];
 
     private MinioPolicy()
     {
@@ -54,8 +54,7 @@ internal sealed class MinioPolicy
 
             RemoveEmptyStatements(root, statements);
             byte[] rewritten = policy._notes.Count == 0 ? json : Encoding.UTF8.GetBytes(root!.ToJsonString());
-            policy.NoteUnchecked();
-            return (rewritten, [.. policy._notes.Distinct()]);
+            return (rewritten, [.. policy._notes.Union(policy._differences)]);
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException or ArgumentException)
         {
@@ -106,7 +105,14 @@ internal sealed class MinioPolicy
             }
         }
 
-        _allowed.AddRange(isGrant ? actions : []);
+        foreach ((string action, string further, string request) in Unchecked)
+        {
+            if (isGrant ? Has(actions, action) && !Has(actions, further) : isDenial && Has(actions, further) && !Has(actions, action))
+            {
+                _differences.Add($"Here {request} also needs {further}. Check that it is allowed for the same objects.");
+            }
+        }
+
         Write(statement, element, actions);
     }
 
@@ -142,10 +148,6 @@ internal sealed class MinioPolicy
 
         Write(statement, element, resources);
     }
-
-    private void NoteUnchecked() => _notes.AddRange(Unchecked
-        .Where(pair => Has(_allowed, pair.Action) && !Has(_allowed, pair.Further))
-        .Select(pair => $"Here {pair.Request} also needs {pair.Further}, which this policy does not allow."));
 
     private void Add(List<string> items, string item, string reason)
     {
