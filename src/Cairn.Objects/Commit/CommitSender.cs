@@ -65,7 +65,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
             new CommitRequest(proposal.Key, proposal.Slot, proposal.Ballot, Tell(partition, missing)),
             KindOf(proposal.Key, proposal.IsRemoved, proposal.IsAmendment, proposal.Body),
             holders,
-            proposal.IsRemoved && missing.IsEmpty);
+            proposal is { IsRemoved: true, IsKept: false } && missing.IsEmpty);
     }
 
     /// <summary>A chosen entry that a reader found not yet committed, and whose coordinator is gone.</summary>

@@ -1,3 +1,4 @@
+using Cairn.Drives.Registers;
 using Cairn.Objects.Partitions;
 using Cairn.Objects.Quorum;
 using Cairn.Primitives.Ids;
@@ -67,6 +68,9 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
             PositionSet without = WithoutIn(views, proposal, since);
             (ProposalFate fate, above) = await DecideAsync(
                 attempt, views, without, round.Ballot, cancellationToken);
+
+            // A drive that had promised a higher ballot has not shown what it holds, and that may settle the question.
+            above = round.Highest > above ? round.Highest : above;
             if (fate != ProposalFate.Unknown || above < round.Ballot)
             {
                 return fate;
@@ -125,9 +129,7 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         // Where the slot is empty and a drive still shows the proposal, nobody can have chosen it under a higher ballot and
         // removed it again: that drive would have dropped it. What came to count tells what it was decided on; which says
         // nothing of the same value under another ballot.
-        bool isExcluded = winner is null
-            ? views.Excludes(proposal)
-            : !proposal.IsRemoved && !proposal.IsSameValue(winner.Entry) && winner.Entry.Passes(proposal.Ballot);
+        bool isExcluded = winner is null ? views.Excludes(proposal) : RulesOut(winner.Entry, proposal);
         if (!isExcluded && (views.Partition.All - without).Count >= attempt.Need)
         {
             return (ProposalFate.Unknown, default);
@@ -136,6 +138,28 @@ internal sealed class FateFinder(StoreEngine engine, RegisterSettler settler)
         return verdict.Chosen?.Ballot > proposal.Ballot
             ? (ProposalFate.Dead, default)
             : await SupersedeAsync(proposal, views, winner, ballot, cancellationToken);
+    }
+
+    /// <summary>Whether the value that counts proves that the proposal was not chosen. See argument 7 of the proof.</summary>
+    private static bool RulesOut(RegisterEntry winner, Proposal proposal)
+    {
+        if (proposal.IsSameValue(winner))
+        {
+            return false;
+        }
+
+        // Healing and moves accept an older value again, above a write that is under way. A removal of the null version is born
+        // at its first ballot, and nothing else was chosen between that and its present one.
+        bool spansProposal = winner.Birth < proposal.Ballot && proposal.Ballot < winner.Ballot;
+        if (spansProposal && winner is { IsRemoved: true, Slot.IsNull: true })
+        {
+            return true;
+        }
+
+        // A removal that was chosen and forgotten may lie exactly at AloneSince.
+        return proposal.IsRemoved
+            ? spansProposal && !winner.IsRemoved && winner.AloneSince < proposal.Ballot
+            : winner.Passes(proposal.Ballot);
     }
 
     // (3)

@@ -30,6 +30,9 @@ internal sealed record Proposal
 
     public bool IsRemoved { get; init; }
 
+    /// <summary>This removal is not forgotten at once, because it tells the writer of a value that it outbids who has lost.</summary>
+    public bool IsKept { get; init; }
+
     public ReadOnlyMemory<byte> Body { get; init; }
 
     public IReadOnlyList<DataId> Data { get; init; } = [];

@@ -251,8 +251,8 @@ internal sealed class RegisterSettler(StoreEngine engine)
         return (again.IsChosen, again.Highest);
     }
 
-    // By a ballot that can be gone above: a fresh one may do better.
-    private bool WasOutbid(Ballot highest, Ballot ballot) => highest > ballot && engine.Follow(highest);
+    // A fresh ballot may do better. A drive that has forgotten a removal since its promise refuses even the ballot that it promised.
+    private bool WasOutbid(Ballot highest, Ballot ballot) => highest >= ballot && engine.Follow(highest);
 
     private static ValueTask<DriveResult<ListReply>> LookBelowAsync(ReplicaViews views, int position)
     {

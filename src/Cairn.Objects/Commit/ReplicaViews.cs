@@ -457,6 +457,8 @@ internal sealed class ReplicaViews(
         {
             ExcludesYounger = HasNothingYounger(group.Entry.Birth),
             AloneSince = group.Entry.AloneSince ?? (group.Entry.IsRemoved ? null : group.Ballot.Next),
+            IsKept = group.Entry is { IsRemoved: true, Slot.IsNull: true } && _held.Exists(held =>
+                held.Entry is { IsRemoved: false, Slot.IsNull: true } && held.Entry.Birth > group.Entry.Birth),
         };
 
     /// <summary>The value with the inline shards that came along with the views.</summary>

@@ -254,7 +254,7 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             return new HealOutcome(HealVerdict.Unavailable);
         }
 
-        if (chosen.IsRemoved)
+        if (chosen is { IsRemoved: true, IsKept: false })
         {
             await Forgetting.TryAsync(partition, chosen.Key, chosen.Slot, chosen.Ballot);
         }

@@ -135,6 +135,47 @@ public sealed class FateFinderTests
         Assert.Equal(ObjectError.OutcomeUnknown, deletion.Error);
     });
 
+    // Healing accepts what the slot holds again, under a ballot above that of the next write, which only one drive has taken.
+    // All drives then show a committed value above that write, which might have replaced it.
+    [Theory]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public void A_write_that_loses_to_healing_begins_again(bool wasDeleted, bool deletes) => QuorumFixture.Run(4, async store =>
+    {
+        RegisterKey key = QuorumFixture.Key("a");
+        RegisterDraft removal = new() { Slot = VersionId.Null, IsRemoval = true };
+        await store.WriteAsync(key, "one");
+        if (wasDeleted)
+        {
+            // A removal that a drive lacks is not forgotten until it is healed.
+            await store.SettleAsync();
+            store.Drives[3].Refuse = operation => operation == "Accept" ? DriveFault.Io : DriveFault.None;
+            await store.Quorum.WriteAsync(key, removal, default);
+        }
+
+        await store.SettleAsync();
+        store.Drives[3].Refuse = _ => DriveFault.None;
+        FaultyDrive[] way = [.. store.Drives.Select(drive => new FaultyDrive(drive.Inner))];
+        await using StoreEngine far = store.Compose(store.Engine.Layout, way);
+        Task? healed = null;
+        Array.ForEach(way[1..], drive => drive.Travel = () => healed ??= HealAsync(store, key));
+
+        // Two answers are lost, so that the writer has to ask what became of its proposal.
+        Array.ForEach(way[2..], drive => drive.Miss(("Accept", 1)));
+        var written = await far.Quorum.WriteAsync(
+            key, deletes ? removal : new RegisterDraft { Slot = VersionId.Null, Body = PlainRecords.Encode("two") }, default);
+        Assert.Equal((ObjectError.None, deletes ? null : "two"), (written.Error, await store.ReadTextAsync(key)));
+    });
+
+    private static async Task HealAsync(QuorumFixture store, RegisterKey key)
+    {
+        await store.DelayAsync(TimeSpan.FromMilliseconds(50));
+        PreparedRegister prepared = await store.Quorum.Settler.PrepareAsync(key, VersionId.Null, default);
+        ValueGroup winner = prepared.Views!.Judge(VersionId.Null).Winner!;
+        Assert.True((await store.Quorum.Settler.WriteBackAsync(prepared.Views, winner, prepared.Ballot, default)).IsChosen);
+        await store.DelayAsync(TimeSpan.FromMilliseconds(100));
+    }
+
     private static async Task RaiseRemovalAsync(FaultyDrive drive, RegisterKey key, VersionId slot)
     {
         RegisterEntry removal = (await drive.Inner.ReadAsync(key, slot, false, default)).Value.Entries.Single(entry => entry.IsRemoved);
