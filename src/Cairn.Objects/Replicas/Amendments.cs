@@ -5,7 +5,7 @@ using Cairn.Primitives.Ids;
 namespace Cairn.Objects.Replicas;
 
 /// <summary>When each changeable property of a version was last changed; zero: never.</summary>
-/// <remarks>The later change wins on all sites, unless it would shorten a retention in compliance mode, or lift a lock unseen.</remarks>
+/// <remarks>The later change wins on all sites, unless it would shorten a retention or lift a lock that it has not seen.</remarks>
 /// <param name="Tags">Tags and stored headers.</param>
 /// <param name="Acl">The access control list.</param>
 /// <param name="Retention">The retention.</param>
@@ -18,9 +18,7 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
     public Amendments Note(VersionRecord before, VersionRecord after, Ballot now) => new(
         before.Tags.SequenceEqual(after.Tags) && before.Metadata.SequenceEqual(after.Metadata) ? Tags : now,
         before.Fields.Acl == after.Fields.Acl ? Acl : now,
-        before.Fields.Retention == after.Fields.Retention ? Retention
-            : IsBypass(before.Fields.Retention, after.Fields.Retention) ? JustAfter(Retention, now)
-            : now,
+        TimeOfChange(before.Fields.Retention, after.Fields.Retention, now),
         before.Fields.LegalHold == after.Fields.LegalHold ? LegalHold
             : after.Fields.LegalHold != true ? JustAfter(LegalHold, now)
             : now);
@@ -60,10 +58,27 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
     private static (Ballot Effective, Ballot Changed) Rank(Retention? retention, Ballot changed) =>
         (retention is { Mode: RetentionMode.Compliance } ? Max(changed, Ballot.At(retention.Until)) : changed, changed);
 
-    private static bool IsBypass(Retention? before, Retention? after) =>
-        before is { Mode: RetentionMode.Governance } && (after is null || (after.Mode == before.Mode && after.Until < before.Until));
+    /// <summary>
+    /// A change in governance mode ranks above the retention that it saw, and otherwise by its end. So the longer of two concurrent
+    /// retentions wins, and a bypass lifts none that is longer than the one it saw. Its clock is far in the past, below every real time.
+    /// </summary>
+    private Ballot TimeOfChange(Retention? before, Retention? after, Ballot now)
+    {
+        if (before == after)
+        {
+            return Retention;
+        }
 
-    /// <summary>The time of a change that weakens a lock. It replaces the lock that it saw, and none that was set since.</summary>
+        if (before?.Mode == RetentionMode.Compliance || after?.Mode == RetentionMode.Compliance)
+        {
+            return now;
+        }
+
+        ulong end = (ulong)Math.Max(0, after?.Until.ToUnixTimeMilliseconds() ?? 0);
+        return new Ballot(Math.Max(Retention.Clock + 1, end), end);
+    }
+
+    /// <summary>The time at which a legal hold is lifted. It replaces the hold that it saw, and none that was set since.</summary>
     private static Ballot JustAfter(Ballot seen, Ballot now) => new(seen.Clock + 1, now.Incarnation);
 
     private static Ballot Max(Ballot left, Ballot right) => left > right ? left : right;

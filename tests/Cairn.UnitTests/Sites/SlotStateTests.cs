@@ -1,3 +1,4 @@
+using System.Globalization;
 using Cairn.Cluster.Transport;
 using Cairn.Federation.Members;
 using Cairn.Federation.Wire;
@@ -91,6 +92,33 @@ public sealed class SlotStateTests
 
         Assert.False(IsLocked(locked.With(lifted)));
         Assert.True(IsLocked(lockedAgain.With(lifted)) && IsLocked(lifted.With(lockedAgain)));
+    }
+
+    [Theory]
+    [InlineData("30", "20", 30)]
+    [InlineData("30", "11 12 13", 30)]
+    [InlineData("30", "5", 30)]
+    [InlineData("30", "5 20", 30)]
+    [InlineData("5", "3", 5)]
+    [InlineData("30 5", "", 5)]
+    public void The_longer_of_two_concurrent_retentions_in_governance_mode_wins(string first, string later, int expectedDays)
+    {
+        DateTimeOffset start = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+        int changes = 0;
+        SharedWrite Retain(SharedWrite write, string days)
+        {
+            Retention retention = new(RetentionMode.Governance, start.AddDays(int.Parse(days, CultureInfo.InvariantCulture)));
+            VersionRecord record = write.Record with { Fields = write.Record.Fields.WithRetention(retention) };
+            Ballot now = Ballot.At(start.AddSeconds(++changes));
+            return write with { Record = record, Amended = write.Amended.Note(write.Record, record, now) };
+        }
+
+        SharedWrite shared = Retain(Write(new SlotState(Name), site: 1, clock: 1).Writes[0], "10");
+        SharedWrite here = first.Split(' ').Aggregate(shared, Retain);
+        SharedWrite there = later.Split(' ', StringSplitOptions.RemoveEmptyEntries).Aggregate(shared, Retain);
+
+        Assert.Equal(start.AddDays(expectedDays), here.With(there).Record.Fields.Retention?.Until);
+        Assert.Equal(start.AddDays(expectedDays), there.With(here).Record.Fields.Retention?.Until);
     }
 
     [Fact]
