@@ -12,8 +12,9 @@ internal sealed class TargetOptions(string regionHelp)
     public const string TokenVariable = "TARGET_SESSION_TOKEN";
 
     private readonly Option<string?> _region = new("--target-region") { Description = regionHelp, HelpName = "name" };
+    private readonly Option<bool> _virtualHost = BuildVirtualHost();
 
-    private readonly Option<bool> _virtualHost =
+    public static Option<bool> BuildVirtualHost() =>
         new("--target-virtual-host") { Description = "Address the bucket of the URL as BUCKET.HOST, which some providers demand." };
 
     public void AddTo(Command command)

@@ -205,7 +205,7 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>A bucket with its versioning and tags. Cached in memory: cheap enough for every request.</summary>
     public ValueTask<ObjectResult<BucketDescription>> GetBucketAsync(
-        string bucket, CancellationToken cancellationToken) =>
+        BucketRef bucket, CancellationToken cancellationToken) =>
         _buckets.FindAsync(bucket, cancellationToken);
 
     /// <summary>Buckets by name, after a name, with a prefix.</summary>
@@ -216,15 +216,15 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>Changes settings atomically. The change is pure and may be called again.</summary>
     public ValueTask<ObjectResult<BucketDescription>> UpdateBucketAsync(
-        string bucket,
+        BucketRef bucket,
         Func<BucketDescription, BucketDescription> change,
         CancellationToken cancellationToken) =>
-        ChangeBucketAsync(bucket, () => _buckets.UpdateAsync(bucket, change, cancellationToken), cancellationToken);
+        ChangeBucketAsync(bucket.Name, () => _buckets.UpdateAsync(bucket, change, cancellationToken), cancellationToken);
 
     /// <summary>Lets versions of a bucket be locked from now on, or changes the retention that new ones get.</summary>
     /// <returns>Also VersioningRequired, and NodesOutdated (<see cref="AllowLocksAsync"/> says which node).</returns>
     public async ValueTask<ObjectResult<BucketDescription>> SetLockAsync(
-        string bucket, BucketLock bucketLock, CancellationToken cancellationToken)
+        BucketRef bucket, BucketLock bucketLock, CancellationToken cancellationToken)
     {
         // What is refused anyhow must not end the way back to older releases.
         ObjectResult<BucketDescription> found = await _buckets.FindAsync(bucket, cancellationToken);
@@ -259,18 +259,18 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Changes a bucket's other settings atomically. The change is pure and may be called again.</summary>
     /// <returns>None, NoSuchBucket, NodesOutdated with the problem, or a quorum error.</returns>
     public ValueTask<DocumentResult> UpdateBucketSettingsAsync(
-        string bucket, Func<BucketSettings, BucketSettings> change, CancellationToken cancellationToken) =>
+        BucketRef bucket, Func<BucketSettings, BucketSettings> change, CancellationToken cancellationToken) =>
         Replicas.ClientWrites.ChangeBucketAsync<DocumentResult>(
-            bucket,
+            bucket.Name,
             () => _settings.UpdateAsync(bucket, change, cancellationToken),
             (result => result.Error, error => new DocumentResult(error)),
             cancellationToken);
 
     /// <summary>Removes an empty bucket; unfinished uploads do not keep it. No acknowledged object can be lost to it.</summary>
     /// <returns>None, NoSuchBucket, BucketNotEmpty or a quorum error.</returns>
-    public ValueTask<ObjectError> DeleteBucketAsync(string bucket, CancellationToken cancellationToken) =>
+    public ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken cancellationToken) =>
         Replicas.ClientWrites.ChangeBucketAsync<ObjectError>(
-            bucket, () => _bucketRemoval.DeleteAsync(bucket, cancellationToken), (error => error, error => error), cancellationToken);
+            bucket.Name, () => _bucketRemoval.DeleteAsync(bucket, cancellationToken), (error => error, error => error), cancellationToken);
 
     /// <summary>Puts a new version (or replaces the null version), conditionally if asked.</summary>
     public ValueTask<ObjectResult<PutReceipt>> PutAsync(
@@ -280,7 +280,7 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Puts a delete marker that was made in another store. One that is here already is a success.</summary>
     /// <returns>Also VersioningRequired, DateAhead and NodesOutdated, as for a version of another store.</returns>
     public ValueTask<ObjectResult<DeleteReceipt>> PutMarkerAsync(
-        string bucket, string key, VersionOrigin origin, CancellationToken cancellationToken) =>
+        BucketRef bucket, string key, VersionOrigin origin, CancellationToken cancellationToken) =>
         _origins.PutMarkerAsync(bucket, key, origin, cancellationToken);
 
     /// <summary>Gives a version the headers, tags, retention and legal hold that it has in the store which handed it over.</summary>
@@ -297,7 +297,7 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Finds a version by the id that another store gave it. Slow where the key has thousands of versions.</summary>
     /// <returns>The id under which all other methods know it; or NoSuchVersion.</returns>
     public ValueTask<ObjectResult<VersionId>> FindVersionAsync(
-        string bucket, string key, Guid origin, CancellationToken cancellationToken) =>
+        BucketRef bucket, string key, Guid origin, CancellationToken cancellationToken) =>
         _origins.FindAsync(bucket, key, origin, cancellationToken);
 
     /// <summary>As AllowOwnersAsync, for versions of another store.</summary>
@@ -311,13 +311,13 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Metadata of a version; null: of the current one.</summary>
     /// <returns>NoSuchKey and VersionIsDeleteMarker carry the delete marker's description where there is one.</returns>
     public ValueTask<ObjectResult<ObjectDescription>> DescribeAsync(
-        string bucket, string key, VersionId? version, CancellationToken cancellationToken) =>
+        BucketRef bucket, string key, VersionId? version, CancellationToken cancellationToken) =>
         _reader.DescribeAsync(bucket, key, version, cancellationToken);
 
     /// <summary>Opens a version for reading; null: the current one. Dispose the reader.</summary>
     /// <returns>As DescribeAsync; the delete marker is in the reader's description.</returns>
     public ValueTask<ObjectResult<ObjectReader>> OpenAsync(
-        string bucket, string key, VersionId? version, CancellationToken cancellationToken) =>
+        BucketRef bucket, string key, VersionId? version, CancellationToken cancellationToken) =>
         _reader.OpenAsync(bucket, key, version, cancellationToken);
 
     /// <summary>
@@ -325,7 +325,7 @@ public sealed class ObjectStore : IAsyncDisposable
     /// What is not there is deleted successfully.
     /// </summary>
     public ValueTask<ObjectResult<DeleteReceipt>> DeleteAsync(
-        string bucket,
+        BucketRef bucket,
         string key,
         VersionId? version,
         WriteCondition? condition,
@@ -335,7 +335,7 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>The same, and if asked also of a version that is kept in governance mode.</summary>
     /// <returns>Also VersionLocked.</returns>
     public ValueTask<ObjectResult<DeleteReceipt>> DeleteAsync(
-        string bucket,
+        BucketRef bucket,
         string key,
         VersionId? version,
         WriteCondition? condition,
@@ -346,7 +346,7 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Keeps a version (null: the current one) until a time; null: no longer.</summary>
     /// <returns>As SetTagsAsync; NoObjectLock; NullVersion; or VersionLocked when it would be kept less than now.</returns>
     public ValueTask<ObjectResult<ObjectDescription>> SetRetentionAsync(
-        string bucket,
+        BucketRef bucket,
         string key,
         VersionId? version,
         Retention? retention,
@@ -357,12 +357,12 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Keeps a version (null: the current one) until the hold is lifted, or lifts it.</summary>
     /// <returns>As SetTagsAsync; NoObjectLock; or NullVersion.</returns>
     public ValueTask<ObjectResult<ObjectDescription>> SetLegalHoldAsync(
-        string bucket, string key, VersionId? version, bool isHeld, CancellationToken cancellationToken) =>
+        BucketRef bucket, string key, VersionId? version, bool isHeld, CancellationToken cancellationToken) =>
         _locker.SetLegalHoldAsync(bucket, key, version, isHeld, cancellationToken);
 
     /// <summary>Replaces the tags of a version (null: the current one); empty removes them.</summary>
     public ValueTask<ObjectResult<ObjectDescription>> SetTagsAsync(
-        string bucket,
+        BucketRef bucket,
         string key,
         VersionId? version,
         IReadOnlyList<KeyValuePair<string, string>> tags,
@@ -371,7 +371,7 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>The same, if the version has certain tags now; else Conflict.</summary>
     public ValueTask<ObjectResult<ObjectDescription>> SetTagsAsync(
-        string bucket,
+        BucketRef bucket,
         string key,
         VersionId? version,
         IReadOnlyList<KeyValuePair<string, string>> tags,
@@ -386,7 +386,7 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Gives a version (null: the current one) another access control list.</summary>
     /// <returns>As SetTagsAsync; NodesOutdated; or Conflict when the version has another list than the change names.</returns>
     public async ValueTask<ObjectResult<ObjectDescription>> SetAclAsync(
-        string bucket, string key, VersionId? version, AclChange change, CancellationToken cancellationToken)
+        BucketRef bucket, string key, VersionId? version, AclChange change, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(change);
         return change.Acl is null || await _requirement.AllowsFieldsAsync(cancellationToken)
@@ -415,12 +415,12 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>The upload, to know its checksum before a part's body is read.</summary>
     public ValueTask<ObjectResult<UploadDescription>> GetUploadAsync(
-        string bucket, string key, string uploadId, CancellationToken cancellationToken) =>
+        BucketRef bucket, string key, string uploadId, CancellationToken cancellationToken) =>
         _uploadReader.GetAsync(bucket, key, uploadId, cancellationToken);
 
     /// <summary>Stores a part, replacing an earlier one of the number (1..10,000, checked by the caller).</summary>
     public ValueTask<ObjectResult<ObjectPart>> PutPartAsync(
-        string bucket,
+        BucketRef bucket,
         string key,
         string uploadId,
         int partNumber,
@@ -444,12 +444,12 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>Drops an upload and its parts. A completion and an abort at once leave one outcome.</summary>
     public ValueTask<ObjectError> AbortUploadAsync(
-        string bucket, string key, string uploadId, CancellationToken cancellationToken) =>
+        BucketRef bucket, string key, string uploadId, CancellationToken cancellationToken) =>
         _abort.AbortAsync(bucket, key, uploadId, cancellationToken);
 
     /// <summary>Parts behind a number, at most limit.</summary>
     public ValueTask<ObjectResult<PartPage>> ListPartsAsync(
-        string bucket, string key, string uploadId, int after, int limit, CancellationToken cancellationToken) =>
+        BucketRef bucket, string key, string uploadId, int after, int limit, CancellationToken cancellationToken) =>
         _uploadReader.ListPartsAsync(bucket, key, uploadId, after, limit, cancellationToken);
 
     public ValueTask<ObjectResult<UploadPage>> ListUploadsAsync(
@@ -633,7 +633,7 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <exception cref="FormatException">That was the Next of no part.</exception>
     /// <exception cref="IOException">Too few drives answer.</exception>
     public ValueTask<ObjectResult<LifecycleForecast>> ForecastLifecycleAsync(
-        string bucket, string from, LifecycleRules? draft, CancellationToken cancellationToken) => _lifecycle is { } lifecycle
+        BucketRef bucket, string from, LifecycleRules? draft, CancellationToken cancellationToken) => _lifecycle is { } lifecycle
             ? lifecycle.ForecastAsync(bucket, from, draft, cancellationToken)
             : throw new InvalidOperationException("The lifecycle of objects was not started.");
 

@@ -50,6 +50,27 @@ public sealed class SiteScenarioTests
     });
 
     [Fact]
+    public void A_stuck_object_stays_reported_when_another_one_is_merged() => Run(2, async (all, a, b) =>
+    {
+        all.CutAll();
+        a.Skew = TimeSpan.FromMinutes(1);
+        await PutAsync(all, a, "merged");
+        a.Skew = TimeSpan.FromMinutes(5);
+        await PutAsync(all, a, "stuck");
+        a.Skew = TimeSpan.Zero;
+        all.Network.Faults.Clear();
+        await all.World.DelayAsync(TimeSpan.FromSeconds(30));
+
+        while ((await KeysAsync(b)).Length == 0)
+        {
+            await all.World.DelayAsync(TimeSpan.FromMilliseconds(50));
+        }
+
+        await all.World.DelayAsync(TimeSpan.FromMilliseconds(50));
+        Assert.Contains((await SimFederation.StatusOfAsync(b)).Problems, problem => problem.Contains("stuck", StringComparison.Ordinal));
+    });
+
+    [Fact]
     public void Sites_with_the_slowest_heartbeat_exchange_and_tell_a_failure_in_the_time_that_is_set() => Run(
         2,
         async (all, a, b) =>

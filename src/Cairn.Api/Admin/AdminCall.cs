@@ -8,6 +8,7 @@ using Cairn.Api.S3.Buckets;
 using Cairn.Api.S3.Errors;
 using Cairn.Client.Admin;
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Identities;
@@ -70,7 +71,7 @@ internal sealed class AdminCall(S3Call request, AdminServices services, string a
             return (model.Owner is null && !caller.IsStore ? new BucketAccess(caller) : model.Access, null);
         }
 
-        ObjectResult<ObjectDescription> found = await request.Store.DescribeAsync(bucket, key, version: null, Cancellation);
+        ObjectResult<ObjectDescription> found = await request.Store.DescribeAsync(request.Locate(bucket), key, version: null, Cancellation);
         StoredObject stored = found.IsOk ? StoredObject.Of(found.Value, model, request.Options) : StoredObject.None;
         return (stored.Open(model.Access), stored.Acl);
     }
@@ -86,8 +87,8 @@ internal sealed class AdminCall(S3Call request, AdminServices services, string a
     }
 
     /// <summary>Asks for rights on a bucket, which its policy may give or deny.</summary>
-    /// <exception cref="S3Exception">The caller does not have them, or nobody can know it now.</exception>
-    public async ValueTask DemandAsync(string bucket, params string[] actions)
+    /// <exception cref="S3Exception">The caller does not have them, or nobody can know it now, or the bucket is missing.</exception>
+    public async ValueTask<BucketRef> DemandAsync(string bucket, params string[] actions)
     {
         request.OtherBucket = (bucket, await BucketLookup.LoadAsync(request, bucket));
         foreach (string wanted in actions)
@@ -97,17 +98,21 @@ internal sealed class AdminCall(S3Call request, AdminServices services, string a
                 throw new S3Exception(denied);
             }
         }
+
+        return Locate(bucket);
     }
 
     /// <summary>Asks for a right on an object, which its bucket's policy may give or deny.</summary>
-    /// <exception cref="S3Exception">The caller does not have it, or nobody can know it now.</exception>
-    public async ValueTask DemandAsync(string bucket, string key, VersionId? version, string wanted)
+    /// <exception cref="S3Exception">The caller does not have it, or nobody can know it now, or the bucket is missing.</exception>
+    public async ValueTask<BucketRef> DemandAsync(string bucket, string key, VersionId? version, string wanted)
     {
         request.OtherBucket = (bucket, await BucketLookup.LoadAsync(request, bucket));
         if (request.AuthorizeOther(wanted, bucket, key, version?.ToString()) is { } denied)
         {
             throw new S3Exception(denied);
         }
+
+        return Locate(bucket);
     }
 
     /// <summary>A parameter of the query; null when absent or empty.</summary>
@@ -207,4 +212,7 @@ internal sealed class AdminCall(S3Call request, AdminServices services, string a
 
         IsLimitedToOwnKeys = request.Decision.Reason == AccessReason.OwnKeys;
     }
+
+    private BucketRef Locate(string bucket) =>
+        request.OtherBucket.Model.Owner is null ? throw new S3Exception(S3Error.NoSuchBucket) : request.Locate(bucket);
 }

@@ -49,9 +49,10 @@ internal static class ServiceAdvice
                 }
             }
         }
-        catch (S3Exception)
+        catch (S3Exception failure)
         {
-            // Too few drives answer, which the verdict says itself.
+            string cause = $"Their state cannot be read. {failure.Error.Message}";
+            found.Add(new Advice("replicationFailing", "Replication and events", cause, Bad));
         }
 
         return found;

@@ -47,7 +47,7 @@ internal sealed class BucketListeners(ServingState serving, IdentityStore? ident
 
         EventKinds kinds = EventNames.Parse(
             [.. call.Query.Parameters.ToArray().Where(one => one.Key == "events").Select(one => one.Value)]);
-        BucketDescription bucket = (await call.Store.GetBucketAsync(call.Bucket, call.Cancellation)).OrThrow();
+        BucketDescription bucket = (await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation)).OrThrow();
         EventListener listener = call.Store.Events.CreateListener(
             bucket, new EventRule("Config", "", kinds, call.Query.Find("prefix") ?? "", call.Query.Find("suffix") ?? ""));
 
@@ -138,7 +138,7 @@ internal sealed class BucketListeners(ServingState serving, IdentityStore? ident
         }
 
         call.BucketModel = await BucketLookup.LoadAsync(call, call.Bucket);
-        return (await call.Store.GetBucketAsync(call.Bucket, call.Cancellation)).Value?.Id == bucket.Id
+        return (await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation)).Value?.Id == bucket.Id
             && OperationAuthorization.CheckRow(call, call.Operation) is null;
     }
 }

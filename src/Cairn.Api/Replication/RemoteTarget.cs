@@ -23,6 +23,9 @@ internal sealed record RemoteTarget(
     long BytesPerSecond,
     int Resyncs)
 {
+    /// <summary>Requests go to BUCKET.HOST, and not to HOST/BUCKET.</summary>
+    public bool IsVirtualHost { get; init; }
+
     internal string Arn => $"arn:minio:replication::{Id}:{TargetBucket}";
 
     internal string Address => $"{Endpoint}/{TargetBucket}";

@@ -78,7 +78,7 @@ internal sealed class RemoteTargets(ObjectStore store, IdentityStore? identities
     /// <exception cref="S3Exception">It is refused.</exception>
     public async Task<RemoteTarget> SetAsync(BucketDescription bucket, RemoteTargetRequest request, CancellationToken cancellationToken)
     {
-        RemoteTarget target = Read(bucket, request);
+        RemoteTarget target = Read(bucket, request) with { IsVirtualHost = request.IsVirtualHost };
         RemoteTarget[] all = (await FindAllAsync(store, cancellationToken)).OrThrow();
         RemoteTarget? present = Array.Find(all, other => other.BucketId == target.BucketId && other.Address == target.Address);
         if (present is null && all.Length >= MostTargets)
@@ -88,7 +88,9 @@ internal sealed class RemoteTargets(ObjectStore store, IdentityStore? identities
 
         await ProbeAsync(target, request.SecretKey, cancellationToken);
         target = target with { Id = present?.Id ?? target.Id, Resyncs = present?.Resyncs ?? 0 };
-        if (await store.Targets.EnsureAsync(target.Id, cancellationToken) is { } problem)
+        string? problem = target.IsVirtualHost ? await store.Documents.AllowVirtualHostsAsync(cancellationToken) : null;
+        problem ??= await store.Targets.EnsureAsync(target.Id, cancellationToken);
+        if (problem is not null)
         {
             throw new S3Exception(S3Error.ServiceUnavailable.Because($"The store cannot replicate yet. {problem}"));
         }
@@ -201,6 +203,7 @@ internal sealed class RemoteTargets(ObjectStore store, IdentityStore? identities
         AccessKey = target.AccessKey,
         SecretKey = secretKey,
         Region = target.Region,
+        IsPathStyle = !target.IsVirtualHost,
         Time = time,
     });
 

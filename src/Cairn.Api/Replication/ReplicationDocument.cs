@@ -83,7 +83,7 @@ internal sealed record ReplicationDocument(IReadOnlyList<ReplicationRule> Rules)
     /// <summary>Refuses a text that names anything but the targets of its bucket.</summary>
     public static async ValueTask<S3Error?> PrepareAsync(S3Call call, string text)
     {
-        BucketDescription bucket = (await call.Store.GetBucketAsync(call.Bucket, call.Cancellation)).OrThrow();
+        BucketDescription bucket = (await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation)).OrThrow();
         RemoteTarget[] targets = (await RemoteTargets.FindAllAsync(call.Store, call.Cancellation)).OrThrow();
         return Read(text).FirstOrDefault(rule => !targets.Any(target => target.BucketId == bucket.Id.Value && target.IsNamedBy(rule)))
             is not { } unknown

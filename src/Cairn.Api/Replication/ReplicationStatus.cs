@@ -29,7 +29,7 @@ internal static class ReplicationStatus
 
     private static async ValueTask<string?> FindAsync(S3Call call, ObjectDescription version)
     {
-        if ((await call.Store.GetBucketAsync(call.Bucket, call.Cancellation)).Value is not BucketDescription bucket
+        if ((await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation)).Value is not BucketDescription bucket
             || (await call.Store.GetBucketSettingsAsync(bucket, call.Cancellation)).Value is not BucketSettings settings
             || (await RemoteTargets.FindAllAsync(call.Store, call.Cancellation)).Value is not { } targets)
         {

@@ -78,6 +78,7 @@ internal static class TargetOperations
                 ["arn"] = target.Arn,
                 ["type"] = "replication",
                 ["region"] = target.Region,
+                ["path"] = target.IsVirtualHost ? "off" : "on",
                 ["bandwidthlimit"] = target.BytesPerSecond,
             };
         return await call.AnswerClearAsync(new JsonArray([.. targets]));
@@ -100,6 +101,7 @@ internal static class TargetOperations
             AccessKey = credentials.NeedText("accessKey"),
             SecretKey = credentials.NeedText("secretKey"),
             Region = document.Text("region"),
+            IsVirtualHost = document.Text("path") == "off",
             BytesPerSecond =
                 long.TryParse(document.Policy("bandwidthlimit") ?? "0", CultureInfo.InvariantCulture, out long limit) ? limit : -1,
         };

@@ -11,8 +11,10 @@ using Cairn.Api.S3.Replication;
 using Cairn.Api.S3.Routing;
 using Cairn.Api.Sts;
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Quorum;
+using Cairn.Objects.Versions;
 using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Identities;
@@ -30,6 +32,8 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
     public const string OwnService = "s3";
 
     private HeaderList? _headers;
+    private BucketId? _bucketId;
+    private BucketRef _otherBucket;
 
     public HttpContext Http { get; } = http;
 
@@ -156,6 +160,9 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
 
     public string Bucket => Address.Bucket;
 
+    /// <summary>The addressed bucket as the store takes it: the one that was authorized, and no later one of its name.</summary>
+    public BucketRef BucketRef => new(Bucket, _bucketId);
+
     public string Key => Address.Key;
 
     public CancellationToken Cancellation => Http.RequestAborted;
@@ -176,6 +183,22 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
 
         return Signature.IsInQuery ? Query.FindHeader(name) : null;
     }
+
+    /// <summary>Binds the request to the addressed bucket, or to one other bucket.</summary>
+    public void Bind(BucketDescription bucket)
+    {
+        if (bucket.Name == Bucket)
+        {
+            _bucketId = bucket.Id;
+        }
+        else
+        {
+            _otherBucket = bucket.ToRef();
+        }
+    }
+
+    /// <summary>As BucketRef, for any bucket that the request names.</summary>
+    public BucketRef Locate(string bucket) => bucket == Bucket ? BucketRef : bucket == _otherBucket.Name ? _otherBucket : bucket;
 
     /// <summary>The owner of an object or an upload of the addressed bucket, from the id in its record.</summary>
     public Account FindOwner(string? stored) => BucketModel.FindOwner(stored, Options);
@@ -221,10 +244,11 @@ internal sealed class S3Call(S3Services services, HttpContext http, string reque
         Authorize("s3:ListBucket", bucket, "", new AccessSubject(IsNamed: true) { Prefix = prefix });
 
     /// <summary>Whether the signer may see more of the object; the audit log keeps what was decided about the operation itself.</summary>
-    public bool MaySee(string action)
+    public bool MaySee(string action, ObjectDescription? shown = null)
     {
         AccessDecision decision = Decision;
-        bool isAllowed = Authorize(action, Bucket, Key) is null;
+        AccessSubject subject = new(IsNamed: true) { Stored = shown is null ? Stored : AccessInputs.ToStored(this, Bucket, shown) };
+        bool isAllowed = Authorize(action, Bucket, Key, subject) is null;
         Decision = decision;
         return isAllowed;
     }

@@ -103,7 +103,7 @@ internal static class ConflictOperations
                 SourceVersion = entry.KeptVersion,
                 Destination = new PutRequest
                 {
-                    Bucket = bucket.Name,
+                    Bucket = bucket.ToRef(),
                     Key = target,
                     StorageClass = entry.Write.StorageClass,
                     Quota = BucketQuota.Read((await store.GetBucketSettingsAsync(bucket, call.Cancellation)).OrThrow()),

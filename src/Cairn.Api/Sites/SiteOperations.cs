@@ -92,7 +92,7 @@ internal static class SiteOperations
 
         string? text = rules == ReplicationRules.None ? null : rules.ToJson();
         DocumentResult written = await call.Services.Store.UpdateBucketSettingsAsync(
-            bucket.Name, settings => settings.With(ReplicationRules.Setting, text), call.Cancellation);
+            bucket.ToRef(), settings => settings.With(ReplicationRules.Setting, text), call.Cancellation);
         return written.Error == ObjectError.None ? null : written.Error.ToS3();
     }
 

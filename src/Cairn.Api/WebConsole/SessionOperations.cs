@@ -107,6 +107,6 @@ internal static class SessionOperations
             .Select(row => row.Action)
             .Concat(ServiceActions)
             .Distinct()
-            .Where(request.MaySee),
+            .Where(action => request.MaySee(action)),
     ];
 }

@@ -21,7 +21,7 @@ internal sealed class BucketMirror(MirrorSide source, MirrorSide target, bool ma
     /// <summary>With more failures than this, the fault is not in single objects.</summary>
     public const int MostFailures = 1000;
 
-    private readonly ObjectCopy _copy = new(source, target);
+    private readonly ObjectCopy _copy = new(source, target, warning => output.WriteLine($"note     {warning}"));
 
     /// <summary>Whether a server caused the failure, by its answer or its silence.</summary>
     public static bool IsOfServer(Exception failure) => failure

@@ -5,7 +5,7 @@ using Cairn.Client.S3;
 namespace Cairn.Cli.Mirror;
 
 /// <summary>Copies objects from one server to another, with their metadata and tags.</summary>
-internal sealed class ObjectCopy(MirrorSide source, MirrorSide target)
+internal sealed class ObjectCopy(MirrorSide source, MirrorSide target, Action<string> warn)
 {
     private const string MetadataPrefix = "x-amz-meta-";
 
@@ -25,6 +25,8 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target)
         "cache-control", "content-disposition", "content-encoding", "content-language", "content-type", "expires",
         "x-amz-website-redirect-location",
     ];
+
+    private readonly TagReader _tags = new(source.Client, source.Bucket, warn);
 
     /// <summary>Whether the target's object was copied from content with this ETag.</summary>
     public async Task<bool> IsCopyOfAsync(string name, string eTag, CancellationToken cancellationToken)
@@ -89,9 +91,9 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target)
             kept[MetadataPrefix + SourceTag] = original.Description.ETag.Trim('"');
         }
 
-        if (all.ContainsKey("x-amz-tagging-count"))
+        if (await _tags.ReadAsync(source.Prefix + name, version: null, all, cancellationToken) is { } tags)
         {
-            kept["x-amz-tagging"] = FormatTags(await source.Client.ReadTagsAsync(source.Bucket, source.Prefix + name, cancellationToken));
+            kept["x-amz-tagging"] = tags;
         }
 
         return kept;
@@ -108,12 +110,6 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target)
             yield return part;
         }
     }
-
-    /// <summary>Tags as the header x-amz-tagging has them, in the order of their keys.</summary>
-    public static string FormatTags(Dictionary<string, string> tags) => string.Join(
-        '&',
-        tags.OrderBy(tag => tag.Key, StringComparer.Ordinal)
-            .Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}"));
 
     /// <summary>Completes an upload with these parts, or aborts it. Each part renews the time limit.</summary>
     public static async Task SendPartsAsync(

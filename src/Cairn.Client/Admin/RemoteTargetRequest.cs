@@ -16,6 +16,9 @@ public sealed record RemoteTargetRequest
     /// <summary>0: no limit.</summary>
     public long BytesPerSecond { get; init; }
 
+    /// <summary>Requests go to BUCKET.HOST, and not to HOST/BUCKET. Some providers demand that.</summary>
+    public bool IsVirtualHost { get; init; }
+
     /// <summary>Without the secret, which must not reach a log.</summary>
     public override string ToString() => $"{Address} as {AccessKey}";
 }

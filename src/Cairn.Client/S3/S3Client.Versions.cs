@@ -59,4 +59,13 @@ public sealed partial class S3Client
         HttpResponseMessage response = await SendAsync(request, cancellationToken);
         return new S3Object(response, await response.Content.ReadAsStreamAsync(cancellationToken));
     }
+
+    /// <summary>The XML document of a version's subresource, such as retention or legal-hold.</summary>
+    public async Task<string> ReadSubresourceAsync(
+        string bucket, S3ListedVersion version, string subresource, CancellationToken cancellationToken)
+    {
+        S3Request request = new S3Request(HttpMethod.Get, bucket, version.Key).With(subresource, "").With("versionId", version.Id);
+        using HttpResponseMessage response = await SendAsync(request, cancellationToken);
+        return await response.Content.ReadAsStringAsync(cancellationToken);
+    }
 }

@@ -61,8 +61,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// </summary>
     public const byte WithWiderSettings = 15;
 
+    /// <summary>The first version whose nodes address a replication target as a virtual host. It has no new messages.</summary>
+    public const byte WithVirtualHosts = 16;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithWiderSettings);
+    public static ProtocolRange Current => new(1, WithVirtualHosts);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)

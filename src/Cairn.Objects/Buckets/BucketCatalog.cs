@@ -75,39 +75,48 @@ internal sealed class BucketCatalog(RegisterQuorum registers, StoreEnvironment e
         return Describe(name, written.Value, record);
     }
 
-    public ValueTask<ObjectResult<BucketDescription>> FindAsync(string name, CancellationToken cancellationToken)
+    public ValueTask<ObjectResult<BucketDescription>> FindAsync(BucketRef wanted, CancellationToken cancellationToken)
     {
-        if (!_cache.TryGet(name, out BucketDescription? bucket, out bool isAging))
+        if (!_cache.TryGet(wanted.Name, out BucketDescription? bucket, out bool isAging) || !wanted.Matches(bucket.Id))
         {
-            return LoadAsync(name, cancellationToken);
+            return LoadAsync(wanted, cancellationToken);
         }
 
         if (isAging)
         {
-            Renew(name);
+            Renew(wanted.Name);
         }
 
         return ValueTask.FromResult<ObjectResult<BucketDescription>>(bucket);
     }
 
     /// <summary>The record as it is on the drives.</summary>
-    public async ValueTask<ObjectResult<BucketRecord>> ReadRecordAsync(
-        string name, CancellationToken cancellationToken)
+    public async ValueTask<ObjectResult<BucketRecord>> ReadRecordAsync(BucketRef wanted, CancellationToken cancellationToken)
     {
         ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
-            RegisterNames.OfBucket(name), VersionId.Null, withInline: false, cancellationToken);
-        return read.Error != ObjectError.None ? read.Error
-            : read.Value!.Slot is not { } value ? ObjectError.NoSuchBucket
-            : BucketRecordCodec.Decode(value.Body.Span);
+            RegisterNames.OfBucket(wanted.Name), VersionId.Null, withInline: false, cancellationToken);
+        if (read.Error != ObjectError.None)
+        {
+            return read.Error;
+        }
+
+        BucketRecord? record = read.Value!.Slot is { } value ? BucketRecordCodec.Decode(value.Body.Span) : null;
+        return record is not null && wanted.Matches(record.Id) ? record : ObjectError.NoSuchBucket;
     }
 
     public async ValueTask<ObjectResult<BucketDescription>> UpdateAsync(
-        string name, Func<BucketDescription, BucketDescription> change, CancellationToken cancellationToken)
+        BucketRef bucket, Func<BucketDescription, BucketDescription> change, CancellationToken cancellationToken)
     {
+        string name = bucket.Name;
         ObjectResult<RegisterValue?> written = await ChangeAsync(
             name,
             (value, record) =>
             {
+                if (!bucket.Matches(record.Id))
+                {
+                    return MutationDecision.Stop(ObjectError.NoSuchBucket);
+                }
+
                 if (record.State != BucketState.Live)
                 {
                     return MutationDecision.Stop(ObjectError.Conflict);
@@ -256,9 +265,9 @@ internal sealed class BucketCatalog(RegisterQuorum registers, StoreEnvironment e
     // Apart from the look-up, which then has nothing to allocate.
     private void Renew(string name) => _cache.Renew(() => LoadAsync(name, CancellationToken.None).AsTask());
 
-    private async ValueTask<ObjectResult<BucketDescription>> LoadAsync(
-        string name, CancellationToken cancellationToken)
+    private async ValueTask<ObjectResult<BucketDescription>> LoadAsync(BucketRef wanted, CancellationToken cancellationToken)
     {
+        string name = wanted.Name;
         (long Changes, long Read) mark = _cache.GetMark();
         ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
             RegisterNames.OfBucket(name), VersionId.Null, withInline: false, cancellationToken);
@@ -274,7 +283,7 @@ internal sealed class BucketCatalog(RegisterQuorum registers, StoreEnvironment e
 
         BucketDescription bucket = Describe(name, value, BucketRecordCodec.Decode(value.Body.Span));
         _cache.Offer(name, bucket, mark);
-        return bucket;
+        return wanted.Matches(bucket.Id) ? bucket : ObjectError.NoSuchBucket;
     }
 
     // 0 is the bucket of the bucket records themselves.

@@ -33,4 +33,7 @@ public sealed record BucketDescription
 
     /// <summary>Where its other settings are. Made with the bucket, because every request looks there.</summary>
     internal string SettingsDocument { get; private init; } = "";
+
+    /// <summary>Names this bucket, and no later one of the same name.</summary>
+    public BucketRef ToRef() => new(Name, Id);
 }

@@ -36,10 +36,11 @@ internal sealed class BucketRemoval(
 {
     private readonly KeyedLock _deletions = new();
 
-    public async ValueTask<ObjectError> DeleteAsync(string name, CancellationToken cancellationToken)
+    public async ValueTask<ObjectError> DeleteAsync(BucketRef bucket, CancellationToken cancellationToken)
     {
+        string name = bucket.Name;
         using KeyedLock.Holder holder = await _deletions.AcquireAsync(RegisterNames.OfBucket(name), cancellationToken);
-        ObjectResult<BucketRecord> read = await catalog.ReadRecordAsync(name, cancellationToken);
+        ObjectResult<BucketRecord> read = await catalog.ReadRecordAsync(bucket, cancellationToken);
         if (!read.IsOk)
         {
             catalog.Forget(name);

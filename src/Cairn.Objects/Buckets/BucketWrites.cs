@@ -8,15 +8,15 @@ internal sealed class BucketWrites(BucketCatalog catalog, BucketRemoval removal)
     /// <summary>Attempts at a bucket that is just being deleted.</summary>
     private const int MostAttempts = 3;
 
-    public ValueTask<ObjectResult<BucketDescription>> FindAsync(string name, CancellationToken cancellationToken) =>
-        catalog.FindAsync(name, cancellationToken);
+    public ValueTask<ObjectResult<BucketDescription>> FindAsync(BucketRef bucket, CancellationToken cancellationToken) =>
+        catalog.FindAsync(bucket, cancellationToken);
 
     public ValueTask<ObjectResult<BucketDescription>> CreateAsync(NewBucket bucket, CancellationToken cancellationToken) =>
         SettledAsync(bucket.Name, token => catalog.PutAsync(bucket, token), cancellationToken);
 
     public ValueTask<ObjectResult<BucketDescription>> UpdateAsync(
-        string name, Func<BucketDescription, BucketDescription> change, CancellationToken cancellationToken) =>
-        SettledAsync(name, token => catalog.UpdateAsync(name, change, token), cancellationToken);
+        BucketRef bucket, Func<BucketDescription, BucketDescription> change, CancellationToken cancellationToken) =>
+        SettledAsync(bucket.Name, token => catalog.UpdateAsync(bucket, change, token), cancellationToken);
 
     /// <summary>What to answer when a write failed; for most errors, the error itself.</summary>
     /// <remarks>

@@ -45,10 +45,10 @@ internal sealed class LifecycleWork
     /// <exception cref="FormatException">No part has said that.</exception>
     /// <exception cref="IOException">Too few drives answer.</exception>
     public async ValueTask<ObjectResult<LifecycleForecast>> ForecastAsync(
-        string bucket, string from, LifecycleRules? draft, CancellationToken cancellationToken)
+        BucketRef bucket, string from, LifecycleRules? draft, CancellationToken cancellationToken)
     {
-        PassPosition? position = from.Length == 0 ? new PassPosition { Bucket = bucket } : Read(from);
-        if (position?.Bucket != bucket)
+        PassPosition? position = from.Length == 0 ? new PassPosition { Bucket = bucket.Name } : Read(from);
+        if (position?.Bucket != bucket.Name)
         {
             throw new FormatException("The position is not one of this bucket.");
         }

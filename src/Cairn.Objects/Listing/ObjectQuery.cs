@@ -1,9 +1,11 @@
+using Cairn.Objects.Buckets;
+
 namespace Cairn.Objects.Listing;
 
 /// <summary>A page of current versions to list.</summary>
 public sealed record ObjectQuery
 {
-    public required string Bucket { get; init; }
+    public required BucketRef Bucket { get; init; }
 
     public string Prefix { get; init; } = "";
 

@@ -1,9 +1,11 @@
+using Cairn.Objects.Buckets;
+
 namespace Cairn.Objects.Listing;
 
 /// <summary>A page of unfinished uploads to list: by key, then by start.</summary>
 public sealed record UploadQuery
 {
-    public required string Bucket { get; init; }
+    public required BucketRef Bucket { get; init; }
 
     public string Prefix { get; init; } = "";
 

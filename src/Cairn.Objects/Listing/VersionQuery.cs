@@ -1,3 +1,4 @@
+using Cairn.Objects.Buckets;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Listing;
@@ -5,7 +6,7 @@ namespace Cairn.Objects.Listing;
 /// <summary>A page of versions to list: key ascending, newest first.</summary>
 public sealed record VersionQuery
 {
-    public required string Bucket { get; init; }
+    public required BucketRef Bucket { get; init; }
 
     public string Prefix { get; init; } = "";
 

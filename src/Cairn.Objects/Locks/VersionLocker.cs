@@ -19,7 +19,7 @@ internal sealed class VersionLocker(BucketWrites buckets, VersionChanger changer
     /// <param name="bypassesGovernance">As for Retention.AllowsChange.</param>
     /// <param name="cancellationToken">The change may or may not take effect.</param>
     public ValueTask<ObjectResult<ObjectDescription>> SetRetentionAsync(
-        string bucket,
+        BucketRef bucket,
         string key,
         VersionId? version,
         Retention? retention,
@@ -35,11 +35,11 @@ internal sealed class VersionLocker(BucketWrites buckets, VersionChanger changer
             cancellationToken);
 
     public ValueTask<ObjectResult<ObjectDescription>> SetLegalHoldAsync(
-        string bucket, string key, VersionId? version, bool isHeld, CancellationToken cancellationToken) =>
+        BucketRef bucket, string key, VersionId? version, bool isHeld, CancellationToken cancellationToken) =>
         ChangeAsync(bucket, key, version, fields => fields.WithLegalHold(isHeld), cancellationToken);
 
     private async ValueTask<ObjectResult<ObjectDescription>> ChangeAsync(
-        string name,
+        BucketRef name,
         string key,
         VersionId? version,
         Func<RecordFields, ObjectResult<RecordFields>> change,

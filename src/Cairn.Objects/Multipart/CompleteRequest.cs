@@ -1,3 +1,4 @@
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Versions;
 
 namespace Cairn.Objects.Multipart;
@@ -5,7 +6,7 @@ namespace Cairn.Objects.Multipart;
 /// <summary>Turns the parts of an upload into an object.</summary>
 public sealed record CompleteRequest
 {
-    public required string Bucket { get; init; }
+    public required BucketRef Bucket { get; init; }
 
     public required string Key { get; init; }
 

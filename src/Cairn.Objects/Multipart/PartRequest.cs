@@ -1,3 +1,4 @@
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 
 namespace Cairn.Objects.Multipart;
@@ -7,7 +8,7 @@ namespace Cairn.Objects.Multipart;
 /// <param name="Key">Of the object to be.</param>
 /// <param name="UploadId">Of the upload.</param>
 /// <param name="Number">1..10,000, checked by the caller.</param>
-public sealed record PartRequest(string Bucket, string Key, string UploadId, int Number)
+public sealed record PartRequest(BucketRef Bucket, string Key, string UploadId, int Number)
 {
     /// <summary>The client's key for an upload that is encrypted with one.</summary>
     public CustomerKey? CustomerKey { get; init; }

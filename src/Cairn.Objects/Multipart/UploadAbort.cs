@@ -16,9 +16,9 @@ internal sealed class UploadAbort(
     private const int MostAttempts = 8;
 
     public async ValueTask<ObjectError> AbortAsync(
-        string bucketName, string key, string uploadId, CancellationToken cancellationToken)
+        BucketRef bucketRef, string key, string uploadId, CancellationToken cancellationToken)
     {
-        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketName, cancellationToken);
+        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketRef, cancellationToken);
         if (!bucket.IsOk)
         {
             return bucket.Error;

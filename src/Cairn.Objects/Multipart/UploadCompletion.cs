@@ -263,7 +263,8 @@ internal sealed class UploadCompletion(
 
     // The first answer may have been that other sites did not confirm the version.
     private async ValueTask<ObjectResult<PutReceipt>> RepeatAsync(CompleteRequest request, ObjectResult<PutReceipt> done) =>
-        !done.IsOk || await writes.TryConfirmAsync(new SlotName(request.Bucket, request.Key, done.Value.Version), CancellationToken.None)
+        !done.IsOk
+        || await writes.TryConfirmAsync(new SlotName(request.Bucket.Name, request.Key, done.Value.Version), CancellationToken.None)
             ? done
             : ObjectError.OutcomeUnknown;
 }

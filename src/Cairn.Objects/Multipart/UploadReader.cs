@@ -7,16 +7,16 @@ namespace Cairn.Objects.Multipart;
 internal sealed class UploadReader(BucketCatalog buckets, UploadCatalog uploads, ObjectKeys keys)
 {
     public async ValueTask<ObjectResult<UploadDescription>> GetAsync(
-        string bucketName, string key, string uploadId, CancellationToken cancellationToken)
+        BucketRef bucketRef, string key, string uploadId, CancellationToken cancellationToken)
     {
-        ObjectResult<HeldUpload> upload = await FindAsync(bucketName, key, uploadId, cancellationToken);
+        ObjectResult<HeldUpload> upload = await FindAsync(bucketRef, key, uploadId, cancellationToken);
         return upload.IsOk ? Describe(upload.Value) : upload.Error;
     }
 
     public async ValueTask<ObjectResult<PartPage>> ListPartsAsync(
-        string bucketName, string key, string uploadId, int after, int limit, CancellationToken cancellationToken)
+        BucketRef bucketRef, string key, string uploadId, int after, int limit, CancellationToken cancellationToken)
     {
-        ObjectResult<HeldUpload> upload = await FindAsync(bucketName, key, uploadId, cancellationToken);
+        ObjectResult<HeldUpload> upload = await FindAsync(bucketRef, key, uploadId, cancellationToken);
         if (!upload.IsOk)
         {
             return upload.Error;
@@ -51,9 +51,9 @@ internal sealed class UploadReader(BucketCatalog buckets, UploadCatalog uploads,
     }
 
     private async ValueTask<ObjectResult<HeldUpload>> FindAsync(
-        string bucketName, string key, string uploadId, CancellationToken cancellationToken)
+        BucketRef bucketRef, string key, string uploadId, CancellationToken cancellationToken)
     {
-        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketName, cancellationToken);
+        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketRef, cancellationToken);
         return bucket.IsOk
             ? await uploads.ReadAsync(bucket.Value.Id, key, uploadId, cancellationToken)
             : bucket.Error;

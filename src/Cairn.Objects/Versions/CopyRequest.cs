@@ -1,3 +1,4 @@
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 using Cairn.Primitives.Ids;
 
@@ -6,7 +7,7 @@ namespace Cairn.Objects.Versions;
 /// <summary>A server-side copy. The source was opened (and its conditions evaluated) by the caller.</summary>
 public sealed record CopyRequest
 {
-    public required string SourceBucket { get; init; }
+    public required BucketRef SourceBucket { get; init; }
 
     public required string SourceKey { get; init; }
 

@@ -86,9 +86,9 @@ internal sealed class OriginWriter(
     /// <summary>Puts a delete marker that was made in another store.</summary>
     /// <returns>As CheckAsync; a marker that is here already is a success.</returns>
     public async ValueTask<ObjectResult<DeleteReceipt>> PutMarkerAsync(
-        string bucketName, string key, VersionOrigin origin, CancellationToken cancellationToken)
+        BucketRef bucketRef, string key, VersionOrigin origin, CancellationToken cancellationToken)
     {
-        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketName, cancellationToken);
+        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketRef, cancellationToken);
         if (!bucket.IsOk)
         {
             return bucket.Error;
@@ -111,9 +111,9 @@ internal sealed class OriginWriter(
     /// <summary>The version that has this id from another store.</summary>
     /// <returns>Its id here; NoSuchVersion, NoSuchBucket or ReadQuorumLost.</returns>
     public async ValueTask<ObjectResult<VersionId>> FindAsync(
-        string bucketName, string key, Guid id, CancellationToken cancellationToken)
+        BucketRef bucketRef, string key, Guid id, CancellationToken cancellationToken)
     {
-        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketName, cancellationToken);
+        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketRef, cancellationToken);
         if (!bucket.IsOk)
         {
             return bucket.Error;

@@ -7,7 +7,7 @@ namespace Cairn.Objects.Versions;
 /// <summary>What to keep with a new version.</summary>
 public sealed record PutRequest
 {
-    public required string Bucket { get; init; }
+    public required BucketRef Bucket { get; init; }
 
     /// <summary>Valid: 1..1,024 UTF-8 bytes, no NUL.</summary>
     public required string Key { get; init; }

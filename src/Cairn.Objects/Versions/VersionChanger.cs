@@ -10,19 +10,19 @@ namespace Cairn.Objects.Versions;
 /// <summary>Changes what the record of a version says beside its data: a new value, under the same birth and over the same data.</summary>
 internal sealed class VersionChanger(ObjectWrites writes, BucketWrites buckets)
 {
-    /// <param name="bucketName">The bucket.</param>
+    /// <param name="bucketRef">The bucket.</param>
     /// <param name="key">The object.</param>
     /// <param name="version">Null: the current version.</param>
     /// <param name="change">Pure; may be called again. An error is the answer, and nothing changes.</param>
     /// <param name="cancellationToken">The change may or may not take effect.</param>
     public async ValueTask<ObjectResult<ObjectDescription>> ChangeAsync(
-        string bucketName,
+        BucketRef bucketRef,
         string key,
         VersionId? version,
         Func<VersionRecord, ObjectResult<VersionRecord>> change,
         CancellationToken cancellationToken)
     {
-        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketName, cancellationToken);
+        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketRef, cancellationToken);
         return bucket.IsOk
             ? await ChangeAsync(bucket.Value, key, version, found => change(found.Record), cancellationToken)
             : bucket.Error;

@@ -15,9 +15,9 @@ internal sealed class VersionReader(RegisterQuorum registers, DataStore data, Bu
     private const int MostOpenings = 8;
 
     public async ValueTask<ObjectResult<ObjectDescription>> DescribeAsync(
-        string bucketName, string key, VersionId? version, CancellationToken cancellationToken)
+        BucketRef bucketRef, string key, VersionId? version, CancellationToken cancellationToken)
     {
-        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketName, cancellationToken);
+        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketRef, cancellationToken);
         if (!bucket.IsOk)
         {
             return bucket.Error;
@@ -33,9 +33,9 @@ internal sealed class VersionReader(RegisterQuorum registers, DataStore data, Bu
     }
 
     public async ValueTask<ObjectResult<ObjectReader>> OpenAsync(
-        string bucketName, string key, VersionId? version, CancellationToken cancellationToken)
+        BucketRef bucketRef, string key, VersionId? version, CancellationToken cancellationToken)
     {
-        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketName, cancellationToken);
+        ObjectResult<BucketDescription> bucket = await buckets.FindAsync(bucketRef, cancellationToken);
         if (!bucket.IsOk)
         {
             return bucket.Error;

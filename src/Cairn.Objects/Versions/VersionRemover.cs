@@ -17,14 +17,14 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
     private static readonly RegisterDraft RemoveNull = new() { Slot = VersionId.Null, IsRemoval = true };
 
     public async ValueTask<ObjectResult<DeleteReceipt>> DeleteAsync(
-        string bucketName,
+        BucketRef bucketRef,
         string key,
         VersionId? version,
         WriteCondition? condition,
         bool bypassesGovernance,
         CancellationToken cancellationToken)
     {
-        ObjectResult<BucketDescription> found = await buckets.FindAsync(bucketName, cancellationToken);
+        ObjectResult<BucketDescription> found = await buckets.FindAsync(bucketRef, cancellationToken);
         if (!found.IsOk)
         {
             return found.Error;
@@ -57,6 +57,10 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
             ObjectResult<RegisterValue> written = await writes.WriteAsync(
                 bucket, key, RegisterNames.OfObject(bucket.Id, key), draft, cancellationToken);
             (error, made) = (written.Error, written.Value);
+            if (error == ObjectError.OutcomeUnknown && !isMarker)
+            {
+                error = await ConfirmAbsenceAsync(bucket, key, VersionId.Null, cancellationToken);
+            }
         }
         else
         {
@@ -89,22 +93,36 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
     {
         RegisterDraft draft = version.IsNull ? RemoveNull : new RegisterDraft { Slot = version, IsRemoval = true };
         bool wasMarker = false;
-        ObjectResult<RegisterValue?> removed = await writes.MutateAsync(
+        ObjectError error = (await writes.MutateAsync(bucket, key, version, condition, Remove, cancellationToken)).Error;
+        if (error == ObjectError.OutcomeUnknown && condition is null)
+        {
+            error = await ConfirmAbsenceAsync(bucket, key, version, cancellationToken);
+        }
+
+        return error != ObjectError.None ? error : new DeleteReceipt(version, wasMarker, bucket.ShowsVersions());
+
+        MutationDecision Remove(ResolvedRegister state)
+        {
+            wasMarker = state.Slot is not null && VersionRecordCodec.DecodeHead(state.Slot.Body.Span).IsDeleteMarker;
+            return state.Slot is null && condition is null ? MutationDecision.Nothing
+                : IsLocked(state.Slot, bypassesGovernance) ? MutationDecision.Stop(ObjectError.VersionLocked)
+                : Decide(condition, state.Slot, draft);
+        }
+    }
+
+    /// <summary>Settles a removal whose outcome is unknown. Without a condition, it is enough that the version is gone.</summary>
+    /// <remarks>Healing and moves finish removals that they meet, and the drives then forget whose removal it was.</remarks>
+    private async ValueTask<ObjectError> ConfirmAbsenceAsync(
+        BucketDescription bucket, string key, VersionId version, CancellationToken cancellationToken)
+    {
+        ObjectResult<RegisterValue?> confirmed = await writes.MutateAsync(
             bucket,
             key,
             version,
-            condition,
-            state =>
-            {
-                wasMarker = state.Slot is not null && VersionRecordCodec.DecodeHead(state.Slot.Body.Span).IsDeleteMarker;
-                return state.Slot is null && condition is null ? MutationDecision.Nothing
-                    : IsLocked(state.Slot, bypassesGovernance) ? MutationDecision.Stop(ObjectError.VersionLocked)
-                    : Decide(condition, state.Slot, draft);
-            },
+            condition: null,
+            static state => state.Slot is null ? MutationDecision.Nothing : MutationDecision.Stop(ObjectError.OutcomeUnknown),
             cancellationToken);
-        return removed.Error != ObjectError.None
-            ? removed.Error
-            : new DeleteReceipt(version, wasMarker, bucket.ShowsVersions());
+        return confirmed.IsOk ? ObjectError.None : ObjectError.OutcomeUnknown;
     }
 
     // By the wall clock: the hybrid one follows the fastest clock of all nodes, and would set versions free too early.

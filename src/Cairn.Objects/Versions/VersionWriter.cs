@@ -77,7 +77,7 @@ internal sealed class VersionWriter(
         }
 
         // Versioning may have been enabled while the body came in: the null version is to be kept since. If the bucket was
-        // deleted and made again, drives refuse the write, which is to the old one's register.
+        // deleted and made again, the write fails at the latest on the drives, because it is to the old one's register.
         bucket = await buckets.FindAsync(request.Bucket, CancellationToken.None);
         ObjectError kept = await keys.KeepAsync(register, encryption?.Sealed);
         ObjectResult<PutReceipt> put = !bucket.IsOk ? bucket.Error

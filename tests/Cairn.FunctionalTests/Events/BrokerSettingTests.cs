@@ -1,3 +1,4 @@
+using Cairn.Api.Events.Brokers;
 using Cairn.Server.Options;
 using Xunit;
 
@@ -5,6 +6,13 @@ namespace Cairn.FunctionalTests.Events;
 
 public sealed class BrokerSettingTests
 {
+    [Theory]
+    [InlineData("host=a sslmode=require", "require")]
+    [InlineData("host=a sslmode=require sslrootcert=ca.pem", "verifyca")]
+    [InlineData("postgres://a/db?sslrootcert=ca.pem", "verifyca")]
+    public void A_root_certificate_for_PostgreSQL_is_verified_as_libpq_does(string address, string mode) =>
+        Assert.Equal(mode, PostgresAddress.Parse(address)!["SSL Mode"]);
+
     [Theory]
     [InlineData("KAFKA_BROKERS_A=a:1, b:2;KAFKA_TOPIC_A=t;KAFKA_SASL_PASSWORD_A=hush;KAFKA_TLS_SKIP_VERIFY_A=off", "a:kafka")]
     [InlineData("AMQP_URL=amqps://me:hush@a;AMQP_EXCHANGE_TYPE=fanout", "_:amqp")]

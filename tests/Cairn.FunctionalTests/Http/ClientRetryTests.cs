@@ -6,7 +6,7 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Http;
 
-/// <summary>Cairn's own client, with a server that fails its first two requests.</summary>
+/// <summary>Cairn's own client, with servers that throttle it or demand a region.</summary>
 public sealed class ClientRetryTests(S3Server server)
 {
     [Theory]
@@ -44,5 +44,18 @@ public sealed class ClientRetryTests(S3Server server)
             () => client.PutObjectAsync(bucket, "a", "text"u8.ToArray(), TestContext.Current.CancellationToken));
 
         Assert.Equal((succeeds, succeeds ? 200 : 404), (failure is null, (await server.Raw.GetAsync($"/{bucket}/a")).Status));
+    }
+
+    [Fact]
+    public async Task A_bucket_is_created_with_the_region_as_its_location()
+    {
+        long? length = null;
+        Uri address = await server.StartAsync(new S3Options { Region = "eu-west-1" }, watch: http => length = http.Request.ContentLength);
+        using S3Client client = new(new S3ClientOptions
+        {
+            Endpoint = address, AccessKey = S3Server.AccessKey, SecretKey = S3Server.SecretKey, Region = "eu-west-1",
+        });
+        await client.CreateBucketAsync("in-a-region", TestContext.Current.CancellationToken);
+        Assert.True(length > 0, "The request has no LocationConstraint.");
     }
 }

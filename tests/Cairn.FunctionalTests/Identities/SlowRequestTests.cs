@@ -5,10 +5,32 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Identities;
 
-/// <summary>Method: an administrator loses rights between the head of a request, which the server has accepted, and its body.</summary>
+/// <summary>Method: a caller loses rights between the head of a request, which the server has accepted, and its body.</summary>
 public sealed class SlowRequestTests(S3Server server)
 {
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task What_the_policy_of_a_bucket_allowed_does_not_reach_the_next_bucket_of_its_name()
+    {
+        string bucket = await server.NewBucketAsync();
+        using TestUser root = TestUser.Root(server);
+        using TestUser user = await TestUser.AddAsync(server);
+        await root.PutPolicyAsync(bucket, $$"""
+            {"Statement":{"Effect":"Allow","Principal":"*","Action":"s3:PutBucketVersioning","Resource":"arn:aws:s3:::{{bucket}}"} }
+            """);
+        RawRequest enable = new RawRequest("PUT", $"/{bucket}") { Query = "versioning", Signer = user.Signer }
+            .WithText("<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>");
+
+        RawResponse response = await ExchangeAsync(enable, async () =>
+        {
+            Assert.Equal(204, (await root.DeleteAsync($"/{bucket}")).Status);
+            Assert.Equal(200, (await root.PutAsync($"/{bucket}", "")).Status);
+        });
+
+        Assert.Equal("NoSuchBucket", response.Code);
+        Assert.DoesNotContain("Enabled", (await root.GetAsync($"/{bucket}", "versioning")).Text, StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task An_administrator_who_is_disabled_or_removed_changes_nothing_any_more()

@@ -6,6 +6,7 @@ using Amazon.SecurityToken.Model;
 using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
+using Microsoft.AspNetCore.Http;
 using Microsoft.IdentityModel.Tokens;
 using Xunit;
 
@@ -36,6 +37,16 @@ public sealed class WebIdentityTests(S3Server server) : IAsyncLifetime
         AssumeRoleWithWebIdentityResponse answer = await sts.AssumeRoleWithWebIdentityAsync(
             new() { WebIdentityToken = OpenIdServer.Write(token) + "\n", RoleSessionName = "laptop" }, Cancellation);
         Assert.Equal("pictured", answer.SubjectFromWebIdentityToken);
+    }
+
+    [Fact]
+    public async Task Token_of_Google_may_name_its_issuer_without_the_scheme()
+    {
+        _provider.Instead = http => http.Response.WriteAsJsonAsync(
+            new { issuer = "https://accounts.google.com", jwks_uri = _provider.Issuer + "/keys" }, http.RequestAborted);
+        SecurityTokenDescriptor token = _provider.Describe("carol", "readonly");
+        token.Issuer = "accounts.google.com";
+        Assert.Equal("carol", (await AskAsync(token)).SubjectFromWebIdentityToken);
     }
 
     [Fact]

@@ -18,17 +18,16 @@ public sealed class MinioPolicyTests
     [InlineData(
         "'Effect':'Deny','Action':['s3:PutObject','s3:GetObjectVersionTagging'],'Resource':'~b/*'",
         "'Effect':'Deny','Action':['s3:PutObject'],'Resource':'~b/*'")]
-    [InlineData(
-        "'Effect':'Deny','Action':'s3:ListBucketVersions','Resource':'~b'",
-        "'Effect':'Deny','Action':['s3:ListBucketVersions'],'Resource':['~b']")]
+    [InlineData("'Effect':'Deny','Action':'s3:ListBucketVersions','Resource':'~b'", null)]
     [InlineData("'Effect':'Allow','Action':'s3:DeleteObjectVersion','Resource':'*'", "'Effect':'Deny','Action':'s3:*','Resource':'~-'")]
     [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'~b/*'", "'Effect':'Allow','Action':['s3:*'],'Resource':['~b/*','~b']")]
     [InlineData(
         "'Effect':'Allow','Action':['s3:ListBucket','s3:DeleteObjectVersion'],'Resource':'~a*z/*'",
         "'Effect':'Allow','Action':['s3:ListBucket','s3:ListBucketVersions'],'Resource':['~a*z/*']")]
-    public void Statement_keeps_the_meaning_that_it_had_and_the_change_is_told(string statement, string expected)
+    public void Statement_keeps_the_meaning_that_it_had_and_the_change_is_told(string statement, string? expected)
     {
         (byte[] policy, IReadOnlyList<string> notes) = MinioPolicy.Rewrite(Encode(statement));
+        expected ??= statement;
         Assert.True(JsonNode.DeepEquals(JsonNode.Parse(Encode(expected)), JsonNode.Parse(policy)), Encoding.UTF8.GetString(policy));
         Assert.NotEmpty(notes);
     }

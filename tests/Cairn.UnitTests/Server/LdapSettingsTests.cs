@@ -26,6 +26,13 @@ public sealed class LdapSettingsTests
     }
 
     [Fact]
+    public void Several_bases_are_separated_by_semicolons()
+    {
+        _environment["CAIRN_IDENTITY_LDAP_USER_BASE"] = "ou=staff,dc=org; ou=guests,dc=org";
+        Assert.Equal("ou=staff,dc=org; ou=guests,dc=org", Accept()!.UserBase);
+    }
+
+    [Fact]
     public void Without_settings_there_is_no_directory()
     {
         _environment.Clear();

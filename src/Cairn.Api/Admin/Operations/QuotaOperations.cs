@@ -37,7 +37,7 @@ internal static class QuotaOperations
         }
 
         DocumentResult written = await call.Services.Store.UpdateBucketSettingsAsync(
-            bucket.Name, settings => BucketQuota.With(settings, bytes), call.Cancellation);
+            bucket.ToRef(), settings => BucketQuota.With(settings, bytes), call.Cancellation);
         return written.Error == ObjectError.None ? null : written.Error.ToS3();
     }
 }

@@ -3,6 +3,7 @@ using Cairn.Api.Admin.Identities;
 using Cairn.Api.S3.Errors;
 using Cairn.Client.Admin;
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
@@ -58,9 +59,8 @@ internal static class ShareOperations
         }
 
         VersionId? named = policy.Version is null ? null : version;
-        await call.DemandAsync(policy.Bucket, policy.Key, named, policy.Action);
-        ObjectResult<ObjectDescription> found =
-            await call.Services.Store.DescribeAsync(policy.Bucket, policy.Key, named, call.Cancellation);
+        BucketRef bucket = await call.DemandAsync(policy.Bucket, policy.Key, named, policy.Action);
+        ObjectResult<ObjectDescription> found = await call.Services.Store.DescribeAsync(bucket, policy.Key, named, call.Cancellation);
         if (!found.IsOk)
         {
             return found.Error.ToS3();

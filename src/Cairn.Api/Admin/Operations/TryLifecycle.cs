@@ -2,6 +2,7 @@ using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Lifecycle;
 using Cairn.Client.Admin;
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Lifecycle;
 using Forecast = Cairn.Objects.Lifecycle.LifecycleForecast;
 
@@ -26,11 +27,11 @@ internal static class TryLifecycle
             return S3Error.InvalidRequest.Because("Name the bucket: ?bucket=");
         }
 
-        await call.DemandAsync(bucket, "s3:GetLifecycleConfiguration", "s3:ListBucketVersions");
+        BucketRef allowed = await call.DemandAsync(bucket, "s3:GetLifecycleConfiguration", "s3:ListBucketVersions");
         ObjectResult<Forecast> result;
         try
         {
-            result = await call.Services.Store.ForecastLifecycleAsync(bucket, call.Query("from") ?? "", draft, call.Cancellation);
+            result = await call.Services.Store.ForecastLifecycleAsync(allowed, call.Query("from") ?? "", draft, call.Cancellation);
         }
         catch (FormatException)
         {

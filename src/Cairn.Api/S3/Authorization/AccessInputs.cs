@@ -84,11 +84,11 @@ internal static class AccessInputs
     private static async ValueTask<S3Error?> ReadUploadAsync(S3Call call)
     {
         ObjectResult<UploadDescription> upload = await call.Store.GetUploadAsync(
-            call.Bucket, call.Key, UploadAddress.IdOf(call), call.Cancellation);
+            call.BucketRef, call.Key, UploadAddress.IdOf(call), call.Cancellation);
         if (upload.Error == ObjectError.NoSuchUpload && call.Operation?.Name == "CompleteMultipartUpload")
         {
             // A client that lost the answer asks again: the version that the upload has become is encrypted like it.
-            ObjectResult<ObjectDescription> ended = await call.Store.DescribeAsync(call.Bucket, call.Key, null, call.Cancellation);
+            ObjectResult<ObjectDescription> ended = await call.Store.DescribeAsync(call.BucketRef, call.Key, null, call.Cancellation);
             call.UploadEncryption = ended.Value?.Encryption;
         }
         else if (!upload.IsOk)
@@ -121,7 +121,7 @@ internal static class AccessInputs
     public static async ValueTask<(S3Error? Error, StoredObject Stored)> ReadAsync(
         S3Call call, string bucket, string key, VersionId? version)
     {
-        ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(bucket, key, version, call.Cancellation);
+        ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(call.Locate(bucket), key, version, call.Cancellation);
         return found.IsOk ? (null, ToStored(call, bucket, found.Value))
             : found.Error == ObjectError.NoSuchKey ? (null, StoredObject.NoKey)
             : found.Error is ObjectError.NoSuchBucket or ObjectError.NoSuchVersion or ObjectError.VersionIsDeleteMarker

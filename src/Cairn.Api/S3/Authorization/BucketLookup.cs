@@ -12,7 +12,8 @@ namespace Cairn.Api.S3.Authorization;
 /// <summary>Finds what the settings of a request's buckets say, before anybody is authorised.</summary>
 /// <remarks>
 /// Invariants: settings that cannot be read are never taken for none. Such a request ends in 503; root alone can still put or
-/// delete them.
+/// delete them. The request is bound to the bucket that was found. Otherwise somebody could begin a request, delete the bucket, and
+/// end the request in the next bucket of that name.
 /// Cost: two look-ups in memory, and no allocation, for a bucket without settings.
 /// </remarks>
 internal static class BucketLookup
@@ -25,12 +26,13 @@ internal static class BucketLookup
             return bucket.Length == 0 ? BucketModel.None : BucketModel.Missing;
         }
 
-        ObjectResult<BucketDescription> found = await call.Store.GetBucketAsync(bucket, call.Cancellation);
+        ObjectResult<BucketDescription> found = await call.Store.GetBucketAsync(call.Locate(bucket), call.Cancellation);
         if (!found.IsOk)
         {
             return found.Error == ObjectError.NoSuchBucket ? BucketModel.Missing : BucketModel.Unknown(found.Error.ToS3());
         }
 
+        call.Bind(found.Value);
         BucketModel model;
         try
         {
@@ -46,26 +48,6 @@ internal static class BucketLookup
 
         model = model.OwnedBy(found.Value.Owner);
         return found.Value.Tags.Count == 0 ? model : model with { Tags = found.Value.Tags };
-    }
-
-    /// <summary>Makes sure that the addressed bucket is still that of the account which was asked.</summary>
-    /// <remarks>
-    /// Call it after waiting for a client. Else somebody could begin a request, delete his bucket, and end the request in the bucket of
-    /// the next owner of the name.
-    /// </remarks>
-    /// <exception cref="S3Exception">It belongs to another account by now, or nobody can know it.</exception>
-    public static async ValueTask ConfirmOwnerAsync(S3Call call)
-    {
-        if (call.Bucket.Length == 0 || call.BucketModel.Owner is not { } owner)
-        {
-            return;
-        }
-
-        ObjectResult<BucketDescription> found = await call.Store.GetBucketAsync(call.Bucket, call.Cancellation);
-        if (!found.IsOk || Account.Of(found.Value.Owner) != owner)
-        {
-            throw new S3Exception(found.IsOk ? S3Error.NoSuchBucket : found.Error.ToS3());
-        }
     }
 
     /// <summary>What a bucket says of who may use it.</summary>
@@ -100,6 +82,7 @@ internal static class BucketLookup
 
     private static bool IsMending(S3Call call, string action) =>
         call.Signature.Identity.Kind == IdentityKind.Root
+        && call.BucketRef.Id is not null
         && action is "s3:PutBucketPolicy" or "s3:DeleteBucketPolicy" or "s3:PutBucketPublicAccessBlock" or "s3:PutBucketCORS"
             or "s3:PutEncryptionConfiguration";
 }

@@ -1,4 +1,3 @@
-using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Errors;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -79,7 +78,6 @@ internal static class BufferedBody
 
         await body.HashAsync(bytes.AsMemory(0, filled));
         await body.FinishAsync(call.Cancellation);
-        await BucketLookup.ConfirmOwnerAsync(call);
         return bytes;
     }
 }

@@ -25,7 +25,7 @@ internal static class BucketAcl
     /// <summary>Answers the list.</summary>
     public static async Task<S3Error?> GetAsync(S3Call call)
     {
-        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.Bucket, call.Cancellation);
+        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation);
         if (!bucket.IsOk)
         {
             return bucket.Error.ToS3();
@@ -46,7 +46,7 @@ internal static class BucketAcl
     /// <summary>Replaces the list.</summary>
     public static async Task<S3Error?> PutAsync(S3Call call)
     {
-        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.Bucket, call.Cancellation);
+        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation);
         if (!bucket.IsOk)
         {
             return bucket.Error.ToS3();

@@ -142,7 +142,7 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
     /// <summary>The text of the setting, or the error that says that it is not set.</summary>
     public async Task<S3Result<string>> FindAsync(S3Call call)
     {
-        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.Bucket, call.Cancellation);
+        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation);
         if (!bucket.IsOk)
         {
             return bucket.Error.ToS3();
@@ -163,7 +163,7 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
     /// <summary>Changes settings of the addressed bucket in one step.</summary>
     public static async Task<S3Error?> UpdateAsync(S3Call call, Func<BucketSettings, BucketSettings> change)
     {
-        DocumentResult result = await call.Store.UpdateBucketSettingsAsync(call.Bucket, change, call.Cancellation);
+        DocumentResult result = await call.Store.UpdateBucketSettingsAsync(call.BucketRef, change, call.Cancellation);
         return result.Error switch
         {
             ObjectError.None => null,

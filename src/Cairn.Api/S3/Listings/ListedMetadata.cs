@@ -30,7 +30,7 @@ internal readonly struct ListedMetadata
             return;
         }
 
-        if (entry.Metadata.Count > 0 && _call.Authorize("s3:GetObject", _call.Bucket, entry.Key) is null)
+        if (entry.Metadata.Count > 0 && MayRead(_call, entry, "s3:GetObject", "s3:GetObjectVersion"))
         {
             xml.Open("UserMetadata"u8);
             foreach ((string name, string value) in entry.Metadata)
@@ -44,10 +44,16 @@ internal readonly struct ListedMetadata
             xml.Close("UserMetadata"u8);
         }
 
-        if (entry.Tags.Count > 0 && _call.Authorize("s3:GetObjectTagging", _call.Bucket, entry.Key) is null)
+        if (entry.Tags.Count > 0 && MayRead(_call, entry, "s3:GetObjectTagging", "s3:GetObjectVersionTagging"))
         {
             xml.Element("UserTags"u8, ObjectHeaders.FormatTags(entry.Tags));
         }
+    }
+
+    private static bool MayRead(S3Call call, ObjectDescription entry, string action, string onVersion)
+    {
+        bool isOlder = call.Operation?.Name == "ListObjectVersions" && !entry.IsLatest;
+        return call.AuthorizeOther(isOlder ? onVersion : action, call.Bucket, entry.Key, isOlder ? entry.VersionName : null) is null;
     }
 
     // MinIO's clients look for X-Amz-Meta-Colour, in the spelling that Go gives to headers, and for content-type.

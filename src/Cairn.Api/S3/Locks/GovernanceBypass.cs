@@ -23,9 +23,9 @@ internal static class GovernanceBypass
     public static async ValueTask<ObjectResult<DeleteReceipt>> DeleteAsync(
         S3Call call, string key, VersionId? version, string? name, WriteCondition? condition)
     {
-        ObjectResult<DeleteReceipt> result = await call.Store.DeleteAsync(call.Bucket, key, version, condition, call.Cancellation);
+        ObjectResult<DeleteReceipt> result = await call.Store.DeleteAsync(call.BucketRef, key, version, condition, call.Cancellation);
         return result.Error == ObjectError.VersionLocked && await IsAllowedAsync(call, key, version, name)
-            ? await call.Store.DeleteAsync(call.Bucket, key, version, condition, bypassesGovernance: true, call.Cancellation)
+            ? await call.Store.DeleteAsync(call.BucketRef, key, version, condition, bypassesGovernance: true, call.Cancellation)
             : result;
     }
 

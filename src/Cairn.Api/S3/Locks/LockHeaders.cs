@@ -43,13 +43,13 @@ internal static class LockHeaders
     public static void Write(S3Call call, ObjectDescription description)
     {
         IHeaderDictionary headers = call.Response.Headers;
-        if (description.Retention is { } retention && call.MaySee("s3:GetObjectRetention"))
+        if (description.Retention is { } retention && call.MaySee("s3:GetObjectRetention", description))
         {
             headers[Mode] = LockText.Format(retention.Mode);
             headers[Until] = LockText.Format(retention.Until);
         }
 
-        if (description.LegalHold is { } isHeld && call.MaySee("s3:GetObjectLegalHold"))
+        if (description.LegalHold is { } isHeld && call.MaySee("s3:GetObjectLegalHold", description))
         {
             headers[LegalHold] = LockText.FormatHold(isHeld);
         }

@@ -22,13 +22,13 @@ internal static class LockedVersion
             return versionError;
         }
 
-        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.Bucket, call.Cancellation);
+        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation);
         if (!bucket.IsOk || bucket.Value.Lock is null)
         {
             return bucket.IsOk ? S3Error.NoBucketLock : bucket.Error.ToS3();
         }
 
-        ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(call.Bucket, call.Key, version, call.Cancellation);
+        ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(call.BucketRef, call.Key, version, call.Cancellation);
         if (!found.IsOk)
         {
             return ObjectReading.ToError(found.Error, found.Value);
@@ -58,7 +58,7 @@ internal static class LockedVersion
             return (null, version);
         }
 
-        ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(call.Bucket, call.Key, version, call.Cancellation);
+        ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(call.BucketRef, call.Key, version, call.Cancellation);
         return found.IsOk
             ? (AccessInputs.Confirm(call, found.Value), found.Value.Version)
             : (ObjectReading.ToError(found.Error, found.Value), version);

@@ -21,7 +21,7 @@ internal static class UnreadableKey
             return null;
         }
 
-        var query = new UploadQuery { Bucket = call.Bucket, Prefix = call.Key[..replaced] };
+        var query = new UploadQuery { Bucket = call.BucketRef, Prefix = call.Key[..replaced] };
         while (true)
         {
             ObjectResult<UploadPage> page = await call.Store.ListUploadsAsync(query, call.Cancellation);

@@ -1,5 +1,4 @@
 using Cairn.Api.S3.Authentication;
-using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Errors;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
@@ -85,7 +84,7 @@ internal static class ForcedDelete
     // It would stop at the first locked version, with any number of others gone.
     private static async Task<S3Error?> CheckLockAsync(S3Call call)
     {
-        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.Bucket, call.Cancellation);
+        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation);
         return !bucket.IsOk ? bucket.Error.ToS3()
             : bucket.Value.Lock is null ? null
             : S3Error.MethodNotAllowed.Because(
@@ -94,12 +93,10 @@ internal static class ForcedDelete
 
     private static async Task<S3Error?> RemoveAsync(S3Call call, string prefix, bool isKeyAlone)
     {
-        var query = new VersionQuery { Bucket = call.Bucket, Prefix = prefix };
+        var query = new VersionQuery { Bucket = call.BucketRef, Prefix = prefix };
         ObjectDescription? cut = null;
         while (true)
         {
-            // The bucket may have been removed, and its name be somebody else's by now.
-            await BucketLookup.ConfirmOwnerAsync(call);
             ObjectResult<VersionPage> found = await call.Store.ListVersionsAsync(query, call.Cancellation);
             if (!found.IsOk)
             {
@@ -140,7 +137,7 @@ internal static class ForcedDelete
             if (error is null)
             {
                 ObjectResult<DeleteReceipt> result = await call.Store.DeleteAsync(
-                    call.Bucket, version.Key, version.Version, condition: null, call.Cancellation);
+                    call.BucketRef, version.Key, version.Version, condition: null, call.Cancellation);
                 error = result.IsOk ? null : result.Error.ToS3();
             }
 

@@ -40,11 +40,6 @@ internal static class ObjectHeaders
             headers[ReplicationHeaders.Status] = "REPLICA";
         }
 
-        if (description.Tags.Count > 0)
-        {
-            headers["x-amz-tagging-count"] = description.Tags.Count.ToString(CultureInfo.InvariantCulture);
-        }
-
         headers.ContentType = "binary/octet-stream";
         int missing = 0;
         foreach ((string name, string value) in description.Metadata)
@@ -66,15 +61,17 @@ internal static class ObjectHeaders
         }
     }
 
-    /// <summary>The tags themselves, for clients that ask for them with the object. S3 only says how many there are.</summary>
+    /// <summary>Tells a caller who may read the tags how many there are. MinIO's clients can ask for the tags themselves.</summary>
     public static void WriteTags(S3Call call, ObjectDescription description)
     {
-        if (description.Tags.Count > 0
-            && call.Header("x-amz-tagging-directive") == "ACCESS"
-            && call.Authorize(
-                call.Query.Has("versionId") ? "s3:GetObjectVersionTagging" : "s3:GetObjectTagging",
-                call.Bucket,
-                call.Key) is null)
+        if (description.Tags.Count == 0
+            || !call.MaySee(call.Query.Has("versionId") ? "s3:GetObjectVersionTagging" : "s3:GetObjectTagging", description))
+        {
+            return;
+        }
+
+        call.Response.Headers["x-amz-tagging-count"] = description.Tags.Count.ToString(CultureInfo.InvariantCulture);
+        if (call.Header("x-amz-tagging-directive") == "ACCESS")
         {
             call.Response.Headers["x-amz-tagging"] = FormatTags(description.Tags);
         }

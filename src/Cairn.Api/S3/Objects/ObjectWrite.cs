@@ -65,7 +65,7 @@ internal static class ObjectWrite
 
         request = new PutRequest
         {
-            Bucket = call.Bucket,
+            Bucket = call.BucketRef,
             Quota = call.BucketModel.Quota,
             Key = call.Key,
             Metadata = metadata,

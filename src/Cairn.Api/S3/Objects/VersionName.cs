@@ -49,7 +49,7 @@ internal static class VersionName
     /// <summary>The same, with the error as a value.</summary>
     public static async ValueTask<ObjectResult<VersionId>> TryFindAsync(S3Call call, string bucket, string key, Guid origin)
     {
-        ObjectResult<VersionId> found = await call.Store.FindVersionAsync(bucket, key, origin, call.Cancellation);
+        ObjectResult<VersionId> found = await call.Store.FindVersionAsync(call.Locate(bucket), key, origin, call.Cancellation);
         return found.Error is ObjectError.NoSuchVersion or ObjectError.NoSuchBucket ? Nowhere : found;
     }
 }

@@ -10,10 +10,10 @@ internal static class AbortMultipartUpload
     public static async Task<S3Error?> HandleAsync(S3Call call)
     {
         string id = UploadAddress.IdOf(call);
-        ObjectError error = await call.Store.AbortUploadAsync(call.Bucket, call.Key, id, call.Cancellation);
+        ObjectError error = await call.Store.AbortUploadAsync(call.BucketRef, call.Key, id, call.Cancellation);
         if (error == ObjectError.NoSuchUpload && await UnreadableKey.FindAsync(call, id) is { } key)
         {
-            error = await call.Store.AbortUploadAsync(call.Bucket, key, id, call.Cancellation);
+            error = await call.Store.AbortUploadAsync(call.BucketRef, key, id, call.Cancellation);
         }
 
         if (error != ObjectError.None)

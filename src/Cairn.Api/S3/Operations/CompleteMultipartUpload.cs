@@ -34,7 +34,7 @@ internal static class CompleteMultipartUpload
         string uploadId = UploadAddress.IdOf(call);
         // A finished upload is gone, and yet its completion may be repeated: the store knows which it is.
         ObjectResult<UploadDescription> upload = await call.Store.GetUploadAsync(
-            call.Bucket, call.Key, uploadId, call.Cancellation);
+            call.BucketRef, call.Key, uploadId, call.Cancellation);
         if (!upload.IsOk && upload.Error != ObjectError.NoSuchUpload)
         {
             return UploadAddress.ToError(call, upload.Error);
@@ -50,7 +50,7 @@ internal static class CompleteMultipartUpload
 
         var request = new CompleteRequest
         {
-            Bucket = call.Bucket,
+            Bucket = call.BucketRef,
             Quota = call.BucketModel.Quota,
             Key = call.Key,
             UploadId = uploadId,

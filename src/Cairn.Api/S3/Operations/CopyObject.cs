@@ -1,4 +1,3 @@
-using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Checksums;
 using Cairn.Api.S3.Encryption;
 using Cairn.Api.S3.Errors;
@@ -64,7 +63,7 @@ internal static class CopyObject
 
         var request = new CopyRequest
         {
-            SourceBucket = source!.Bucket,
+            SourceBucket = call.Locate(source!.Bucket),
             SourceKey = source.Key,
             SourceCustomerKey = sourceKey,
             Destination = destination! with { Method = WriteMethod.Copy },
@@ -83,7 +82,7 @@ internal static class CopyObject
     private static async Task<S3Result<ObjectDescription>> FindSourceAsync(S3Call call, CopySource source, bool replaceTags)
     {
         ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(
-            source.Bucket, source.Key, source.Version, call.Cancellation);
+            call.Locate(source.Bucket), source.Key, source.Version, call.Cancellation);
         if (!found.IsOk)
         {
             return source.ToError(found.Error);
@@ -121,8 +120,6 @@ internal static class CopyObject
                 return await ObjectWrite.ToErrorAsync(call, request.Destination, copied.Error);
             }
 
-            // A copy can take long. Either bucket may have been removed, and its name be somebody else's by now.
-            await BucketLookup.ConfirmOwnerAsync(call);
             S3Result<ObjectDescription> found = await source.AuthorizeAsync(call) is { } denied
                 ? denied
                 : await FindSourceAsync(call, source, request.ReplaceTags);

@@ -75,6 +75,7 @@ internal static class CreateBucket
         }
 
         // The bucket is there and closed until this has succeeded.
+        call.Bind(result.Value!);
         if (hasSettings && await SetAsync(call, ownership ?? call.Options.ObjectOwnership, list?.Value) is { } settingsError)
         {
             return settingsError;

@@ -1,4 +1,3 @@
-using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Errors;
 using Cairn.Api.S3.Objects;
 using Cairn.Objects;
@@ -21,11 +20,9 @@ internal static class DeleteBucket
             {
                 return leftError;
             }
-
-            await BucketLookup.ConfirmOwnerAsync(call);
         }
 
-        ObjectError error = await call.Store.DeleteBucketAsync(call.Bucket, call.Cancellation);
+        ObjectError error = await call.Store.DeleteBucketAsync(call.BucketRef, call.Cancellation);
         if (error != ObjectError.None)
         {
             return error.ToS3();

@@ -10,7 +10,7 @@ internal static class DeleteBucketTagging
     public static async Task<S3Error?> HandleAsync(S3Call call)
     {
         ObjectResult<BucketDescription> result = await call.Store.UpdateBucketAsync(
-            call.Bucket, static bucket => bucket with { Tags = [] }, call.Cancellation);
+            call.BucketRef, static bucket => bucket with { Tags = [] }, call.Cancellation);
         if (!result.IsOk)
         {
             return result.Error.ToS3();

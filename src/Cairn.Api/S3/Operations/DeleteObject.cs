@@ -50,15 +50,15 @@ internal static class DeleteObject
 
         ObjectResult<VersionId> present = origin!.IsNullVersion
             ? ObjectError.NoSuchVersion
-            : await call.Store.FindVersionAsync(call.Bucket, call.Key, origin.Id, call.Cancellation);
+            : await call.Store.FindVersionAsync(call.BucketRef, call.Key, origin.Id, call.Cancellation);
         if (present.Error is not (ObjectError.None or ObjectError.NoSuchVersion))
         {
             return present.Error.ToS3();
         }
 
         ObjectResult<DeleteReceipt> result = present.IsOk && !origin.Describes(present.Value)
-            ? await call.Store.DeleteAsync(call.Bucket, call.Key, present.Value, condition: null, call.Cancellation)
-            : await call.Store.PutMarkerAsync(call.Bucket, call.Key, origin, call.Cancellation);
+            ? await call.Store.DeleteAsync(call.BucketRef, call.Key, present.Value, condition: null, call.Cancellation)
+            : await call.Store.PutMarkerAsync(call.BucketRef, call.Key, origin, call.Cancellation);
         return result.IsOk
             ? Respond(call, result.Value, VersionName.Normalize(call.Query.Find("versionId")))
             : await ReplicationHeaders.ToErrorAsync(call, result.Error);

@@ -17,7 +17,7 @@ internal static class DeleteObjectTagging
         }
 
         ObjectResult<ObjectDescription> result = await call.Store.SetTagsAsync(
-            call.Bucket, call.Key, version, [], call.Stored?.Tags, call.Cancellation);
+            call.BucketRef, call.Key, version, [], call.Stored?.Tags, call.Cancellation);
         if (!result.IsOk)
         {
             return ObjectReading.ToError(result.Error, result.Value);

@@ -18,7 +18,7 @@ internal static class GetObject
         }
 
         ObjectResult<ObjectReader> result = await call.Store.OpenAsync(
-            call.Bucket, call.Key, version, call.Cancellation);
+            call.BucketRef, call.Key, version, call.Cancellation);
         await using ObjectReader? reader = result.Value;
         if (!result.IsOk)
         {

@@ -33,7 +33,7 @@ internal static class GetObjectAttributes
         }
 
         ObjectResult<ObjectReader> result = await call.Store.OpenAsync(
-            call.Bucket, call.Key, version, call.Cancellation);
+            call.BucketRef, call.Key, version, call.Cancellation);
         await using ObjectReader? reader = result.Value;
         if (!result.IsOk)
         {

@@ -18,7 +18,7 @@ internal static class GetObjectTagging
         }
 
         ObjectResult<ObjectDescription> result = await call.Store.DescribeAsync(
-            call.Bucket, call.Key, version, call.Cancellation);
+            call.BucketRef, call.Key, version, call.Cancellation);
         if (!result.IsOk)
         {
             return ObjectReading.ToError(result.Error, result.Value);

@@ -8,7 +8,7 @@ internal static class HeadBucket
 {
     public static async Task<S3Error?> HandleAsync(S3Call call)
     {
-        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.Bucket, call.Cancellation);
+        ObjectResult<BucketDescription> bucket = await call.Store.GetBucketAsync(call.BucketRef, call.Cancellation);
         if (!bucket.IsOk)
         {
             return bucket.Error.ToS3();

@@ -22,7 +22,7 @@ internal static class HeadObject
         }
 
         ObjectResult<ObjectDescription> result = await call.Store.DescribeAsync(
-            call.Bucket, call.Key, version, call.Cancellation);
+            call.BucketRef, call.Key, version, call.Cancellation);
         return result.IsOk
             ? await AnswerAsync(call, result.Value, [])
             : ObjectReading.ToError(result.Error, result.Value);
@@ -43,7 +43,7 @@ internal static class HeadObject
     private static async Task<S3Error?> HandlePartAsync(S3Call call, VersionId? version)
     {
         ObjectResult<ObjectReader> result = await call.Store.OpenAsync(
-            call.Bucket, call.Key, version, call.Cancellation);
+            call.BucketRef, call.Key, version, call.Cancellation);
         await using ObjectReader? reader = result.Value;
         return result.IsOk
             ? await AnswerAsync(call, reader!.Description, reader.Parts)

@@ -22,7 +22,7 @@ internal static class ListMultipartUploads
         string? keyMarker = call.Query.FindText("key-marker");
         var query = new UploadQuery
         {
-            Bucket = call.Bucket,
+            Bucket = call.BucketRef,
             Prefix = call.Query.Find("prefix") ?? "",
             Delimiter = call.Query.Find("delimiter") ?? "",
             AfterKey = keyMarker ?? "",
@@ -51,7 +51,7 @@ internal static class ListMultipartUploads
     private static void Render(XmlOutput xml, KeyEncoding encoding, UploadQuery query, UploadPage page, S3Call call)
     {
         xml.OpenResult("ListMultipartUploadsResult"u8);
-        xml.Element("Bucket"u8, query.Bucket);
+        xml.Element("Bucket"u8, call.Bucket);
         encoding.Element(xml, "KeyMarker"u8, query.AfterKey);
         xml.Element("UploadIdMarker"u8, query.AfterUpload ?? "");
         encoding.ElementIfAny(xml, "NextKeyMarker"u8, page.NextKey);

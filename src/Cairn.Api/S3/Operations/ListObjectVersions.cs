@@ -31,7 +31,7 @@ internal static class ListObjectVersions
             : null;
         var query = new VersionQuery
         {
-            Bucket = call.Bucket,
+            Bucket = call.BucketRef,
             Prefix = call.Query.Find("prefix") ?? "",
             Delimiter = call.Query.Find("delimiter") ?? "",
             AfterKey = afterKey,
@@ -88,7 +88,7 @@ internal static class ListObjectVersions
     {
         VersionQuery query = request.Query;
         xml.OpenResult("ListVersionsResult"u8);
-        xml.Element("Name"u8, query.Bucket);
+        xml.Element("Name"u8, call.Bucket);
         encoding.Element(xml, "Prefix"u8, query.Prefix);
         encoding.Element(xml, "KeyMarker"u8, query.AfterKey);
         xml.Element("VersionIdMarker"u8, request.Marker ?? "");

@@ -28,7 +28,7 @@ internal static class ListObjects
 
         var query = new ObjectQuery
         {
-            Bucket = call.Bucket,
+            Bucket = call.BucketRef,
             Prefix = call.Query.Find("prefix") ?? "",
             Delimiter = call.Query.Find("delimiter") ?? "",
             After = call.Query.Find("marker") ?? "",
@@ -57,7 +57,7 @@ internal static class ListObjects
         XmlOutput xml, KeyEncoding encoding, ObjectQuery query, ObjectPage page, ListedMetadata metadata, S3Call call)
     {
         xml.OpenResult("ListBucketResult"u8);
-        xml.Element("Name"u8, query.Bucket);
+        xml.Element("Name"u8, call.Bucket);
         encoding.Element(xml, "Prefix"u8, query.Prefix);
         encoding.Element(xml, "Marker"u8, query.After);
         if (query.Delimiter.Length > 0)

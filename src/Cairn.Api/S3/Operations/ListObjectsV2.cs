@@ -25,7 +25,7 @@ internal static class ListObjectsV2
 
         var query = new ObjectQuery
         {
-            Bucket = call.Bucket,
+            Bucket = call.BucketRef,
             Prefix = call.Query.Find("prefix") ?? "",
             Delimiter = call.Query.Find("delimiter") ?? "",
             After = after,
@@ -47,7 +47,7 @@ internal static class ListObjectsV2
     private static void Render(XmlOutput xml, S3Call call, KeyEncoding encoding, ObjectQuery query, ObjectPage page)
     {
         xml.OpenResult("ListBucketResult"u8);
-        xml.Element("Name"u8, query.Bucket);
+        xml.Element("Name"u8, call.Bucket);
         encoding.Element(xml, "Prefix"u8, query.Prefix);
         if (query.Delimiter.Length > 0)
         {

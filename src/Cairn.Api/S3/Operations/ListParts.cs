@@ -25,7 +25,7 @@ internal static class ListParts
         }
 
         ObjectResult<PartPage> result = await call.Store.ListPartsAsync(
-            call.Bucket, call.Key, UploadAddress.IdOf(call), marker, limit, call.Cancellation);
+            call.BucketRef, call.Key, UploadAddress.IdOf(call), marker, limit, call.Cancellation);
         if (!result.IsOk)
         {
             return UploadAddress.ToError(call, result.Error);

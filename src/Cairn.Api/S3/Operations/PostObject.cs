@@ -1,5 +1,4 @@
 using Cairn.Api.S3.Authentication;
-using Cairn.Api.S3.Authorization;
 using Cairn.Api.S3.Bodies;
 using Cairn.Api.S3.Checksums;
 using Cairn.Api.S3.Encryption;
@@ -51,7 +50,6 @@ internal static class PostObject
             return call.Authorize(Put.Action, call.Bucket, call.Key) ?? S3Error.NoSuchBucket;
         }
 
-        await BucketLookup.ConfirmOwnerAsync(call);
         PutRequest? request = null;
         ChecksumClaim checksum = default;
         error = call.Authorize(Put.Action, call.Bucket, call.Key) // (4)

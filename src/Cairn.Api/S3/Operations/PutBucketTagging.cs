@@ -14,7 +14,7 @@ internal static class PutBucketTagging
         ReadOnlyMemory<byte> document = await BufferedBody.ReadAsync(call, needsIntegrity: false);
         IReadOnlyList<KeyValuePair<string, string>> tags = TagSet.Parse(document, TagSet.MaxOfBucket);
         ObjectResult<BucketDescription> result = await call.Store.UpdateBucketAsync(
-            call.Bucket, bucket => bucket with { Tags = tags }, call.Cancellation);
+            call.BucketRef, bucket => bucket with { Tags = tags }, call.Cancellation);
         if (!result.IsOk)
         {
             return result.Error.ToS3();

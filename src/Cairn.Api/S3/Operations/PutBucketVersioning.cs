@@ -38,7 +38,7 @@ internal static class PutBucketVersioning
         }
 
         ObjectResult<BucketDescription> result = await call.Store.UpdateBucketAsync(
-            call.Bucket, bucket => bucket with { Versioning = wanted }, call.Cancellation);
+            call.BucketRef, bucket => bucket with { Versioning = wanted }, call.Cancellation);
         call.Response.ContentLength = result.IsOk ? 0 : null;
         return result.IsOk ? null : result.Error.ToS3();
     }

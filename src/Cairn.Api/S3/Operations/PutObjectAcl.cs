@@ -20,7 +20,7 @@ internal static class PutObjectAcl
             return versionError;
         }
 
-        ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(call.Bucket, call.Key, version, call.Cancellation);
+        ObjectResult<ObjectDescription> found = await call.Store.DescribeAsync(call.BucketRef, call.Key, version, call.Cancellation);
         if (!found.IsOk)
         {
             return ObjectReading.ToError(found.Error, found.Value);
@@ -62,7 +62,7 @@ internal static class PutObjectAcl
             PresentTags = call.Stored?.Tags,
         };
         ObjectResult<ObjectDescription> result = await call.Store.SetAclAsync(
-            call.Bucket, call.Key, version, change, call.Cancellation);
+            call.BucketRef, call.Key, version, change, call.Cancellation);
         if (!result.IsOk)
         {
             return result.Error == ObjectError.NodesOutdated

@@ -23,6 +23,6 @@ internal static class PutObjectLegalHold
 
         (S3Error? denied, version) = await LockedVersion.ConfirmAsync(call, version);
         return denied ?? LockedVersion.Respond(
-            call, await call.Store.SetLegalHoldAsync(call.Bucket, call.Key, version, isHeld, call.Cancellation));
+            call, await call.Store.SetLegalHoldAsync(call.BucketRef, call.Key, version, isHeld, call.Cancellation));
     }
 }

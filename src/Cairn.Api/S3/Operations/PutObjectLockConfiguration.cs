@@ -17,7 +17,7 @@ internal static class PutObjectLockConfiguration
         }
 
         ObjectResult<BucketDescription> result = await call.Store.SetLockAsync(
-            call.Bucket, LockConfiguration.Parse(document), call.Cancellation);
+            call.BucketRef, LockConfiguration.Parse(document), call.Cancellation);
         call.Response.ContentLength = result.IsOk ? 0 : null;
         return result.Error switch
         {

@@ -39,7 +39,7 @@ internal static class PutObjectRetention
         return LockedVersion.Respond(call, result);
 
         ValueTask<ObjectResult<ObjectDescription>> SetAsync(bool bypassesGovernance) => call.Store.SetRetentionAsync(
-            call.Bucket, call.Key, version, retention, bypassesGovernance, call.Cancellation);
+            call.BucketRef, call.Key, version, retention, bypassesGovernance, call.Cancellation);
     }
 
     /// <param name="call">The request.</param>

@@ -19,7 +19,7 @@ internal static class PutObjectTagging
         ReadOnlyMemory<byte> document = await BufferedBody.ReadAsync(call, needsIntegrity: false);
         // Who may do this by the present tags alone may not do it to a version that has others.
         ObjectResult<ObjectDescription> result = await call.Store.SetTagsAsync(
-            call.Bucket, call.Key, version, TagSet.Parse(document, TagSet.MaxOfObject), call.Stored?.Tags, call.Cancellation);
+            call.BucketRef, call.Key, version, TagSet.Parse(document, TagSet.MaxOfObject), call.Stored?.Tags, call.Cancellation);
         if (!result.IsOk)
         {
             return ObjectReading.ToError(result.Error, result.Value);

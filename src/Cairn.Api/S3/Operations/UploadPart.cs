@@ -26,7 +26,7 @@ internal static class UploadPart
 
         string uploadId = UploadAddress.IdOf(call);
         ObjectResult<UploadDescription> upload = await call.Store.GetUploadAsync(
-            call.Bucket, call.Key, uploadId, call.Cancellation);
+            call.BucketRef, call.Key, uploadId, call.Cancellation);
         if (!upload.IsOk)
         {
             return UploadAddress.ToError(call, upload.Error);
@@ -39,7 +39,7 @@ internal static class UploadPart
 
         using RequestBody body = RequestBody.Open(call, claims, UploadChecksum.KeptBy(upload.Value));
         ObjectResult<ObjectPart> result = await call.Store.PutPartAsync(
-            new PartRequest(call.Bucket, call.Key, uploadId, number) { CustomerKey = customerKey, Quota = call.BucketModel.Quota },
+            new PartRequest(call.BucketRef, call.Key, uploadId, number) { CustomerKey = customerKey, Quota = call.BucketModel.Quota },
             body,
             call.Cancellation);
         if (!result.IsOk)

@@ -29,14 +29,14 @@ internal static class UploadPartCopy
         }
 
         ObjectResult<UploadDescription> upload = await call.Store.GetUploadAsync(
-            call.Bucket, call.Key, UploadAddress.IdOf(call), call.Cancellation);
+            call.BucketRef, call.Key, UploadAddress.IdOf(call), call.Cancellation);
         if (!upload.IsOk)
         {
             return UploadAddress.ToError(call, upload.Error);
         }
 
         ObjectResult<ObjectReader> opened = await call.Store.OpenAsync(
-            source!.Bucket, source.Key, source.Version, call.Cancellation);
+            call.Locate(source!.Bucket), source.Key, source.Version, call.Cancellation);
         ObjectReader? reader = opened.Value;
         if (!opened.IsOk)
         {
@@ -54,7 +54,7 @@ internal static class UploadPartCopy
             return error;
         }
 
-        PartRequest part = new(call.Bucket, call.Key, UploadAddress.IdOf(call), number)
+        PartRequest part = new(call.BucketRef, call.Key, UploadAddress.IdOf(call), number)
         {
             CustomerKey = customerKey,
             Quota = call.BucketModel.Quota,

@@ -50,7 +50,8 @@ internal static class ReplicatedChange
     /// <returns>PreconditionFailed if they were taken, which MinIO understands as success.</returns>
     public static async ValueTask<S3Error> FollowAsync(S3Call call, PutRequest request)
     {
-        ObjectResult<VersionId> version = await call.Store.FindVersionAsync(call.Bucket, call.Key, request.Origin!.Id, call.Cancellation);
+        ObjectResult<VersionId> version =
+            await call.Store.FindVersionAsync(call.BucketRef, call.Key, request.Origin!.Id, call.Cancellation);
         ObjectResult<ObjectDescription> changed = !version.IsOk ? version.Error : await call.Store.FollowChangeAsync(
             request, version.Value, endsRetention: false, call.MaySee("s3:BypassGovernanceRetention"), call.Cancellation);
         return changed.IsOk ? ObjectError.PreconditionFailed.ToS3() : ObjectReading.ToError(changed.Error, changed.Value);

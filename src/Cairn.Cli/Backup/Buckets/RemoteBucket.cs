@@ -4,6 +4,7 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text;
 using Cairn.Cli.Mirror;
+using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 
@@ -24,6 +25,11 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     [
         .. ObjectCopy.KeptHeaders, "x-amz-storage-class", "x-amz-server-side-encryption", "x-amz-server-side-encryption-aws-kms-key-id",
     ];
+
+    private readonly TagReader _tags = new(client, bucket, tell);
+    private readonly PermissionProbe _retentions = CreateProbe(bucket, "Retention periods", "s3:GetObjectRetention", tell);
+    private readonly PermissionProbe _holds = CreateProbe(bucket, "Legal holds", "s3:GetObjectLegalHold", tell);
+    private bool _hasObjectLock;
 
     public string Name => bucket;
 
@@ -57,6 +63,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
             }
         }
 
+        _hasObjectLock = documents.ContainsKey(RestoredSettings.ObjectLock);
         return documents;
     }
 
@@ -182,6 +189,9 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         }
     }
 
+    private static PermissionProbe CreateProbe(string bucket, string what, string action, Action<string> warn) => new(key => warn(
+        $"{what} are left out where this access key may not read them, such as for {bucket}/{SafeText.Of(key)}. Allow {action}."));
+
     private static byte[] Join(byte[][] blocks)
     {
         if (blocks is [var only])
@@ -227,9 +237,19 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
             .Where(header => KeptHeaders.Contains(header.Key)
                 || KeptPrefixes.Any(prefix => header.Key.StartsWith(prefix, StringComparison.Ordinal)))
             .ToDictionary();
-        if (all.ContainsKey("x-amz-tagging-count"))
+        if (await _tags.ReadAsync(version.Key, version.Id, all, cancellationToken) is { } tags)
         {
-            kept["x-amz-tagging"] = ObjectCopy.FormatTags(await client.ReadTagsAsync(bucket, version.Key, version.Id, cancellationToken));
+            kept["x-amz-tagging"] = tags;
+        }
+
+        if (_hasObjectLock && !all.ContainsKey("x-amz-object-lock-mode"))
+        {
+            await _retentions.CheckAsync(version.Key, () => client.ReadSubresourceAsync(bucket, version, "retention", cancellationToken));
+        }
+
+        if (_hasObjectLock && !all.ContainsKey("x-amz-object-lock-legal-hold"))
+        {
+            await _holds.CheckAsync(version.Key, () => client.ReadSubresourceAsync(bucket, version, "legal-hold", cancellationToken));
         }
 
         return kept;

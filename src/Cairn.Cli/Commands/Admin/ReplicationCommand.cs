@@ -43,13 +43,14 @@ internal static class ReplicationCommand
         secret.Required = true;
         Option<string?> region = NamedCommand.Text("--target-region", "region", "The region of the target; us-east-1 without it.");
         Option<string?> bandwidth = NamedCommand.Text("--bandwidth", "size", "The most that is sent in a second, such as 20MiB.");
+        Option<bool> virtualHost = TargetOptions.BuildVirtualHost();
         var command = new CommandWithExamples(
             "add",
             "Gives a bucket a target, or changes key and limit of one, and prints its ARN.",
             [new("With the secret key in a file", "cairn admin replication add photos https://s3.example.com/copies --target-key copier "
                 + "--secret-file secret.txt")])
         {
-            bucket, address, key, secret, region, bandwidth,
+            bucket, address, key, secret, region, virtualHost, bandwidth,
         };
         AdminAction.Set(command, "admin replication add", async (parsed, endpoint, cancellationToken) =>
         {
@@ -67,6 +68,7 @@ internal static class ReplicationCommand
                 SecretKey = await SecretInput.ReadAsync(parsed.GetValue(secret), cancellationToken) ?? "",
                 Region = parsed.GetValue(region),
                 BytesPerSecond = limit,
+                IsVirtualHost = parsed.GetValue(virtualHost),
             };
             using var client = new AdminClient(endpoint);
             Console.WriteLine((await client.SetRemoteTargetAsync(parsed.GetRequiredValue(bucket), target, cancellationToken)).Arn);

@@ -47,14 +47,15 @@ internal sealed class BucketSettingsCatalog(BucketCatalog buckets, DocumentCatal
     }
 
     /// <summary>Changes settings in one step, whoever else is at it.</summary>
-    /// <param name="name">Of the bucket.</param>
+    /// <param name="wanted">The bucket.</param>
     /// <param name="change">Pure; may be called again. The settings that it got: nothing is to be changed.</param>
     /// <param name="cancellationToken">The change may or may not take effect.</param>
     /// <returns>None, NoSuchBucket, NodesOutdated with the problem, or a quorum error.</returns>
     public async ValueTask<DocumentResult> UpdateAsync(
-        string name, Func<BucketSettings, BucketSettings> change, CancellationToken cancellationToken)
+        BucketRef wanted, Func<BucketSettings, BucketSettings> change, CancellationToken cancellationToken)
     {
-        ObjectResult<BucketRecord> bucket = await buckets.ReadRecordAsync(name, cancellationToken);
+        string name = wanted.Name;
+        ObjectResult<BucketRecord> bucket = await buckets.ReadRecordAsync(wanted, cancellationToken);
         if (!bucket.IsOk)
         {
             return new DocumentResult(bucket.Error);

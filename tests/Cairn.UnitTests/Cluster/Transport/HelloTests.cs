@@ -80,7 +80,7 @@ public sealed class HelloTests
     [Theory]
     [InlineData(1, 1, true)]
     [InlineData(2, 3, true)]
-    [InlineData(16, 17, false)]
+    [InlineData(17, 18, false)]
     public void Release_that_is_too_new_is_refused_with_a_sentence_that_says_what_to_do(
         byte oldest, byte newest, bool isConnected)
     {
@@ -105,7 +105,7 @@ public sealed class HelloTests
             if (!isConnected)
             {
                 Assert.Equal(
-                    "Node scenario speaks versions 1 to 15 of the messages between nodes, node newcomer versions 16 to 17. "
+                    "Node scenario speaks versions 1 to 16 of the messages between nodes, node newcomer versions 17 to 18. "
                     + "Update scenario to a newer release; nodes may be one version apart.",
                     link.Problem);
             }

@@ -77,26 +77,17 @@ internal sealed class MinioPolicy
     {
         string element = statement.ContainsKey("NotAction") ? "NotAction" : "Action";
         bool isGrant = element == "Action" && (string?)statement["Effect"] == "Allow";
-        List<string> actions = Read(statement, element);
-        if (Has(actions, GetVersion) && !Has(actions, GetObject))
-        {
-            Add(actions, GetObject, $"{GetVersion} includes it at MinIO");
-        }
-
         bool isDenial = element == "Action" && !isGrant;
+        List<string> actions = Read(statement, element);
         if (isDenial && Has(actions, "s3:ListBucket") != Has(actions, ListVersions))
         {
-            _notes.Add("A Deny stops listings of versions here. MinIO allows them to whoever still has either action for listing.");
+            _differences.Add("A Deny stops listings of versions here. MinIO allows them to whoever still has either action for listing.");
         }
 
-        foreach ((string plain, string onVersion) in Pairs)
+        AddImplied(actions);
+        foreach ((string plain, string onVersion) in Pairs.Where(pair => !Has(actions, pair.Plain) && Has(actions, pair.OnVersion)))
         {
-            if (Has(actions, plain) && !Has(actions, onVersion))
-            {
-                Add(actions, onVersion, $"{plain} includes it at MinIO");
-            }
-            else if (!Has(actions, plain) && Has(actions, onVersion)
-                && (isGrant ? onVersion != ListVersions : isDenial && onVersion.EndsWith("Tagging", StringComparison.Ordinal)))
+            if ((isGrant && onVersion != ListVersions) || (isDenial && onVersion.EndsWith("Tagging", StringComparison.Ordinal)))
             {
                 actions.RemoveAll(action => action.Equals(onVersion, StringComparison.OrdinalIgnoreCase));
                 _notes.Add(Has(actions, onVersion)
@@ -107,13 +98,25 @@ internal sealed class MinioPolicy
 
         foreach ((string action, string further, string request) in Unchecked)
         {
-            if (isGrant ? Has(actions, action) && !Has(actions, further) : isDenial && Has(actions, further) && !Has(actions, action))
+            bool hasAction = Has(actions, action);
+            if (hasAction != Has(actions, further) && (hasAction ? isGrant : isDenial))
             {
                 _differences.Add($"Here {request} also needs {further}. Check that it is allowed for the same objects.");
             }
         }
 
         Write(statement, element, actions);
+    }
+
+    private void AddImplied(List<string> actions)
+    {
+        foreach ((string given, string implied) in Pairs.Prepend((GetVersion, GetObject)))
+        {
+            if (Has(actions, given) && !Has(actions, implied))
+            {
+                Add(actions, implied, $"{given} includes it at MinIO");
+            }
+        }
     }
 
     private void RewriteResources(JsonObject statement)

@@ -1,0 +1,31 @@
+using Cairn.Cli.Output;
+using Cairn.Client.S3;
+
+namespace Cairn.Cli.Mirror;
+
+/// <summary>Reads the tags of the objects that are copied or saved.</summary>
+internal sealed class TagReader(S3Client client, string bucket, Action<string> warn)
+{
+    private readonly PermissionProbe _probe = new(key => warn(
+        $"Tags are left out where this access key may not read them, such as those of {bucket}/{SafeText.Of(key)}. "
+        + "Allow s3:GetObjectTagging and s3:GetObjectVersionTagging."));
+
+    /// <param name="key">The key of the object.</param>
+    /// <param name="version">Its version; null for the current one.</param>
+    /// <param name="headers">The headers that the object came with.</param>
+    /// <param name="cancellationToken">Ends the request.</param>
+    /// <returns>The tags as the header x-amz-tagging has them, in the order of their keys; null if there are none.</returns>
+    public async Task<string?> ReadAsync(
+        string key, string? version, Dictionary<string, string> headers, CancellationToken cancellationToken)
+    {
+        if (headers.ContainsKey("x-amz-tagging-count"))
+        {
+            Dictionary<string, string> tags = await client.ReadTagsAsync(bucket, key, version, cancellationToken);
+            return string.Join('&', tags.OrderBy(tag => tag.Key, StringComparer.Ordinal)
+                .Select(tag => $"{Uri.EscapeDataString(tag.Key)}={Uri.EscapeDataString(tag.Value)}"));
+        }
+
+        await _probe.CheckAsync(key, () => client.ReadTagsAsync(bucket, key, version, cancellationToken));
+        return null;
+    }
+}
