@@ -11,12 +11,25 @@ public sealed class VerdictTests
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     [Fact]
+    public async Task Folders_on_one_disk_fail_together_and_its_space_counts_once()
+    {
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new ProcessNodeOptions { DriveCount = 4 });
+        using AdminClient admin = new(TestEndpoint.Of(node).ToOptions());
+        Assert.Equal(4, (await admin.GetVerdictAsync(default)).DrivesOnOneDevice);
+        Assert.InRange((await admin.GetCapacityAsync(default)).Raw, 1, new DriveInfo(node.HomeFolder).TotalSize);
+    }
+
+    [Fact]
     public async Task Each_node_that_dies_makes_the_verdict_worse_and_is_named()
     {
         await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(nodes: 4, drivesPerNode: 1);
         ProcessNode[] nodes = [.. cluster.Nodes];
         VerdictReport well = await WaitAsync(nodes[0], "well");
         Assert.Equal((2, 2, 0), (well.SpareShards, well.ParityShards, well.Advice.Count));
+
+        using AdminClient admin = new(TestEndpoint.Of(nodes[0]).ToOptions());
+        await Eventually.HoldsAsync(async () => (await admin.GetClusterWithJobsAsync(default)).Nodes
+            .All(node => node.Jobs?.Single(job => job.Name == "layout").State == "idle"));
 
         await nodes[3].KillAsync();
         VerdictReport atRisk = await WaitAsync(nodes[0], "writesAtRisk");

@@ -13,6 +13,8 @@ internal static class InstalledPrograms
 
     public static string TrinoFolder { get; } = Find("trino", "");
 
+    public static string KubernetesFolder { get; } = Find("kubernetes", "");
+
     public static string Nginx { get; } = Find("current", "sbin/nginx");
 
     /// <summary>The library that shifts the clock of a process.</summary>

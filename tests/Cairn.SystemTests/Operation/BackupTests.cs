@@ -113,6 +113,29 @@ public sealed class BackupTests
         Assert.Null(await client.DescribeObjectAsync("copy", "a", Token));
     }
 
+    [Fact]
+    public async Task Locks_that_a_backup_may_not_read_are_reported()
+    {
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new ProcessNodeOptions { DriveCount = 1 });
+        using ScratchFolder scratch = new();
+        using AmazonS3Client s3 = S3Clients.Create(TestEndpoint.Of(node));
+        await s3.PutBucketAsync(new PutBucketRequest { BucketName = "locked", ObjectLockEnabledForBucket = true }, Token);
+        await s3.PutObjectAsync(new() { BucketName = "locked", Key = "held", ContentBody = "x", ObjectLockLegalHoldStatus = "ON" }, Token);
+        using AdminClient admin = new(TestEndpoint.Of(node).ToOptions());
+        byte[] policy = """
+            {"Statement":[{"Effect":"Allow","Action":["s3:Get*","s3:List*"],"Resource":"*"},
+            {"Effect":"Deny","Action":"s3:GetObjectLegalHold","Resource":"*"}]}
+            """u8.ToArray();
+        await admin.PutPolicyAsync("narrow", policy, Token);
+        await admin.AddUserAsync(new() { Name = "reader", AccessKey = "reader", SecretKey = node.SecretKey, Policies = ["narrow"] }, Token);
+        ForeignProgram cairn = ProgramFor(node, new() { ["AWS_ACCESS_KEY_ID"] = "reader" });
+
+        ProgramResult result = await cairn.CallAsync(["backup", "run", scratch.Combine("backup"), "--endpoint", $"{node.Endpoint}"]);
+
+        Assert.Contains("Allow s3:GetObjectLegalHold", result.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("s3:GetObjectRetention", result.Output, StringComparison.Ordinal);
+    }
+
     private static void AssertFails(ProgramResult result, int exitCode, string words)
     {
         Assert.Contains(words, result.Output + result.Errors, StringComparison.Ordinal);
@@ -193,11 +216,11 @@ public sealed class BackupTests
     {
         Dictionary<string, string> environment = new(more)
         {
-            ["AWS_ACCESS_KEY_ID"] = node.AccessKey,
             ["AWS_SECRET_ACCESS_KEY"] = node.SecretKey,
             ["TARGET_ACCESS_KEY_ID"] = node.AccessKey,
             ["TARGET_SECRET_ACCESS_KEY"] = node.SecretKey,
         };
+        environment.TryAdd("AWS_ACCESS_KEY_ID", node.AccessKey);
         environment.TryAdd("BACKUP_KEY", Convert.ToBase64String(new byte[32]));
         return new(CairnExecutable.FilePath, node.HomeFolder, environment);
     }

@@ -85,6 +85,36 @@ public sealed class MasterKeyTests
         Assert.Equal(0, (await AskAsync(node)).Code);
     }
 
+    [Fact]
+    public async Task A_key_that_the_default_of_a_bucket_names_is_still_needed_after_a_rotation()
+    {
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new ProcessNodeOptions { DriveCount = 1 });
+        string file = Path.Combine(node.HomeFolder, ".cairn-master-keys");
+        string made = await File.ReadAllTextAsync(file);
+        await File.WriteAllTextAsync(file, Other + made);
+        await WaitAsync(node, "new objects take other");
+        using AmazonS3Client client = S3Clients.Create(TestEndpoint.Of(node));
+        await client.PutBucketAsync("bucket");
+        ServerSideEncryptionByDefault named = new()
+        {
+            ServerSideEncryptionAlgorithm = ServerSideEncryptionMethod.AWSKMS, ServerSideEncryptionKeyManagementServiceKeyId = "other",
+        };
+        await client.PutBucketEncryptionAsync(new PutBucketEncryptionRequest
+        {
+            BucketName = "bucket",
+            ServerSideEncryptionConfiguration = new() { ServerSideEncryptionRules = [new() { ServerSideEncryptionByDefault = named }] },
+        });
+        await PutAsync(client, "sealed", ServerSideEncryptionMethod.None);
+        await File.WriteAllTextAsync(file, made + Other);
+        await WaitAsync(node, "Read 2 master keys", 2);
+
+        (int code, string output) = await AskAsync(node, "rotate");
+
+        Assert.Contains("The default encryption of bucket names other.", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("Nothing needs other", output, StringComparison.Ordinal);
+        Assert.NotEqual(0, code);
+    }
+
     private static Task<PutObjectResponse> PutAsync(AmazonS3Client client, string key, ServerSideEncryptionMethod method) =>
         client.PutObjectAsync(new PutObjectRequest
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.SystemTests.Harness;
 
@@ -42,6 +43,30 @@ public sealed class MirrorTests
         await client.PutObjectAsync("from", $"in/{Odd}", "new"u8.ToArray(), Token);
         ProgramResult again = await cairn.CallAsync([.. mirror, "from/in", target, "--remove"]);
         Assert.Equal([$"copied   {Odd} (3 B)", "removed  own"], again.Lines.Order());
+    }
+
+    [Fact]
+    public async Task Tags_that_may_not_be_read_are_reported()
+    {
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new ProcessNodeOptions { DriveCount = 1 });
+        using S3Client client = await ConnectAsync(node, "from", "copy");
+        await client.PutObjectAsync("from", "tagged", new byte[1], [new("x-amz-tagging", "a=b")], Token);
+        using AdminClient admin = new(TestEndpoint.Of(node).ToOptions());
+        byte[] policy = """{"Statement":[{"Effect":"Allow","Action":["s3:GetObject","s3:ListBucket"],"Resource":"*"}]}"""u8.ToArray();
+        await admin.PutPolicyAsync("narrow", policy, Token);
+        await admin.AddUserAsync(new() { Name = "reader", AccessKey = "reader", SecretKey = node.SecretKey, Policies = ["narrow"] }, Token);
+        ForeignProgram cairn = new(CairnExecutable.FilePath, node.HomeFolder, new Dictionary<string, string>
+        {
+            ["AWS_ACCESS_KEY_ID"] = "reader",
+            ["AWS_SECRET_ACCESS_KEY"] = node.SecretKey,
+            ["TARGET_ACCESS_KEY_ID"] = node.AccessKey,
+            ["TARGET_SECRET_ACCESS_KEY"] = node.SecretKey,
+        });
+
+        ProgramResult result = await cairn.CallAsync(["mirror", "--endpoint", $"{node.Endpoint}", "from", $"{node.Endpoint}copy"]);
+
+        Assert.Contains("Allow s3:GetObjectTagging", result.Output, StringComparison.Ordinal);
+        Assert.Equal("tagged", await ListAsync(client));
     }
 
     [Fact]

@@ -16,6 +16,8 @@ public sealed class PeerTests
 
     [Theory]
     [InlineData("garage.py")]
+    [InlineData("helm.py")]
+    [InlineData("metrics.py")]
     [InlineData("opentofu.py")]
     [InlineData("proxy.py")]
     public async Task A_session_with_a_peer_succeeds(string script) => Assert.Equal("ok", (await RunAsync(script)).Trim());
@@ -27,6 +29,7 @@ public sealed class PeerTests
         {
             ["CAIRN_EXECUTABLE"] = CairnExecutable.FilePath,
             ["TRINO_HOME"] = InstalledPrograms.TrinoFolder,
+            ["KUBERNETES_HOME"] = InstalledPrograms.KubernetesFolder,
             ["TMPDIR"] = scratch.Location,
         });
         string path = Path.Combine(RepositoryFolder.Root, "tests", "Cairn.SystemTests", "Peers", "Python", script);

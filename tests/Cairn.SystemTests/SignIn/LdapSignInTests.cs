@@ -37,6 +37,13 @@ public sealed class LdapSignInTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_user_is_found_below_any_of_several_bases_which_may_overlap()
+    {
+        LdapSignIn signIn = Make(LdapProtection.None, root: $"{Slapd.Groups};{Slapd.People};{Slapd.People}");
+        Assert.Equal(LdapOutcome.SignedIn, (await SignInAsync(signIn, "alice", "secret of alice")).Outcome);
+    }
+
+    [Fact]
     public Task Wrong_and_unknown_and_empty_and_injected_are_refused_alike() => TryWrongPasswordsAsync();
 
     /// <returns>How long the slowest refusal took.</returns>

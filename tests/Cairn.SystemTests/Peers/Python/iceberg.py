@@ -4,8 +4,10 @@ import json
 import os
 import random
 import tempfile
+import threading
 import urllib.error
 from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -16,7 +18,7 @@ from pyiceberg.catalog import Catalog, load_catalog
 from pyiceberg.schema import Schema
 from pyiceberg.table import Table
 from pyiceberg.types import IcebergType, IntegerType, ListType, LongType, MapType, NestedField, StructType
-from servers import REGION, ROOT_PASSWORD, ROOT_USER, Workspace, fetch, find_port
+from servers import REGION, ROOT_PASSWORD, ROOT_USER, Document, Workspace, fetch, find_port
 from trino import Trino, start_trino
 
 # Numbers the rows, and never changes.
@@ -133,6 +135,35 @@ def check_creation(trino: Trino) -> None:
     trino.run("DROP TABLE cairn.default.made")
 
 
+def check_changes_beside_flushes(engines: Engines) -> None:
+    """Trino deletes and updates rows of a table to which Cairn commits new rows all the time."""
+
+    def post(path: str, document: Document) -> bytes:
+        return fetch(f"{engines.tables_url}/v1/{path}", json.dumps(document).encode(), {"X-API-Key": engines.api_key})
+
+    def write(number: int) -> None:
+        post("data", {"table": "busy", "payload": {"n": number}})
+        post("tables/busy/fold", {})
+
+    def keep_writing() -> None:
+        while not done.wait(1):
+            write(0)
+
+    for number in range(1, 5):
+        write(number)
+    done = threading.Event()
+    with ThreadPoolExecutor() as pool:
+        writer = pool.submit(keep_writing)
+        try:
+            engines.trino.run("DELETE FROM cairn.default.busy WHERE n <= 2")
+            engines.trino.run("UPDATE cairn.default.busy SET n = -n WHERE n <= 3")
+        finally:
+            done.set()
+        writer.result()
+    lines = post("query", {"sql": "SELECT n FROM busy WHERE n <> 0 ORDER BY n", "format": "jsonl"}).splitlines()
+    assert [json.loads(line)["n"] for line in lines] == [-3, 4], lines
+
+
 def main() -> None:
     seeds = read_seeds(__doc__)
     os.environ["AWS_EC2_METADATA_DISABLED"] = "true"
@@ -143,7 +174,9 @@ def main() -> None:
             access = {"s3.endpoint": store, "s3.region": REGION, "s3.access-key-id": ROOT_USER, "s3.secret-access-key": ROOT_PASSWORD}
             catalog = load_catalog("cairn", type="rest", uri=f"{tables_url}/iceberg", token=api_key, **access)
             check_creation(trino)
-            explore(seeds, generate, Engines(catalog, trino, tables_url, api_key).run, batch_size=10)
+            engines = Engines(catalog, trino, tables_url, api_key)
+            check_changes_beside_flushes(engines)
+            explore(seeds, generate, engines.run, batch_size=10)
 
 
 if __name__ == "__main__":

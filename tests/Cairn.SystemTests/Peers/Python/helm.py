@@ -1,0 +1,81 @@
+"""Helm installs and upgrades the chart at a real API server of Kubernetes. No pod runs, because there is no kubelet."""
+
+import json
+import os
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+from servers import Workspace, find_port, is_listening
+
+PROGRAMS = Path(os.environ["KUBERNETES_HOME"]) / "bin"
+CHART = Path(__file__).parents[4] / "deploy/helm/cairn"
+TOKEN = "peer-token"
+
+
+def helm(workspace: Workspace, *arguments: str | Path, exit_codes: tuple[int, ...] = (0,)) -> str:
+    return workspace.run([PROGRAMS / "helm", *arguments], exit_codes)
+
+
+@contextmanager
+def start_kubernetes(workspace: Workspace) -> Iterator[None]:
+    store, port = find_port(), find_port()
+    store_url = f"http://127.0.0.1:{store}"
+    etcd: list[str | Path] = [PROGRAMS / "etcd", f"--listen-client-urls={store_url}", f"--advertise-client-urls={store_url}"]
+    etcd.append(f"--listen-peer-urls=http://127.0.0.1:{find_port()}")
+    (workspace.folder / "tokens.csv").write_text(f"{TOKEN},admin,1,system:masters\n")
+    workspace.run(["openssl", "genrsa", "-out", "accounts.key", "2048"])
+    options = {
+        "etcd-servers": store_url,
+        "bind-address": "127.0.0.1",
+        "advertise-address": "127.0.0.1",
+        "endpoint-reconciler-type": "none",
+        "secure-port": str(port),
+        "cert-dir": "certificates",
+        "token-auth-file": "tokens.csv",
+        "service-cluster-ip-range": "10.0.0.0/24",
+        "service-account-issuer": "https://kubernetes.test",
+        "service-account-key-file": "accounts.key",
+        "service-account-signing-key-file": "accounts.key",
+    }
+    server: list[str | Path] = [PROGRAMS / "kube-apiserver", *(f"--{name}={value}" for name, value in options.items())]
+    workspace.environment |= {
+        "HELM_KUBEAPISERVER": f"https://127.0.0.1:{port}",
+        "HELM_KUBETOKEN": TOKEN,
+        "HELM_KUBEINSECURE_SKIP_TLS_VERIFY": "true",
+    }
+
+    def is_ready() -> bool:
+        return "Error" not in helm(workspace, "install", "probe", CHART, "--dry-run=server", exit_codes=(0, 1))
+
+    with workspace.serve(etcd, {}, lambda: is_listening(store)), workspace.serve(server, {}, is_ready):
+        yield
+
+
+def check(workspace: Workspace) -> None:
+    (workspace.folder / "values.json").write_text(json.dumps({"environment": {"CAIRN_SCRUB_SECONDS": 2_000_000}}))
+    helm(workspace, "install", "cairn", CHART, "--values", "values.json")
+    helm(workspace, "upgrade", "cairn", CHART, "--reuse-values", "--set", "nodes=8")
+
+    refusal = helm(workspace, "upgrade", "cairn", CHART, "--set", "image=cairn:next", exit_codes=(1,))
+    assert "would delete pods that hold data" in refusal, refusal
+    helm(workspace, "upgrade", "cairn", CHART, "--reuse-values", "--set", "image=cairn:next")
+    manifest = helm(workspace, "get", "manifest", "cairn")
+    for expected in ["replicas: 8", "image: cairn:next", 'value: "2000000"', "cpu: 250m"]:
+        assert expected in manifest, f"{expected} is missing in:\n{manifest}"
+
+    helm(workspace, "upgrade", "cairn", CHART, "--reuse-values", "--set", "nodes=4,drainedNodes=true")
+    assert "replicas: 4" in helm(workspace, "get", "manifest", "cairn")
+
+
+def main() -> None:
+    with tempfile.TemporaryDirectory() as folder:
+        workspace = Workspace(Path(folder))
+        with start_kubernetes(workspace):
+            check(workspace)
+    print("ok")
+
+
+if __name__ == "__main__":
+    main()
