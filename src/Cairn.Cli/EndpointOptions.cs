@@ -14,12 +14,12 @@ internal sealed class EndpointOptions(string endpoint, string withoutKey = "")
     private readonly Option<string> _endpoint = Text("--endpoint", "url", endpoint, "http://127.0.0.1:9000");
 
     private readonly Option<string> _accessKey = Text(
-        "--access-key", "key", $"Access key; also from AWS_ACCESS_KEY_ID or CAIRN_ROOT_USER. {withoutKey}".TrimEnd(), "");
+        "--access-key", "key", $"The access key; also read from AWS_ACCESS_KEY_ID or CAIRN_ROOT_USER. {withoutKey}".TrimEnd(), "");
 
     private readonly Option<string> _secretKey = Text(
-        "--secret-key", "secret", "Secret key; better from AWS_SECRET_ACCESS_KEY (with AWS_SESSION_TOKEN) or CAIRN_ROOT_PASSWORD.", "");
+        "--secret-key", "secret", "The secret key. Prefer AWS_SECRET_ACCESS_KEY (with AWS_SESSION_TOKEN) or CAIRN_ROOT_PASSWORD.", "");
 
-    private readonly Option<string> _region = Text("--region", "name", "The region to sign for.", "us-east-1");
+    private readonly Option<string> _region = Text("--region", "name", "The region used to sign requests.", "us-east-1");
 
     private readonly Option<bool> _insecure = new("--insecure") { Description = "Accept any TLS certificate." };
 

@@ -15,7 +15,7 @@ internal sealed class TargetOptions(string regionHelp)
     private readonly Option<bool> _virtualHost = BuildVirtualHost();
 
     public static Option<bool> BuildVirtualHost() =>
-        new("--target-virtual-host") { Description = "Address the bucket of the URL as BUCKET.HOST, which some providers demand." };
+        new("--target-virtual-host") { Description = "Use virtual-hosted-style URLs (BUCKET.HOST), as some target providers require." };
 
     public void AddTo(Command command)
     {

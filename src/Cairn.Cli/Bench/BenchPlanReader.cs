@@ -8,72 +8,72 @@ namespace Cairn.Cli.Bench;
 /// <remarks>Failure: all problems are collected, each with the accepted values.</remarks>
 internal sealed class BenchPlanReader
 {
-    private readonly EndpointOptions _endpoint = new("The S3 endpoint.", "Empty: unsigned requests.");
+    private readonly EndpointOptions _endpoint = new("The S3 endpoint.", "If empty, requests are not signed.");
 
     private readonly Option<string> _bucket = Text(
-        "--bucket", "name", "The bucket; made when it is not there, and removed again.", "cairn-bench");
+        "--bucket", "name", "The bucket to use. If it does not exist, it is created and later removed.", "cairn-bench");
 
-    private readonly Option<string> _prefix = Text("--prefix", "prefix", "What all keys begin with.", "bench/");
+    private readonly Option<string> _prefix = Text("--prefix", "prefix", "The prefix of all object keys.", "bench/");
 
-    private readonly Option<string> _op = Text("--op", "operation", $"What to do: {OperationMix.Accepted}.", "mixed");
+    private readonly Option<string> _op = Text("--op", "operation", $"The operation to measure: {OperationMix.Accepted}.", "mixed");
 
     private readonly Option<string> _size = Text("--size", "size", $"Object size: {ObjectSizes.Accepted}.", "4KiB");
 
     private readonly Option<int> _clients = new("--clients", "-c")
     {
         HelpName = "number",
-        Description = "Clients at once, each with a connection.",
+        Description = "The number of concurrent clients, each with its own connection.",
         DefaultValueFactory = _ => 64,
     };
 
-    private readonly Option<string> _duration = Text("--duration", "time", "Measured time, such as 10s or 2m.", "10s");
+    private readonly Option<string> _duration = Text("--duration", "time", "How long to measure, such as 10s or 2m.", "10s");
 
-    private readonly Option<string> _warmUp = Text("--warmup", "time", "Time before measuring.", "2s");
+    private readonly Option<string> _warmUp = Text("--warmup", "time", "How long to run before measuring starts.", "2s");
 
     private readonly Option<int?> _objects = new("--objects")
     {
         HelpName = "number",
-        Description = "Objects to prepare for reading; for put, how many to write at most, without a warm-up.",
+        Description = "The number of objects to prepare for reading. For put, the maximum number to write, without a warm-up.",
     };
 
     private readonly Option<int> _folders = new("--folders")
     {
         HelpName = "number",
-        Description = "Folders the keys are spread over.",
+        Description = "The number of prefixes to spread the keys over.",
         DefaultValueFactory = _ => 64,
     };
 
     private readonly Option<string> _partSize = Text(
-        "--part-size", "size", "Put larger objects in parts of this size (S3 demands at least 5MiB); 0: never.", "0");
+        "--part-size", "size", "Upload larger objects in parts of this size (S3 requires at least 5MiB); 0 disables this.", "0");
 
     private readonly Option<bool> _byFolder = new("--by-folder")
     {
-        Description = "List folders (delimiter /) instead of keys.",
+        Description = "List common prefixes (delimiter /) instead of keys.",
     };
 
     private readonly Option<bool> _pathStyle = new("--path-style")
     {
-        Description = "endpoint/bucket/key; false: bucket.endpoint/key.",
+        Description = "Use path-style URLs (endpoint/bucket/key). If false, use bucket.endpoint/key.",
         DefaultValueFactory = _ => true,
     };
 
     private readonly Option<bool> _unsignedPayload = new("--unsigned-payload")
     {
-        Description = "Leave the content out of the signature.",
+        Description = "Do not include the request body in the signature.",
     };
 
     private readonly Option<bool> _encrypt = new("--encrypt")
     {
-        Description = "Make the bucket one that encrypts what is put; it must not be there yet.",
+        Description = "Create the bucket with default encryption. The bucket must not exist yet.",
     };
 
     private readonly Option<bool> _verify = new("--verify") { Description = "Compare every byte read with what was written." };
 
-    private readonly Option<bool> _keep = new("--keep") { Description = "Leave objects and bucket for a later --reuse." };
+    private readonly Option<bool> _keep = new("--keep") { Description = "Keep the objects and the bucket for a later --reuse." };
 
     private readonly Option<bool> _reuse = new("--reuse")
     {
-        Description = "Read the objects of an earlier run with --keep and the same options.",
+        Description = "Read the objects left by an earlier run that used --keep and the same options.",
     };
 
     private readonly List<string> _problems = [];

@@ -11,7 +11,7 @@ internal static class AdminCommand
 {
     public static Command Build()
     {
-        var command = new Command("admin", "Looks at a running cluster and administers it, through any of its nodes.");
+        var command = new Command("admin", "Monitors and administers a running cluster through any of its nodes.");
         command.Add(StatusCommand.Build());
         command.Add(DriveCommand.Build());
         command.Add(VerdictCommand.Build());

@@ -13,13 +13,13 @@ internal static class BenchCommand
     {
         var command = new CommandWithExamples(
             "bench",
-            "Measures any S3 endpoint: signed requests from a number of clients, percentiles, throughput by second.",
+            "Benchmarks any S3 endpoint with signed requests from concurrent clients. Reports percentiles and throughput per second.",
             [
                 new("Small writes", "cairn bench --op put --size 4KiB --clients 64"),
                 new("Large uploads in parts", "cairn bench --op put --size 64MiB --part-size 16MiB --clients 8"),
                 new("A realistic mix, checked byte by byte, as JSON", "cairn bench --op mixed --size 4KiB:80,1MiB:20 --verify --json"),
                 new("Listing a million keys", "cairn bench --op list --objects 1000000 --clients 1"),
-                new("Another product", "cairn bench --endpoint https://s3.example.com --access-key KEY --op get"),
+                new("Another S3 server", "cairn bench --endpoint https://s3.example.com --access-key KEY --op get"),
             ]);
         var reader = new BenchPlanReader();
         foreach (Option option in reader.Options)

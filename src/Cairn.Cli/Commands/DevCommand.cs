@@ -14,30 +14,30 @@ internal static class DevCommand
     {
         var command = new CommandWithExamples(
             "dev",
-            "Runs a cluster of several nodes on this machine, each a process of its own, for trying things out.",
+            "Runs a trial cluster on this machine, with a separate process for each node.",
             [
-                new("Four nodes with four drives each, any two of which may be killed", "cairn dev --nodes 4 --drives 4"),
-                new("Somewhere else", "cairn dev --folder /tmp/cluster --port 9100"),
+                new("Four nodes with four drives each; the data survives the loss of any two nodes", "cairn dev --nodes 4 --drives 4"),
+                new("Use another directory and port", "cairn dev --folder /tmp/cluster --port 9100"),
             ])
         {
             Notes = """
-                Everything is in one folder: drives, logs, the credential and the cluster secret, which are made at the
-                first start. A node that ends is started again, as a service manager would; Ctrl+C ends all of them.
+                One directory holds the drives, the logs, the credential and the cluster secret, which are created at the first
+                start. A node that exits is restarted, as it would be by a service manager. Ctrl+C stops all nodes.
                 """,
         };
-        Option<int> nodes = Number("--nodes", "How many nodes.", 4);
-        Option<int> drives = Number("--drives", "How many drives each node has.", 4);
-        Option<int> port = Number("--port", "Of the first node's S3 API; each further one is ten higher.", 9000);
+        Option<int> nodes = Number("--nodes", "The number of nodes.", 4);
+        Option<int> drives = Number("--drives", "The number of drives per node.", 4);
+        Option<int> port = Number("--port", "The S3 port of the first node. Each further node adds 10.", 9000);
         var folder = new Option<string>("--folder")
         {
             HelpName = "directory",
-            Description = "Where everything is kept.",
+            Description = "The directory for all of the cluster's files.",
             DefaultValueFactory = _ => "cairn-dev",
         };
         var program = new Option<string?>("--program")
         {
             HelpName = "file",
-            Description = "The executable that the nodes run, to try an update; by default this one.",
+            Description = "The binary that the nodes run, for testing an upgrade (default: this binary).",
         };
         foreach (Option option in (Option[])[nodes, drives, port, folder, program])
         {

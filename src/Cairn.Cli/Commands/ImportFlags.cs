@@ -5,17 +5,17 @@ public static class ImportFlags
 {
     public static IReadOnlyList<(string Name, string Value, string Help)> All { get; } =
     [
-        ("separator", "char", "Between the fields of a text file; tab for a tabulator."),
-        ("decimal", "comma|point", "The sign before the fraction of a number."),
-        ("dates", "dmy|mdy", "Whether 01/02/2024 is in February or in January."),
-        ("time-zone", "zone", "Of times that name none, such as Europe/Berlin (default: UTC)."),
-        ("encoding", "name", "Such as windows-1250 or shift_jis."),
-        ("header-line", "number", "The line with the names of the columns; 0 if there is none."),
-        ("last-line", "number", "Lines behind it, such as totals, are left out."),
-        ("sheet", "name", "Of a workbook that has several."),
+        ("separator", "char", "The field separator of a text file; use tab for the tab character."),
+        ("decimal", "comma|point", "The decimal separator in numbers."),
+        ("dates", "dmy|mdy", "The date order: 01/02/2024 is in February (dmy) or January (mdy)."),
+        ("time-zone", "zone", "The time zone for times without one, such as Europe/Berlin (default: UTC)."),
+        ("encoding", "name", "The character encoding, such as windows-1250 or shift_jis."),
+        ("header-line", "number", "The line that has the column names; 0 if there is none."),
+        ("last-line", "number", "The last line to load. Later lines, such as totals, are skipped."),
+        ("sheet", "name", "The sheet to load, if the workbook has several."),
         ("id-column", "name", "The column that becomes the id of a row (default: id)."),
-        ("timestamp-column", "name", "The column that becomes the timestamp of a row; none for the time of the load (default: timestamp)."),
-        ("types", "list", "Of new columns, such as 'zip:string;price:decimal(10,2)'."),
+        ("timestamp-column", "name", "The column that becomes the timestamp of a row; none uses the load time (default: timestamp)."),
+        ("types", "list", "The types of new columns, such as 'zip:string;price:decimal(10,2)'."),
     ];
 
     public static IReadOnlyList<string> Parameters { get; } = [.. All.Select(flag => ToParameter(flag.Name))];

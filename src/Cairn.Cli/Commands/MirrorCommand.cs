@@ -13,9 +13,9 @@ namespace Cairn.Cli.Commands;
 internal sealed class MirrorCommand
 {
     private readonly Argument<string> _source = new("SOURCE") { Description = "BUCKET or BUCKET/FOLDER at --endpoint." };
-    private readonly Argument<string> _target = new("TARGET") { Description = "The URL of a bucket, or of a folder in it." };
-    private readonly Option<bool> _watch = new("--watch") { Description = "Go on copying changes until the command is stopped." };
-    private readonly Option<bool> _remove = new("--remove") { Description = "Delete objects of the target that the source lacks." };
+    private readonly Argument<string> _target = new("TARGET") { Description = "The URL of a bucket, with an optional prefix." };
+    private readonly Option<bool> _watch = new("--watch") { Description = "Keep copying changes until the command is stopped." };
+    private readonly Option<bool> _remove = new("--remove") { Description = "Delete objects from the target that are not in the source." };
     private readonly TargetOptions _far = new("The region of the target (default: --region).");
 
     public static Command Build()
@@ -25,13 +25,13 @@ internal sealed class MirrorCommand
             "mirror",
             "Copies the current objects of a bucket to any S3 server, once or as they change.",
             [
-                new("Copy what is missing or differs", "cairn mirror photos https://backup:9000/photos --endpoint http://node1:9000"),
-                new("Keep a folder equal, deletions too", "cairn mirror photos/2026 https://backup:9000/recent --watch --remove"),
+                new("Copy missing and changed objects", "cairn mirror photos https://backup:9000/photos --endpoint http://node1:9000"),
+                new("Keep a prefix in sync, including deletions", "cairn mirror photos/2026 https://backup:9000/recent --watch --remove"),
             ])
         {
             Notes = $"""
-                The credential for the target comes from {TargetOptions.KeyVariable}, {TargetOptions.SecretVariable} and, if it is
-                temporary, {TargetOptions.TokenVariable}. Its bucket must exist.
+                The credentials for the target come from {TargetOptions.KeyVariable}, {TargetOptions.SecretVariable} and, if they are
+                temporary, {TargetOptions.TokenVariable}. The target bucket must exist.
                 Content, metadata and tags are copied; older versions, locks and encryption are not. --watch reads the change log of a
                 Cairn source; other sources are compared every minute. The exit code is 4 if some objects could not be copied.
                 """,

@@ -14,7 +14,7 @@ internal sealed class SqlCommand
 
     private readonly Option<string?> _endpoint = new("--endpoint")
     {
-        Description = $"The REST address of the tables; also from {EndpointVariable} (default: {DefaultEndpoint}).",
+        Description = $"The URL of the tables REST API; also read from {EndpointVariable} (default: {DefaultEndpoint}).",
         HelpName = "url",
         Recursive = true,
     };
@@ -26,20 +26,20 @@ internal sealed class SqlCommand
         SqlCommand sql = new();
         Argument<string?> statement = new("STATEMENT")
         {
-            Description = "Without it, statements are read from the terminal or from standard input.",
+            Description = "The SQL to run. If omitted, statements are read from the terminal or from standard input.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        Option<string> format = new("--format") { Description = "How results are printed.", DefaultValueFactory = _ => "table" };
+        Option<string> format = new("--format") { Description = "The output format.", DefaultValueFactory = _ => "table" };
         format.AcceptOnlyFromAmong("table", "csv", "json", "jsonl", "parquet");
         CommandWithExamples command = new(
             "sql",
-            "Runs SQL on the tables: one statement, a script, or a session with history and completion.",
+            "Runs SQL on the tables: one statement, a script, or an interactive session with history and completion.",
             [
-                new("Begin a session", "cairn sql"),
+                new("Start an interactive session", "cairn sql"),
                 new("Save a result", "cairn sql 'SELECT * FROM weather' --format parquet > weather.parquet"),
             ])
         {
-            Notes = $"The API key comes from {KeyVariable}. The format table shows the first rows; the others have all.",
+            Notes = $"The API key comes from {KeyVariable}. The table format shows only the first rows; the other formats show all rows.",
         };
         command.Add(statement);
         command.Add(format);
@@ -87,8 +87,10 @@ internal sealed class SqlCommand
 
     private CommandWithExamples BuildImport()
     {
-        Argument<string[]> files = new("FILE") { Description = "Each is loaded whole or not at all.", Arity = ArgumentArity.OneOrMore };
-        Option<string> table = new("--table") { Description = "It is made if it does not exist.", HelpName = "name", Required = true };
+        Argument<string[]> files =
+            new("FILE") { Description = "Each file loads completely or not at all.", Arity = ArgumentArity.OneOrMore };
+        Option<string> table =
+            new("--table") { Description = "The table to load; created if missing.", HelpName = "name", Required = true };
         Option<string?>[] options =
             [.. ImportFlags.All.Select(
                 option => new Option<string?>($"--{option.Name}") { Description = option.Help, HelpName = option.Value })];
@@ -97,8 +99,8 @@ internal sealed class SqlCommand
             "Loads CSV, TSV, JSON, JSON lines, Excel and Parquet files into a table.",
             [new("Load two files", "cairn sql import 2023.csv 2024.xlsx --table sales --timestamp-column sold")])
         {
-            Notes = "Format, separator, encoding, header and types are found out. Where a file leaves a doubt, it is refused with the "
-                + "line and the option that decides.",
+            Notes = "The format, separator, encoding, header and types are detected automatically. If a file is ambiguous, it is "
+                + "rejected, and the error names the line and the option to set.",
         };
         command.Add(files);
         command.Add(table);

@@ -15,7 +15,7 @@ internal static class AdminAction
     public static void Set(
         Command command, string name, Func<ParseResult, S3ClientOptions, CancellationToken, Task<int>> action)
     {
-        var endpoint = new EndpointOptions("Any node of the cluster.");
+        var endpoint = new EndpointOptions("The URL of any node of the cluster.");
         foreach (Option option in endpoint.Options)
         {
             command.Add(option);

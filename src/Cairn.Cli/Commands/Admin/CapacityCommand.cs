@@ -12,10 +12,10 @@ internal static class CapacityCommand
     {
         var command = new CommandWithExamples(
             "capacity",
-            "Shows how much room the store has for data, and how much of it is taken.",
+            "Shows the store's capacity for data, and how much of it is used.",
             [new("Through any node", "cairn admin capacity --endpoint http://node1:9000")])
         {
-            Notes = "Counted by the file systems of the drives. Drives that share one count it once each.",
+            Notes = "The numbers come from the drives' file systems. A file system that several drives share is counted once for each.",
         };
         Option<bool> json = NamedCommand.Json();
         command.Add(json);

@@ -17,24 +17,28 @@ internal static class ChangesCommand
     {
         var command = new CommandWithExamples(
             "changes",
-            "Prints what was written and removed in a bucket since the last call, a JSON object for each change.",
+            "Prints the writes and deletions in a bucket since the last call, as one JSON object per change.",
             [
-                new("Begin, or go on where the last call ended", "cairn admin changes photos --endpoint http://node1:9000"),
+                new("Subscribe, or continue where the last call ended", "cairn admin changes photos --endpoint http://node1:9000"),
                 new("Print changes as they happen", "cairn admin changes photos --follow"),
-                new("Have the store note nothing more for it", "cairn admin changes photos --end"),
+                new("End the subscription", "cairn admin changes photos --end"),
             ])
         {
             Notes = """
-                The first call begins the following: there is nothing to print yet. From then on the store keeps its changes until
-                this command has printed them, at most for 7 days. Two who follow the same bucket need names of their own (--as).
-                A change may be printed twice, and one that was replaced within a second may be left out. Of two changes of one
-                version the one with the higher ballot is the later.
+                The first call subscribes to the bucket and prints no changes. The store then keeps each change until this command
+                has printed it, for at most 7 days. Each subscriber to the same bucket needs its own name (--as).
+                A change may be printed twice, and a change that was superseded within a second may be omitted. If two changes
+                affect the same version, the one with the higher ballot is the later one.
                 """,
         };
         var bucket = new Argument<string>("BUCKET") { Description = "The bucket." };
-        var follow = new Option<bool>("--follow") { Description = "Go on until the command is stopped." };
-        var end = new Option<bool>("--end") { Description = "End the following, so that the store keeps nothing for it." };
-        var name = new Option<string?>("--as") { Description = "Who follows (default: the bucket's name).", HelpName = "name" };
+        var follow = new Option<bool>("--follow") { Description = "Keep printing changes until the command is stopped." };
+        var end = new Option<bool>("--end") { Description = "End the subscription, so that the store stops keeping changes for it." };
+        var name = new Option<string?>("--as")
+        {
+            Description = "The name of the subscriber (default: the bucket's name).",
+            HelpName = "name",
+        };
         command.Add(bucket);
         command.Add(follow);
         command.Add(end);

@@ -15,7 +15,7 @@ internal static class DriveCommand
             "drive",
             "Shows one drive: its state, its partitions, and the errors and latency that each node has seen.",
             [new("Through any node", "cairn admin drive 514ef2075b0e4c559a530c2f6d1e8a77 --endpoint http://node1:9000")]);
-        var id = new Argument<string>("ID") { Description = "As 'cairn admin layout show' lists it." };
+        var id = new Argument<string>("ID") { Description = "The drive ID from 'cairn admin layout show'." };
         Option<bool> json = NamedCommand.Json();
         command.Add(id);
         command.Add(json);

@@ -14,7 +14,7 @@ internal static class EncryptionCommand
 
     public static Command Build()
     {
-        var command = new Command("encryption", "Shows, makes and replaces the master keys of encrypted objects.");
+        var command = new Command("encryption", "Shows, creates and rotates the master keys for encrypted objects.");
         command.Add(BuildStatus());
         command.Add(BuildCreateKey());
         command.Add(RotateCommand.Build());
@@ -25,13 +25,13 @@ internal static class EncryptionCommand
     {
         var command = new CommandWithExamples(
             "status",
-            "Shows which master keys there are, which nodes have them, and which are missing.",
+            "Lists the master keys, the nodes that have them, and the keys that are missing.",
             [
                 new("As tables", "cairn admin encryption status --endpoint http://node1:9000"),
                 new("For a script", "cairn admin encryption status --json --endpoint http://node1:9000"),
             ])
         {
-            Notes = "The exit code is 4 when a node lacks a key that objects need, or cannot use its file.",
+            Notes = "The exit code is 4 if a node lacks a key that objects need, or cannot use its master key file.",
         };
         Option<bool> json = NamedCommand.Json();
         command.Add(json);
@@ -57,12 +57,12 @@ internal static class EncryptionCommand
     {
         var command = new CommandWithExamples(
             "create-key",
-            "Makes a master key and prints the line for the file with master keys. Asks no server.",
-            [new("A first key", "(set -C; umask 077; cairn admin encryption create-key main-2026 > /etc/cairn/master-keys)")])
+            "Generates a master key and prints it as a line for the master key file. Does not contact a server.",
+            [new("Create the first key", "(set -C; umask 077; cairn admin encryption create-key main-2026 > /etc/cairn/master-keys)")])
         {
-            Notes = "Keep a copy of the line in a safe place: without it, objects that are encrypted with the key are lost.",
+            Notes = "Keep a copy of the line in a safe place. If you lose it, all objects encrypted with the key are lost.",
         };
-        var name = new Argument<string>("NAME") { Description = "Up to 128 letters, digits and ._-/; case counts." };
+        var name = new Argument<string>("NAME") { Description = "The key's name: up to 128 letters, digits and ._-/ (case-sensitive)." };
         command.Add(name);
         command.SetAction(parsed =>
         {

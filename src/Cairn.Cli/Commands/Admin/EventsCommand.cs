@@ -13,10 +13,10 @@ internal static class EventsCommand
     {
         var command = new CommandWithExamples(
             "events",
-            "Shows the targets of event notifications, and how the delivery to each stands.",
+            "Shows the targets of event notifications and the delivery status of each.",
             [new("Through any node", "cairn admin events --endpoint http://node1:9000")])
         {
-            Notes = "Rules are set for each bucket by any S3 client, such as 'mc event add'.",
+            Notes = "Set the notification rules of a bucket with any S3 client, for example with 'mc event add'.",
         };
         Option<bool> json = NamedCommand.Json();
         command.Add(json);

@@ -17,31 +17,31 @@ internal static class HealCommand
     {
         var command = new CommandWithExamples(
             "heal",
-            "Checks now whether everything that is stored is on its drives, and replaces what is missing or damaged.",
+            "Checks that all stored data is on its drives, and rebuilds missing or damaged data.",
             [
-                new("Everything: is it there?", "cairn admin heal --endpoint http://node1:9000"),
-                new("Read the data of a bucket too, and compare it with its checksums and ETags", "cairn admin heal --verify photos"),
+                new("Check that all data is present", "cairn admin heal --endpoint http://node1:9000"),
+                new("Also read a bucket's data and compare it with its checksums and ETags", "cairn admin heal --verify photos"),
                 new("Only keys that begin with 2024/", "cairn admin heal photos/2024/"),
                 new("For a script", "cairn admin heal --json"),
             ])
         {
             Notes = """
-                Cairn heals by itself: this is for when you want to know now. Each node looks at its own drives, and leaves clients
-                their share. The check goes on when this command is stopped; called again, it shows the check that goes on.
-                With --verify it names objects that hold wrong bytes, and leaves them as they are.
-                The exit code is 0 only if nothing is missing or damaged in the end, and 4 otherwise.
+                Cairn heals automatically; use this command to check right away. Each node checks its own drives and leaves
+                capacity for client requests. The check continues if you stop the command. Run the command again to follow it.
+                With --verify, objects whose content is wrong are reported but not changed.
+                The exit code is 0 if nothing is missing or damaged at the end, and 4 otherwise.
                 """,
         };
         var target = new Argument<string?>("BUCKET[/PREFIX]")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "Check only this bucket, or only its keys that begin so.",
+            Description = "Check only this bucket, or only its keys with this prefix.",
         };
         var verify = new Option<bool>("--verify")
         {
-            Description = "Read all data and compare it with its checksums and ETags; otherwise only check that it is there.",
+            Description = "Read all data and compare it with its checksums and ETags. By default, only check that it is present.",
         };
-        var json = new Option<bool>("--json") { Description = "Write the result as JSON, as the admin API answers it." };
+        var json = new Option<bool>("--json") { Description = "Write the result as JSON, as the admin API returns it." };
         command.Add(target);
         command.Add(verify);
         command.Add(json);

@@ -8,14 +8,14 @@ namespace Cairn.Cli.Commands.Admin;
 /// <summary>The options that say what is to be different in the layout.</summary>
 internal sealed class LayoutChangeOptions
 {
-    private readonly Option<string[]> _add = List("--add", "node", "A node that waits to be taken in (layout show).");
-    private readonly Option<string[]> _drain = List("--drain", "node or drive", "To be emptied and let go.");
-    private readonly Option<string[]> _keep = List("--keep", "node or drive", "Was to be drained, and is to stay.");
+    private readonly Option<string[]> _add = List("--add", "node", "Add a node that is waiting to join (see layout show).");
+    private readonly Option<string[]> _drain = List("--drain", "node or drive", "Move all data off this node or drive, then remove it.");
+    private readonly Option<string[]> _keep = List("--keep", "node or drive", "Cancel the draining of this node or drive.");
     private readonly Option<string[]> _weight = List(
-        "--weight", "node or drive=number", "Its share relative to others; 1 unless told.");
+        "--weight", "node or drive=number", "Set the relative share of data for a node or drive (default: 1).");
     private readonly Option<string[]> _zone = List(
-        "--zone", "node=name", "What fails together with the node: copies are spread over zones.");
-    private readonly Option<bool> _json = new("--json") { Description = "Write JSON as the admin API answers it." };
+        "--zone", "node=name", "Set a node's zone (failure domain). Data is spread across zones.");
+    private readonly Option<bool> _json = new("--json") { Description = "Write JSON as the admin API returns it." };
 
     public LayoutChangeOptions(Command command)
     {

@@ -13,17 +13,17 @@ internal static class LayoutCommand
     public static Command Build()
     {
         var command = new Command(
-            "layout", "Shows which drives hold how much, and adds, drains and weighs drives and nodes while the store is used.");
+            "layout", "Shows how data is distributed, and adds, drains and reweights drives and nodes while the store is online.");
         command.Add(BuildShow());
         command.Add(BuildPlan());
         command.Add(BuildApply());
         command.Add(BuildSwitch(
             "stop",
-            "Begins no more moves; those under way are ended. The store serves on as it is.",
+            "Pauses data moves. Moves in progress finish, and the store keeps serving requests.",
             static (client, token) => client.StopLayoutAsync(token)));
         command.Add(BuildSwitch(
             "resume",
-            "Goes on with the moves that were stopped.",
+            "Resumes the data moves that were paused.",
             static (client, token) => client.ResumeLayoutAsync(token)));
         return command;
     }
@@ -32,12 +32,12 @@ internal static class LayoutCommand
     {
         var command = new CommandWithExamples(
             "show",
-            "Shows the layout, how far its changes have come, and nodes that wait to be taken in.",
+            "Shows the layout, the progress of layout changes, and the nodes that are waiting to join.",
             [
                 new("As a table, with the credential from the environment", $"cairn admin layout show {AnyNode}"),
-                new("For a script that waits for the end of moves", $"cairn admin layout show {AnyNode} --json"),
+                new("For a script that waits until data moves finish", $"cairn admin layout show {AnyNode} --json"),
             ]);
-        var json = new Option<bool>("--json") { Description = "Write JSON as the admin API answers it." };
+        var json = new Option<bool>("--json") { Description = "Write JSON as the admin API returns it." };
         command.Add(json);
         AdminAction.Set(command, "admin layout show", async (parsed, target, cancellationToken) =>
         {
@@ -52,11 +52,11 @@ internal static class LayoutCommand
     {
         var command = new CommandWithExamples(
             "plan",
-            "Tells what a change would move where, and changes nothing.",
+            "Shows which data a layout change would move, and where. Changes nothing.",
             [
-                new("Take in all nodes that wait for it", $"cairn admin layout plan {AnyNode}"),
-                new("Empty a node", $"cairn admin layout plan --drain node2:9000 {AnyNode}"),
-                new("Replace a node by one that waits", $"cairn admin layout plan --add node5:9000 --drain node1:9000 {AnyNode}"),
+                new("Add all nodes that are waiting to join", $"cairn admin layout plan {AnyNode}"),
+                new("Drain a node", $"cairn admin layout plan --drain node2:9000 {AnyNode}"),
+                new("Replace a node with a waiting one", $"cairn admin layout plan --add node5:9000 --drain node1:9000 {AnyNode}"),
             ]);
         var change = new LayoutChangeOptions(command);
         AdminAction.Set(command, "admin layout plan", async (parsed, target, cancellationToken) =>
@@ -72,28 +72,28 @@ internal static class LayoutCommand
     {
         var command = new CommandWithExamples(
             "apply",
-            "Changes the layout. The moves begin at once, while the store is used.",
+            "Changes the layout. Data starts moving immediately, while the store stays online.",
             [
-                new("Take in all nodes that wait for it", $"cairn admin layout apply {AnyNode}"),
+                new("Add all nodes that are waiting to join", $"cairn admin layout apply {AnyNode}"),
                 new(
-                    "What was planned, unless somebody has changed the layout since",
+                    "Apply a plan, unless the layout has changed since",
                     $"cairn admin layout apply --drain node2:9000 --epoch 7 {AnyNode}"),
-                new("A larger drive takes twice as much", $"cairn admin layout apply --weight node3:9000=2 {AnyNode}"),
+                new("Give a node with larger drives twice as much data", $"cairn admin layout apply --weight node3:9000=2 {AnyNode}"),
                 new(
-                    "Nodes of one rack fail together",
+                    "Put the nodes of one rack in the same zone",
                     $"cairn admin layout apply --zone node1:9000=rack1 --zone node2:9000=rack1 {AnyNode}"),
             ])
         {
             Notes = """
-                Every partition is copied and the copy verified before anything is dropped. A node may be stopped for good when
-                layout show says that its drives have left. Any node that dies on the way leaves nothing half done.
+                Each partition is copied, and the copy is verified, before the original is deleted. You can shut a node down
+                permanently once layout show reports that its drives have left. A node failure during a move leaves nothing half done.
                 """,
         };
         var change = new LayoutChangeOptions(command);
         var epoch = new Option<long?>("--epoch")
         {
             HelpName = "number",
-            Description = "The epoch that was planned on: another one refuses the change.",
+            Description = "Refuse the change unless the layout is still at this epoch, as planned.",
         };
         command.Add(epoch);
         AdminAction.Set(command, "admin layout apply", async (parsed, target, cancellationToken) =>

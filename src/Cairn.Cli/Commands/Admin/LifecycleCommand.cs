@@ -9,7 +9,7 @@ internal static class LifecycleCommand
 {
     public static Command Build()
     {
-        var command = new Command("lifecycle", "Shows what the lifecycle rules of buckets do.");
+        var command = new Command("lifecycle", "Previews the effect of bucket lifecycle rules.");
         command.Add(BuildTry());
         return command;
     }
@@ -18,19 +18,19 @@ internal static class LifecycleCommand
     {
         var command = new CommandWithExamples(
             "try",
-            "Says what the lifecycle rules of a bucket will delete at the next midnight UTC. Nothing is deleted.",
+            "Shows what a bucket's lifecycle rules will delete at the next midnight UTC. Nothing is deleted.",
             [
                 new("Counts, sizes and examples", "cairn admin lifecycle try photos --endpoint http://node1:9000"),
-                new("Everything", "cairn admin lifecycle try photos --list --endpoint http://node1:9000"),
+                new("List every item", "cairn admin lifecycle try photos --list --endpoint http://node1:9000"),
             ])
         {
             Notes = """
-                It judges by the rules and versions of this moment. Control characters in names are shown as \u{...}, and a backslash is
-                then shown twice.
+                The preview is based on the current rules and object versions. Control characters in names are shown as \u{...}, and
+                backslashes in such names are doubled.
                 """,
         };
         var bucket = new Argument<string>("BUCKET") { Description = "The bucket." };
-        var list = new Option<bool>("--list") { Description = "Write all names, a line each: rule, kind, size, version, key." };
+        var list = new Option<bool>("--list") { Description = "List every item on its own line: rule, kind, size, version, key." };
         command.Add(bucket);
         command.Add(list);
         AdminAction.Set(command, "admin lifecycle try", async (parsed, target, cancellationToken) =>

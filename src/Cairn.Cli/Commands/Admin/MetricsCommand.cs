@@ -15,14 +15,14 @@ internal static class MetricsCommand
     {
         var command = new CommandWithExamples(
             "metrics",
-            "Shows traffic, errors, latencies and memory of the last 30 days, as the nodes recorded them.",
+            "Shows the traffic, errors, latencies and memory use that the nodes recorded in the last 30 days.",
             [
                 new("The last hour of all nodes", "cairn admin metrics --endpoint http://node1:9000"),
-                new("Every value of one node's week", "cairn admin metrics --last 7d --node node2:9000 --json"),
+                new("All values of one node for the last week", "cairn admin metrics --last 7d --node node2:9000 --json"),
             ]);
         var last = new Option<string>("--last") { Description = "How far to look back.", DefaultValueFactory = _ => "1h" };
         last.AcceptOnlyFromAmong([.. Hours.Keys]);
-        var node = new Option<string?>("--node") { Description = "One node instead of all.", HelpName = "name" };
+        var node = new Option<string?>("--node") { Description = "Show only this node.", HelpName = "name" };
         Option<bool> json = NamedCommand.Json();
         command.Add(last);
         command.Add(node);

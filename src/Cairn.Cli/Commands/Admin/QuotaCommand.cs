@@ -10,12 +10,12 @@ internal static class QuotaCommand
 {
     public static Command Build()
     {
-        var command = new Command("quota", "Limits how much a bucket may hold.");
+        var command = new Command("quota", "Manages the size limits of buckets.");
         command.Add(BuildSet());
         command.Add(BuildShow());
         command.Add(NamedCommand.Build(
             "quota clear",
-            "Lets a bucket hold any amount.",
+            "Removes the quota of a bucket.",
             "photos",
             "Cleared the quota of",
             static (client, bucket, token) => client.SetQuotaAsync(bucket, 0, token),
@@ -27,13 +27,13 @@ internal static class QuotaCommand
     {
         var command = new CommandWithExamples(
             "set",
-            "Refuses writes that would take a bucket beyond a size.",
+            "Sets a bucket's quota. Writes that would exceed it are rejected.",
             [new("Through any node", "cairn admin quota set photos 500GiB --endpoint http://node1:9000")])
         {
-            Notes = "Old versions count. The first quota implies 'cairn admin usage --keep'.",
+            Notes = "Old versions count toward the quota. Setting the first quota implies 'cairn admin usage --keep'.",
         };
         Argument<string> bucket = NamedCommand.Name("BUCKET");
-        Argument<string> size = new("SIZE") { Description = "Such as 500GiB." };
+        Argument<string> size = new("SIZE") { Description = "The quota, such as 500GiB." };
         command.Add(bucket);
         command.Add(size);
         AdminAction.Set(command, "admin quota set", async (parsed, endpoint, cancellationToken) =>

@@ -13,21 +13,21 @@ internal static class ReplicationCommand
 {
     private const string Arn = "arn:minio:replication::5f1c0e2a9b7d4c36:copies";
 
-    public static Command Build() => new("replication", "Copies buckets to other S3 servers.")
+    public static Command Build() => new("replication", "Manages the replication of buckets to other S3 servers.")
     {
         BuildAdd(),
         BuildRules(),
         BuildStatus(),
         NamedCommand.Build(
             "replication resync",
-            "Compares all objects that the rules choose with a target, and sends what differs.",
+            "Compares all objects that match the rules with a target, and sends those that differ.",
             Arn,
             "Began to compare with",
             static (client, arn, token) => client.ResyncRemoteTargetAsync(arn, token),
             "ARN"),
         NamedCommand.Build(
             "replication remove",
-            "Forgets a target that no rule names. Its objects stay.",
+            "Removes a target that no rule refers to. The objects on the target are kept.",
             Arn,
             "Removed",
             static (client, arn, token) => client.RemoveRemoteTargetAsync(arn, token),
@@ -37,16 +37,16 @@ internal static class ReplicationCommand
     private static CommandWithExamples BuildAdd()
     {
         Argument<string> bucket = NamedCommand.Name("BUCKET");
-        Argument<string> address = new("ADDRESS") { Description = "Of the other bucket, such as https://s3.example.com/copies." };
-        Option<string> key = new("--target-key") { HelpName = "key", Description = "The access key at the target.", Required = true };
-        Option<string?> secret = SecretInput.Build("It is that of the target.");
+        Argument<string> address = new("ADDRESS") { Description = "The URL of the target bucket, such as https://s3.example.com/copies." };
+        Option<string> key = new("--target-key") { HelpName = "key", Description = "The access key for the target.", Required = true };
+        Option<string?> secret = SecretInput.Build("This is the secret key for the target.");
         secret.Required = true;
-        Option<string?> region = NamedCommand.Text("--target-region", "region", "The region of the target; us-east-1 without it.");
-        Option<string?> bandwidth = NamedCommand.Text("--bandwidth", "size", "The most that is sent in a second, such as 20MiB.");
+        Option<string?> region = NamedCommand.Text("--target-region", "region", "The region of the target (default: us-east-1).");
+        Option<string?> bandwidth = NamedCommand.Text("--bandwidth", "size", "The bandwidth limit per second, such as 20MiB.");
         Option<bool> virtualHost = TargetOptions.BuildVirtualHost();
         var command = new CommandWithExamples(
             "add",
-            "Gives a bucket a target, or changes key and limit of one, and prints its ARN.",
+            "Adds a target to a bucket, or changes a target's credentials and bandwidth limit, and prints its ARN.",
             [new("With the secret key in a file", "cairn admin replication add photos https://s3.example.com/copies --target-key copier "
                 + "--secret-file secret.txt")])
         {
@@ -83,7 +83,7 @@ internal static class ReplicationCommand
         Argument<string> file = new("FILE") { Description = "A ReplicationConfiguration, as XML." };
         var command = new CommandWithExamples(
             "rules",
-            "Replaces the rules of a bucket. Unlike S3 clients, it can send transformations.",
+            "Replaces a bucket's replication rules. Unlike S3 clients, this command can set transformations.",
             [new("Through any node", "cairn admin replication rules photos rules.xml --endpoint http://node1:9000")])
         {
             bucket, file,
@@ -113,7 +113,7 @@ internal static class ReplicationCommand
         Option<bool> json = NamedCommand.Json();
         var command = new CommandWithExamples(
             "status",
-            "Shows the targets, what was sent to each, what waits, and why.",
+            "Shows the targets, what was sent to each, what is pending, and why.",
             [new("Through any node", "cairn admin replication status --endpoint http://node1:9000")])
         {
             json,

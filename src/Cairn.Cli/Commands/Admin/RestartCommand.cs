@@ -11,34 +11,35 @@ internal static class RestartCommand
     {
         var command = new CommandWithExamples(
             "restart",
-            "Has the nodes end in an orderly way, one after the other, for their supervisors to start them again.",
+            "Shuts nodes down gracefully, one at a time, so that their supervisors restart them.",
             [
-                new("All nodes, in turn", "cairn admin restart --rolling --endpoint http://node1:9000"),
+                new("Restart all nodes, one at a time", "cairn admin restart --rolling --endpoint http://node1:9000"),
                 new(
-                    "To a new release, and back where it does not start",
+                    "Upgrade, and roll back a node that does not start",
                     "cairn admin restart --rolling --before 'ssh $CAIRN_HOST install-new' --on-failure 'ssh $CAIRN_HOST install-old'"),
-                new("The node that is asked, alone", "cairn admin restart --endpoint http://node1:9000"),
+                new("Restart only the node at the endpoint", "cairn admin restart --endpoint http://node1:9000"),
             ])
         {
             Notes = """
-                A node leaves: its readiness ends, the others are told, balancers turn away, requests in flight finish. Its
-                process ends with code 75, and its supervisor (systemd, compose, cairn dev) has to start it again. The next
-                node's turn comes when it is ready and nothing is left to heal anywhere. Where a node does not come back,
-                the command stops, says so, and leaves all others alone.
+                A node first reports that it is not ready and notifies the other nodes. Load balancers stop sending it requests, and
+                requests in flight finish. The process exits with code 75, and its supervisor (systemd, compose, cairn dev) must
+                start it again. The next node restarts once this one is ready and nothing is left to heal on any node. If a node
+                does not come back, the command reports it and stops without restarting any other node.
 
-                --before and --on-failure are shell commands; CAIRN_NODE and CAIRN_HOST name the node they are for.
+                --before and --on-failure are shell commands. CAIRN_NODE and CAIRN_HOST identify the node that they are run for.
                 """,
         };
-        var rolling = new Option<bool>("--rolling") { Description = "All nodes, one at a time." };
-        var check = new Option<bool>("--check") { Description = "Restart nothing; say what a rolling restart would wait for." };
+        var rolling = new Option<bool>("--rolling") { Description = "Restart all nodes, one at a time." };
+        var check = new Option<bool>("--check") { Description = "Only show what a rolling restart would wait for." };
         var patience = new Option<int>("--patience")
         {
             HelpName = "seconds",
-            Description = "How long a node may take to be back, and whole.",
+            Description = "The timeout for a node to come back and be fully healed.",
             DefaultValueFactory = _ => 300,
         };
-        Option<string?> before = Text("--before", "Run before each node's restart, to install a new release on it.");
-        Option<string?> onFailure = Text("--on-failure", "Run for a node that does not come back, to put the old release back.");
+        Option<string?> before = Text("--before", "A command to run before each node restarts, to install a new release on it.");
+        Option<string?> onFailure =
+            Text("--on-failure", "A command to run if a node does not come back, to roll it back to the old release.");
         foreach (Option option in (Option[])[rolling, check, patience, before, onFailure])
         {
             command.Add(option);

@@ -19,15 +19,15 @@ internal static class RotateCommand
     {
         var command = new CommandWithExamples(
             "rotate",
-            "Has all objects use the master key that new objects take. Their data is not written anew.",
+            "Switches all objects to the current master key, which new objects use. Object data is not rewritten.",
             [
                 new("Replace all older keys", "cairn admin encryption rotate --endpoint http://node1:9000"),
                 new("Replace one key only", "cairn admin encryption rotate --from main-2026 --endpoint http://node1:9000"),
             ])
         {
             Notes = """
-                The rotation goes on when this command is stopped, and when a node is killed; called again, it shows the one that goes on.
-                The exit code is 4 when something still needs an older key.
+                The rotation continues if you stop this command or a node is killed. Run the command again to follow its progress.
+                The exit code is 4 if an older key is still needed.
                 """,
         };
         var from = new Option<string?>("--from") { HelpName = "key", Description = "Replace only this master key." };

@@ -13,12 +13,12 @@ internal static class ShareCommand
 
     public static Command Build()
     {
-        var command = new Command("share", "Makes links to single objects for people without an access key, and ends them.");
+        var command = new Command("share", "Creates and revokes links that share one object with people who have no access key.");
         command.Add(BuildCreate());
         command.Add(BuildList());
         command.Add(NamedCommand.Build(
             "share end",
-            "Ends a link: it does not count any more.",
+            "Revokes a share link.",
             "QZ7W2LJH5RXKPA3MVTNC",
             "Ended",
             static (client, id, token) => client.EndShareAsync(id, token),
@@ -30,14 +30,14 @@ internal static class ShareCommand
     {
         var command = new CommandWithExamples(
             "create",
-            "Makes a link by which anybody can read an object.",
-            [new("For a day", $"cairn admin share create photos/2026/beach.jpg --expires 1d {AnyNode}")])
+            "Creates a link that lets anyone read an object.",
+            [new("Valid for one day", $"cairn admin share create photos/2026/beach.jpg --expires 1d {AnyNode}")])
         {
-            Notes = "A link lasts 7 days at most. It is shown once, and ends with the rights of whoever made it.",
+            Notes = "A link is shown once and is valid for at most 7 days. It stops working if its creator loses read permission.",
         };
         Argument<string> target = Target();
         Option<DateTimeOffset?> expires = ExpiryOption.Build();
-        Option<string?> version = NamedCommand.Text("--version-id", "id", "A version; by default whichever is the current one.");
+        Option<string?> version = NamedCommand.Text("--version-id", "id", "The version to share (default: whichever is current).");
         Option<bool> json = NamedCommand.Json();
         command.Add(target);
         command.Add(expires);
@@ -72,7 +72,7 @@ internal static class ShareCommand
     {
         var command = new CommandWithExamples(
             "list",
-            "Shows which links to an object count.",
+            "Lists the valid share links to an object.",
             [new("Through any node", $"cairn admin share list photos/2026/beach.jpg {AnyNode}")]);
         Argument<string> target = Target();
         Option<bool> json = NamedCommand.Json();

@@ -17,10 +17,10 @@ internal static class SiteCommand
         BuildStatus(),
         BuildRules(),
         BuildConflicts(),
-        BuildEntry("restore", "Writes an entry of the conflict log as its object, or under another key."),
+        BuildEntry("restore", "Restores an entry of the conflict log to its object, or to another key."),
         BuildEntry("drop", "Removes an entry from the conflict log of this site."),
         Build(
-            "repair", "Has this site and the others compare all that they hold, and fetch what they lack.", "", async (_, client, token) =>
+            "repair", "Makes this site and the others compare all their data and fetch what they lack.", "", async (_, client, token) =>
         {
             RepairReceipt receipt = await client.RepairSitesAsync(token);
             Console.WriteLine("Comparing; 'cairn admin site status' shows how far it is.");
@@ -30,12 +30,12 @@ internal static class SiteCommand
         }),
         NamedCommand.Build(
             "site remove",
-            "Removes another site for good. What only that site holds is lost to the others.",
+            "Removes another site permanently. The remaining sites lose any data that only that site has.",
             "berlin",
             "Removed the site",
             static (client, site, token) => client.RemoveSiteAsync(site, token),
             "SITE"),
-        Build("leave", "Takes this site out for good, once another one has all that it holds. It keeps its objects.", "",
+        Build("leave", "Removes this site permanently, once another site has all of its data. This site keeps its objects.", "",
             async (_, client, token) =>
         {
             await client.LeaveFederationAsync(token);
@@ -61,7 +61,7 @@ internal static class SiteCommand
     {
         Option<bool> json = NamedCommand.Json();
         CommandWithExamples command =
-            Build("status", "Shows all sites, and how far each is behind this one.", "", async (parsed, client, token) =>
+            Build("status", "Shows all sites, and how far each lags behind this one.", "", async (parsed, client, token) =>
         {
             SiteList sites = await client.ListSitesAsync(token);
             ReplicationReport replication = await client.GetReplicationAsync(token);
@@ -86,11 +86,11 @@ internal static class SiteCommand
 
     private static CommandWithExamples BuildRules()
     {
-        Option<string?> bucket = NamedCommand.Text("--bucket", "name", "The rules of this bucket, instead of those of the federation.");
-        Option<string?> set = NamedCommand.Text("--set", "json", "Replaces the rules; {} takes them away.");
+        Option<string?> bucket = NamedCommand.Text("--bucket", "name", "Use this bucket's rules instead of the federation's.");
+        Option<string?> set = NamedCommand.Text("--set", "json", "Replace the rules; {} removes them.");
         CommandWithExamples command = Build(
             "rules",
-            "Shows or replaces the rules of replication: mode, strategy, filter, destinations and limits.",
+            "Shows or replaces the replication rules: mode, strategy, filter, destinations and limits.",
             """ --bucket ledger --set '{"mode": "quorum"}'""",
             async (parsed, client, token) =>
             {
@@ -106,10 +106,10 @@ internal static class SiteCommand
 
     private static CommandWithExamples BuildConflicts()
     {
-        Option<string?> bucket = NamedCommand.Text("--bucket", "name", "Only those of this bucket.");
+        Option<string?> bucket = NamedCommand.Text("--bucket", "name", "List only the conflicts in this bucket.");
         Option<bool> json = NamedCommand.Json();
         CommandWithExamples command =
-            Build("conflicts", "Lists the writes that are kept beside their objects.", "", async (parsed, client, token) =>
+            Build("conflicts", "Lists the conflict log, which keeps the writes that lost a conflict.", "", async (parsed, client, token) =>
         {
             List<ConflictReport> all = [];
             for (string? from = ""; from is not null;)
@@ -130,8 +130,8 @@ internal static class SiteCommand
     {
         bool restores = name == "restore";
         Argument<string> path = new("BUCKET/KEY") { Description = "The object." };
-        Argument<string> id = new("ID") { Description = "As 'cairn admin site conflicts' shows it." };
-        Option<string?> target = NamedCommand.Text("--as", "key", "Writes it under this key of the same bucket, to look at it.");
+        Argument<string> id = new("ID") { Description = "The entry's ID from 'cairn admin site conflicts'." };
+        Option<string?> target = NamedCommand.Text("--as", "key", "Restore to this key in the same bucket, to inspect the entry.");
         CommandWithExamples command =
             Build(name, description, " photos/a.jpg 019b57d2c1f00000a3c1e07b5d92f468", async (parsed, client, token) =>
         {

@@ -12,12 +12,12 @@ internal static class StatusCommand
     {
         var command = new CommandWithExamples(
             "status",
-            "Shows the nodes, their drives, their background work and the layout, as the node that is asked knows them.",
+            "Shows the nodes, their drives, their background work and the layout, as seen by the node at the endpoint.",
             [
                 new("As a table, with the credential from the environment", "cairn admin status --endpoint http://node1:9000"),
                 new("For a script", "cairn admin status --endpoint http://node1:9000 --json"),
             ]);
-        var json = new Option<bool>("--json") { Description = "Write JSON as the admin API answers it." };
+        var json = new Option<bool>("--json") { Description = "Write JSON as the admin API returns it." };
         command.Add(json);
         AdminAction.Set(command, "admin status", async (parsed, target, cancellationToken) =>
         {

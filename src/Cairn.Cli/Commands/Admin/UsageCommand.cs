@@ -13,18 +13,19 @@ internal static class UsageCommand
     {
         var command = new CommandWithExamples(
             "usage",
-            "Shows size, objects and growth of all buckets, or of a prefix.",
+            "Shows the size, object count and growth of all buckets, or of a prefix.",
             [
                 new("All buckets", "cairn admin usage --endpoint http://node1:9000"),
-                new("A folder", "cairn admin usage photos/2026/ --endpoint http://node1:9000"),
+                new("A prefix", "cairn admin usage photos/2026/ --endpoint http://node1:9000"),
             ])
         {
             Notes = "Sizes include old versions, but neither parity nor unfinished uploads.",
         };
-        Argument<string?> target = new("BUCKET/PREFIX") { Description = "By default all buckets.", Arity = ArgumentArity.ZeroOrOne };
+        Argument<string?> target =
+            new("BUCKET/PREFIX") { Description = "The bucket or prefix (default: all buckets).", Arity = ArgumentArity.ZeroOrOne };
         Option<bool> keep = new("--keep")
         {
-            Description = "Keep the figures of all buckets from now on. This ends the way back to releases that do not.",
+            Description = "Start tracking the usage of all buckets. This prevents a downgrade to releases without usage tracking.",
         };
         Option<bool> json = NamedCommand.Json();
         command.Add(target);

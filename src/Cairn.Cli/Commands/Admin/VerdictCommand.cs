@@ -12,13 +12,13 @@ internal static class VerdictCommand
     {
         var command = new CommandWithExamples(
             "verdict",
-            "Says in a sentence whether all is well, and what somebody should do.",
+            "Summarizes the store's health in one sentence, and says what action is needed.",
             [
-                new("For people", "cairn admin verdict --endpoint http://node1:9000"),
+                new("As text", "cairn admin verdict --endpoint http://node1:9000"),
                 new("For a script", "cairn admin verdict --json --endpoint http://node1:9000"),
             ])
         {
-            Notes = "The exit code is 4 unless all is well. See 'cairn admin status' for each node and drive.",
+            Notes = "The exit code is 4 unless the store is healthy. See 'cairn admin status' for each node and drive.",
         };
         Option<bool> json = NamedCommand.Json();
         command.Add(json);

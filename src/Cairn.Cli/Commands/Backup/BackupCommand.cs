@@ -11,7 +11,7 @@ internal static class BackupCommand
     /// <summary>Each is a file to read, and a backup that runs every minute has tens of thousands.</summary>
     private const int ShownRuns = 20;
 
-    public static Command Build() => new("backup", "Saves buckets to a folder or an S3 server, and restores them to a point in time.")
+    public static Command Build() => new("backup", "Backs up buckets to a directory or an S3 server, and restores them to a point in time.")
     {
         BackupRunCommand.Build(),
         BuildList(),
@@ -20,10 +20,11 @@ internal static class BackupCommand
         BuildPrune(),
     };
 
-    public static Argument<string[]> BuildBuckets() => new("BUCKET") { Description = "Default: all.", Arity = ArgumentArity.ZeroOrMore };
+    public static Argument<string[]> BuildBuckets() =>
+        new("BUCKET") { Description = "The buckets (default: all).", Arity = ArgumentArity.ZeroOrMore };
 
     public static Option<long?> BuildRunNumber() =>
-        new("--run") { Description = "Read this run of the bucket, if the newest one is damaged.", HelpName = "number" };
+        new("--run") { Description = "Read this backup run of the bucket, if the newest one is damaged.", HelpName = "number" };
 
     public static Option<TimeSpan?> BuildDuration(string name, string description) => new(name)
     {
@@ -53,8 +54,8 @@ internal static class BackupCommand
     {
         CommandWithExamples command = new(
             "list",
-            "Shows the times to which each bucket can be restored, and the last runs of a single bucket.",
-            [new("All buckets", "cairn backup list /mnt/backup"), new("The runs of one", "cairn backup list /mnt/backup photos")])
+            "Shows the times to which each bucket can be restored. For a single bucket, also lists its latest runs.",
+            [new("All buckets", "cairn backup list /mnt/backup"), new("The runs of one bucket", "cairn backup list /mnt/backup photos")])
         {
             Notes = BackupLocation.Notes,
         };
@@ -70,7 +71,7 @@ internal static class BackupCommand
             "Reads and checks every byte that a restore could need.",
             [new("Check the whole backup", "cairn backup verify /mnt/backup")])
         {
-            Notes = BackupLocation.Notes + "\nThe exit code is 4 if versions are damaged or missing, and 1 if the catalogue is.",
+            Notes = BackupLocation.Notes + "\nThe exit code is 4 if versions are damaged or missing, and 1 if the catalog is.",
         };
         Option<long?> number = BuildRunNumber();
         Set(command, (parsed, backup, buckets, token) => backup.ForEachAsync(buckets, async (archive, progress) =>
@@ -88,12 +89,12 @@ internal static class BackupCommand
     {
         CommandWithExamples command = new(
             "prune",
-            "Deletes from a backup what only a restore to an earlier time would need.",
+            "Deletes backup data that is needed only to restore to times before the --keep period.",
             [new("Keep a month", "cairn backup prune /mnt/backup --keep 30d")])
         {
-            Notes = BackupLocation.Notes + "\nThe last state of each bucket always stays.",
+            Notes = BackupLocation.Notes + "\nThe latest state of each bucket is always kept.",
         };
-        Option<TimeSpan?> keep = BuildDuration("--keep", "How far back a restore must reach, such as 30d.");
+        Option<TimeSpan?> keep = BuildDuration("--keep", "How far back restores must remain possible, such as 30d.");
         keep.Required = true;
         Set(command, (parsed, backup, buckets, token) => backup.ForEachAsync(buckets, async (archive, progress) => await PruneAsync(
             archive, await backup.ReadRunAsync(archive, number: null, token), parsed.GetValue(keep)!.Value, progress, token)));

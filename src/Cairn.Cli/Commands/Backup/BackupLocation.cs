@@ -12,16 +12,18 @@ namespace Cairn.Cli.Commands.Backup;
 internal sealed class BackupLocation(string name)
 {
     public const string Notes = $"""
-        The key of the backup comes from --key-file or {KeyVariable}. Make it once with 'openssl rand -base64 32', and keep a copy
-        elsewhere: without it nothing can be restored. The credential for a URL comes from {TargetOptions.KeyVariable},
-        {TargetOptions.SecretVariable} and, if it is temporary, {TargetOptions.TokenVariable}.
+        The backup's encryption key comes from --key-file or {KeyVariable}. Generate it once with 'openssl rand -base64 32' and
+        keep a copy elsewhere: nothing can be restored without it. The credentials for a URL come from
+        {TargetOptions.KeyVariable}, {TargetOptions.SecretVariable} and, if they are temporary, {TargetOptions.TokenVariable}.
         """;
 
     private const string KeyVariable = "BACKUP_KEY";
 
-    private readonly Argument<string> _place = new("BACKUP") { Description = "A folder, or the URL of a bucket or of a folder in it." };
-    private readonly Option<string?> _keyFile = new("--key-file") { Description = "Holds the key of the backup.", HelpName = "path" };
-    private readonly TargetOptions _far = new("The region of a BACKUP that is a URL (default: us-east-1).");
+    private readonly Argument<string> _place =
+        new("BACKUP") { Description = "A directory, or the URL of a bucket with an optional prefix." };
+    private readonly Option<string?> _keyFile =
+        new("--key-file") { Description = "The file with the backup's encryption key.", HelpName = "path" };
+    private readonly TargetOptions _far = new("The region, if BACKUP is a URL (default: us-east-1).");
 
     public void AddTo(Command command)
     {

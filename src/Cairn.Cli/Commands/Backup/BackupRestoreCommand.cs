@@ -15,16 +15,18 @@ internal sealed class BackupRestoreCommand
     private const string Times = "a time with its zone, such as 2030-12-31T18:05Z or 2030-12-31T19:05:30+01:00";
 
     private readonly BackupLocation _location = new("backup restore");
-    private readonly Argument<string> _source = new("SOURCE") { Description = "BUCKET or BUCKET/FOLDER in the backup." };
-    private readonly Option<string?> _at = new("--at") { Description = $"Default: the last run. Else {Times}.", HelpName = "time" };
+    private readonly Argument<string> _source = new("SOURCE") { Description = "The BUCKET or BUCKET/FOLDER to restore." };
+    private readonly Option<string?> _at =
+        new("--at") { Description = $"The point to restore (default: the last run): {Times}.", HelpName = "time" };
 
     private readonly Option<string?> _to =
-        new("--to") { Description = "BUCKET or BUCKET/FOLDER at --endpoint (default: SOURCE).", HelpName = "place" };
+        new("--to") { Description = "Restore to this BUCKET or BUCKET/FOLDER at --endpoint (default: SOURCE).", HelpName = "place" };
 
     private readonly Option<bool> _versions = new("--versions") { Description = "Restore older versions and delete markers, too." };
-    private readonly Option<bool> _settings = new("--settings") { Description = "Restore the settings of a bucket that exists, too." };
-    private readonly Option<bool> _remove = new("--remove") { Description = "Delete objects that did not exist at that time." };
-    private readonly Option<bool> _apply = new("--apply") { Description = "Do it. Without this, the command only shows its steps." };
+    private readonly Option<bool> _settings =
+        new("--settings") { Description = "Restore the bucket's settings even if the bucket exists." };
+    private readonly Option<bool> _remove = new("--remove") { Description = "Delete objects that did not exist at the restore time." };
+    private readonly Option<bool> _apply = new("--apply") { Description = "Perform the restore. By default, only show its steps." };
     private readonly Option<long?> _number = BackupCommand.BuildRunNumber();
 
     public static Command Build()
@@ -32,14 +34,15 @@ internal sealed class BackupRestoreCommand
         BackupRestoreCommand restore = new();
         CommandWithExamples command = new(
             "restore",
-            "Restores a bucket or a folder as it was at a point in time. A dry run unless --apply is given.",
+            "Restores a bucket or a prefix to a point in time. This is a dry run unless --apply is given.",
             [
                 new("See what would happen", "cairn backup restore /mnt/backup photos --at 2030-12-31T18:05Z"),
-                new("A folder, beside the original", "cairn backup restore /mnt/backup photos/2030 --to photos/restored --apply"),
-                new("All, into a new store", "cairn backup restore /mnt/backup photos --versions --apply --endpoint http://new:9000"),
+                new("Restore a prefix next to the original", "cairn backup restore /mnt/backup photos/2030 --to photos/restored --apply"),
+                new("All versions to a new store", "cairn backup restore /mnt/backup photos --versions --apply --endpoint http://new:9000"),
             ])
         {
-            Notes = BackupLocation.Notes + "\nA missing bucket is made, with its settings. The exit code is 4 if some objects failed.",
+            Notes = BackupLocation.Notes + "\nA missing bucket is created with its saved settings. "
+                + "The exit code is 4 if some objects could not be restored.",
         };
         restore._location.AddTo(command);
         command.Add(restore._source);

@@ -22,7 +22,7 @@ internal sealed class BackupRunCommand
     private readonly BackupLocation _location = new("backup run");
     private readonly Argument<string[]> _buckets = BackupCommand.BuildBuckets();
     private readonly Option<TimeSpan?> _every = BackupCommand.BuildDuration("--every", "Run again at this interval until stopped.");
-    private readonly Option<TimeSpan?> _keep = BackupCommand.BuildDuration("--keep", "Prune what is older; with --every, once a day.");
+    private readonly Option<TimeSpan?> _keep = BackupCommand.BuildDuration("--keep", "Prune data older than this (daily with --every).");
     private readonly Option<bool> _list = new("--list") { Description = "Compare a listing instead of reading the change log." };
 
     public static Command Build()
@@ -30,13 +30,13 @@ internal sealed class BackupRunCommand
         BackupRunCommand run = new();
         CommandWithExamples command = new(
             "run",
-            "Saves what has changed in buckets since the last run, encrypted.",
+            "Makes an encrypted backup of the changes in buckets since the last run.",
             [
-                new("All buckets to a folder", "cairn backup run /mnt/backup --endpoint http://node1:9000"),
-                new("One bucket to another server, for good", "cairn backup run https://far:9000/backups photos --every 1m --keep 30d"),
+                new("All buckets to a directory", "cairn backup run /mnt/backup --endpoint http://node1:9000"),
+                new("One bucket to another server, continuously", "cairn backup run https://far:9000/backups photos --every 1m --keep 30d"),
             ])
         {
-            Notes = BackupLocation.Notes + "\nThe exit code is 4 if some objects could not be read. The others are saved.",
+            Notes = BackupLocation.Notes + "\nThe exit code is 4 if some objects could not be read. All other objects are still backed up.",
         };
         run._location.AddTo(command);
         command.Add(run._buckets);

@@ -12,7 +12,7 @@ internal static class AuditCommand
     {
         var command = new CommandWithExamples(
             "audit",
-            "Searches the audit files of all nodes for who did what, the newest record first.",
+            "Searches the audit files of all nodes and prints the matching records, newest first.",
             [
                 new("Who changed or deleted these objects?", "cairn admin audit --changes --bucket photos --prefix 2024/"),
                 new("What administrators did this week", "cairn admin audit --api admin --changes --since 7d"),
@@ -20,11 +20,15 @@ internal static class AuditCommand
         {
             Notes = """
                 Nodes record requests only if they were started with --audit-file. The exit code is 4 if the result may be
-                incomplete: a node did not answer, has no audit file, or lost records.
+                incomplete because a node did not respond, has no audit file, or lost records.
                 """,
         };
         QueryOptions query = new QueryOptions(command).Requests().Period();
-        var limit = new Option<uint?>("--limit") { HelpName = "count", Description = "The most records to print (default: 100; 0: all)." };
+        var limit = new Option<uint?>("--limit")
+        {
+            HelpName = "count",
+            Description = "The maximum number of records to print (default: 100; 0 for all).",
+        };
         command.Add(limit);
         EntryOutput.Set(command, (parsed, client, output, cancellationToken) => PrintAsync(
             client, query.Read(parsed), parsed.GetValue(limit) ?? 100, output, cancellationToken));

@@ -12,10 +12,10 @@ internal static class DoctorCommand
     {
         var command = new CommandWithExamples(
             "doctor",
-            "Examines clocks, network, mounts, file systems, certificates and settings of all nodes, and says what to do.",
-            [new("After installing, or when something is odd", "cairn admin doctor --endpoint http://node1:9000")])
+            "Checks the clocks, network, mounts, file systems, certificates and settings of all nodes, and suggests fixes.",
+            [new("After installation, or to troubleshoot", "cairn admin doctor --endpoint http://node1:9000")])
         {
-            Notes = "It changes nothing and puts no load on the store. The exit code is 4 if it finds something.",
+            Notes = "The check changes nothing and puts no load on the store. The exit code is 4 if it finds a problem.",
         };
         Option<bool> json = NamedCommand.Json();
         command.Add(json);

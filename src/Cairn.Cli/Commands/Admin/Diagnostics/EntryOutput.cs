@@ -15,7 +15,7 @@ internal sealed class EntryOutput(Stream output, bool isJson)
     /// <summary>Gives a command its --json and its action.</summary>
     public static void Set(Command command, Func<ParseResult, AdminClient, EntryOutput, CancellationToken, Task<int>> action)
     {
-        var json = new Option<bool>("--json") { Description = "Write a JSON object for each entry, one a line." };
+        var json = new Option<bool>("--json") { Description = "Write one JSON object per entry, each on its own line." };
         command.Add(json);
         AdminAction.Set(command, $"admin {command.Name}", async (parsed, target, cancellationToken) =>
         {

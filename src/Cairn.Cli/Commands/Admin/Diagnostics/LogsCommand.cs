@@ -10,18 +10,18 @@ internal static class LogsCommand
     {
         var command = new CommandWithExamples(
             "logs",
-            "Prints the latest log entries of all nodes, the oldest first.",
+            "Prints the latest log entries of all nodes, oldest first.",
             [
-                new("The last 100", "cairn admin logs --endpoint http://node1:9000"),
-                new("Warnings and errors, also those to come", "cairn admin logs --level warning --follow"),
+                new("The last 100 entries", "cairn admin logs --endpoint http://node1:9000"),
+                new("Warnings and errors, including new ones", "cairn admin logs --level warning --follow"),
             ])
         {
-            Notes = "A node keeps its last 2,000 entries in memory, until it stops. The exit code is 4 if a node did not answer.",
+            Notes = "Each node keeps its last 2,000 entries in memory until it stops. The exit code is 4 if a node did not respond.",
         };
-        var follow = new Option<bool>("--follow") { Description = "Go on with new entries until the command is stopped." };
+        var follow = new Option<bool>("--follow") { Description = "Keep printing new entries until the command is stopped." };
         command.Add(follow);
         QueryOptions query = new QueryOptions(command).Search().Period()
-            .Text("--level", "level", "The least severe entries to print: debug, information, warning or error.")
+            .Text("--level", "level", "The minimum level to print: debug, information, warning or error.")
             .Text("--limit", "count", "How many earlier entries to print (default: 100; up to 2000).");
         EntryOutput.Set(command, async (parsed, client, output, cancellationToken) =>
         {

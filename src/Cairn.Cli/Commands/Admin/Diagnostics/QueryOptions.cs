@@ -22,22 +22,22 @@ internal sealed class QueryOptions(Command command)
 
     /// <summary>What trace, log and audit share.</summary>
     public QueryOptions Search() =>
-        Text("--node", "name", "Only this node, as 'cairn admin status' names it.")
-            .Text("--text", "words", "Only entries that hold all of these words, in any case.");
+        Text("--node", "name", "Only this node, named as in 'cairn admin status'.")
+            .Text("--text", "words", "Only entries that contain all of these words, ignoring case.");
 
     /// <summary>What trace and audit share.</summary>
     public QueryOptions Requests() => Search()
-        .Text("--api", "s3|admin", "Only requests of this API.")
+        .Text("--api", "s3|admin", "Only requests to this API.")
         .Text("--bucket", "name", "Only requests for this bucket.")
-        .Text("--prefix", "text", "Only requests for keys that begin so.")
-        .Text("--user", "name", "Only requests of this user or access key.")
+        .Text("--prefix", "text", "Only requests for keys with this prefix.")
+        .Text("--user", "name", "Only requests from this user or access key.")
         .Text("--operation", "name", "Only this operation, such as PutObject.")
         .Flag("--errors", "Only requests with a status of 400 or above.")
         .Flag("--changes", "Only operations that change something.")
-        .Text("--slower-than", "ms", "Only requests that took at least so many milliseconds.", "slowerThanMs");
+        .Text("--slower-than", "ms", "Only requests that took at least this many milliseconds.", "slowerThanMs");
 
     public QueryOptions Period() =>
-        Time("--since", "Only entries from this time on: 2026-03-14T09:30:00Z, or an age such as 90s, 15m, 2h, 7d.")
+        Time("--since", "Only entries since this time: 2026-03-14T09:30:00Z, or an age such as 90s, 15m, 2h, 7d.")
             .Time("--until", "Only entries before this time.");
 
     public (string Name, string Value)[] Read(ParseResult parsed) =>

@@ -12,12 +12,12 @@ internal static class SettingsCommand
     {
         var command = new CommandWithExamples(
             "settings",
-            "Shows the settings of all nodes and where each value comes from, without secrets.",
+            "Shows the settings of all nodes and where each value comes from. Secrets are omitted.",
             [
-                new("What was set", "cairn admin settings --endpoint http://node1:9000"),
-                new("With the defaults", "cairn admin settings --all"),
+                new("Settings that were set explicitly", "cairn admin settings --endpoint http://node1:9000"),
+                new("Include the defaults", "cairn admin settings --all"),
             ]);
-        var all = new Option<bool>("--all") { Description = "Also show the settings that no node was given." };
+        var all = new Option<bool>("--all") { Description = "Also show settings that are not set on any node." };
         Option<bool> json = NamedCommand.Json();
         command.Add(all);
         command.Add(json);
@@ -38,18 +38,18 @@ internal static class SettingsCommand
     {
         var command = new CommandWithExamples(
             "set",
-            "Changes a setting of running nodes until they restart. CAIRN_LOG_LEVEL is the one that can change.",
+            "Changes a setting on running nodes until they restart. Only CAIRN_LOG_LEVEL can be changed.",
             [
-                new("More in the log of one node", "cairn admin set CAIRN_LOG_LEVEL debug --node node2:9000"),
-                new("Back to what the nodes were started with", "cairn admin set CAIRN_LOG_LEVEL"),
+                new("Turn on debug logging on one node", "cairn admin set CAIRN_LOG_LEVEL debug --node node2:9000"),
+                new("Restore the value that the nodes were started with", "cairn admin set CAIRN_LOG_LEVEL"),
             ])
         {
-            Notes = "The exit code is 4 if a node did not take the change.",
+            Notes = "The exit code is 4 if a node did not apply the change.",
         };
         Argument<string> name = NamedCommand.Name("SETTING");
         var value = new Argument<string?>("VALUE")
         {
-            Description = "Without it, the value that each node was started with.",
+            Description = "The new value. If omitted, each node returns to the value it was started with.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         Option<string?> node = NamedCommand.Text("--node", "name", "Only this node.");

@@ -11,12 +11,13 @@ internal static class SupportBundleCommand
     {
         var command = new CommandWithExamples(
             "support-bundle",
-            "Writes a ZIP file with the state, settings, findings and logs of all nodes, without secrets.",
+            "Writes a ZIP file with the state, settings, diagnostic findings and logs of all nodes. Secrets are omitted.",
             [new("For a bug report", "cairn admin support-bundle support.zip --endpoint http://node1:9000")])
         {
             Notes = """
-                Nothing is sent anywhere. The file holds no secret key, password, token, object data or audit record. It does name
-                hosts and folders, and logs may name buckets, objects and users. The exit code is 4 if a part is missing.
+                Nothing is uploaded. The file contains no secret keys, passwords, tokens, object data or audit records. It does
+                contain host and directory names, and the logs may name buckets, objects and users.
+                The exit code is 4 if a part of the bundle is missing.
                 """,
         };
         var path = new Argument<FileInfo>("FILE") { Description = "The file to write; it must not exist." };

@@ -10,18 +10,18 @@ internal static class TraceCommand
     {
         var command = new CommandWithExamples(
             "trace",
-            "Prints the requests of all nodes as they end, until it is stopped.",
+            "Prints the requests on all nodes as they complete, until the command is stopped.",
             [
-                new("Everything", "cairn admin trace --endpoint http://node1:9000"),
-                new("What fails in a bucket", "cairn admin trace --errors --bucket photos"),
-                new("Which drive holds up slow requests", "cairn admin trace --slower-than 200 --spans"),
+                new("All requests", "cairn admin trace --endpoint http://node1:9000"),
+                new("Failed requests in a bucket", "cairn admin trace --errors --bucket photos"),
+                new("Find the drive that delays slow requests", "cairn admin trace --slower-than 200 --spans"),
             ])
         {
-            Notes = "If more requests match than --rate allows, a random sample is printed, and its share on standard error.",
+            Notes = "If more requests match than --rate allows, a random sample is printed. The sampled share goes to standard error.",
         };
         QueryOptions query = new QueryOptions(command).Requests()
-            .Flag("--spans", "Show where the time went: authorisation, each drive, sending.")
-            .Text("--rate", "count", "The most requests a second to print (default: 50; up to 2000, with --spans 200).");
+            .Flag("--spans", "Show the time spent on authorization, on each drive and on sending.")
+            .Text("--rate", "count", "The maximum requests to print per second (default: 50; up to 2000, or 200 with --spans).");
         EntryOutput.Set(command, async (parsed, client, output, cancellationToken) =>
         {
             bool isFirst = true;

@@ -13,27 +13,27 @@ internal static class AccountCommand
 
     public static Command Build()
     {
-        var command = new Command("account", "Adds accounts with buckets and users of their own. Only root of the store can do this.");
+        var command = new Command("account", "Manages accounts, which have their own buckets and users. Requires the store's root user.");
         command.Add(BuildAdd());
         command.Add(BuildList());
         command.Add(BuildCreateKey());
         command.Add(NamedCommand.Build(
             "account enable",
-            "Lets everybody of an account sign in again.",
+            "Allows all users of an account to sign in again.",
             Example,
             "Enabled",
             static (client, id, token) => client.EnableAccountAsync(id, token),
             "ID"));
         command.Add(NamedCommand.Build(
             "account disable",
-            "Keeps everybody of an account from signing in. Its buckets stay, and are served to others as their policies say.",
+            "Blocks sign-in for all users of an account. Its buckets are kept, and others can use them as their policies allow.",
             Example,
             "Disabled",
             static (client, id, token) => client.DisableAccountAsync(id, token),
             "ID"));
         command.Add(NamedCommand.Build(
             "account remove",
-            "Removes an account with its users, keys and policies. It must have no buckets.",
+            "Removes an account with its users, keys and policies. The account must have no buckets.",
             Example,
             "Removed",
             static (client, id, token) => client.RemoveAccountAsync(id, token),
@@ -45,7 +45,7 @@ internal static class AccountCommand
     {
         var command = new CommandWithExamples(
             "add",
-            "Adds an account, and shows the access key of its root once.",
+            "Adds an account, and shows the access key of its root user once.",
             [new("Through any node", $"cairn admin account add acme {AnyNode}")]);
         Argument<string> name = NamedCommand.Name();
         command.Add(name);
@@ -57,15 +57,15 @@ internal static class AccountCommand
     {
         var command = new CommandWithExamples(
             "create-key",
-            "Gives the root of an account a further access key.",
+            "Creates another access key for the root user of an account.",
             [
-                new("Because the tenant has lost his", $"cairn admin account create-key {Example} {AnyNode}"),
-                new("Because somebody else has them, too", $"cairn admin account create-key {Example} --only {AnyNode}"),
+                new("The tenant has lost the key", $"cairn admin account create-key {Example} {AnyNode}"),
+                new("The account's keys have leaked", $"cairn admin account create-key {Example} --only {AnyNode}"),
             ]);
         Argument<string> id = NamedCommand.Name("ID");
         var isOnly = new Option<bool>("--only")
         {
-            Description = "Remove all other access keys of the account, also those of its users.",
+            Description = "Remove all other access keys of the account, including those of its users.",
         };
         command.Add(id);
         command.Add(isOnly);
@@ -96,7 +96,7 @@ internal static class AccountCommand
     {
         var command = new CommandWithExamples(
             "list",
-            "Lists the accounts beside the store's own.",
+            "Lists all accounts other than the store's own.",
             [
                 new("As a table", $"cairn admin account list {AnyNode}"),
                 new("With the names of their buckets", $"cairn admin account list --json {AnyNode}"),

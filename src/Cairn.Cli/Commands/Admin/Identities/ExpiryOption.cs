@@ -11,7 +11,7 @@ internal static class ExpiryOption
     public static Option<DateTimeOffset?> Build() => new("--expires")
     {
         HelpName = "when",
-        Description = $"When it ends: {Accepted}.",
+        Description = $"When it expires: {Accepted}.",
         CustomParser = result =>
         {
             if (TryParse(result.Tokens[0].Value, DateTimeOffset.UtcNow, out DateTimeOffset end))

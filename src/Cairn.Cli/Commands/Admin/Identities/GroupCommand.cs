@@ -10,25 +10,25 @@ internal static class GroupCommand
 
     public static Command Build()
     {
-        var command = new Command("group", "Gives several users the same policies.");
+        var command = new Command("group", "Manages groups, which give several users the same policies.");
         command.Add(BuildAdd());
         command.Add(BuildList());
         command.Add(BuildMembers());
         command.Add(NamedCommand.Build(
             "group remove",
-            "Removes a group; its members stay users.",
+            "Removes a group. Its members are not deleted.",
             "editors",
             "Removed",
             static (client, name, token) => client.RemoveGroupAsync(name, token)));
         command.Add(NamedCommand.Build(
             "group enable",
-            "Lets the policies of a group count again.",
+            "Enables a group, so that its policies apply again.",
             "editors",
             "Enabled",
             static (client, name, token) => client.EnableGroupAsync(name, token)));
         command.Add(NamedCommand.Build(
             "group disable",
-            "Lets the policies of a group not count: neither what they allow nor what they deny.",
+            "Disables a group, so that its policies neither allow nor deny anything.",
             "editors",
             "Disabled",
             static (client, name, token) => client.DisableGroupAsync(name, token)));
@@ -46,8 +46,8 @@ internal static class GroupCommand
                     $"cairn admin group add editors --policy readwrite --member alice --member bob {AnyNode}"),
             ]);
         Argument<string> name = NamedCommand.Name();
-        Option<string[]> policies = NamedCommand.List("--policy", "name", "What the members may do.");
-        Option<string[]> members = NamedCommand.List("--member", "user", "Who is in it.");
+        Option<string[]> policies = NamedCommand.List("--policy", "name", "A policy to attach to the group.");
+        Option<string[]> members = NamedCommand.List("--member", "user", "A user to add to the group.");
         command.Add(name);
         command.Add(policies);
         command.Add(members);
@@ -71,11 +71,11 @@ internal static class GroupCommand
     {
         var command = new CommandWithExamples(
             "members",
-            "Takes users into a group and lets others go.",
-            [new("Carol for Bob", $"cairn admin group members editors --add carol --remove bob {AnyNode}")]);
+            "Adds users to a group or removes them from it.",
+            [new("Replace Bob with Carol", $"cairn admin group members editors --add carol --remove bob {AnyNode}")]);
         Argument<string> name = NamedCommand.Name();
-        Option<string[]> added = NamedCommand.List("--add", "user", "Take this user in.");
-        Option<string[]> removed = NamedCommand.List("--remove", "user", "Let this user go.");
+        Option<string[]> added = NamedCommand.List("--add", "user", "Add this user.");
+        Option<string[]> removed = NamedCommand.List("--remove", "user", "Remove this user.");
         command.Add(name);
         command.Add(added);
         command.Add(removed);

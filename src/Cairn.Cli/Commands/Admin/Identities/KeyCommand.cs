@@ -12,7 +12,7 @@ internal static class KeyCommand
 
     public static Command Build()
     {
-        var command = new Command("key", "Makes further access keys for users and applications, and takes them back.");
+        var command = new Command("key", "Creates, changes and revokes access keys for users and applications.");
         command.Add(BuildCreate());
         command.Add(BuildList());
         command.Add(BuildShow());
@@ -20,19 +20,19 @@ internal static class KeyCommand
         command.Add(BuildEdit());
         command.Add(NamedCommand.Build(
             "key remove",
-            "Removes an access key. What signs with it is refused from now on.",
+            "Removes an access key. Requests signed with it are rejected.",
             "BACKUP",
             "Removed",
             static (client, name, token) => client.RemoveKeyAsync(name, token)));
         command.Add(NamedCommand.Build(
             "key enable",
-            "Lets an access key sign again.",
+            "Enables an access key again.",
             "BACKUP",
             "Enabled",
             static (client, name, token) => client.EnableKeyAsync(name, token)));
         command.Add(NamedCommand.Build(
             "key disable",
-            "Refuses what is signed with an access key, until it is enabled again.",
+            "Rejects requests signed with an access key until the key is enabled again.",
             "BACKUP",
             "Disabled",
             static (client, name, token) => client.DisableKeyAsync(name, token)));
@@ -44,15 +44,15 @@ internal static class KeyCommand
     {
         var command = new CommandWithExamples(
             "revoke-sessions",
-            "Ends temporary keys that were issued until now. New ones can be asked for at once, unless the user is disabled.",
+            "Revokes the temporary credentials issued so far. Users can request new ones immediately, unless they are disabled.",
             [
-                new("Of a user", $"cairn admin key revoke-sessions --user alice {AnyNode}"),
-                new("Of somebody from an identity provider", $"cairn admin key revoke-sessions --user keycloak/8f2c {AnyNode}"),
-                new("Of all its users", $"cairn admin key revoke-sessions --user keycloak/ {AnyNode}"),
-                new("Everybody's", $"cairn admin key revoke-sessions --all {AnyNode}"),
+                new("For one user", $"cairn admin key revoke-sessions --user alice {AnyNode}"),
+                new("For a user of an identity provider", $"cairn admin key revoke-sessions --user keycloak/8f2c {AnyNode}"),
+                new("For all users of that provider", $"cairn admin key revoke-sessions --user keycloak/ {AnyNode}"),
+                new("For all users", $"cairn admin key revoke-sessions --all {AnyNode}"),
             ]);
-        Option<string?> user = NamedCommand.Text("--user", "name", "Whose temporary keys to end.");
-        var all = new Option<bool>("--all") { Description = "End those of everybody." };
+        Option<string?> user = NamedCommand.Text("--user", "name", "The user whose temporary credentials to revoke.");
+        var all = new Option<bool>("--all") { Description = "Revoke the temporary credentials of all users." };
         command.Add(user);
         command.Add(all);
         command.Validators.Add(result =>
@@ -76,21 +76,21 @@ internal static class KeyCommand
     {
         var command = new CommandWithExamples(
             "create",
-            "Makes an access key, and shows its secret key once.",
+            "Creates an access key, and shows its secret key once.",
             [
                 new("For a user", $"cairn admin key create --user alice {AnyNode}"),
                 new(
-                    "For an application that may do less than its owner",
+                    "For an application with fewer permissions than its owner",
                     $"cairn admin key create --user alice --policy-file backup.json --description restic {AnyNode}"),
-                new("For whoever asks, until tomorrow", $"cairn admin key create --expires 1d {AnyNode}"),
+                new("For yourself, valid for one day", $"cairn admin key create --expires 1d {AnyNode}"),
             ]);
-        Option<string?> user = NamedCommand.Text("--user", "name", "Whose key it is; by default of whoever asks.");
-        Option<string?> name = NamedCommand.Text("--new-access-key", "key", "The access key; by default the server makes one up.");
+        Option<string?> user = NamedCommand.Text("--user", "name", "The owner of the key (default: the caller).");
+        Option<string?> name = NamedCommand.Text("--new-access-key", "key", "The access key (default: the server generates one).");
         Option<bool> json = NamedCommand.Json();
         command.Add(user);
         command.Add(name);
         command.Add(json);
-        Func<ParseResult, CancellationToken, Task<KeyRequest>> read = AddDetails(command, "Without it the server makes one.");
+        Func<ParseResult, CancellationToken, Task<KeyRequest>> read = AddDetails(command, "If omitted, the server generates one.");
         AdminAction.Set(command, "admin key create", async (parsed, target, cancellationToken) =>
         {
             KeyRequest request = await read(parsed, cancellationToken);
@@ -107,17 +107,17 @@ internal static class KeyCommand
     {
         var command = new CommandWithExamples(
             "edit",
-            "Changes what an access key may do, its end, its description or its secret key.",
+            "Changes the policy, expiration, description or secret key of an access key.",
             [
-                new("Another secret key", $"cairn admin key edit BACKUP --secret-file new.txt {AnyNode}"),
-                new("No end any more", $"cairn admin key edit BACKUP --clear expires {AnyNode}"),
+                new("Replace the secret key", $"cairn admin key edit BACKUP --secret-file new.txt {AnyNode}"),
+                new("Remove the expiration", $"cairn admin key edit BACKUP --clear expires {AnyNode}"),
             ]);
         Argument<string> name = NamedCommand.Name("KEY");
-        Option<string[]> clear = NamedCommand.List("--clear", "policy|expires|description", "Take this away.");
+        Option<string[]> clear = NamedCommand.List("--clear", "policy|expires|description", "Clear this property of the key.");
         clear.AcceptOnlyFromAmong("policy", "expires", "description");
         command.Add(name);
         command.Add(clear);
-        Func<ParseResult, CancellationToken, Task<KeyRequest>> read = AddDetails(command, "Without it the secret key stays.");
+        Func<ParseResult, CancellationToken, Task<KeyRequest>> read = AddDetails(command, "If omitted, the secret key is unchanged.");
         AdminAction.Set(command, "admin key edit", async (parsed, target, cancellationToken) =>
         {
             KeyRequest request = await read(parsed, cancellationToken);
@@ -134,8 +134,8 @@ internal static class KeyCommand
     private static Func<ParseResult, CancellationToken, Task<KeyRequest>> AddDetails(Command command, string withoutSecret)
     {
         Option<string?> policy = NamedCommand.Text(
-            "--policy-file", "file", "A policy that says what the key may do at most; its owner's policies count, too.");
-        Option<string?> description = NamedCommand.Text("--description", "text", "What the key is for.");
+            "--policy-file", "file", "A policy that limits the key's permissions. The owner's policies also apply.");
+        Option<string?> description = NamedCommand.Text("--description", "text", "The purpose of the key.");
         Option<string?> secret = SecretInput.Build(withoutSecret);
         Option<DateTimeOffset?> expires = ExpiryOption.Build();
         foreach (Option option in (Option[])[policy, description, secret, expires])
@@ -172,10 +172,10 @@ internal static class KeyCommand
             "list",
             "Lists the access keys, without their secret keys.",
             [
-                new("Of a user", $"cairn admin key list --user alice {AnyNode}"),
-                new("All, for a script", $"cairn admin key list --json {AnyNode}"),
+                new("The keys of one user", $"cairn admin key list --user alice {AnyNode}"),
+                new("All keys, for a script", $"cairn admin key list --json {AnyNode}"),
             ]);
-        Option<string?> user = NamedCommand.Text("--user", "name", "Only this user's.");
+        Option<string?> user = NamedCommand.Text("--user", "name", "List only this user's keys.");
         Option<bool> json = NamedCommand.Json();
         command.Add(user);
         command.Add(json);

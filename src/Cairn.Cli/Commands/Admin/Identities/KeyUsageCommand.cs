@@ -11,7 +11,7 @@ internal static class KeyUsageCommand
     {
         var command = new CommandWithExamples(
             "usage",
-            "Shows when access keys last signed a request. A node forgets this when it restarts.",
+            "Shows when each access key last signed a request. A node loses this information when it restarts.",
             [new("Through any node", "cairn admin key usage --endpoint http://node1:9000")]);
         Option<bool> json = NamedCommand.Json();
         command.Add(json);

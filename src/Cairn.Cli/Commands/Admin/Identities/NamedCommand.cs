@@ -36,14 +36,14 @@ internal static class NamedCommand
         return command;
     }
 
-    public static Argument<string> Name(string name = "NAME") => new(name) { Description = "Case counts." };
+    public static Argument<string> Name(string name = "NAME") => new(name) { Description = "The name or ID (case-sensitive)." };
 
-    public static Option<bool> Json() => new("--json") { Description = "Write JSON as the admin API answers it." };
+    public static Option<bool> Json() => new("--json") { Description = "Write JSON as the admin API returns it." };
 
     public static Option<string[]> List(string name, string valueName, string description) => new(name)
     {
         HelpName = valueName,
-        Description = $"{description} Can be given several times.",
+        Description = $"{description} May be repeated.",
         DefaultValueFactory = _ => [],
     };
 

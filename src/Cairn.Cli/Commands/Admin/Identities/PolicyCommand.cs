@@ -17,7 +17,7 @@ internal static class PolicyCommand
         command.Add(BuildShow());
         command.Add(NamedCommand.Build(
             "policy remove",
-            "Removes a policy that is attached to nobody.",
+            "Removes a policy that is not attached to any user or group.",
             "photos",
             "Removed",
             static (client, name, token) => client.RemovePolicyAsync(name, token)));
@@ -27,7 +27,7 @@ internal static class PolicyCommand
             static (client, request, token) => client.AttachPolicyAsync(request, token)));
         command.Add(BuildAttachment(
             "detach",
-            "Takes a policy from a user or a group.",
+            "Detaches a policy from a user or a group.",
             static (client, request, token) => client.DetachPolicyAsync(request, token)));
         command.Add(BuildExplain());
         return command;
@@ -37,13 +37,16 @@ internal static class PolicyCommand
     {
         var command = new CommandWithExamples(
             "put",
-            "Creates or replaces a policy. It counts at once for everybody who has it.",
+            "Creates or replaces a policy. It applies immediately to all users and groups that it is attached to.",
             [
                 new("From a file", $"cairn admin policy put photos photos.json {AnyNode}"),
                 new("From another program", $"make-policy | cairn admin policy put photos - {AnyNode}"),
             ]);
         Argument<string> name = NamedCommand.Name();
-        var file = new Argument<string>("FILE") { Description = "The policy in AWS's language; - reads it from standard input." };
+        var file = new Argument<string>("FILE")
+        {
+            Description = "The policy document, in the AWS policy language; - reads it from standard input.",
+        };
         command.Add(name);
         command.Add(file);
         AdminAction.Set(command, "admin policy put", async (parsed, target, cancellationToken) =>
@@ -61,7 +64,7 @@ internal static class PolicyCommand
     {
         var command = new CommandWithExamples(
             "list",
-            "Lists all policies, and who has them.",
+            "Lists all policies and the users and groups they are attached to.",
             [new("As a table", $"cairn admin policy list {AnyNode}"), new("For a script", $"cairn admin policy list --json {AnyNode}")]);
         Option<bool> json = NamedCommand.Json();
         command.Add(json);
@@ -79,8 +82,8 @@ internal static class PolicyCommand
     {
         var command = new CommandWithExamples(
             "show",
-            "Writes the document of a policy.",
-            [new("To change it", $"cairn admin policy show photos {AnyNode} > photos.json")]);
+            "Prints the document of a policy.",
+            [new("Save it for editing", $"cairn admin policy show photos {AnyNode} > photos.json")]);
         Argument<string> name = NamedCommand.Name();
         Option<bool> json = NamedCommand.Json();
         command.Add(name);
@@ -135,29 +138,29 @@ internal static class PolicyCommand
     {
         var command = new CommandWithExamples(
             "explain",
-            "Asks the server why a request would be allowed or denied, and which statement decides.",
+            "Explains whether a request would be allowed or denied, and which policy statement decides.",
             [
                 new("A user", $"cairn admin policy explain s3:GetObject photos/2024/a.jpg --user alice {AnyNode}"),
                 new(
-                    "An access key with its own policy, from an address",
+                    "An access key with its own policy, used from a given address",
                     $"cairn admin policy explain s3:PutObject photos/b.jpg --key BACKUP --context aws:SourceIp=10.0.0.7 {AnyNode}"),
             ])
         {
             Notes = """
-                The bucket's policy and access control lists count, too. What a condition compares is absent unless --context gives it.
-                The exit code is 0 when the request would be allowed and 4 when it would not.
+                The bucket policy and ACLs also apply. Condition keys have no value unless you set them with --context.
+                The exit code is 0 if the request would be allowed, and 4 if it would be denied.
                 """,
         };
         Argument<string> action = NamedCommand.Name("ACTION");
         var resource = new Argument<string>("BUCKET[/KEY]")
         {
             Arity = ArgumentArity.ZeroOrOne,
-            Description = "None for what is about no bucket.",
+            Description = "The bucket or object. Omit it for actions that involve no bucket.",
             DefaultValueFactory = _ => "",
         };
-        Option<string?> user = NamedCommand.Text("--user", "name", "Who asks.");
-        Option<string?> key = NamedCommand.Text("--key", "access key", "Who asks, with the key's own policy.");
-        Option<string[]> context = NamedCommand.List("--context", "key=value", "What a condition compares.");
+        Option<string?> user = NamedCommand.Text("--user", "name", "The user who sends the request.");
+        Option<string?> key = NamedCommand.Text("--key", "access key", "The access key that signs the request; its own policy applies.");
+        Option<string[]> context = NamedCommand.List("--context", "key=value", "A condition key and its value.");
         Option<bool> json = NamedCommand.Json();
         command.Add(action);
         command.Add(resource);

@@ -10,25 +10,25 @@ internal static class UserCommand
 
     public static Command Build()
     {
-        var command = new Command("user", "Adds users, says what they may do, and removes them.");
+        var command = new Command("user", "Manages users and their permissions.");
         command.Add(BuildAdd());
         command.Add(BuildList());
         command.Add(BuildShow());
         command.Add(NamedCommand.Build(
             "user remove",
-            "Removes a user with its access keys and memberships.",
+            "Removes a user with its access keys and group memberships.",
             "alice",
             "Removed",
             static (client, name, token) => client.RemoveUserAsync(name, token)));
         command.Add(NamedCommand.Build(
             "user enable",
-            "Lets a user and its access keys sign in again.",
+            "Enables a user and its access keys again.",
             "alice",
             "Enabled",
             static (client, name, token) => client.EnableUserAsync(name, token)));
         command.Add(NamedCommand.Build(
             "user disable",
-            "Keeps a user and all its access keys from signing in.",
+            "Disables a user and all its access keys.",
             "alice",
             "Disabled",
             static (client, name, token) => client.DisableUserAsync(name, token)));
@@ -42,15 +42,15 @@ internal static class UserCommand
             "add",
             "Adds a user with an access key, and shows its secret key once.",
             [
-                new("May read and write everything", $"cairn admin user add alice --policy readwrite {AnyNode}"),
-                new("With the secret key that an application has already", $"cairn admin user add backup --secret-file key.txt {AnyNode}"),
-                new("For three months, and the secret key for a script", $"cairn admin user add guest --expires 90d --json {AnyNode}"),
+                new("A user who may read and write everything", $"cairn admin user add alice --policy readwrite {AnyNode}"),
+                new("With a secret key that an application already uses", $"cairn admin user add backup --secret-file key.txt {AnyNode}"),
+                new("Valid for 90 days, with JSON output for a script", $"cairn admin user add guest --expires 90d --json {AnyNode}"),
             ]);
         Argument<string> name = NamedCommand.Name();
-        Option<string[]> policies = NamedCommand.List("--policy", "name", "What the user may do (admin policy list).");
-        Option<string?> accessKey = NamedCommand.Text("--new-access-key", "key", "The access key; by default the user's name.");
-        Option<string?> secret = SecretInput.Build("Without it the server makes one.");
-        var noKey = new Option<bool>("--no-key") { Description = "Make no access key." };
+        Option<string[]> policies = NamedCommand.List("--policy", "name", "A policy to attach (see admin policy list).");
+        Option<string?> accessKey = NamedCommand.Text("--new-access-key", "key", "The access key (default: the user's name).");
+        Option<string?> secret = SecretInput.Build("If omitted, the server generates one.");
+        var noKey = new Option<bool>("--no-key") { Description = "Do not create an access key." };
         Option<DateTimeOffset?> expires = ExpiryOption.Build();
         Option<bool> json = NamedCommand.Json();
         command.Add(name);
@@ -128,16 +128,16 @@ internal static class UserCommand
     {
         var command = new CommandWithExamples(
             "set-policy",
-            "Gives a user these policies in place of those that are attached to it.",
+            "Replaces the policies that are attached to a user.",
             [
-                new("Read only", $"cairn admin user set-policy alice readonly {AnyNode}"),
-                new("None: only those of its groups are left", $"cairn admin user set-policy alice {AnyNode}"),
+                new("Allow only reading", $"cairn admin user set-policy alice readonly {AnyNode}"),
+                new("Detach all policies; those of the user's groups still apply", $"cairn admin user set-policy alice {AnyNode}"),
             ]);
         Argument<string> name = NamedCommand.Name();
         var policies = new Argument<string[]>("POLICY")
         {
             Arity = ArgumentArity.ZeroOrMore,
-            Description = "Names of policies (admin policy list).",
+            Description = "The policy names (see admin policy list).",
         };
         command.Add(name);
         command.Add(policies);

@@ -12,22 +12,22 @@ internal static class ImportCommand
         const string anyNode = "--endpoint http://node1:9000";
         var command = new CommandWithExamples(
             "import",
-            "Takes over what 'mc admin cluster iam export' and 'mc admin cluster bucket export' have written.",
+            "Imports the archives written by 'mc admin cluster iam export' and 'mc admin cluster bucket export'.",
             [
                 new("Users, groups, policies and keys", $"cairn admin import old-iam-info.zip {anyNode}"),
                 new("With buckets and their settings", $"cairn admin import old-iam-info.zip old-bucket-metadata.zip {anyNode}"),
             ])
         {
             Notes = """
-                What is there already stays as it is, so the command can be run again. Each thing that cannot be taken over is listed with
-                the reason, and the exit code is 4.
-                The files hold secret keys: remove them afterwards.
+                Existing items are not changed, so it is safe to run the command again. If an item cannot be imported, the command
+                lists it with the reason, and the exit code is 4.
+                The archives contain secret keys, so delete them afterward.
                 """,
         };
         var files = new Argument<string[]>("FILE")
         {
             Arity = ArgumentArity.OneOrMore,
-            Description = "An archive that MinIO's client has written.",
+            Description = "An archive exported by MinIO's client.",
         };
         command.Add(files);
         AdminAction.Set(command, "admin import", async (parsed, target, cancellationToken) =>
