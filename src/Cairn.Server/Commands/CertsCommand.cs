@@ -11,34 +11,34 @@ internal static class CertsCommand
     {
         var command = new CommandWithExamples(
             "certs",
-            "Makes certificates for the connections between nodes: an authority, once, and a folder for each node.",
+            "Creates TLS certificates for connections between nodes: a certificate authority (once) and a directory for each node.",
             [
                 new("For four nodes", "cairn certs --out certs node1 node2 node3 node4"),
-                new("One more node, or new certificates for an old one", "cairn certs --out certs node5"),
+                new("Add a node, or renew the certificates of an existing one", "cairn certs --out certs node5"),
                 new("A node with several names", "cairn certs --out certs node1.example.com,node1,10.0.0.1"),
             ])
         {
             Notes = """
-                Copy each node's folder (ca.crt, node.crt, node.key) to that node, and name it there. Nodes read the files
-                again when they change; no restart is needed. ca.key signs nodes: keep it away from them.
+                Copy each node's directory (ca.crt, node.crt, node.key) to that node, and set --cluster-certs-dir to it. Nodes reload
+                the files when they change, without a restart. ca.key signs node certificates, so do not copy it to the nodes.
                 """,
         };
         var nodes = new Argument<string[]>("nodes")
         {
             Arity = ArgumentArity.OneOrMore,
-            Description = "The names and addresses that other nodes reach a node by, with commas between them.",
+            Description = "The host names and addresses at which other nodes reach a node, separated by commas.",
         };
         var folder = new Option<string>("--out")
         {
             Required = true,
             HelpName = "folder",
-            Description = "Where they are kept; the authority that is there is used again.",
+            Description = "The output directory. An existing certificate authority in it is reused.",
         };
         var days = new Option<int>("--days")
         {
             DefaultValueFactory = _ => 365,
             HelpName = "days",
-            Description = "How long the certificates of nodes are valid. Default: 365.",
+            Description = "How long the node certificates are valid. Default: 365.",
         };
         command.Add(nodes);
         command.Add(folder);

@@ -11,11 +11,11 @@ namespace Cairn.Server.Commands;
 /// <summary><c>cairn drive</c>: finds out whether drives that do not vote have lost anything, and lets them vote again.</summary>
 internal static class DriveCommand
 {
-    private const string Codes = "The exit code is 0 when nothing is lost, 4 when something would be, 3 when a drive cannot be read.";
+    private const string Codes = "The exit code is 0 if no data is lost, 4 if data would be lost, and 3 if a drive cannot be read.";
 
     public static Command Build()
     {
-        var command = new Command("drive", "Checks drives of a stopped node that may have lost writes, and declares them good.");
+        var command = new Command("drive", "Checks a stopped node's drives that may have lost writes, and marks them as usable.");
         command.Add(BuildCheck());
         command.Add(BuildAccept());
         return command;
@@ -25,7 +25,7 @@ internal static class DriveCommand
     {
         var command = new CommandWithExamples(
             "check",
-            "Compares the drives of a stopped node, changes nothing, and says what those in doubt have lost.",
+            "Compares a stopped node's drives and reports what each drive in doubt has lost. Changes nothing.",
             [new("All drives of the node", "cairn drive check /mnt/drive{1...4}")])
         {
             Notes = Codes,
@@ -40,22 +40,22 @@ internal static class DriveCommand
     {
         var command = new CommandWithExamples(
             "accept",
-            "Declares the drives of a stopped node good that may have lost writes, after the same check.",
+            "Runs the same check, then marks a stopped node's drives as usable, although they may have lost writes.",
             [
-                new("Only look", "cairn drive accept /mnt/drive{1...4}"),
-                new("Declare those good that have lost nothing", "cairn drive accept --yes /mnt/drive{1...4}"),
+                new("Only check", "cairn drive accept /mnt/drive{1...4}"),
+                new("Accept the drives that have lost nothing", "cairn drive accept --yes /mnt/drive{1...4}"),
             ])
         {
             Notes = $"""
-                For a store that stays closed because too many of its drives are in doubt at once. Where enough drives vote, start
-                the node: it rebuilds the others by itself. Run the command as the user that runs the node. {Codes}
+                Use this if the store cannot open because too many drives are in doubt (may have lost writes). If enough drives are
+                healthy, start the node instead: it rebuilds the others. Run the command as the user that runs the node. {Codes}
                 """,
         };
         (Argument<string[]> drives, Option<bool> json) = AddCommon(command);
-        var yes = new Option<bool>("--yes") { Description = "Declare drives good that have lost nothing. Without it nothing changes." };
+        var yes = new Option<bool>("--yes") { Description = "Accept the drives that have lost nothing. Without it, nothing changes." };
         var losses = new Option<bool>("--accept-losses")
         {
-            Description = "Also those that have lost something: what only they had is gone for good.",
+            Description = "Also accept drives that have lost data. Data that only they had is lost permanently.",
         };
         command.Add(yes);
         command.Add(losses);

@@ -16,14 +16,14 @@ internal static class InspectCommand
     {
         var command = new CommandWithExamples(
             "inspect",
-            "Reads the drives of a stopped node, changes nothing, and says what is on them and whether it is whole.",
+            "Reads a stopped node's drives and reports their contents and any damage. Changes nothing.",
             [
-                new("Everything, every byte of every shard", "cairn inspect /mnt/drive{1...4}"),
-                new("Only the index, and that the files are there", "cairn inspect --quick /mnt/drive{1...4}"),
+                new("Check every byte of every shard", "cairn inspect /mnt/drive{1...4}"),
+                new("Check only the index and that the files exist", "cairn inspect --quick /mnt/drive{1...4}"),
                 new("For a script", "cairn inspect --json /mnt/drive1"),
             ])
         {
-            Notes = "The exit code is 0 when all drives are whole, 4 when something is damaged, 3 when a drive cannot be read.",
+            Notes = "The exit code is 0 if all drives are intact, 4 if something is damaged, and 3 if a drive cannot be read.",
         };
         var drives = new Argument<string[]>("drives")
         {

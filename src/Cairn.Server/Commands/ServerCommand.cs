@@ -22,26 +22,26 @@ internal static class ServerCommand
             "server",
             "Runs a node on local drives.",
             [
-                new("Four drives, two of which may be lost", "cairn server /mnt/drive{1...4}"),
+                new("Four drives; the data survives the loss of any two", "cairn server /mnt/drive{1...4}"),
                 new("Write-ahead logs on a faster device", "cairn server --wal-dir /nvme/wal /mnt/drive{01...12}"),
                 new("Listen on one address only", "cairn server --address 127.0.0.1:9000 /srv/cairn/drive{1...4}"),
-                new("4+2 instead of 3+3", "cairn server --storage-class-standard EC:2 /mnt/drive{1...6}"),
+                new("4 data and 2 parity shards instead of 3 and 3", "cairn server --storage-class-standard EC:2 /mnt/drive{1...6}"),
                 new(
-                    "bucket.s3.example.com besides s3.example.com/bucket",
+                    "Serve bucket.s3.example.com as well as s3.example.com/bucket",
                     "cairn server --domain s3.example.com --certs-dir /etc/cairn/certs /mnt/drive{1...4}"),
             ])
         {
             Notes = """
-                Every option can be set in the environment: --wal-dir is CAIRN_WAL_DIR. A flag wins. A directory whose name
-                begins with a dash is written ./-name.
+                Every option has an environment variable: --wal-dir is CAIRN_WAL_DIR. A flag overrides its variable. If a
+                directory name begins with a dash, write it as ./-name.
 
-                The root credential comes from CAIRN_ROOT_USER and CAIRN_ROOT_PASSWORD, or from the files that
-                CAIRN_ROOT_USER_FILE and CAIRN_ROOT_PASSWORD_FILE name. Without them the first start generates one,
-                shows it once and keeps it in the credentials file.
+                The root credential comes from CAIRN_ROOT_USER and CAIRN_ROOT_PASSWORD, or from the files named by
+                CAIRN_ROOT_USER_FILE and CAIRN_ROOT_PASSWORD_FILE. If none is set, the node generates a credential at its
+                first start, shows it once and saves it in the credentials file.
 
-                MinIO's --quiet, --json, --anonymous and -S are understood, and so are MINIO_OPTS and MINIO_CONFIG_ENV_FILE.
+                MinIO's --quiet, --json, --anonymous and -S are supported, and so are MINIO_OPTS and MINIO_CONFIG_ENV_FILE.
 
-                SIGTERM or Ctrl+C lets requests in flight finish; a second one ends the node at once.
+                SIGTERM or Ctrl+C lets requests in flight finish. A second signal stops the node immediately.
                 """,
         };
         var drives = new Argument<string[]>("drives")

@@ -20,10 +20,10 @@ internal static class TablesCommand
     {
         CommandWithExamples command = new(
             "tables",
-            "Serves SQL tables that lie in an S3 store; any number of these nodes give the same answers.",
+            "Serves SQL tables stored on an S3 server. Any number of these nodes can run, and all return the same results.",
             [new("With CAIRN_TABLES_STORE_ACCESS_KEY and _SECRET_KEY set", "cairn tables --tables-store s3.example.com:9000")])
         {
-            Notes = "It also reads the variables and the YAML file of MinIODB. cairn server serves tables by itself.",
+            Notes = "This command also reads MinIODB's variables and YAML file. cairn server can serve tables without it.",
         };
         ServiceFlags flags = new(command, isOwnProcess: true);
         Setting[] shared = [MemorySettings.Memory, .. AuditSettings.All];
@@ -46,7 +46,7 @@ internal static class TablesCommand
 
     private static Command BuildKey()
     {
-        Command command = new("key", "Prints the API key of a node that names none. Run it in the environment of that node.");
+        Command command = new("key", "Prints the generated API key of a node with no configured keys. Run it in that node's environment.");
         Option<string?> file = ServerCommand.BuildOption(ServerSettings.CredentialsFile);
         command.Add(file);
         ServiceFlags flags = new(command, isOwnProcess: false, onlyForKey: true);

@@ -9,33 +9,33 @@ internal static class AuditSettings
     private static readonly Setting File = new(
         "AUDIT_FILE",
         "file",
-        "Records who did what: one line of JSON for each request. By default nothing is recorded.",
+        "The audit log file, which gets one line of JSON for each request. By default nothing is recorded.",
         "a file in a directory the server may write to, outside the drives");
 
     private static readonly Setting Rotation = new(
         "AUDIT_ROTATION",
         "size,period,files",
-        "When the audit file is put aside for a new one, and how many are kept; off leaves that to another program.",
+        "The size and age at which the audit file is rotated, and how many files are kept. Use off if another tool rotates it.",
         AuditRotation.Accepted)
     {
         Default = "100MiB,24h,10",
     };
 
     private static readonly Setting Webhook = new(
-        "AUDIT_WEBHOOK", "url", "Sends the same records to an HTTP address, by POST.", "http://... or https://..., without a password")
+        "AUDIT_WEBHOOK", "url", "A URL that receives the audit records by HTTP POST.", "http://... or https://..., without a password")
     {
         Aliases = ["MINIO_AUDIT_WEBHOOK_ENDPOINT", "RUSTFS_AUDIT_WEBHOOK_ENDPOINT"],
     };
 
     private static readonly Setting Token = new(
-        "AUDIT_WEBHOOK_TOKEN", "token", "Goes with each request to the audit webhook, as a bearer token.", "printable ASCII")
+        "AUDIT_WEBHOOK_TOKEN", "token", "The bearer token sent with each request to the audit webhook.", "printable ASCII")
     {
         IsSecret = true,
         Aliases = ["MINIO_AUDIT_WEBHOOK_AUTH_TOKEN", "RUSTFS_AUDIT_WEBHOOK_AUTH_TOKEN"],
     };
 
     private static readonly Setting Batch = new(
-        "AUDIT_WEBHOOK_BATCH", "records", "How many records a request to the audit webhook carries at most, one a line.", "1 to 10000")
+        "AUDIT_WEBHOOK_BATCH", "records", "The maximum number of records in one request to the audit webhook, one per line.", "1 to 10000")
     {
         Default = "1",
         Aliases = ["MINIO_AUDIT_WEBHOOK_BATCH_SIZE", "RUSTFS_AUDIT_WEBHOOK_BATCH_SIZE"],
@@ -44,15 +44,15 @@ internal static class AuditSettings
     private static readonly Setting Queue = new(
         "AUDIT_QUEUE_DIR",
         "directory",
-        "Where records wait for the audit webhook; by default .cairn-audit beside the credentials file, or for cairn tables in the "
-            + "working directory.",
+        "The directory that queues records for the audit webhook. The default is .cairn-audit next to the credentials file, or in "
+            + "the working directory for cairn tables.",
         "a directory for this node alone, outside the drives")
     {
         Aliases = ["MINIO_AUDIT_WEBHOOK_QUEUE_DIR", "RUSTFS_AUDIT_WEBHOOK_QUEUE_DIR"],
     };
 
     private static readonly Setting Enable = new(
-        "AUDIT_WEBHOOK_ENABLE", "on|off", "Whether the audit webhook is used; by default if it has an address.", "on, off")
+        "AUDIT_WEBHOOK_ENABLE", "on|off", "Whether the audit webhook is used. By default it is used if it has an address.", "on, off")
     {
         Aliases = ["MINIO_AUDIT_WEBHOOK_ENABLE", "RUSTFS_AUDIT_WEBHOOK_ENABLE", "RUSTFS_AUDIT_ENABLE"],
     };

@@ -30,7 +30,7 @@ internal static class BrokerSettings
     {
         string name = StartOf(kind) + setting.Name;
         string target = setting == kind.Settings[0]
-            ? $" Receives the events for arn:minio:sqs::_:{kind.Name}; variables that end in _NAME set arn:minio:sqs::NAME:{kind.Name}."
+            ? $" Receives the events for arn:minio:sqs::_:{kind.Name}. Variables ending in _NAME configure arn:minio:sqs::NAME:{kind.Name}."
             : "";
         return new(name, setting.ValueName, setting.Description + target, setting.Accepted)
         {

@@ -10,17 +10,37 @@ internal static class LdapSettings
 
     public static IReadOnlyList<Setting> All { get; } =
     [
-        Make("SERVER", "host[:port]", "The LDAP directory whose users get temporary keys, by TLS.", "a host or host:port", "SERVER_ADDR"),
-        Make("STARTTLS", "on|off", "Begins TLS on the directory's plain port, 389 by default.", "on, off", "SERVER_STARTTLS"),
-        Make("INSECURE", "on|off", "Asks the directory without TLS: passwords can be read on the way.", "on, off", "SERVER_INSECURE"),
-        Make("TLS_SKIP_VERIFY", "on|off", "Takes any certificate: others can pretend to be the directory.", "on, off", "TLS_SKIP_VERIFY"),
-        Make("CA_FILE", "file", "Who signs its certificate; by default those whom the system trusts.", "a file with certificates in PEM"),
-        Make("LOOKUP_BIND_DN", "dn", "The account that searches; by default nobody in particular.", Entry, "LOOKUP_BIND_DN"),
-        Make("LOOKUP_BIND_PASSWORD", "secret", "The password of that account.", "any text", "LOOKUP_BIND_PASSWORD", isSecret: true),
-        Make("USER_BASE", "dn", "Below this entry the users are.", Entry, "USER_DN_SEARCH_BASE_DN"),
-        Make("USER_FILTER", "filter", "Finds a user by the name that he types, %s.", "a filter such as (uid=%s)", "USER_DN_SEARCH_FILTER"),
-        Make("GROUP_BASE", "dn", "Below this entry the groups are; by default they do not count.", Entry, "GROUP_SEARCH_BASE_DN"),
-        Make("GROUP_FILTER", "filter", "Finds the groups of a user; %d is his entry.", "a filter like (member=%d)", "GROUP_SEARCH_FILTER"),
+        Make(
+            "SERVER",
+            "host[:port]",
+            "The LDAP server whose users can get temporary credentials. The connection uses TLS.",
+            "a host or host:port",
+            "SERVER_ADDR"),
+        Make("STARTTLS", "on|off", "Uses StartTLS on the LDAP server's plain port, 389 by default.", "on, off", "SERVER_STARTTLS"),
+        Make("INSECURE", "on|off", "Connects to LDAP without TLS, which exposes passwords in transit.", "on, off", "SERVER_INSECURE"),
+        Make("TLS_SKIP_VERIFY", "on|off", "Accepts any certificate, so the LDAP server can be impersonated.", "on, off", "TLS_SKIP_VERIFY"),
+        Make("CA_FILE", "file", "The CAs to trust for LDAP; by default those that the system trusts.", "a file with certificates in PEM"),
+        Make("LOOKUP_BIND_DN", "dn", "The account used for LDAP searches; by default they are anonymous.", Entry, "LOOKUP_BIND_DN"),
+        Make(
+            "LOOKUP_BIND_PASSWORD",
+            "secret",
+            "The password of the LDAP search account.",
+            "any text",
+            "LOOKUP_BIND_PASSWORD", isSecret: true),
+        Make("USER_BASE", "dn", "The base DN for user searches.", Entry, "USER_DN_SEARCH_BASE_DN"),
+        Make(
+            "USER_FILTER",
+            "filter",
+            "The filter that finds a user; %s is the sign-in name.",
+            "a filter such as (uid=%s)",
+            "USER_DN_SEARCH_FILTER"),
+        Make("GROUP_BASE", "dn", "The base DN for group searches; by default groups are ignored.", Entry, "GROUP_SEARCH_BASE_DN"),
+        Make(
+            "GROUP_FILTER",
+            "filter",
+            "The filter that finds groups; %d is the user's DN.",
+            "a filter like (member=%d)",
+            "GROUP_SEARCH_FILTER"),
     ];
 
     /// <param name="options">As read.</param>

@@ -11,7 +11,7 @@ internal static partial class MemorySettings
     public static readonly Setting Memory = new(
         "MEMORY",
         "size",
-        "How much memory the node may use, with its SQL workers. Default: the cgroup limit, or else the memory of the machine.",
+        "How much memory the node may use, including its SQL workers. Default: the cgroup limit, or else the machine's memory.",
         $"a size of at least {MemoryBudget.MinBytes >> 20}MiB, such as 512MiB or 4GiB");
 
     /// <summary>The limit that was set, or that of the system if it is lower.</summary>

@@ -12,14 +12,14 @@ internal static class S3Settings
     public static readonly Setting Proxies = new(
         "TRUSTED_PROXIES",
         "networks",
-        "Load balancers whose X-Forwarded-For and X-Forwarded-Proto headers name the client for policies and the audit log. By default "
-            + "these headers are ignored.",
+        "Load balancers whose X-Forwarded-For and X-Forwarded-Proto headers are trusted to identify the client for policies and the "
+            + "audit log. By default these headers are ignored.",
         "addresses or networks separated by commas, such as 10.0.0.5,192.168.1.0/24");
 
     public static readonly Setting CorsOrigins = new(
         "CORS_ALLOW_ORIGIN",
         "origins",
-        "Origins whose pages may use the buckets that have no CORS rules of their own. By default there are none.",
+        "The origins allowed to access buckets that have no CORS rules of their own. By default no origin is allowed.",
         "origins separated by commas, each with one * at most, such as https://*.example.com")
     {
         Aliases = ["MINIO_API_CORS_ALLOW_ORIGIN"],
@@ -28,7 +28,7 @@ internal static class S3Settings
     public static readonly Setting ConsolePath = new(
         "CONSOLE_PATH",
         "path",
-        "The path below which a proxy serves the web console. The proxy may pass the path on or remove it.",
+        "The URL path under which a proxy serves the web console. The proxy may forward the path or strip it.",
         "a path such as /console, or a URL that ends in it")
     {
         Aliases = ["MINIO_BROWSER_REDIRECT_URL", "CONSOLE_SUBPATH"],

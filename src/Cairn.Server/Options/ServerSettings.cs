@@ -14,8 +14,8 @@ internal static class ServerSettings
     public static readonly Setting Drives = new(
         "VOLUMES",
         "drives",
-        "Directories that hold the data, one per drive, or the drives of all nodes as http://host:port/directory; {1...4} "
-            + "stands for a range, and ranges multiply.",
+        "The data directories, one per drive. For a cluster, list the drives of all nodes as http://host:port/directory. {1...4} "
+            + "stands for a range, and several ranges expand to all combinations.",
         "directories separated by spaces, with ranges such as /mnt/drive{1...4} or http://node{1...4}:9000/mnt/drive{1...4}")
     {
         IsPositional = true,
@@ -23,7 +23,7 @@ internal static class ServerSettings
     };
 
     public static readonly Setting Address = new(
-        "ADDRESS", "[host]:port", "Where the S3 API listens; without a host on all interfaces.", ListenAddress.Accepted)
+        "ADDRESS", "[host]:port", "The listen address of the S3 API. Without a host, it listens on all interfaces.", ListenAddress.Accepted)
     {
         Default = ":9000",
         Aliases = ["MINIO_ADDRESS", "RUSTFS_ADDRESS"],
@@ -32,7 +32,7 @@ internal static class ServerSettings
     public static readonly Setting ServerUrl = new(
         "SERVER_URL",
         "url",
-        "Where people reach the S3 API, by a proxy for example: links to shared objects begin with it. By default this machine's name.",
+        "The public URL of the S3 API, such as that of a proxy. Share links begin with it. By default they use this machine's name.",
         "http://... or https://..., without a path")
     {
         Aliases = ["MINIO_SERVER_URL"],
@@ -41,14 +41,14 @@ internal static class ServerSettings
     public static readonly Setting ConsoleAddress = new(
         "CONSOLE_ADDRESS",
         "[host]:port",
-        "Where the web console listens; off: there is none. By default port 9001 of the host in --address. Where somebody else has the "
-            + "port, the store starts without its console.",
+        "The listen address of the web console, or off to disable it. The default is port 9001 on the host in --address. If the port "
+            + "is in use, the store starts without the console.",
         ListenAddress.Accepted + "; or off")
     {
         Aliases = ["MINIO_CONSOLE_ADDRESS", "RUSTFS_CONSOLE_ADDRESS"],
     };
 
-    public static readonly Setting ConsoleEnable = new("CONSOLE_ENABLE", "on|off", "Whether there is a web console.", "on, off")
+    public static readonly Setting ConsoleEnable = new("CONSOLE_ENABLE", "on|off", "Whether the web console is enabled.", "on, off")
     {
         Default = "on",
         Aliases = ["MINIO_BROWSER", "RUSTFS_CONSOLE_ENABLE"],
@@ -57,14 +57,14 @@ internal static class ServerSettings
     public static readonly Setting MetricsAddress = new(
         "METRICS_ADDRESS",
         "[host]:port",
-        "Serves metrics for Prometheus at /metrics on a port of their own, too. They are always at /cairn/metrics on the port of the "
-            + "S3 API.",
+        "An additional listen address that serves Prometheus metrics at /metrics. Metrics are always available at /cairn/metrics on "
+            + "the S3 API port.",
         ListenAddress.Accepted);
 
     public static readonly Setting MetricsAccess = new(
         "METRICS_ACCESS",
         "token|public",
-        "Who may read metrics: those with a token, or with the right admin:Prometheus; or everybody.",
+        "Controls access to metrics: token requires a token or the admin:Prometheus permission, and public allows anyone.",
         "token (or jwt), public")
     {
         Default = "token",
@@ -74,14 +74,14 @@ internal static class ServerSettings
     public static readonly Setting OtlpEndpoint = new(
         "OTLP_ENDPOINT",
         "url",
-        "Sends metrics, traces and the log to an OpenTelemetry collector, by OTLP over HTTP.",
+        "The OpenTelemetry collector that receives metrics, traces and logs, using OTLP over HTTP.",
         "http://... or https://..., without a password, such as http://collector:4318")
     {
         Aliases = ["RUSTFS_OBS_ENDPOINT"],
     };
 
     public static readonly Setting OtlpTracePercent = new(
-        "OTLP_TRACE_PERCENT", "percent", "The share of requests that the collector gets as spans.", "0 to 100")
+        "OTLP_TRACE_PERCENT", "percent", "The percentage of requests that are sent to the OpenTelemetry collector as spans.", "0 to 100")
     {
         Default = "1",
     };
@@ -89,14 +89,14 @@ internal static class ServerSettings
     public static readonly Setting ClusterAddress = new(
         "CLUSTER_ADDRESS",
         "[host]:port",
-        "Where nodes listen for each other, all at the same port; by default the port of the S3 API and two, on the API's "
-        + "address if the node's endpoint names it, otherwise on all interfaces.",
+        "The listen address for traffic between nodes. All nodes must use the same port, by default the S3 API port plus 2. By "
+            + "default a node listens on the S3 API's address if its endpoint names that address, and otherwise on all interfaces.",
         ListenAddress.Accepted);
 
     public static readonly Setting ClusterSecret = new(
         "CLUSTER_SECRET",
         "secret",
-        "What all nodes of a cluster know and nobody else; they prove it to each other and protect what they say with it.",
+        "The secret shared by all nodes of a cluster. Nodes use it to authenticate each other and to protect their traffic.",
         "at least 16 characters, the same on all nodes; take random ones")
     {
         IsSecret = true,
@@ -105,7 +105,7 @@ internal static class ServerSettings
     public static readonly Setting ClusterCertificates = new(
         "CLUSTER_CERTS_DIR",
         "directory",
-        "Mutual TLS between the nodes instead of a cluster secret.",
+        "The certificate directory for mutual TLS between nodes, used instead of a cluster secret.",
         "a directory with ca.crt, node.crt and node.key")
     {
         IsProtection = true,
@@ -114,13 +114,13 @@ internal static class ServerSettings
     public static readonly Setting OwnNode = new(
         "NODE",
         "host[:port]",
-        "Which of the nodes this one is, where its name and addresses do not tell.",
+        "Identifies this node among the cluster's nodes, if its host name and addresses are not enough.",
         "a host, or host and port, of the drives' addresses");
 
     public static readonly Setting GossipSeconds = new(
         "GOSSIP_SECONDS",
         "seconds",
-        "How often a node passes on what it has heard of the others. Silence is noticed sooner, within about a second.",
+        "How often a node gossips the state of the other nodes. An unresponsive node is detected sooner, within about a second.",
         string.Create(CultureInfo.InvariantCulture, $"1 to {ServerLimits.MaxGossipSeconds}, the same on all nodes"))
     {
         Default = "1",
@@ -129,7 +129,7 @@ internal static class ServerSettings
     public static readonly Setting HeartbeatSeconds = new(
         "HEARTBEAT_SECONDS",
         "seconds",
-        "How often a node exchanges all it knows of the others with one of them.",
+        "How often a node exchanges its full view of the cluster's nodes with one other node.",
         string.Create(
             CultureInfo.InvariantCulture, $"1 to {ServerLimits.MaxHeartbeatSeconds}, not below the gossip's, the same on all nodes"))
     {
@@ -139,7 +139,7 @@ internal static class ServerSettings
     public static readonly Setting FailedAfterSeconds = new(
         "FAILED_AFTER_SECONDS",
         "seconds",
-        "How long a silent node is only suspected before it counts as failed. It is asked last from the suspicion on.",
+        "How long an unresponsive node stays suspected before it is marked as failed. Once it is suspected, requests try it last.",
         string.Create(
             CultureInfo.InvariantCulture, $"2 to {ServerLimits.MaxFailedSeconds}, not below the heartbeat's, the same on all nodes"))
     {
@@ -149,7 +149,7 @@ internal static class ServerSettings
     public static readonly Setting AutoDrainSeconds = new(
         "AUTO_DRAIN_SECONDS",
         "seconds",
-        "How long a node may be failed before its data is rebuilt on the other nodes and it leaves the cluster for good; 0 for never.",
+        "How long a node may stay failed before its data is rebuilt on the other nodes and it is removed permanently; 0 disables this.",
         string.Create(CultureInfo.InvariantCulture, $"0 to {ServerLimits.MaxScrubSeconds}"))
     {
         Default = "0",
@@ -158,7 +158,7 @@ internal static class ServerSettings
     public static readonly Setting RootUser = new(
         "ROOT_USER",
         "name",
-        "Access key of the root credential. Without one the first start generates a credential and keeps it.",
+        "The access key of the root credential. If it is not set, the node generates and saves a credential at its first start.",
         RootCredential.AcceptedUser)
     {
         IsSecret = true,
@@ -166,7 +166,7 @@ internal static class ServerSettings
     };
 
     public static readonly Setting RootPassword = new(
-        "ROOT_PASSWORD", "secret", "Secret key of the root credential.", RootCredential.AcceptedPassword)
+        "ROOT_PASSWORD", "secret", "The secret key of the root credential.", RootCredential.AcceptedPassword)
     {
         IsSecret = true,
         Aliases = ["MINIO_ROOT_PASSWORD", "MINIO_SECRET_KEY", "RUSTFS_ROOT_PASSWORD", "RUSTFS_SECRET_KEY"],
@@ -175,7 +175,8 @@ internal static class ServerSettings
     public static readonly Setting RootAccess = new(
         "ROOT_ACCESS",
         "on|off",
-        "Whether root and its access keys may use the S3 API, the admin API and the console. Create another administrator first.",
+        "Whether root and its access keys may use the S3 API, the admin API and the console. Create another administrator before you "
+            + "turn this off.",
         "on, off")
     {
         Default = "on",
@@ -186,7 +187,8 @@ internal static class ServerSettings
     public static readonly Setting OldRootPassword = new(
         "ROOT_PASSWORD_OLD",
         "secret",
-        "The secret key that root had before, while it is being changed: what is encrypted under it is then opened by the new one.",
+        "The previous secret key of root. Set it while you change the secret key, so that data encrypted under the old key becomes "
+            + "readable with the new one.",
         RootCredential.AcceptedPassword)
     {
         IsSecret = true,
@@ -196,15 +198,15 @@ internal static class ServerSettings
     public static readonly Setting CredentialsFile = new(
         "CREDENTIALS_FILE",
         "file",
-        "Where a generated root credential is kept, readable by its owner only. Beside it the node remembers its drives. "
-            + "By default beside the first drive: .cairn-credentials in its parent directory; or, where there is none and systemd "
-            + "gives the service a directory (STATE_DIRECTORY), there.",
+        "The file that stores a generated root credential, readable only by its owner. The node keeps a record of its drives next to "
+            + "it. The default is .cairn-credentials in the parent directory of the first drive. If that file does not exist and "
+            + "systemd provides a STATE_DIRECTORY, that directory is used instead.",
         "a path in a directory the server may write to");
 
     public static readonly Setting MasterKey = new(
         "MASTER_KEY",
         "name:key",
-        "The master key for encrypted objects, where there is no file with master keys.",
+        "The master key for encrypted objects, if there is no master key file.",
         MasterKeyText.Accepted)
     {
         IsSecret = true,
@@ -215,8 +217,8 @@ internal static class ServerSettings
     public static readonly Setting MasterKeyFile = new(
         "MASTER_KEY_FILE",
         "file",
-        "The master keys for encrypted objects, one a line as name:key; new objects take the first one. By default .cairn-master-keys "
-            + "beside the credentials file, which a node that runs alone makes at its first start.",
+        "The file with the master keys for encrypted objects, one name:key per line. New objects use the first key. The default is "
+            + ".cairn-master-keys next to the credentials file; a single node creates it at its first start.",
         "a file outside the drives, the same on all nodes")
     {
         Aliases = ["MINIO_KMS_SECRET_KEY_FILE"],
@@ -225,18 +227,18 @@ internal static class ServerSettings
     public static readonly Setting ForgetStore = new(
         "FORGET_STORE",
         "id",
-        "Gives up the store that this node had, and begins anew on empty drives. Without it a node whose drives all look empty "
-            + "waits for them, since most likely they are not mounted.",
+        "Abandons the store that this node belonged to, and starts a new one on empty drives. Without it, a node whose drives all "
+            + "look empty waits for them, because they are probably not mounted.",
         "the id that the node names while it waits");
 
     public static readonly Setting StoreName = new(
-        "STORE_NAME", "text", "What the console calls this store, also before somebody signs in.", "any text")
+        "STORE_NAME", "text", "The name that the console shows for this store, including on the sign-in page.", "any text")
     {
         Aliases = ["MINIO_SITE_NAME"],
     };
 
     public static readonly Setting Region = new(
-        "REGION", "name", "The region clients sign for. By default any is accepted, and us-east-1 is shown.",
+        "REGION", "name", "The region that clients sign requests for. By default any region is accepted, and us-east-1 is reported.",
         "1 to 64 lower-case letters, digits and dashes")
     {
         Aliases = ["MINIO_REGION", "MINIO_REGION_NAME", "MINIO_SITE_REGION", "RUSTFS_REGION"],
@@ -245,7 +247,7 @@ internal static class ServerSettings
     public static readonly Setting Domain = new(
         "DOMAIN",
         "names",
-        "Base domains for virtual-host style requests (bucket.domain); without one only path style is understood.",
+        "The base domains for virtual-hosted-style requests (bucket.domain). Without one, only path-style requests work.",
         "DNS names separated by commas, such as s3.example.com")
     {
         Aliases = ["MINIO_DOMAIN", "RUSTFS_SERVER_DOMAINS"],
@@ -254,13 +256,13 @@ internal static class ServerSettings
     public static readonly Setting WalDirectory = new(
         "WAL_DIR",
         "directory",
-        "Keeps the write-ahead logs of all drives on one faster device instead of on the drives themselves.",
+        "A directory on a faster device for the write-ahead logs of all drives. By default each drive holds its own log.",
         "a directory outside the drives");
 
     public static readonly Setting StandardClass = new(
         "STORAGE_CLASS_STANDARD",
         "EC:m",
-        "Parity of the storage class STANDARD; by default half of the drives an object is spread over.",
+        "The parity of the STANDARD storage class. The default is half of the drives that an object is spread over.",
         StorageClassParity.Accepted)
     {
         IsProtection = true,
@@ -270,7 +272,7 @@ internal static class ServerSettings
     public static readonly Setting ReducedClass = new(
         "STORAGE_CLASS_RRS",
         "EC:m",
-        "Parity of the storage class REDUCED_REDUNDANCY; by default one drive may be lost.",
+        "The parity of the REDUCED_REDUNDANCY storage class. The default tolerates the loss of one drive.",
         StorageClassParity.Accepted)
     {
         IsProtection = true,
@@ -280,8 +282,8 @@ internal static class ServerSettings
     public static readonly Setting CertificateDirectory = new(
         "CERTS_DIR",
         "directory",
-        "Serves HTTPS with the certificate chain and key found here, in PEM. Webhooks, identity providers and replication targets may "
-            + "have certificates of the authorities in its folder CAs.",
+        "The directory with the PEM certificate chain and key for serving HTTPS. Certificate authorities in its CAs subdirectory are "
+            + "trusted for webhooks, identity providers and replication targets.",
         "a directory with public.crt and private.key, or with certificates in CAs/")
     {
         IsProtection = true,
@@ -300,8 +302,8 @@ internal static class ServerSettings
     public static readonly Setting PlainCustomerKeys = new(
         "PLAIN_CUSTOMER_KEYS",
         "on|off",
-        "Whether clients may send encryption keys of their own (SSE-C) over plain HTTP. Switch it on only behind a proxy that takes "
-            + "TLS off: everybody on the way sees the keys.",
+        "Whether clients may send their own encryption keys (SSE-C) over plain HTTP. Turn this on only behind a proxy that "
+            + "terminates TLS, because anyone on the network path can read the keys.",
         "on, off")
     {
         Default = "off",
@@ -310,8 +312,8 @@ internal static class ServerSettings
     public static readonly Setting ObjectOwnership = new(
         "OBJECT_OWNERSHIP",
         "value",
-        "Who owns the objects of buckets that do not say so themselves. Only ObjectWriter and BucketOwnerPreferred let access control "
-            + "lists count, which older software sends for its buckets.",
+        "The object ownership for buckets that do not set their own. ACLs, which older software sends for its buckets, apply only "
+            + "with ObjectWriter and BucketOwnerPreferred.",
         "BucketOwnerEnforced, BucketOwnerPreferred, ObjectWriter")
     {
         Default = "BucketOwnerEnforced",
@@ -320,14 +322,14 @@ internal static class ServerSettings
     public static readonly Setting LeaveSeconds = new(
         "LEAVE_SECONDS",
         "seconds",
-        "How long a stopping server, no longer ready, goes on taking requests, so that balancers can turn to the others; "
-            + "by default 3 in a cluster and 0 alone.",
+        "How long a stopping server keeps accepting requests after it reports not ready, so that load balancers can switch to other "
+            + "nodes. The default is 3 in a cluster and 0 on a single node.",
         string.Create(CultureInfo.InvariantCulture, $"0 to {ServerLimits.MaxDrainSeconds}"));
 
     public static readonly Setting DrainSeconds = new(
         "DRAIN_SECONDS",
         "seconds",
-        "How long a stopping server lets requests in flight finish.",
+        "How long a stopping server waits for requests in flight to finish.",
         string.Create(CultureInfo.InvariantCulture, $"0 to {ServerLimits.MaxDrainSeconds}"))
     {
         Default = "30",
@@ -336,7 +338,7 @@ internal static class ServerSettings
     public static readonly Setting ScrubSeconds = new(
         "SCRUB_SECONDS",
         "seconds",
-        "How long after a complete check of a drive the next one begins; 0 for no checks.",
+        "The time between the end of one scrub (a complete check of a drive) and the start of the next; 0 disables scrubbing.",
         string.Create(CultureInfo.InvariantCulture, $"0 to {ServerLimits.MaxScrubSeconds}"))
     {
         // A week.
@@ -346,7 +348,7 @@ internal static class ServerSettings
     public static readonly Setting ScrubRate = new(
         "SCRUB_RATE",
         "MiB/s",
-        "How fast a check reads, for each drive.",
+        "The read rate of a scrub, per drive.",
         string.Create(CultureInfo.InvariantCulture, $"1 to {ServerLimits.MaxScrubRate}"))
     {
         Default = "32",
@@ -355,7 +357,7 @@ internal static class ServerSettings
     public static readonly Setting LifecycleDay = new(
         "LIFECYCLE_DAY_SECONDS",
         "seconds",
-        "For tests alone: how long a day is for the lifecycle rules of buckets. Shorter days delete data sooner than the rules say.",
+        "For testing only: the length of a day for bucket lifecycle rules. A shorter day deletes data sooner than the rules specify.",
         string.Create(CultureInfo.InvariantCulture, $"1 to {ServerLimits.MaxLifecycleDaySeconds}, the same on all nodes"))
     {
         Default = "86400",
@@ -372,7 +374,10 @@ internal static class ServerSettings
     };
 
     public static readonly Setting StartSummary = new(
-        "START_SUMMARY", "on|off", "Whether the node prints its addresses and drives. A generated credential is always shown.", "on, off")
+        "START_SUMMARY",
+        "on|off",
+        "Whether the node prints its addresses and drives at startup. A generated credential is always shown.",
+        "on, off")
     {
         Default = "on",
     };
@@ -386,7 +391,7 @@ internal static class ServerSettings
     public static readonly Setting LogLevel = new(
         "LOG_LEVEL",
         "level",
-        "The least severe log entries to write.",
+        "The minimum level of the entries that are logged.",
         "trace, debug, information, warning, error")
     {
         Default = "information",
@@ -397,23 +402,30 @@ internal static class ServerSettings
     [
         OfProvider(
             OpenIdSettings.Configuration, "url",
-            "The discovery document of an identity provider (OpenID Connect) whose users may have temporary keys.",
+            "The discovery URL of an OpenID Connect identity provider whose users can get temporary credentials.",
             "https://.../.well-known/openid-configuration"),
         OfProvider(
-            OpenIdSettings.Clients, "names", "The clients of the provider for which its tokens must be.", "names separated by commas"),
-        OfProvider(OpenIdSettings.ClientSecret, "secret", "The secret of the first client, for signing in to the console.", "any text")
+            OpenIdSettings.Clients, "names", "The client IDs that the provider's tokens must be issued for.", "names separated by commas"),
+        OfProvider(
+            OpenIdSettings.ClientSecret, "secret",
+            "The client secret for the first client ID, used for signing in to the console.",
+            "any text")
             with { IsSecret = true },
-        OfProvider(OpenIdSettings.Scopes, "names", "The scopes that the console asks for beside openid.", "names separated by commas"),
-        OfProvider(OpenIdSettings.DisplayName, "text", "What the console's sign-in page calls the provider.", "any text"),
-        OfProvider(OpenIdSettings.PolicyClaim, "claim", "The claim that names the policies of a user.", "a name", "policy"),
+        OfProvider(
+            OpenIdSettings.Scopes, "names", "The scopes that the console requests in addition to openid.", "names separated by commas"),
+        OfProvider(OpenIdSettings.DisplayName, "text", "The provider's name on the console's sign-in page.", "any text"),
+        OfProvider(OpenIdSettings.PolicyClaim, "claim", "The claim that lists a user's policies.", "a name", "policy"),
         OfProvider(
             OpenIdSettings.GroupsClaim, "claim",
-            "The claim that names groups of a user. The policies of the store's groups of the same names count; by default none do.",
+            "The claim that lists a user's groups. The policies of the store's groups with the same names apply. By default no "
+                + "groups apply.",
             "a name"),
         OfProvider(
-            OpenIdSettings.RolePolicy, "policies", "What all users of the provider may do. Its claims give no rights then.",
+            OpenIdSettings.RolePolicy,
+            "policies",
+            "The policies for all users of the provider. If this is set, claims grant no permissions.",
             "names of policies separated by commas"),
-        OfProvider(OpenIdSettings.Enable, "on|off", "Whether the provider is used; by default if it has an address.", "on, off"),
+        OfProvider(OpenIdSettings.Enable, "on|off", "Whether the provider is used. By default it is used if it has an address.", "on, off"),
     ];
 
     /// <summary>In the order of the help text and of the reference page.</summary>

@@ -19,12 +19,15 @@ internal static class SiteSettings
 
     private static readonly Setting Enable = new(
         "FEDERATION",
-        "on|off", "Makes this store a site: it takes writes, and exchanges them with the other sites.", "on, off, true, false")
+        "on|off",
+        "Makes this store a site in a federation: it accepts writes and exchanges them with the other sites.",
+        "on, off, true, false")
     {
         Default = "off", Aliases = ["RS3GW_CLUSTER_ENABLED"], IsProtection = true,
     };
 
-    private static readonly Setting Name = new("SITE", "name", "What this site is called. By default a name is made once, and kept.", Names)
+    private static readonly Setting Name = new(
+        "SITE", "name", "The name of this site. By default a name is generated once and saved.", Names)
     {
         Aliases = ["RS3GW_CLUSTER_NODE_ID"],
     };
@@ -32,7 +35,8 @@ internal static class SiteSettings
     private static readonly Setting Address = new(
         "SITE_ADDRESS",
         "host:port",
-        "Where other sites reach this one. Of a cluster, name several nodes, and the same ones on each. By default 127.0.0.1 and the port.",
+        "The address at which other sites reach this one. For a cluster, list several nodes, and use the same list on every node. "
+            + "The default is 127.0.0.1 with the site port.",
         Addresses)
     {
         Aliases = ["RS3GW_CLUSTER_ADVERTISE_ADDR"],
@@ -41,22 +45,27 @@ internal static class SiteSettings
     private static readonly Setting Port = new(
         "SITE_PORT",
         "port",
-        "Where this node listens for other sites. By default the port in --site-address, or 9001; the console then moves to 9003.",
+        "The port on which this node listens for other sites. The default is the port in --site-address, or 9001. If it is 9001, the "
+            + "console moves to 9003.",
         "1 to 65535")
     {
         Aliases = ["RS3GW_CLUSTER_PORT"],
     };
 
     private static readonly Setting Seeds =
-        new("SITE_SEEDS", "host:port", "Other sites to begin with; they tell of all the rest.", Addresses)
+        new("SITE_SEEDS", "host:port", "The sites to contact first. This site discovers all other sites through them.", Addresses)
     {
         Aliases = ["RS3GW_CLUSTER_SEED_NODES"],
     };
 
-    private static readonly Setting Region = new("SITE_REGION", "name", "Writes wait only for sites of the same region.", Names);
+    private static readonly Setting Region =
+        new("SITE_REGION", "name", "The region of this site. Writes wait only for sites in the same region.", Names);
 
     private static readonly Setting Priority = new(
-        "SITE_PRIORITY", "number", "In a conflict under the strategy site-priority, the site with the lowest number wins.", "0 to 65535")
+        "SITE_PRIORITY",
+        "number",
+        "The priority of this site. Under the site-priority conflict strategy, the site with the lowest number wins.",
+        "0 to 65535")
     {
         Default = "100",
     };
@@ -64,7 +73,7 @@ internal static class SiteSettings
     private static readonly Setting Secret = new(
         "SITE_SECRET",
         "secret",
-        "What all sites know and nobody else. Without it, and without certificates, all sites need the same root credential.",
+        "The secret shared by all sites. Without a secret or certificates, all sites need the same root credential.",
         $"at least {LeastSecret} characters, the same on all sites; take random ones")
     {
         IsSecret = true,
@@ -72,12 +81,15 @@ internal static class SiteSettings
 
     private static readonly Setting Certificates = new(
         "SITE_CERTS_DIR",
-        "directory", "Holds ca.crt, node.crt and node.key for mutual TLS between sites, instead of a secret.", "a directory");
+        "directory",
+        "The directory with ca.crt, node.crt and node.key for mutual TLS between sites, used instead of a secret.",
+        "a directory");
 
     private static readonly Setting Mode = new(
         "REPLICATION_MODE",
         "mode",
-        "When a write is answered, unless a rule says it: once this site has it, a majority of the region's sites, or all of them.",
+        "When a write is acknowledged, unless a rule overrides it: once it is stored on this site (async), on a majority of the "
+            + "region's sites (quorum), or on all of them (sync).",
         "async, quorum, sync")
     {
         Default = "async", Aliases = ["RS3GW_REPLICATION_MODE"], IsProtection = true,
@@ -86,7 +98,8 @@ internal static class SiteSettings
     private static readonly Setting Factor = new(
         "REPLICATION_FACTOR",
         "number",
-        "Every site holds everything. Until so many have met, seeds that never answered count as sites in a quorum.",
+        "The number of sites that a quorum assumes at first: until this many are known, seeds that have never responded count as "
+            + "sites. It does not limit the number of copies; every site stores all data.",
         "1 to 64")
     {
         Default = "2", Aliases = ["RS3GW_REPLICATION_FACTOR"],
@@ -95,7 +108,7 @@ internal static class SiteSettings
     private static readonly Setting Heartbeat = new(
         "SITE_HEARTBEAT_SECONDS",
         "seconds",
-        "How often this site greets each other one.",
+        "How often this site sends a heartbeat to each other site.",
         "1 to 10; above 5, raise the time to failure too")
     {
         Default = "1",
@@ -104,7 +117,7 @@ internal static class SiteSettings
     private static readonly Setting FailedAfter = new(
         "SITE_FAILED_AFTER_SECONDS",
         "seconds",
-        "How long another site may be silent before it is shown as failed.",
+        "How long another site may be unresponsive before it is shown as failed.",
         "5 to 300, and at least three heartbeats")
     {
         Default = "15",

@@ -13,11 +13,11 @@ internal static class WebhookSettings
         Of(
             EventWebhook.Endpoint,
             "url",
-            "Receives the events that rules send to arn:minio:sqs::_:webhook. Variables that end in _NAME set a further webhook, "
-            + "arn:minio:sqs::NAME:webhook.",
+            "The URL that receives the events for arn:minio:sqs::_:webhook. Variables with the suffix _NAME configure another "
+                + "webhook, arn:minio:sqs::NAME:webhook.",
             "http://... or https://..., without a password"),
-        Of(EventWebhook.Token, "token", "Goes with each event, as a bearer token.", "printable ASCII") with { IsSecret = true },
-        Of(EventWebhook.Enable, "on|off", "Whether the webhook for events is used; by default if it has an address.", "on, off"),
+        Of(EventWebhook.Token, "token", "The bearer token sent with each event.", "printable ASCII") with { IsSecret = true },
+        Of(EventWebhook.Enable, "on|off", "Whether the event webhook is used. By default it is used if it has an address.", "on, off"),
     ];
 
     public static IReadOnlyList<EventWebhook> Read(ServerOptions options, Action<string> refuse) =>

@@ -14,51 +14,54 @@ internal static class ServiceSettings
         Switch);
 
     public static readonly ServiceSetting File = new(
-        "TABLES_CONFIG", "file", "A YAML file with settings for tables, in the form of MinIODB.", "a readable file");
+        "TABLES_CONFIG", "file", "A YAML file with settings for tables, in MinIODB's format.", "a readable file");
 
-    public static readonly ServiceSetting Rest = new("TABLES_ADDRESS", "[host:]port", "Where the REST API of tables listens.", Port)
+    public static readonly ServiceSetting Rest = new("TABLES_ADDRESS", "[host:]port", "The listen address of the tables REST API.", Port)
     {
         Default = "8081", YamlKeys = ["server.rest_port"], PlainVariable = "REST_PORT",
     };
 
-    public static readonly ServiceSetting Grpc = new("TABLES_GRPC_ADDRESS", "[host:]port", "Where their gRPC API listens.", Port)
+    public static readonly ServiceSetting Grpc = new(
+        "TABLES_GRPC_ADDRESS", "[host:]port", "The listen address of the tables gRPC API.", Port)
     {
         Default = "8080", YamlKeys = ["server.grpc_port"], PlainVariable = "GRPC_PORT",
     };
 
     public static readonly ServiceSetting Metrics = new(
-        "TABLES_METRICS_ADDRESS", "[host:]port", "Where Prometheus reads the metrics of tables, without a key.", Port)
+        "TABLES_METRICS_ADDRESS", "[host:]port", "The listen address for the Prometheus metrics of tables. It requires no key.", Port)
     {
         Default = "9090", YamlKeys = ["server.metrics_port", "metrics.port"],
     };
 
     public static readonly ServiceSetting NodeId = new(
-        "TABLES_NODE_ID", "name", "The name of this node among those that serve the same tables. By default its host and port.",
+        "TABLES_NODE_ID", "name", "The name of this node among the nodes that serve the same tables. The default is its host and port.",
         "1 to 128 letters, digits, '.', '_' and '-'")
     {
         YamlKeys = ["server.node_id"],
     };
 
     public static readonly ServiceSetting Endpoint = new(
-        "TABLES_STORE", "host:port", "The S3 server that holds the tables. Without it cairn server keeps them itself.",
+        "TABLES_STORE", "host:port", "The S3 server that stores the tables. Without it, cairn server stores them itself.",
         "host:port, http://host:port or https://host:port")
     {
         YamlKeys = ["storage.minio.endpoint", "network.pools.minio.endpoint"], PlainVariable = "MINIO_ENDPOINT",
     };
 
-    public static readonly ServiceSetting AccessKey = new("TABLES_STORE_ACCESS_KEY", "key", "The access key for that server.", "any text")
+    public static readonly ServiceSetting AccessKey = new(
+        "TABLES_STORE_ACCESS_KEY", "key", "The access key for the S3 server that stores the tables.", "any text")
     {
         YamlKeys = ["storage.minio.access_key", "network.pools.minio.access_key_id"], PlainVariable = "MINIO_ACCESS_KEY", IsSecret = true,
     };
 
-    public static readonly ServiceSetting SecretKey = new("TABLES_STORE_SECRET_KEY", "key", "The secret key for that server.", "any text")
+    public static readonly ServiceSetting SecretKey = new(
+        "TABLES_STORE_SECRET_KEY", "key", "The secret key for the S3 server that stores the tables.", "any text")
     {
         YamlKeys = ["storage.minio.secret_key", "network.pools.minio.secret_access_key"],
         PlainVariable = "MINIO_SECRET_KEY",
         IsSecret = true,
     };
 
-    public static readonly ServiceSetting StoreTls = new(null, "on|off", "Whether an endpoint without a scheme means HTTPS.", Switch)
+    public static readonly ServiceSetting StoreTls = new(null, "on|off", "Whether an endpoint without a scheme uses HTTPS.", Switch)
     {
         Default = "off",
         YamlKeys = ["storage.minio.use_ssl", "network.pools.minio.use_ssl"],
@@ -66,18 +69,19 @@ internal static class ServiceSettings
         IsProtection = true,
     };
 
-    public static readonly ServiceSetting Region = new("TABLES_STORE_REGION", "name", "The region of that server.", "any text")
+    public static readonly ServiceSetting Region = new(
+        "TABLES_STORE_REGION", "name", "The region of the S3 server that stores the tables.", "any text")
     {
         Default = "us-east-1", YamlKeys = ["storage.minio.region", "network.pools.minio.region"],
     };
 
     public static readonly ServiceSetting Bucket = new(
-        "TABLES_BUCKET", "name", "The bucket that holds all tables. The first write makes it.", "a name that S3 allows for a bucket")
+        "TABLES_BUCKET", "name", "The bucket that holds all tables. The first write creates it.", "a name that S3 allows for a bucket")
     {
         Default = "cairn-tables", YamlKeys = ["storage.minio.bucket", "network.pools.minio.bucket"], PlainVariable = "MINIO_BUCKET",
     };
 
-    public static readonly ServiceSetting AdminKeys = new("TABLES_API_KEYS", "keys", "API keys that may do everything with tables.", Keys)
+    public static readonly ServiceSetting AdminKeys = new("TABLES_API_KEYS", "keys", "API keys with full access to tables.", Keys)
     {
         YamlKeys = ["server.api_keys"], IsSecret = true, IsProtection = true,
     };
@@ -94,8 +98,8 @@ internal static class ServiceSettings
 
     public static readonly ServiceSetting Authentication = new(
         null, "on|off",
-        "On asks for a key even where none is named. Under cairn server, only off opens tables that have no keys. Named keys are "
-            + "always asked for.",
+        "If on, an API key is required even if none is configured. With cairn server, tables without configured keys are open only "
+            + "if this is off. Configured keys are always required.",
         Switch + ", api_key, jwt, disabled")
     {
         YamlKeys = ["server.auth_enabled", "security.mode"], PlainVariable = "AUTH_MODE", IsProtection = true,
@@ -103,80 +107,88 @@ internal static class ServiceSettings
 
     public static readonly ServiceSetting TokenSecret = new(
         "TABLES_TOKEN_SECRET", "secret",
-        "Tokens and the generated API key are derived from it. By default they are derived from the secret key of the store.",
+        "The secret from which tokens and the generated API key are derived. The default is the store's secret key.",
         "at least 32 characters, the same on all nodes")
     {
         YamlKeys = ["security.jwt_secret"], PlainVariable = "JWT_SECRET", IsSecret = true,
     };
 
     public static readonly ServiceSetting Tls = new(
-        null, "on|off", "Whether REST and gRPC use the certificate below. By default they do if one is named.", Switch)
+        null,
+        "on|off",
+        "Whether REST and gRPC use TLS with the certificate below. By default they do if a certificate is configured.",
+        Switch)
     {
         YamlKeys = ["server.tls_enabled", "security.enable_tls"], IsProtection = true,
     };
 
     public static readonly ServiceSetting Certificate = new(
-        "TABLES_CERT_FILE", "file", "The certificate chain for REST and gRPC. Without it cairn server uses that of the S3 API.",
+        "TABLES_CERT_FILE", "file", "The certificate chain for REST and gRPC. Without it, cairn server uses the S3 API's certificate.",
         "a PEM file")
     {
         YamlKeys = ["server.tls_cert_file"], IsProtection = true,
     };
 
-    public static readonly ServiceSetting PrivateKey = new("TABLES_KEY_FILE", "file", "The private key of that certificate.", "a PEM file")
+    public static readonly ServiceSetting PrivateKey = new(
+        "TABLES_KEY_FILE", "file", "The private key of the certificate for REST and gRPC.", "a PEM file")
     {
         YamlKeys = ["server.tls_key_file"], IsProtection = true,
     };
 
     public static readonly ServiceSetting FoldRows = new(
-        "TABLES_FOLD_ROWS", "rows", "A table's log is folded into Parquet when it has this many rows.", "1 to 10000000")
+        "TABLES_FOLD_ROWS", "rows", "A table's log is flushed to Parquet when it has this many rows.", "1 to 10000000")
     {
         Default = "10000", YamlKeys = ["buffer.size", "buffer.buffer_size"],
     };
 
     public static readonly ServiceSetting FoldInterval = new(
-        "TABLES_FOLD_SECONDS", "seconds", "A table's log is folded when its oldest row is this old.", Duration)
+        "TABLES_FOLD_SECONDS", "seconds", "A table's log is flushed to Parquet when its oldest row is this old.", Duration)
     {
         Default = "60", YamlKeys = ["buffer.flush_interval"],
     };
 
     public static readonly ServiceSetting ResultCache = new(
-        "TABLES_RESULT_CACHE", "on|off", "Whether results of queries are kept. A write makes them invalid at once.", Switch)
+        "TABLES_RESULT_CACHE", "on|off", "Whether query results are cached. A write invalidates them immediately.", Switch)
     {
         Default = "on", YamlKeys = ["query.cache_enabled", "query_optimization.query_cache.enabled"],
     };
 
-    public static readonly ServiceSetting SharedCache = new(null, "on|off", "Whether nodes share results through the store.", Switch)
+    public static readonly ServiceSetting SharedCache = new(null, "on|off", "Whether nodes share cached results through the store.", Switch)
     {
         Default = "off", YamlKeys = ["query.cache_distributed"],
     };
 
-    public static readonly ServiceSetting CacheLife = new(null, "seconds", "How long a result is kept.", Duration)
+    public static readonly ServiceSetting CacheLife = new(null, "seconds", "How long a query result is cached.", Duration)
     {
         Default = "3600", YamlKeys = ["query.cache_ttl", "query_optimization.query_cache.default_ttl"],
     };
 
     public static readonly ServiceSetting Folder = new(
-        "TABLES_CACHE_DIR", "directory", "Where queries keep copies of files. By default among the temporary files.", "a directory")
+        "TABLES_CACHE_DIR",
+        "directory",
+        "The directory in which queries cache files. By default it is in the temporary directory.",
+        "a directory")
     {
         YamlKeys = ["query.file_cache_dir", "query_optimization.file_cache.cache_dir"],
     };
 
-    public static readonly ServiceSetting FolderSize = new("TABLES_CACHE_SIZE", "MiB", "How much these copies may take.", Size)
+    public static readonly ServiceSetting FolderSize = new("TABLES_CACHE_SIZE", "MiB", "The maximum size of the file cache.", Size)
     {
         YamlKeys = ["query.file_cache_size", "query_optimization.file_cache.max_cache_size"],
     };
 
-    public static readonly ServiceSetting Memory = new("TABLES_QUERY_MEMORY", "MiB", "How much memory one statement may take.", Size)
+    public static readonly ServiceSetting Memory = new("TABLES_QUERY_MEMORY", "MiB", "The memory limit for one statement.", Size)
     {
         YamlKeys = ["query.memory_limit", "query_optimization.duckdb.performance.memory_limit"],
     };
 
-    public static readonly ServiceSetting Timeout = new("TABLES_QUERY_SECONDS", "seconds", "How long one statement may run.", Duration)
+    public static readonly ServiceSetting Timeout = new("TABLES_QUERY_SECONDS", "seconds", "The timeout for one statement.", Duration)
     {
         YamlKeys = ["query.timeout"],
     };
 
-    public static readonly ServiceSetting Workers = new("TABLES_WORKERS", "count", "How many statements run at once.", "1 to 256")
+    public static readonly ServiceSetting Workers = new(
+        "TABLES_WORKERS", "count", "The maximum number of concurrent statements.", "1 to 256")
     {
         YamlKeys = ["query.workers", "query_optimization.duckdb.pool_size"],
     };
@@ -186,30 +198,31 @@ internal static class ServiceSettings
         Default = "on", YamlKeys = ["metadata.backup_enabled", "backup.metadata.enabled"],
     };
 
-    public static readonly ServiceSetting BackupInterval = new("TABLES_BACKUP_SECONDS", "seconds", "The time between backups.", Duration)
+    public static readonly ServiceSetting BackupInterval = new(
+        "TABLES_BACKUP_SECONDS", "seconds", "The time between catalog backups.", Duration)
     {
         Default = "3600", YamlKeys = ["metadata.backup_interval", "backup.metadata.interval"],
     };
 
-    public static readonly ServiceSetting BackupDays = new("TABLES_BACKUP_DAYS", "days", "How long backups are kept.", "1 to 3650")
+    public static readonly ServiceSetting BackupDays = new("TABLES_BACKUP_DAYS", "days", "How long catalog backups are kept.", "1 to 3650")
     {
         Default = "30", YamlKeys = ["metadata.backup_retention_days", "backup.metadata.retention_days"],
     };
 
     // HAProxy's default checks take a server out after six seconds at most, and Docker kills after ten.
     public static readonly ServiceSetting Leave = new(
-        "LEAVE_SECONDS", "seconds", "After SIGTERM the node reports itself unhealthy and serves on for this long.", "0 to 86400")
+        "LEAVE_SECONDS", "seconds", "How long the node keeps serving after SIGTERM, while it reports itself unhealthy.", "0 to 86400")
     {
         Default = "9", IsOfProcess = true,
     };
 
-    public static readonly ServiceSetting LogFormat = new("LOG_FORMAT", "plain|json", "The form of the log.", "plain, json")
+    public static readonly ServiceSetting LogFormat = new("LOG_FORMAT", "plain|json", "The format of the log.", "plain, json")
     {
         Default = "plain", YamlKeys = ["log.format"], IsOfProcess = true,
     };
 
     public static readonly ServiceSetting LogLevel = new(
-        "LOG_LEVEL", "level", "The least important entries that the log shows.", "trace, debug, information, warning, error")
+        "LOG_LEVEL", "level", "The minimum level of the entries that are logged.", "trace, debug, information, warning, error")
     {
         Default = "information", YamlKeys = ["log.level"], IsOfProcess = true,
     };
