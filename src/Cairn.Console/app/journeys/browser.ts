@@ -51,7 +51,7 @@ export async function signIn(page: Page, address: string, name = user, secret = 
   await page.getByLabel('Password or secret key').fill(secret);
   await page.getByRole('button', { name: 'Sign in' }).click();
   // Whoever goes to another address before the answer stays signed out.
-  await page.getByRole('navigation', { name: 'Screens' }).or(page.getByRole('alert')).first().waitFor();
+  await page.getByRole('navigation', { name: 'Main menu' }).or(page.getByRole('alert')).first().waitFor();
 }
 
 /** What axe finds on the page as it stands, in a line each. */

@@ -36,7 +36,7 @@ async function open(path: string, options?: Parameters<typeof openPage>[1]) {
   const opened = await openPage(browser, options);
   opened.page.setDefaultTimeout(15_000);
   await signIn(opened.page, address + path);
-  await opened.page.getByRole('navigation', { name: 'Screens' }).waitFor();
+  await opened.page.getByRole('navigation', { name: 'Main menu' }).waitFor();
   return opened;
 }
 
@@ -44,26 +44,26 @@ const keepVersions = '<VersioningConfiguration><Status>Enabled</Status></Version
 
 it('makes a bucket, refuses a wrong name at its field, and deletes it by name', async () => {
   const { page, faults } = await open('/buckets');
-  await page.getByRole('button', { name: 'New bucket' }).first().click();
+  await page.getByRole('button', { name: 'Create bucket' }).first().click();
   const name = page.getByRole('textbox', { name: 'Name' });
   await name.fill('Not_A_Name');
-  await page.getByRole('button', { name: 'Create the bucket' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Create bucket' }).click();
   await page.getByRole('alert').waitFor();
   expect(await name.getAttribute('aria-invalid')).toBe('true');
   await name.fill('short-lived');
-  await page.getByRole('button', { name: 'Create the bucket' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Create bucket' }).click();
   await page.getByText('This bucket is empty.').waitFor();
   await put(page, 'short-lived/a', 'text');
 
   await page.goto(`${address}/buckets`);
-  await page.getByRole('button', { name: 'More about short-lived' }).click();
+  await page.getByRole('button', { name: 'Actions for short-lived' }).click();
   await page.getByRole('menuitem', { name: 'Delete' }).click();
-  await page.getByText('1 object and old versions').waitFor();
-  const deed = page.getByRole('button', { name: 'Delete the bucket and all it holds' });
+  await page.getByText('1 object version').waitFor();
+  const deed = page.getByRole('button', { name: 'Delete bucket and contents' });
   expect(await deed.isDisabled()).toBe(true);
   await page.getByLabel(/^Type/).fill('short-lived');
   await deed.click();
-  await page.getByText('short-lived is deleted.').waitFor();
+  await page.getByText('short-lived was deleted.').waitFor();
   expect((await page.request.get(`${address}/s3/short-lived`)).status()).toBe(404);
   expect(faults).toEqual([]);
 });
@@ -92,7 +92,7 @@ it('uploads a folder, and after an interruption only what is missing', async () 
     if (r.method() === 'PUT') sent.push(new URL(r.url()).searchParams.get('partNumber') ?? r.url());
   });
   await page.locator('[data-upload=folder]').setInputFiles(trip);
-  await page.getByText('1 file uploaded, 20 there already').waitFor();
+  await page.getByText('1 file uploaded, 20 already present').waitFor();
   expect(sent).toEqual(['3']);
   const stored = await page.request.get(`${address}/s3/uploads/trip/raw/big.bin`);
   expect(big.equals(await stored.body())).toBe(true);
@@ -123,7 +123,7 @@ it('deletes with Undo, and restores what was deleted long ago', async () => {
   await page.getByRole('checkbox', { name: 'Show deleted' }).check();
   await page.getByRole('link', { name: 'one.txt' }).click();
   await page.getByRole('button', { name: 'Restore' }).first().click();
-  await page.getByText('is the current one again').waitFor();
+  await page.getByText('was restored').waitFor();
   expect(await (await page.request.get(`${address}/s3/kept/letters/one.txt`)).text()).toBe('first');
   expect(faults).toEqual([]);
 });
@@ -148,13 +148,13 @@ it('says what a rule would remove before there is one, and then it goes', async 
     .toBe(2);
 
   await page.goto(`${address}/buckets/cleaned/_settings?part=lifecycle`);
-  await page.getByRole('button', { name: 'New rule' }).click();
+  await page.getByRole('button', { name: 'Create rule' }).click();
   await page.getByLabel('Prefix').fill('rejected/');
   await page.getByLabel('Days').fill('1');
-  await page.getByText('This would remove 1 object with 4 B tonight.').waitFor();
+  await page.getByText('This rule would delete 1 object (4 B) in the next run.').waitFor();
   await picture(page, 'new-rule');
-  await page.getByRole('button', { name: 'Add the rule' }).click();
-  await page.getByRole('cell', { name: 'removes objects after 1 day' }).waitFor();
+  await page.getByRole('form', { name: 'Create rule' }).getByRole('button', { name: 'Create rule' }).click();
+  await page.getByRole('cell', { name: 'deletes objects after 1 day' }).waitFor();
   await picture(page, 'rules');
   expect(await findings(page)).toEqual([]);
   const status = async (key: string) => (await page.request.get(`${address}/s3/cleaned/${key}`)).status();
@@ -169,20 +169,20 @@ it('gives a new user one folder and nothing else', async () => {
   await put(page, 'shared/mia/a.txt', 'for Mia');
   await put(page, 'shared/secret.txt', 'not for Mia');
   await page.reload();
-  await page.getByRole('button', { name: 'New user' }).first().click();
+  await page.getByRole('button', { name: 'Create user' }).first().click();
   await page.getByRole('textbox', { name: 'Name' }).fill('mia');
   await page.getByRole('combobox', { name: 'Bucket' }).selectOption('shared');
   await page.getByRole('textbox', { name: 'Folder' }).fill('mia');
-  await page.getByRole('button', { name: 'Make the user' }).click();
-  await page.getByRole('button', { name: 'Show it' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Create user' }).click();
+  await page.getByRole('button', { name: 'Show secret key' }).click();
   const secret = await page.getByRole('dialog').locator('code').nth(1).innerText();
-  await page.getByRole('button', { name: 'I have it' }).click();
+  await page.getByRole('button', { name: 'Done' }).click();
 
   await page.goto(`${address}/access?policy=mia-rights`);
   await page.getByRole('combobox', { name: 'Action' }).selectOption('s3:GetObject');
   await page.getByRole('textbox', { name: 'Bucket or object' }).fill('shared/secret.txt');
-  await page.getByRole('button', { name: 'Try' }).click();
-  await page.getByText('Refused.').waitFor();
+  await page.getByRole('button', { name: 'Test', exact: true }).click();
+  await page.getByText('Denied.', { exact: true }).waitFor();
   await picture(page, 'policy-tried');
   expect(await findings(page)).toEqual([]);
   await page.goto(`${address}/access/users?name=mia`);
@@ -222,11 +222,11 @@ it.each(['light', 'dark'] as const)('has no finding of axe in %s', async scheme 
   for (const [name, path, ready] of [
     ['buckets', '/buckets', 'looks'],
     ['objects', '/buckets/looks/?key=a.txt', 'current'],
-    ['settings', '/buckets/looks/_settings', 'Nothing is removed by itself.'],
+    ['settings', '/buckets/looks/_settings', 'This bucket has no lifecycle rules.'],
     ['policies', '/access?policy=readwrite', 'all buckets'],
-    ['users', '/access/users', 'New user'],
-    ['groups', '/access/groups', 'New group'],
-    ['keys', '/access/keys', 'New access key'],
+    ['users', '/access/users', 'Create user'],
+    ['groups', '/access/groups', 'Create group'],
+    ['keys', '/access/keys', 'Create access key'],
   ] as const) {
     for (const width of [1440, 390]) {
       await page.setViewportSize({ width, height: width === 390 ? 844 : 900 });

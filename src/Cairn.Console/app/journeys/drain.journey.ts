@@ -18,16 +18,16 @@ it('drains a drive, and shows the move to its end', { timeout: 300_000 }, async 
   await page.request.put(`${address}/s3/kept`, { headers });
   for (const url of objects) await page.request.put(url, { headers, data: url });
 
-  await page.getByRole('button', { name: 'Single drives' }).click();
+  await page.getByRole('button', { name: 'Select individual drives' }).click();
   await page.getByRole('checkbox', { name: /^Drive 2/ }).first().click();
-  await page.getByRole('heading', { name: 'What would move' }).waitFor();
-  await page.getByText('if a drive copies 50 MB/s').waitFor();
-  await page.getByText('may fail meanwhile').waitFor();
+  await page.getByRole('heading', { name: 'Rebalance plan' }).waitFor();
+  await page.getByText('assuming 50 MB/s per drive').waitFor();
+  await page.getByText('can fail during the move').waitFor();
   await picture(page, 'layout-plan');
   expect(await findings(page)).toEqual([]);
-  await page.getByRole('button', { name: 'Begin to move' }).click();
-  await page.getByRole('button', { name: 'Stop it' }).waitFor();
-  await page.getByText('Choose what is to join or to leave.').waitFor({ timeout: 240_000 });
+  await page.getByRole('button', { name: 'Start rebalance' }).click();
+  await page.getByRole('button', { name: 'Stop rebalance' }).waitFor();
+  await page.getByText('Select nodes or drives to add or drain.').waitFor({ timeout: 240_000 });
 
   await page.goto(`${address}/cluster`);
   await page.getByRole('heading', { name: '4 nodes, 7 drives' }).waitFor();

@@ -45,10 +45,10 @@ it('watches the requests of another node, finds who did what, and says when the 
   await s3('GET', 'photos/while-held');
   await check(page, 'live-request');
   expect(await row(/while-held/).count()).toBe(0);
-  await page.getByRole('button', { name: 'Go on' }).click();
+  await page.getByRole('button', { name: 'Resume' }).click();
   await row(/404 GetObject photos\/while-held/).waitFor();
 
-  await page.getByRole('link', { name: 'Who did what' }).click();
+  await page.getByRole('link', { name: 'Audit log' }).click();
   await row(/CreateBucket/).waitFor();
   await check(page, 'live-audit');
   await page.getByLabel('Filter').fill('ridge');
@@ -59,7 +59,7 @@ it('watches the requests of another node, finds who did what, and says when the 
   await picture(page, 'live-audit-record');
 
   await page.getByRole('link', { name: 'Settings' }).click();
-  await page.getByText('The nodes differ in CAIRN_SIGNATURE_V2.').waitFor();
+  await page.getByText('The nodes have different values for CAIRN_SIGNATURE_V2.').waitFor();
   expect(await page.content()).not.toContain(password);
   await check(page, 'settings');
 
@@ -67,7 +67,7 @@ it('watches the requests of another node, finds who did what, and says when the 
   await page.getByRole('link', { name: 'Log', exact: true }).click();
   await page.getByRole('gridcell', { name: other.name, exact: true }).first().waitFor();
   await other.kill();
-  await page.getByText(`Without ${other.name}`).waitFor();
+  await page.getByText(`No data from ${other.name}`).waitFor();
   await check(page, 'live-log');
   await store.nodes[0]!.kill();
   await page.getByText('This list is not up to date.').waitFor();

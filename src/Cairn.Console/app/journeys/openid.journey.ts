@@ -30,10 +30,10 @@ it.runIf(existsSync(join(clients, 'node_modules/oidc-provider')))('signs in thro
   await page.route(/^https:/, route => route.abort());
 
   await page.goto(`${address}/live/audit?errors=1`);
-  const button = page.getByRole('button', { name: 'Go on with your company account' });
+  const button = page.getByRole('button', { name: 'Continue with your company account' });
   await button.click();
   await page.getByRole('link', { name: 'Cancel' }).click();
-  await page.getByText('The identity provider refused').waitFor();
+  await page.getByText('The identity provider rejected the sign-in').waitFor();
   await button.waitFor();
   expect(await findings(page)).toEqual([]);
   await picture(page, 'sign-in-openid');

@@ -40,7 +40,7 @@ it.each(['light', 'dark'] as const)('has no finding of axe in %s', async scheme 
   expect(await findings(page)).toEqual([]);
   await signIn(page, address);
   for (const [path, heading] of [
-    ['/', 'All is well'],
+    ['/', 'The store is healthy'],
     ['/metrics', 'Metrics'],
     ['/cluster', '4 nodes'],
     ['/cluster/layout', 'Add or drain'],
@@ -79,10 +79,10 @@ it('charts the requests of another node, and zooms all charts at once', async ()
   await chart.dragTo(chart, { sourcePosition: { x: 100, y: 50 }, targetPosition: { x: 200, y: 50 } });
   await page.waitForURL(/from=\d+&to=\d+/);
   // That was long before the nodes started: a gap, and not a line of zeros.
-  await page.getByRole('img', { name: 'Throughput: nothing measured' }).waitFor();
+  await page.getByRole('img', { name: 'Throughput: no data' }).waitFor();
   await page.goBack();
-  await page.getByRole('switch', { name: 'As tables' }).click();
-  await page.getByRole('region', { name: 'Errors' }).getByRole('cell', { name: '100 %' }).waitFor();
+  await page.getByRole('switch', { name: 'Show as tables' }).click();
+  await page.getByRole('region', { name: 'Server errors' }).getByRole('cell', { name: '100 %' }).waitFor();
   expect(faults).toEqual([]);
 });
 
@@ -94,8 +94,8 @@ it.each([
 ])('loads %s within its budget', async (path, budget) => {
   const { page } = await openPage(browser);
   await signIn(page, store.nodes[0]!.console + path);
-  await page.getByRole('navigation', { name: 'Where you are' }).waitFor();
-  if (path === '/tables') await page.getByText('Tables are switched off on this node.').waitFor();
+  await page.getByRole('navigation', { name: 'Breadcrumb' }).waitFor();
+  if (path === '/tables') await page.getByText('Tables are disabled on this node.').waitFor();
   const size = await page.evaluate(async () => {
     await document.fonts.ready;
     const files = performance.getEntriesByType('resource') as PerformanceResourceTiming[];
@@ -109,7 +109,7 @@ it.each([
 it('tells what a dead node means, and that it is back', async () => {
   const { page } = await openPage(browser);
   await signIn(page, store.nodes[0]!.console);
-  await page.getByRole('heading', { level: 1, name: 'All is well' }).waitFor();
+  await page.getByRole('heading', { level: 1, name: 'The store is healthy' }).waitFor();
   const lost = store.nodes[3]!;
   await lost.kill();
   // Four drives hold each object and three must take a write: one more may not fail.

@@ -16,24 +16,24 @@ it('changes the log level, and restarts all nodes in turn, which forget the chan
   await page.getByRole('heading', { name: 'Sign in to <b>granite' }).waitFor();
   await signIn(page, `${address}/settings`);
   await page.getByText(/^<b>granite, version \d/).waitFor();
-  await page.getByLabel('Change it on all nodes').selectOption('debug');
+  await page.getByLabel('Override on all nodes').selectOption('debug');
   await page.getByText('changed', { exact: true }).waitFor();
 
   await page.goto(`${address}/cluster/restart`);
-  await page.getByRole('button', { name: 'Restart all in turn' }).click();
-  await page.getByRole('button', { name: 'Restart them' }).click();
+  await page.getByRole('button', { name: 'Start rolling restart' }).click();
+  await page.getByRole('button', { name: 'Restart all nodes' }).click();
   await page.getByRole('status').getByText('Waiting:').waitFor();
   await picture(page, 'restart-under-way');
   expect(await findings(page)).toEqual([]);
-  await page.getByText('All nodes are back, and everything is whole.').waitFor({ timeout: 240_000 });
+  await page.getByText('All nodes are back online and healthy.').waitFor({ timeout: 240_000 });
 
   await page.setViewportSize({ width: 390, height: 844 });
-  const menu = page.getByRole('navigation', { name: 'Screens' });
+  const menu = page.getByRole('navigation', { name: 'Main menu' });
   await menu.getByRole('button', { name: 'More' }).click();
   expect(await menu.getByRole('link').count()).toBe(4);
   await page.getByRole('menuitem', { name: 'Settings' }).click();
   await page.reload();
-  await page.getByLabel('Change it on all nodes').waitFor();
+  await page.getByLabel('Override on all nodes').waitFor();
   expect(await page.getByText('changed', { exact: true }).count()).toBe(0);
   expect(faults).toEqual([]);
 });

@@ -37,11 +37,11 @@ it('moves a folder with its encryption, and replaces nothing', async () => {
   const { page, faults, click, select, get } = await open('moves', 'drafts/a', 'drafts/b', 'done/drafts/b');
   await select('drafts');
   await click('Move');
-  await page.getByLabel('To the folder').fill('drafts/deeper');
-  await page.getByText('outside of the selection').waitFor();
-  await page.getByLabel('To the folder').fill('done');
-  await click('Move them');
-  await page.getByText('after 1 object. done/drafts/b exists already').waitFor();
+  await page.getByLabel('Destination folder').fill('drafts/deeper');
+  await page.getByText('outside the selection').waitFor();
+  await page.getByLabel('Destination folder').fill('done');
+  await click('Move objects');
+  await page.getByText('after 1 object. done/drafts/b already exists').waitFor();
   expect((await get('done/drafts/a')).headers()['x-amz-server-side-encryption']).toBe('AES256');
   expect((await get('drafts/a')).status()).toBe(404);
   for (const key of ['drafts/b', 'done/drafts/b']) expect(await (await get(key)).text()).toBe(`was ${key}`);
@@ -62,17 +62,17 @@ it('packs and tags a folder, and finds its objects by tag and by name', async ()
   const [download] = await Promise.all([page.waitForEvent('download'), click('Download as ZIP')]);
   expect(readFileSync(await download.path(), 'latin1')).toMatch(/^PK.*was trip\/Beach.*was trip\/day\/hill/s);
   await click('Tag');
-  await page.getByLabel('Name of the tag').fill('year');
+  await page.getByLabel('Tag key').fill('year');
   await page.getByLabel('Value').fill('2026');
-  await click('Tag them');
+  await click('Tag objects');
   await page.getByText('2 objects tagged.').waitFor();
 
-  await click('Search all folders below');
+  await click('Search all subfolders');
   await page.getByLabel('Search for').fill('beach');
   await click('Search');
-  await page.getByText('1 hit in all 3 objects').waitFor();
+  await page.getByText('1 match in all 3 objects').waitFor();
   await page.goto(page.url().replace(/\?.*/, '?by=tag&find=year%3D2026'));
-  await page.getByText('2 hits in all 3 objects').waitFor();
+  await page.getByText('2 matches in all 3 objects').waitFor();
   await select('trip');
   await picture(page, 'search');
   expect(await findings(page)).toEqual([]);
@@ -82,10 +82,10 @@ it('packs and tags a folder, and finds its objects by tag and by name', async ()
 it('gives a program a command with a key of its own, whose secret is not on the screen', async () => {
   const { page, click } = await open('connected');
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
-  await click('Connect a program');
-  const [answer] = await Promise.all([page.waitForResponse('**/v1/keys'), click('Make the key')]);
+  await click('Connect an application');
+  const [answer] = await Promise.all([page.waitForResponse('**/v1/keys'), click('Create access key')]);
   const { secretKey } = await answer.json();
-  await click('Copy the command');
+  await click('Copy command');
   await picture(page, 'connect');
   expect(await page.content()).not.toContain(secretKey);
   const command = await page.evaluate(() => navigator.clipboard.readText());

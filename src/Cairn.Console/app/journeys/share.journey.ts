@@ -18,9 +18,9 @@ afterAll(async () => {
 it('leads from the first sign-in to a link that a stranger opens, until it is ended', async () => {
   const { page, faults } = await openPage(browser);
   await signIn(page, `${store.nodes[0]!.console}/buckets`);
-  await page.getByRole('button', { name: 'New bucket' }).first().click();
+  await page.getByRole('button', { name: 'Create bucket' }).first().click();
   await page.getByRole('textbox', { name: 'Name' }).fill('first');
-  await page.getByRole('button', { name: 'Create the bucket' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Create bucket' }).click();
   await page.getByText('This bucket is empty.').waitFor();
   await page
     .locator('[data-upload=files]')
@@ -28,9 +28,9 @@ it('leads from the first sign-in to a link that a stranger opens, until it is en
   await page.getByRole('link', { name: 'hello & more.txt' }).click();
   await page.getByRole('button', { name: 'Share' }).click();
   await page.getByText('1 hour').click();
-  await page.getByRole('button', { name: 'Create the link' }).click();
+  await page.getByRole('button', { name: 'Create link' }).click();
   const link = await page.getByRole('dialog').locator('output').innerText();
-  await page.getByRole('button', { name: 'Show as QR code' }).click();
+  await page.getByRole('button', { name: 'Show QR code' }).click();
   await page.getByRole('img', { name: 'QR code of the link' }).waitFor();
   await picture(page, 'share');
   expect(await findings(page)).toEqual([]);
@@ -38,7 +38,7 @@ it('leads from the first sign-in to a link that a stranger opens, until it is en
   const read = () => fetch(link).then(async answer => (answer.ok ? await answer.text() : answer.status));
   expect(await read()).toBe('Hello, stranger.');
   await page.getByRole('button', { name: '1 link to this object' }).click();
-  await page.getByRole('button', { name: 'End it' }).click();
+  await page.getByRole('button', { name: 'Revoke' }).click();
   await expect.poll(read).toBe(403);
   expect(faults).toEqual([]);
 });

@@ -53,7 +53,7 @@ it('goes from no table to rows, a chart, a mistake, the past and a file', async 
     "-- Which cameras send the most?\nSELECT camera,\n       date_trunc('month', timestamp) AS month,\n       sum(bytes) AS bytes,\n" +
       '       count(*) AS photos\nFROM   survey.photos\nGROUP  BY ALL\nORDER  BY month, camera',
   );
-  await page.getByText(/^Would read [\d.]+\skB/).waitFor();
+  await page.getByText(/^Scans up to [\d.]+\skB/).waitFor();
   await page.getByRole('button', { name: 'Run' }).click();
   await page.getByRole('img', { name: /^bytes by month/ }).waitFor();
   expect(new URL(page.url()).searchParams.get('query')).toContain('GROUP  BY ALL');
@@ -77,7 +77,7 @@ it('goes from no table to rows, a chart, a mistake, the past and a file', async 
   await picture(page, 'tables-mistake');
 
   await run('SELECT row_number() OVER () AS n, a.bytes FROM survey.photos a, survey.photos b LIMIT 6000');
-  await page.getByText('A sample: the first 5,000 rows.').waitFor();
+  await page.getByText('The chart shows only the first 5,000 rows.').waitFor();
   await picture(page, 'tables-sample');
   await page.getByRole('button', { name: 'Download' }).click();
   const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('menuitem', { name: /CSV/ }).click()]);
@@ -88,9 +88,9 @@ it('goes from no table to rows, a chart, a mistake, the past and a file', async 
   await page.getByText('The statement was stopped.').waitFor();
 
   await run('DELETE FROM survey.photos');
-  await page.getByRole('button', { name: 'Keep them' }).click();
+  await page.getByRole('button', { name: 'Cancel', exact: true }).click();
   await run('DELETE FROM survey.photos WHERE note IS NULL');
-  await page.getByRole('button', { name: 'Change the rows' }).click();
+  await page.getByRole('button', { name: 'Modify rows' }).click();
   await page.getByRole('gridcell', { name: '1', exact: true }).waitFor();
   await run('SELECT count(*) FROM survey.photos');
   await page.getByRole('gridcell', { name: '600', exact: true }).waitFor();
@@ -110,7 +110,7 @@ it('offers a reader nothing that would be refused, and names what is missing', a
   await page.getByText('admin:ReadTables').waitFor();
   await page.goto(`${address}/buckets`);
   await page.getByRole('searchbox', { name: 'Search buckets' }).waitFor();
-  expect(await page.getByRole('button', { name: 'New bucket' }).count()).toBe(0);
+  expect(await page.getByRole('button', { name: 'Create bucket' }).count()).toBe(0);
   await page.goto(`${address}/buckets/photos/`);
   await page.getByRole('alert').getByText('s3:ListBucket').waitFor();
   await page.getByRole('button', { name: 'Upload' }).waitFor({ state: 'detached' });

@@ -38,11 +38,11 @@ it('sets a quota and a rule for events, and shows how both stand', async () => {
   await quota.getByRole('spinbutton').fill('1');
   await quota.getByLabel('Unit').selectOption({ label: 'MB' });
   await quota.getByRole('button', { name: 'Save' }).click();
-  await page.getByText(/^The bucket may hold 1/).waitFor();
+  await page.getByText(/^The quota was set to 1/).waitFor();
   expect(await put('photos/large', 60_000)).toBe(400);
 
-  await page.getByRole('button', { name: 'Send events to a webhook' }).click();
-  await page.getByRole('button', { name: 'Send the events' }).click();
+  await page.getByRole('button', { name: 'Create event notification' }).click();
+  await page.getByRole('button', { name: 'Create notification' }).click();
   await page.getByText('nothing to send yet').waitFor();
   expect(await put('photos/small', 1)).toBe(200);
   await page.getByText('it answered 503').waitFor();

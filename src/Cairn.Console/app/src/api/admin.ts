@@ -19,7 +19,7 @@ export async function readError(response: Response): Promise<ApiError> {
     return new ApiError(
       response.status,
       'Unknown',
-      `The server answered ${response.status} without a reason.`,
+      `The server returned status ${response.status} with no error message.`,
       null,
       retryAfter(response),
     );

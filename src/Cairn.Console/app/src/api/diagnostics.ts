@@ -92,5 +92,5 @@ export async function follow<R>(path: string, signal: AbortSignal, take: (report
     if (e instanceof ApiError) throw e;
   }
 
-  throw new ApiError(0, 'NoAnswer', 'The connection broke off.');
+  throw new ApiError(0, 'NoAnswer', 'The connection was lost.');
 }

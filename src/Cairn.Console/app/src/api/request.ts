@@ -46,7 +46,7 @@ export async function send(method: string, url: string, init: RequestInit, readE
   } catch (e) {
     if (e instanceof DOMException && e.name === 'AbortError') throw e;
     answered(false);
-    throw new ApiError(0, 'NoAnswer', 'The store does not answer. Is this machine connected, and does the node run?');
+    throw new ApiError(0, 'NoAnswer', 'The server is not responding. Check your network and that the node is running.');
   }
 
   answered(true);

@@ -62,7 +62,7 @@ describe('answers', () => {
     });
     expect(await readError(new Response(null, { status: 403 }))).toMatchObject({
       status: 403,
-      message: 'You are not allowed to do this.',
+      message: 'You do not have permission to do this.',
     });
   });
 });

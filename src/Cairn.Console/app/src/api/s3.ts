@@ -50,7 +50,7 @@ export function s3Path(bucket: string, key = '', values: Query = {}): string {
     throw new ApiError(
       400,
       'KeyNotReachable',
-      'Browsers cannot ask for a key with “.” or “..” between slashes. Use the cairn or aws command instead.',
+      'Browsers cannot request a key with “.” or “..” between slashes. Use the cairn or aws command instead.',
     );
   }
 
@@ -75,10 +75,10 @@ export async function readError(response: Response): Promise<ApiError> {
     // HEAD has no body, so only the status tells.
     const message =
       response.status === 404
-        ? 'There is no such object.'
+        ? 'The object does not exist.'
         : response.status === 403
-          ? 'You are not allowed to do this.'
-          : `The server answered ${response.status} without a reason.`;
+          ? 'You do not have permission to do this.'
+          : `The server returned status ${response.status} with no error message.`;
     return new ApiError(response.status, response.status === 404 ? 'NotFound' : 'Unknown', message, id, retryAfter(response));
   }
 }

@@ -6,7 +6,7 @@ export class Xml {
   static read(text: string): Xml {
     const root = new DOMParser().parseFromString(text, 'application/xml').documentElement;
     if (root.localName === 'parsererror' || root.getElementsByTagName('parsererror').length > 0) {
-      throw new Error('The answer is not XML.');
+      throw new Error('The response is not valid XML.');
     }
 
     return new Xml(root);

@@ -16,7 +16,7 @@ export class Boundary extends Component<{ children: ReactNode }, { error: unknow
     return this.state.error === null ? (
       this.props.children
     ) : (
-      <Failure title="This screen does not work." error={this.state.error} retry={() => location.reload()} />
+      <Failure title="This page failed to load." error={this.state.error} retry={() => location.reload()} />
     );
   }
 }

@@ -10,7 +10,7 @@ import css from './Finder.module.css';
 
 const MostShown = 50;
 
-/** "Go to or do": screens, buckets, nodes, drives and deeds by a few letters. */
+/** The command palette: screens, buckets, nodes, drives and deeds by a few letters. */
 export function Finder({ onClose }: { onClose: () => void }) {
   const id = useId();
   const dialog = useRef<HTMLDialogElement>(null);
@@ -46,7 +46,7 @@ export function Finder({ onClose }: { onClose: () => void }) {
     <dialog
       ref={dialog}
       className={css.finder}
-      aria-label="Go to or do"
+      aria-label="Quick search"
       onCancel={e => {
         e.preventDefault();
         onClose();
@@ -58,10 +58,10 @@ export function Finder({ onClose }: { onClose: () => void }) {
         <IconSearch size={18} />
         <input
           role="combobox"
-          aria-label="Go to or do"
+          aria-label="Quick search"
           aria-expanded
           aria-controls={`${id}list`}
-          placeholder="Go to or do"
+          placeholder="Search pages, buckets, nodes and drives"
           autoFocus
           aria-activedescendant={found.length > 0 ? `${id}${at}` : undefined}
           autoComplete="off"
@@ -74,7 +74,7 @@ export function Finder({ onClose }: { onClose: () => void }) {
           onKeyDown={onKeyDown}
         />
       </div>
-      <ul role="listbox" id={`${id}list`} aria-label="What was found" className={css.list}>
+      <ul role="listbox" id={`${id}list`} aria-label="Search results" className={css.list}>
         {found.map((c, i) => (
           <li key={i} id={`${id}${i}`} role="option" aria-selected={i === at} onMouseMove={() => setAt(i)} onClick={() => act(c)}>
             <span className={css.icon}>{c.icon ?? <IconArrowRight size={18} />}</span>
@@ -85,7 +85,7 @@ export function Finder({ onClose }: { onClose: () => void }) {
       </ul>
       {found.length === 0 && (
         <p className={css.none}>
-          Nothing here is called <b className="name-long">{text}</b>.
+          No results for <b className="name-long">{text}</b>.
         </p>
       )}
     </dialog>
@@ -113,7 +113,7 @@ function useEverything(text: string): Command[] {
         ]),
     ...screens
       .filter(s => s.needs.length === 0 || s.needs.some(n => may(session, n)))
-      .map(s => ({ text: s.name, note: 'screen', icon: s.icon, onDo: () => navigate(`/${s.path}`) })),
+      .map(s => ({ text: s.name, note: 'page', icon: s.icon, onDo: () => navigate(`/${s.path}`) })),
     ...deeds,
     ...(buckets.data ?? []).map(b => ({
       text: b.name,

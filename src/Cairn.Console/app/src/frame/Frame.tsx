@@ -27,7 +27,7 @@ export function Frame() {
   const { version } = useSession();
   const more = screens.filter(s => open(s) && isPhone && s.isMore);
   const shown = screens.filter(s => open(s) && !more.includes(s));
-  const groups = ['', 'Data', 'Machines', 'Watching', 'foot']
+  const groups = ['', 'Data', 'Infrastructure', 'Monitoring', 'foot']
     .map(name => ({ name, items: shown.filter(s => s.group === name) }))
     .filter(g => g.items.length > 0);
 
@@ -47,9 +47,9 @@ export function Frame() {
   return (
     <div className={css.frame}>
       <a href="#content" className={css.skip}>
-        Go to the content
+        Skip to content
       </a>
-      <nav className={css.menu} aria-label="Screens">
+      <nav className={css.menu} aria-label="Main menu">
         <Link to="/" className={css.brand}>
           <Logo />
           Cairn
@@ -82,8 +82,8 @@ export function Frame() {
       <main id="content" className={css.main} tabIndex={-1}>
         {current === undefined ? (
           <Page crumbs={[{ text: 'Not found' }]}>
-            <Empty title="There is no such page." action={<Link to="/">Go to the overview</Link>}>
-              The address is <span className="mono name-long">{path}</span>.
+            <Empty title="This page does not exist." action={<Link to="/">Go to the overview</Link>}>
+              You requested <span className="mono name-long">{path}</span>.
             </Empty>
           </Page>
         ) : open(current) ? (
@@ -99,15 +99,15 @@ export function Frame() {
           </Suspense>
         ) : (
           <Page crumbs={[{ text: current.name }]}>
-            <Empty title="You are not allowed to see this page.">
-              It needs the right{' '}
+            <Empty title="You do not have permission to view this page.">
+              It requires the permission{' '}
               {current.needs.map((n, i) => (
                 <span key={n}>
                   {i > 0 && ' or '}
                   <code>{n}</code>
                 </span>
               ))}
-              . Somebody who may change policies can give it to you.
+              . Ask an administrator to grant it.
             </Empty>
           </Page>
         )}

@@ -4,23 +4,23 @@ import { useLetters } from './keys';
 import css from './KeyHelp.module.css';
 
 const keys: [string, string][] = [
-  ['Ctrl K', 'go to or do'],
+  ['Ctrl K', 'quick search'],
   ['/', 'search in this list'],
-  ['J K, arrows', 'move'],
-  ['Home, End', 'first, last'],
-  ['X, Space', 'select; with Shift a range'],
+  ['J K, arrows', 'move up or down'],
+  ['Home, End', 'go to the first or last row'],
+  ['X, Space', 'select; hold Shift for a range'],
   ['Enter', 'open'],
   ['Esc', 'close, then clear the selection'],
   ['S', 'share'],
   ['U', 'upload'],
   ['Ctrl Enter', 'run the statement'],
-  ['?', 'this list'],
+  ['?', 'show these shortcuts'],
 ];
 
 export function KeyHelp({ onClose }: { onClose: () => void }) {
   const [areOn, turn] = useLetters();
   return (
-    <Dialog title="Keys" onClose={onClose}>
+    <Dialog title="Keyboard shortcuts" onClose={onClose}>
       <dl className={css.keys}>
         {keys.map(([key, does]) => (
           <div key={key}>
@@ -32,7 +32,7 @@ export function KeyHelp({ onClose }: { onClose: () => void }) {
         ))}
       </dl>
       <Switch checked={areOn} onChange={e => turn(e.target.checked)}>
-        Single letters do something
+        Enable single-key shortcuts
       </Switch>
     </Dialog>
   );

@@ -50,12 +50,12 @@ export function Page({
       <TopBar crumbs={crumbs} />
       {lostAt !== null && (
         <p className={css.lost} role="status">
-          The store does not answer since {time(lostAt)}. Trying again.
+          No response from the server since {time(lostAt)}. Retrying.
         </p>
       )}
       {tabs && (
         <div className={css.tabs}>
-          <nav aria-label="Parts of this screen">
+          <nav aria-label="Tabs">
             {tabs.map(t => (
               <Link key={t.to} to={t.to} aria-current={t.to === path ? 'page' : undefined}>
                 {t.text}
@@ -82,7 +82,7 @@ function TopBar({ crumbs }: { crumbs: Crumb[] }) {
       <Link to="/" className={css.mark} aria-label="Overview">
         <Logo />
       </Link>
-      <nav aria-label="Where you are" className={css.crumbs}>
+      <nav aria-label="Breadcrumb" className={css.crumbs}>
         <ol>
           {crumbs.map((c, i) => (
             <li key={i} className={c.to === undefined ? css.here : ''}>
@@ -100,14 +100,14 @@ function TopBar({ crumbs }: { crumbs: Crumb[] }) {
           ))}
         </ol>
       </nav>
-      <button type="button" className={css.find} onClick={open.finder} title="Go to or do">
+      <button type="button" className={css.find} onClick={open.finder} title="Quick search">
         <IconSearch size={18} stroke={1.6} />
-        <span>Go to or do</span>{' '}
+        <span>Quick search</span>{' '}
         <kbd>Ctrl K</kbd>
       </button>
       <Running />
       <IconButton
-        label={scheme === 'dark' ? 'Light colours' : 'Dark colours'}
+        label={scheme === 'dark' ? 'Light mode' : 'Dark mode'}
         className={css.scheme}
         onClick={() => setScheme(scheme === 'dark' ? 'light' : 'dark')}>
         {scheme === 'dark' ? <IconSun size={20} stroke={1.6} /> : <IconMoon size={20} stroke={1.6} />}
@@ -116,7 +116,7 @@ function TopBar({ crumbs }: { crumbs: Crumb[] }) {
         label={`Signed in as ${user}`}
         className={css.user}
         items={[
-          { text: 'Keys', icon: <IconKeyboard size={18} />, onDo: open.keys },
+          { text: 'Keyboard shortcuts', icon: <IconKeyboard size={18} />, onDo: open.keys },
           {
             text: 'Sign out',
             icon: <IconLogout size={18} />,

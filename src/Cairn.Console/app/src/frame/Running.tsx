@@ -22,7 +22,7 @@ export function Running() {
         <span className={css.word}>running</span>
       </button>
       <div id={id} popover="auto" className={css.list}>
-        <h2>Running work</h2>
+        <h2>Running tasks</h2>
         <ul>
           {here.map(w => (
             <li key={w.id}>

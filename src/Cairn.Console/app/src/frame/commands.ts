@@ -20,7 +20,7 @@ function change(): void {
   watchers.forEach(w => w());
 }
 
-/** What a screen offers in "Go to or do" while it is open. */
+/** What a screen offers in "Quick search" while it is open. */
 export function useCommands(commands: Command[]): void {
   const id = useRef(Symbol());
   // Handlers are new with every drawing; what is listed changes only with the texts.

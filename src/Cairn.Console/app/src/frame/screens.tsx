@@ -6,7 +6,7 @@ export interface Screen {
   path: string;
   name: string;
   /** `foot` stands at the bottom of the menu, without a heading. */
-  group: '' | 'Data' | 'Machines' | 'Watching' | 'foot';
+  group: '' | 'Data' | 'Infrastructure' | 'Monitoring' | 'foot';
   icon: ReactNode;
   /** On phones it stands behind More, so that the bar has five entries. */
   isMore?: boolean;
@@ -56,7 +56,7 @@ export const screens: Screen[] = [
   {
     path: 'cluster',
     name: 'Cluster',
-    group: 'Machines',
+    group: 'Infrastructure',
     icon: <IconStack2 size={20} stroke={1.6} />,
     needs: ['admin:ServerInfo'],
     view: load(() => import('../screens/cluster')),
@@ -65,7 +65,7 @@ export const screens: Screen[] = [
     path: 'sites',
     name: 'Sites',
     isMore: true,
-    group: 'Machines',
+    group: 'Infrastructure',
     icon: <IconWorld size={20} stroke={1.6} />,
     needs: ['admin:SiteReplicationInfo'],
     view: load(() => import('../screens/sites')),
@@ -73,7 +73,7 @@ export const screens: Screen[] = [
   {
     path: 'live',
     name: 'Live',
-    group: 'Watching',
+    group: 'Monitoring',
     icon: <IconActivity size={20} stroke={1.6} />,
     needs: ['admin:ServerTrace', 'admin:ConsoleLog'],
     view: load(() => import('../screens/live')),
@@ -82,7 +82,7 @@ export const screens: Screen[] = [
     path: 'metrics',
     name: 'Metrics',
     isMore: true,
-    group: 'Watching',
+    group: 'Monitoring',
     icon: <IconChartLine size={20} stroke={1.6} />,
     needs: ['admin:Prometheus'],
     view: load(() => import('../screens/metrics')),

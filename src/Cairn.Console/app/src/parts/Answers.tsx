@@ -27,7 +27,7 @@ export function Failure({ error, retry, title, needs }: { error: unknown; retry?
         {title && <strong>{title} </strong>}
         {isRefused ? (
           <>
-            You are not allowed to see this. It needs the right <code>{needs}</code>. Somebody who may change policies can give it to you.
+            You need the permission <code>{needs}</code> to view this. Ask an administrator to grant it.
           </>
         ) : error instanceof Error ? (
           error.message
@@ -36,7 +36,7 @@ export function Failure({ error, retry, title, needs }: { error: unknown; retry?
         )}
         {id && (
           <span className={css.request}>
-            Request <code>{id}</code> <Copy text={id} label="Copy the request's id" />
+            Request ID <code>{id}</code> <Copy text={id} label="Copy request ID" />
           </span>
         )}
       </Note>
@@ -90,7 +90,7 @@ export function Loaded<T>({
   return (
     <>
       {query.isError && (
-        <Failure error={query.error} title={`As of ${time(new Date(query.dataUpdatedAt))}.`} retry={() => void query.refetch()} />
+        <Failure error={query.error} title={`Last updated ${time(new Date(query.dataUpdatedAt))}.`} retry={() => void query.refetch()} />
       )}
       {children(query.data)}
     </>
@@ -106,7 +106,7 @@ export async function copyText(text: string): Promise<void> {
   area.select();
   const isDone = document.execCommand('copy');
   area.remove();
-  if (!isDone) throw new Error('The browser did not copy it.');
+  if (!isDone) throw new Error('The browser could not copy to the clipboard.');
 }
 
 export function Copy({ text, label = 'Copy' }: { text: string; label?: string }) {
@@ -134,7 +134,7 @@ export function Command({ children, copied = children }: { children: string; cop
   return (
     <div className={css.command}>
       <pre>{children}</pre>
-      <Copy text={copied} label="Copy the command" />
+      <Copy text={copied} label="Copy command" />
     </div>
   );
 }

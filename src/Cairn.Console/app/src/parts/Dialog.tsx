@@ -59,8 +59,8 @@ export function Buttons({ children }: { children: ReactNode }) {
 }
 
 /**
- * Asks before something that cannot be undone. `deed` names it ("Delete the bucket and all it holds"), `stay` what stays
- * ("Keep it"). With `typed` the name must be typed first.
+ * Asks before something that cannot be undone. `deed` names it ("Delete bucket and contents"), `stay` the other button
+ * ("Cancel"). With `typed` the name must be typed first.
  */
 export function Ask({
   title,
@@ -107,7 +107,7 @@ export function Ask({
           <TextField
             label={
               <>
-                Type <bdi className="mono">{typed}</bdi> to go on
+                Type <bdi className="mono">{typed}</bdi> to confirm
               </>
             }
             value={text}

@@ -88,7 +88,7 @@ export function PasswordField({ label, hint, error, ...rest }: Around & Componen
           <button
             type="button"
             className={css.inside}
-            aria-label={isShown ? 'Hide it' : 'Show it'}
+            aria-label={isShown ? 'Hide' : 'Show'}
             onClick={() => show(!isShown)}>
             {isShown ? <IconEyeOff size={20} /> : <IconEye size={20} />}
           </button>

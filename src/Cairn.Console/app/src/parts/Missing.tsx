@@ -7,9 +7,9 @@ export function Missing({ nodes, asOf }: { nodes: string[]; asOf: string }) {
   return (
     <Note state="warn">
       <strong>
-        Without {names(nodes)}, as of {time(asOf)}.
+        No data from {names(nodes)} as of {time(asOf)}.
       </strong>{' '}
-      {nodes.length === 1 ? 'It does not answer, or runs' : 'They do not answer, or run'} an older release.
+      {nodes.length === 1 ? 'The node is not responding or runs' : 'The nodes are not responding or run'} an older version.
     </Note>
   );
 }

@@ -14,7 +14,7 @@ export function Toasts() {
               type="button"
               onClick={() => {
                 dismiss(t.id);
-                Promise.resolve(t.undo!()).catch((e: Error) => toast(`It could not be undone: ${e.message}`, { isBad: true }));
+                Promise.resolve(t.undo!()).catch((e: Error) => toast(`Undo failed: ${e.message}`, { isBad: true }));
               }}>
               Undo
             </button>

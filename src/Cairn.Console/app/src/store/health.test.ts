@@ -45,9 +45,9 @@ const verdict = (more: Partial<Verdict>): Verdict => ({
 
 describe('a node', () => {
   it('is well only with all of its drives', () => {
-    expect(nodeStanding(node([drive(), drive()]))).toEqual({ state: 'ok', words: 'well' });
-    expect(nodeStanding(node([drive(), drive({ state: 'offline' })]))).toEqual({ state: 'bad', words: 'drive 2 fails' });
-    expect(nodeStanding(node([drive({ aside: 'lagging' }), drive()]))).toEqual({ state: 'warn', words: 'look at drive 1' });
+    expect(nodeStanding(node([drive(), drive()]))).toEqual({ state: 'ok', words: 'healthy' });
+    expect(nodeStanding(node([drive(), drive({ state: 'offline' })]))).toEqual({ state: 'bad', words: 'drive 2 failing' });
+    expect(nodeStanding(node([drive({ aside: 'lagging' }), drive()]))).toEqual({ state: 'warn', words: 'check drive 1' });
     expect(nodeStanding(node([drive({ healing: 'rebuilding', healProgress: 0.64 })]))).toEqual({
       state: 'work',
       words: 'healing 64 %',
@@ -65,9 +65,9 @@ describe('the verdict', () => {
   it('says how many drives may fail', () => {
     const c = cluster([node([drive({ healing: 'rebuilding', healProgress: 0.5 })])]);
     expect(verdictSentence(verdict({ spareShards: 1 }), c).detail).toBe(
-      'One drive is being rebuilt. Until then any drive may fail without a loss.',
+      'One drive is being rebuilt. Meanwhile, any drive can fail without data loss.',
     );
-    expect(verdictSentence(verdict({}))).toMatchObject({ trouble: null, detail: 'Any two drives may fail without a loss.' });
+    expect(verdictSentence(verdict({}))).toMatchObject({ trouble: null, detail: 'Any two drives can fail without data loss.' });
   });
 
   it('never calls a store safe that has no spare', () =>
@@ -85,9 +85,9 @@ describe('the verdict', () => {
       undefined,
       now,
     );
-    expect(said).toMatchObject({ trouble: 'One write in five is refused.', state: 'bad', rest: 'All reads go on.' });
+    expect(said).toMatchObject({ trouble: 'One write in five is rejected.', state: 'bad', rest: 'Reads are not affected.' });
     expect(said.detail).toBe(
-      '212 of 1,024 partitions have too few drives since 03:12. Bring back node3 and node4. Nothing is lost.',
+      '212 of 1,024 partitions have too few drives online since 03:12. Bring node3 and node4 back online. No data is lost.',
     );
   });
 

@@ -8,23 +8,23 @@ export interface Standing {
   words: string;
 }
 
-const Well: Standing = { state: 'ok', words: 'well' };
+const Well: Standing = { state: 'ok', words: 'healthy' };
 
 /** A node that does not answer takes its drives with it. */
 export const isAway = (node: Node): boolean =>
   node.state === 'failed' || node.state === 'unknown' || node.isUnreachable || node.isSuspect;
 
 export function driveStanding(drive: Drive, node: Node): Standing {
-  if (isAway(node)) return { state: 'bad', words: 'its node is away' };
-  if (drive.state === 'poisoned') return { state: 'bad', words: 'failed a write' };
-  if (drive.state === 'offline') return { state: 'bad', words: 'does not answer' };
-  if (drive.healing === 'rebuilding') return { state: 'work', words: `being rebuilt, ${percent(drive.healProgress)}` };
+  if (isAway(node)) return { state: 'bad', words: 'node offline' };
+  if (drive.state === 'poisoned') return { state: 'bad', words: 'write failed' };
+  if (drive.state === 'offline') return { state: 'bad', words: 'offline' };
+  if (drive.healing === 'rebuilding') return { state: 'work', words: `rebuilding, ${percent(drive.healProgress)}` };
   if (drive.healing === 'catching') return { state: 'work', words: 'catching up' };
-  if (drive.healing === 'waiting') return { state: 'warn', words: drive.healWaitsFor ?? 'waits to be healed' };
-  if (drive.state === 'recovering') return { state: 'work', words: 'being looked over' };
+  if (drive.healing === 'waiting') return { state: 'warn', words: drive.healWaitsFor ?? 'waiting to heal' };
+  if (drive.state === 'recovering') return { state: 'work', words: 'recovering' };
   if (drive.isFull) return { state: 'warn', words: 'full' };
   if (drive.healFailures > 0) return { state: 'warn', words: `${counted(drive.healFailures, 'object')} could not be healed` };
-  if (drive.aside === 'silent' || drive.aside === 'ontrial') return { state: 'warn', words: 'did not answer in time' };
+  if (drive.aside === 'silent' || drive.aside === 'ontrial') return { state: 'warn', words: 'timed out' };
   if (drive.aside === 'lagging') return { state: 'warn', words: 'slower than the others' };
   return Well;
 }
@@ -32,8 +32,8 @@ export function driveStanding(drive: Drive, node: Node): Standing {
 const rank: Record<State, number> = { bad: 4, warn: 3, work: 2, off: 1, ok: 0 };
 
 export function nodeStanding(node: Node): Standing {
-  if (node.isUnreachable) return { state: 'bad', words: 'not reached from here' };
-  if (isAway(node)) return { state: 'bad', words: 'away' };
+  if (node.isUnreachable) return { state: 'bad', words: 'unreachable from this node' };
+  if (isAway(node)) return { state: 'bad', words: 'offline' };
   if (node.state === 'starting' || node.state === 'joining') return { state: 'work', words: 'starting' };
   if (node.state === 'leaving') return { state: 'work', words: 'leaving' };
   const drives = node.drives.map((drive, i) => ({ number: i + 1, drive, ...driveStanding(drive, node) }));
@@ -51,14 +51,13 @@ export function nodeStanding(node: Node): Standing {
   }
 
   const which = alike.length === 1 ? `drive ${worst.number}` : `${count(alike.length)} drives`;
-  const verb = alike.length === 1 ? 'fails' : 'fail';
-  return { state: worst.state, words: worst.state === 'bad' ? `${which} ${verb}` : `look at ${which}` };
+  return { state: worst.state, words: worst.state === 'bad' ? `${which} failing` : `check ${which}` };
 }
 
 /** The drive's place in its node, from 1, as people count bays. A silent node tells no paths, so a number could name the wrong one. */
 export function driveName(node: Node, drive: Drive): string {
   const isPlaced = drive.path !== undefined || !isAway(node);
-  return `Drive ${isPlaced ? node.drives.indexOf(drive) + 1 : drive.id.slice(0, 8)} of ${node.name}`;
+  return `Drive ${isPlaced ? node.drives.indexOf(drive) + 1 : drive.id.slice(0, 8)} on ${node.name}`;
 }
 
 export function findDrive(cluster: Cluster | undefined, id: string | null): { node: Node; drive: Drive } | null {
@@ -93,37 +92,37 @@ export interface Sentence {
 export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new Date()): Sentence {
   const since = verdict.since == null ? '' : ` since ${time(verdict.since, now)}`;
   const away = verdict.missing;
-  const back = away.length === 0 ? 'The drives are at fault: see below.' : `Bring back ${names(away)}.`;
+  const back = away.length === 0 ? 'The cause is a drive problem: see below.' : `Bring ${names(away)} back online.`;
   const few = (n: number) =>
-    `${count(n)} of ${counted(verdict.partitions, 'partition')} ${n === 1 ? 'has' : 'have'} too few drives${since}.`;
+    `${count(n)} of ${counted(verdict.partitions, 'partition')} ${n === 1 ? 'has' : 'have'} too few drives online${since}.`;
   switch (verdict.code) {
     case 'dataLost':
       return {
         trouble: 'Data was lost.',
         state: 'bad',
-        rest: 'What is left can be read.',
-        detail: `More drives are gone for good than the store can do without${since}. A drive that comes back may bring its data along.`,
+        rest: 'The remaining data is readable.',
+        detail: `More drives have been lost than the store can tolerate${since}. If a drive comes back, its data may be recovered.`,
       };
     case 'readsFail':
       return {
-        trouble: `${shareInWords(verdict.partitionsWithoutReads / verdict.partitions, 'read')} refused.`,
+        trouble: `${shareInWords(verdict.partitionsWithoutReads / verdict.partitions, 'read')} rejected.`,
         state: 'bad',
-        rest: 'The data comes back with its drives.',
+        rest: 'The data will be available when its drives are back.',
         detail: `${few(verdict.partitionsWithoutReads)} ${back}`,
       };
     case 'writesFail':
       return {
-        trouble: `${shareInWords(verdict.partitionsWithoutWrites / verdict.partitions, 'write')} refused.`,
+        trouble: `${shareInWords(verdict.partitionsWithoutWrites / verdict.partitions, 'write')} rejected.`,
         state: 'bad',
-        rest: 'All reads go on.',
-        detail: `${few(verdict.partitionsWithoutWrites)} ${back} Nothing is lost.`,
+        rest: 'Reads are not affected.',
+        detail: `${few(verdict.partitionsWithoutWrites)} ${back} No data is lost.`,
       };
     case 'siteQuorumLost':
       return {
-        trouble: 'Writes are refused.',
+        trouble: 'Writes are rejected.',
         state: 'bad',
         rest: 'Too few of the other sites are connected.',
-        detail: 'Writes resume when enough sites are back. Nothing is lost.',
+        detail: 'Writes resume when enough sites are back. No data is lost.',
       };
     case 'writesAtRisk':
       return {
@@ -136,18 +135,18 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
       };
     case 'serviceFailing':
       return {
-        trouble: 'A part of the store does not work.',
+        trouble: 'A service is failing.',
         state: 'warn',
         rest: 'Objects can be read and written.',
-        detail: 'Tables, replication or events fail: see below.',
+        detail: 'Tables, replication or event notifications are failing: see below.',
       };
     case 'well':
       if ((verdict.drivesOnOneDevice ?? 0) > verdict.spareShards) {
         return {
           trouble: null,
           state: 'ok',
-          rest: 'All is well, but the drives share one disk.',
-          detail: `${count(verdict.drivesOnOneDevice!)} drives fail together if that disk does, which can lose data. Give each drive a disk of its own.`,
+          rest: 'The store is healthy, but its drives share one disk.',
+          detail: `${count(verdict.drivesOnOneDevice!)} drives would fail with that disk, which can lose data. Give each drive its own disk.`,
         };
       }
 
@@ -155,20 +154,20 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
         trouble: null,
         state: 'ok',
         detail: wellDetail(verdict, cluster),
-        rest: verdict.spareShards > 0 ? 'All is well, and all data is safe.' : 'All is well, but nothing is spare.',
+        rest: verdict.spareShards > 0 ? 'The store is healthy. All data is safe.' : 'The store is healthy, but has no redundancy.',
       };
   }
 }
 
 function wellDetail(verdict: Verdict, cluster: Cluster | undefined): string {
   const { spareShards: spare, missing } = verdict;
-  if (spare <= 0) return 'There is one copy of everything: add drives before anything that matters is stored here.';
-  const may = `${spare === 1 ? 'any drive' : `any ${inWords(spare)} drives`} may fail without a loss.`;
+  if (spare <= 0) return 'There is only one copy of each object. Add drives before you store important data.';
+  const may = `${spare === 1 ? 'any drive' : `any ${inWords(spare)} drives`} can fail without data loss.`;
   const sentence = may.charAt(0).toUpperCase() + may.slice(1);
-  if (missing.length > 0) return `${names(missing)} ${missing.length === 1 ? 'is' : 'are'} away. Even so ${may}`;
+  if (missing.length > 0) return `${names(missing)} ${missing.length === 1 ? 'is' : 'are'} offline. Even so, ${may}`;
   const healing =
     cluster?.nodes.flatMap(n => n.drives).filter(d => d.healing === 'rebuilding' || d.healing === 'catching').length ?? 0;
   if (healing === 0) return sentence;
   const some = healing === 1 ? 'One drive is' : `${inWords(healing).replace(/^./, c => c.toUpperCase())} drives are`;
-  return `${some} being rebuilt. Until then ${may}`;
+  return `${some} being rebuilt. Meanwhile, ${may}`;
 }

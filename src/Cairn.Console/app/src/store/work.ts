@@ -17,15 +17,15 @@ export interface Going {
 
 /** What a kind of job does, for people. Jobs that only wait or watch are no work and stand here not. */
 const Deeds: Record<string, string> = {
-  repair: 'Damaged objects are being repaired',
-  scrub: 'All drives are being read through',
-  check: 'Everything that is stored is being checked',
-  move: 'Data is moving to other drives',
-  'rotate-keys': 'The keys of objects are being wrapped anew',
-  lifecycle: 'Lifecycle rules delete what is due',
+  repair: 'Repairing damaged objects',
+  scrub: 'Scrubbing all drives',
+  check: 'Checking all stored data',
+  move: 'Moving data to other drives',
+  'rotate-keys': 'Rewrapping object encryption keys',
+  lifecycle: 'Applying lifecycle rules',
 };
 
-const left = (seconds: number | undefined) => (seconds === undefined ? '' : seconds < 60 ? 'done soon' : `done ${end(seconds)}`);
+const left = (seconds: number | undefined) => (seconds === undefined ? '' : seconds < 60 ? 'finishes soon' : `finishes ${end(seconds)}`);
 
 /** What the nodes do now, worst first. A kind of job that runs on several nodes is one entry. */
 export function goingOn(cluster: Cluster | undefined, layout: Layout | undefined): Going[] {
@@ -38,9 +38,9 @@ export function goingOn(cluster: Cluster | undefined, layout: Layout | undefined
       id: `failing ${node.name} ${job.name} ${job.drive ?? ''}`,
       state: 'warn',
       progress: null,
-      end: 'tried again by itself',
+      end: 'retries automatically',
       to: '/cluster',
-      title: `${nameOf(job)} fails on ${node.name}`,
+      title: `${nameOf(job)} is failing on ${node.name}`,
       detail: job.error ?? '',
     });
   }
@@ -52,7 +52,7 @@ export function goingOn(cluster: Cluster | undefined, layout: Layout | undefined
         state: 'work',
         title: `${driveName(node, drive)} is ${drive.healing === 'rebuilding' ? 'being rebuilt' : 'catching up'}`,
         progress: drive.healProgress,
-        detail: drive.healWaitsFor === undefined ? '' : `waits for ${drive.healWaitsFor}`,
+        detail: drive.healWaitsFor === undefined ? '' : `waiting for ${drive.healWaitsFor}`,
         end: left(drive.healRemainingSeconds),
         to: `/cluster?drive=${encodeURIComponent(drive.id)}`,
       });
@@ -66,12 +66,12 @@ export function goingOn(cluster: Cluster | undefined, layout: Layout | undefined
       id: 'layout',
       state: layout.state === 'moving' ? 'work' : 'off',
       to: '/cluster/layout',
-      title: layout.state === 'moving' ? Deeds['move']! : 'The move to other drives is stopped',
+      title: layout.state === 'moving' ? Deeds['move']! : 'The rebalance is stopped',
       progress: all === 0 ? null : shards / all,
       detail:
         seconds > 0 && size > 0
           ? `${bytes(size)} moved, ${bytes(size / seconds)}/s`
-          : `${counted(layout.waiting, 'shard')} to go`,
+          : `${counted(layout.waiting, 'shard')} left to move`,
       end: layout.state === 'moving' ? left(layout.remainingSeconds) : '',
     });
   }

@@ -23,13 +23,13 @@ export function FolderFields({ folder: f }: { folder: ReturnType<typeof useFolde
         onChange={e => f.setBucket(e.target.value)}
         options={f.names.map(n => ({ value: n, text: n }))}
       />
-      <TextField label="Folder" placeholder="all of it" value={f.prefix} onChange={e => f.setPrefix(e.target.value)} />
+      <TextField label="Folder" placeholder="entire bucket" value={f.prefix} onChange={e => f.setPrefix(e.target.value)} />
       <Segments
-        label="May"
+        label="Access level"
         value={f.canWrite ? 'write' : 'read'}
         onChange={v => f.setCanWrite(v === 'write')}
         options={[
-          { value: 'read', text: 'Read' },
+          { value: 'read', text: 'Read only' },
           { value: 'write', text: 'Read and write' },
         ]}
       />

@@ -27,14 +27,14 @@ export function Groups() {
         nameOf={g => g.name}
         canAdd={may('admin:AddUserToGroup')}
         onAdd={() => begin(true)}
-        about="Members of a group have its rights beside their own. So a right is given and taken in one place."
+        about="A group lets you manage permissions in one place. Its members get its permissions in addition to their own."
         columns={[
           { name: 'Name', cell: g => <CellName isMain>{g.name}</CellName> },
-          { name: 'Members', cell: g => names(g.members, 4) || <span className="second">nobody</span> },
+          { name: 'Members', cell: g => names(g.members, 4) || <span className="second">none</span> },
           { name: 'Policies', cell: g => names(g.policies) || <span className="second">none</span> },
           {
-            name: 'State',
-            cell: g => <StateWord state={g.isEnabled ? 'ok' : 'off'}>{g.isEnabled ? 'counts' : 'off'}</StateWord>,
+            name: 'Status',
+            cell: g => <StateWord state={g.isEnabled ? 'ok' : 'off'}>{g.isEnabled ? 'enabled' : 'disabled'}</StateWord>,
           },
         ]}
         side={(group, close) => <GroupDetails key={group.name} group={group} onClose={close} />}
@@ -56,7 +56,7 @@ function GroupDetails({ group, onClose }: { group: Group; onClose: () => void })
         checked={group.isEnabled}
         disabled={isBusy || !may(group.isEnabled ? 'admin:DisableGroup' : 'admin:EnableGroup')}
         onChange={e => void change(() => admin.enableGroup(group.name, e.target.checked))}>
-        Its rights count
+        Enabled
       </Switch>
       {error !== null && <Failure error={error} />}
       <PolicyChecks has={group.policies} of={{ group: group.name }} />
@@ -78,24 +78,24 @@ function GroupDetails({ group, onClose }: { group: Group; onClose: () => void })
       {may('admin:RemoveUserFromGroup') && (
         <div>
           <Button icon={<IconTrash size={18} />} onClick={() => ask(true)}>
-            Remove {group.name}
+            Delete {group.name}
           </Button>
         </div>
       )}
       {isAsking && (
         <Ask
-          title={`Remove ${group.name}?`}
-          deed="Remove the group"
-          stay="Keep it"
+          title={`Delete ${group.name}?`}
+          deed="Delete group"
+          stay="Cancel"
           onClose={() => ask(false)}
           onDo={async () => {
             // The store removes only groups without members.
             if (group.members.length > 0) await admin.changeMembers(group.name, [], group.members);
             await admin.removeGroup(group.name);
             onClose();
-            await change(() => Promise.resolve(), `${group.name} is removed.`);
+            await change(() => Promise.resolve(), `${group.name} was deleted.`);
           }}>
-          Its members stay, and lose the rights that they have by it.
+          The members are not deleted, but they lose the permissions that this group grants.
         </Ask>
       )}
     </SidePanel>
@@ -106,12 +106,12 @@ function NewGroup({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState('');
   const { isBusy, error, change } = useChange();
   return (
-    <Dialog title="New group" onClose={onClose}>
+    <Dialog title="Create group" onClose={onClose}>
       <form
         className={css.form}
         onSubmit={e => {
           e.preventDefault();
-          void change(() => admin.addGroup({ name }), `${name} is there. Open it to give it rights and members.`).then(isDone => {
+          void change(() => admin.addGroup({ name }), `${name} was created. Open it to add policies and members.`).then(isDone => {
             if (isDone) onClose();
           });
         }}>
@@ -119,7 +119,7 @@ function NewGroup({ onClose }: { onClose: () => void }) {
         {error !== null && <Failure error={error} />}
         <Buttons>
           <Button kind="main" type="submit" isBusy={isBusy}>
-            Make the group
+            Create group
           </Button>
           <Button onClick={onClose}>Cancel</Button>
         </Buttons>

@@ -34,12 +34,12 @@ export function Holders({ policy }: { policy: Policy }) {
       </span>
       {may && (
         <IconButton
-          label={`Take it from ${name}`}
+          label={`Detach from ${name}`}
           disabled={isBusy}
           onClick={() =>
             void change(
               () => admin.detachPolicy(policy.name, target(`${kind} ${name}`)),
-              `${name} does not have ${policy.name} any more.`,
+              `${policy.name} was detached from ${name}.`,
               () => admin.attachPolicy(policy.name, target(`${kind} ${name}`)),
             )
           }>
@@ -50,9 +50,9 @@ export function Holders({ policy }: { policy: Policy }) {
   );
   return (
     <section>
-      <h3>Who has it</h3>
+      <h3>Attached to</h3>
       {policy.users.length + policy.groups.length === 0 ? (
-        <p className="second">Nobody.</p>
+        <p className="second">No users or groups.</p>
       ) : (
         <ul className={css.holders}>
           {policy.groups.map(g => row('group', g))}
@@ -66,9 +66,9 @@ export function Holders({ policy }: { policy: Policy }) {
             e.preventDefault();
             void change(() => admin.attachPolicy(policy.name, target(to || others[0]!.value))).then(() => setTo(''));
           }}>
-          <Select label="To whom" isBare value={to || others[0]!.value} onChange={e => setTo(e.target.value)} options={others} />
+          <Select label="User or group" isBare value={to || others[0]!.value} onChange={e => setTo(e.target.value)} options={others} />
           <Button type="submit" isBusy={isBusy}>
-            Give it
+            Attach
           </Button>
         </form>
       )}

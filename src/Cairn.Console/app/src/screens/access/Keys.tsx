@@ -35,7 +35,7 @@ export function Keys() {
         nameOf={k => k.accessKey}
         canAdd={may('admin:CreateServiceAccount')}
         onAdd={() => begin(true)}
-        about="Programs sign their requests with an access key. Give each program its own, so that one can be ended without the others."
+        about="Applications sign requests with an access key. Give each one its own key, so that you can revoke it separately."
         columns={[
           {
             name: 'Access key',
@@ -45,20 +45,20 @@ export function Keys() {
               </CellName>
             ),
           },
-          { name: 'Of', cell: k => k.user || 'root' },
-          { name: 'For', cell: k => <CellName>{k.description}</CellName> },
-          { name: 'Made', cell: k => <span title={utc(k.created)}>{day(k.created)}</span> },
+          { name: 'User', cell: k => k.user || 'root' },
+          { name: 'Description', cell: k => <CellName>{k.description}</CellName> },
+          { name: 'Created', cell: k => <span title={utc(k.created)}>{day(k.created)}</span> },
           { name: 'Last used', cell: k => usage && <LastUse usage={usage} accessKey={k.accessKey} /> },
           {
-            name: 'Ends',
+            name: 'Expires',
             cell: k =>
               k.expires ? <span title={utc(k.expires)}>{time(k.expires)}</span> : <span className="second">never</span>,
           },
           {
-            name: 'Works',
+            name: 'Enabled',
             cell: k => (
               <Switch
-                aria-label={`${k.accessKey} works`}
+                aria-label={`${k.accessKey} enabled`}
                 checked={k.isEnabled}
                 disabled={isBusy || !may('admin:UpdateServiceAccount')}
                 onChange={e => void change(() => admin.enableKey(k.accessKey, e.target.checked))}
@@ -66,10 +66,10 @@ export function Keys() {
             ),
           },
           {
-            name: <span className="heard">Remove</span>,
+            name: <span className="heard">Delete</span>,
             cell: k =>
               may('admin:RemoveServiceAccount') && (
-                <IconButton label={`Remove ${k.accessKey}`} onClick={() => doom(k)}>
+                <IconButton label={`Delete ${k.accessKey}`} onClick={() => doom(k)}>
                   <IconTrash size={18} />
                 </IconButton>
               ),
@@ -88,15 +88,16 @@ export function Keys() {
       {receipt !== null && <Secret receipt={receipt} onClose={() => setReceipt(null)} />}
       {doomed !== null && (
         <Ask
-          title={`Remove ${doomed.accessKey}?`}
-          deed="Remove the key"
-          stay="Keep it"
+          title={`Delete ${doomed.accessKey}?`}
+          deed="Delete access key"
+          stay="Cancel"
           onClose={() => doom(null)}
           onDo={async () => {
             await admin.removeKey(doomed.accessKey);
-            await change(() => Promise.resolve(), `${doomed.accessKey} is removed.`);
+            await change(() => Promise.resolve(), `${doomed.accessKey} was deleted.`);
           }}>
-          Programs that use it are refused at once. To see first who uses it, switch it off: that can be taken back.
+          Applications that use this key lose access immediately. To find out who uses it, disable it first: you can enable
+          it again.
         </Ask>
       )}
     </>
@@ -108,8 +109,8 @@ function LastUse({ usage, accessKey }: { usage: KeyUsage; accessKey: string }) {
   const last = Object.hasOwn(usage.lastUsed, accessKey) ? usage.lastUsed[accessKey] : undefined;
   if (last !== undefined) return <span title={utc(last)}>{time(last) + (usage.isComplete ? '' : ' or later')}</span>;
   return (
-    <span className="second" title="Nodes remember this only while they run.">
-      {usage.isComplete ? `not since ${time(usage.since)}` : 'not known: a node is missing'}
+    <span className="second" title="Nodes lose this information when they restart.">
+      {usage.isComplete ? `not since ${time(usage.since)}` : 'unknown: a node did not respond'}
     </span>
   );
 }
@@ -129,7 +130,7 @@ function NewKey({ onClose, onMade }: { onClose: () => void; onMade: (receipt: Ke
   const [days, setDays] = useState('');
   const { isBusy, error, change } = useChange();
   return (
-    <Dialog title="New access key" onClose={onClose}>
+    <Dialog title="Create access key" onClose={onClose}>
       <form
         className={css.form}
         onSubmit={e => {
@@ -145,20 +146,20 @@ function NewKey({ onClose, onMade }: { onClose: () => void; onMade: (receipt: Ke
           );
         }}>
         <Select
-          label="It has the rights of"
+          label="Inherit permissions from"
           value={user}
           onChange={e => setUser(e.target.value)}
           options={[
-            { value: '', text: session.isRoot ? 'root: everything' : 'myself' },
+            { value: '', text: session.isRoot ? 'root (full access)' : 'my user' },
             ...users.map(u => ({ value: u.name, text: u.name })),
           ]}
         />
-        <TextField label="What is it for?" value={description} onChange={e => setDescription(e.target.value)} />
-        <Select label="It ends" value={days} onChange={e => setDays(e.target.value)} options={Lasts} />
+        <TextField label="Description" value={description} onChange={e => setDescription(e.target.value)} />
+        <Select label="Expires" value={days} onChange={e => setDays(e.target.value)} options={Lasts} />
         {error !== null && <Failure error={error} />}
         <Buttons>
           <Button kind="main" type="submit" isBusy={isBusy}>
-            Make the key
+            Create access key
           </Button>
           <Button onClick={onClose}>Cancel</Button>
         </Buttons>

@@ -42,7 +42,7 @@ export function List<R>({
   const opened = query.data?.find(r => nameOf(r) === open);
   const add = canAdd && (
     <Button kind="main" icon={<IconPlus size={18} />} onClick={onAdd}>
-      New {one}
+      Create {one}
     </Button>
   );
   return (
@@ -89,7 +89,7 @@ export function List<R>({
             {...(side === undefined ? {} : { onOpen: (r: R) => change({ name: nameOf(r) }) })}
           />
         )}
-        {found.length > Most && <p className={css.answer}>These are the first {Most}. Search for the others.</p>}
+        {found.length > Most && <p className={css.answer}>Showing the first {Most}. Search to find the others.</p>}
       </div>
       {opened !== undefined && side?.(opened, () => change({ name: null }))}
     </div>

@@ -25,7 +25,7 @@ export function NewPolicy({ taken, onClose }: { taken: string[]; onClose: () => 
   };
 
   return (
-    <Dialog title="New policy" onClose={onClose}>
+    <Dialog title="Create policy" onClose={onClose}>
       <form
         className={css.form}
         onSubmit={e => {
@@ -37,15 +37,15 @@ export function NewPolicy({ taken, onClose }: { taken: string[]; onClose: () => 
           required
           autoFocus
           value={name}
-          error={isTaken ? 'There is a policy of this name already.' : undefined}
+          error={isTaken ? 'A policy with this name already exists.' : undefined}
           onChange={e => setName(e.target.value)}
         />
-        <p>It begins with these rights, and can be written on as text.</p>
+        <p>The policy starts with these permissions. You can edit its JSON afterward.</p>
         <FolderFields folder={folder} />
         {error !== null && <Failure error={error} />}
         <Buttons>
           <Button kind="main" type="submit" isBusy={isBusy} disabled={isTaken}>
-            Make the policy
+            Create policy
           </Button>
           <Button onClick={onClose}>Cancel</Button>
         </Buttons>

@@ -33,7 +33,7 @@ export function NewUser({ onClose, onMade }: { onClose: () => void; onMade: (rec
           throw new ApiError(
             409,
             'PolicyExists',
-            `There is a policy ${chosen} already. Choose it under A policy, or take another name.`,
+            `The policy ${chosen} already exists. Select it under “Existing policy”, or choose another user name.`,
           );
         }
 
@@ -50,7 +50,7 @@ export function NewUser({ onClose, onMade }: { onClose: () => void; onMade: (rec
     });
 
   return (
-    <Dialog title="New user" onClose={onClose}>
+    <Dialog title="Create user" onClose={onClose}>
       <form
         className={css.form}
         onSubmit={e => {
@@ -62,18 +62,18 @@ export function NewUser({ onClose, onMade }: { onClose: () => void; onMade: (rec
           required
           autoFocus
           value={name}
-          error={isTaken ? 'There is a user of this name already.' : undefined}
-          hint="It is also the name of the first access key."
+          error={isTaken ? 'A user with this name already exists.' : undefined}
+          hint="The user's first access key gets the same name."
           onChange={e => setName(e.target.value)}
         />
         <Segments
-          label="Rights"
+          label="Permissions"
           value={rights}
           onChange={setRights}
           options={[
-            { value: 'folder', text: 'A bucket or folder' },
-            { value: 'policy', text: 'A policy' },
-            { value: 'none', text: 'None yet' },
+            { value: 'folder', text: 'Bucket or folder' },
+            { value: 'policy', text: 'Existing policy' },
+            { value: 'none', text: 'No permissions' },
           ]}
         />
         {rights === 'folder' && <FolderFields folder={folder} />}
@@ -88,7 +88,7 @@ export function NewUser({ onClose, onMade }: { onClose: () => void; onMade: (rec
         {error !== null && <Failure error={error} />}
         <Buttons>
           <Button kind="main" type="submit" isBusy={isBusy} disabled={isTaken || (rights === 'folder' && folder.bucket === '')}>
-            Make the user
+            Create user
           </Button>
           <Button onClick={onClose}>Cancel</Button>
         </Buttons>

@@ -34,14 +34,16 @@ function Providers({ report }: { report: Settings }) {
       <header>
         <h1>{endings.length === 0 ? 'No identity provider is set up' : `${counted(endings.length, 'identity provider is', 'identity providers are')} set up`}</h1>
         <p className="second">
-          With one, people sign in with their company account. Register <code>{location.origin + Root}/oauth_callback</code> there as the
-          return address. Nodes read these settings when they start.
+          An identity provider lets users sign in with their company account. Register{' '}
+          <code>{location.origin + Root}/oauth_callback</code> with the provider as the redirect URI. Nodes read these settings
+          at startup.
         </p>
       </header>
       <Missing nodes={report.missing} asOf={report.asOf} />
       {conflicts.length > 0 && (
         <Note state="warn">
-          <strong>The nodes differ in {names(conflicts)}.</strong> This is what {report.nodes[0]!.node} has.
+          <strong>The nodes have different values for {names(conflicts)}.</strong> This page shows the values on{' '}
+          {report.nodes[0]!.node}.
         </Note>
       )}
       {endings.length === 0 && <Command>{Example}</Command>}
@@ -52,14 +54,14 @@ function Providers({ report }: { report: Settings }) {
           <Panel
             key={ending}
             title={of('DISPLAY_NAME') ?? (ending.slice(1).toLowerCase() || 'openid')}
-            note={isOff && <StateWord state="off">switched off</StateWord>}>
+            note={isOff && <StateWord state="off">disabled</StateWord>}>
             <Facts
               items={[
-                ['Address', <span className="mono name-long">{of('CONFIG_URL')}</span>],
-                ['Clients', of('CLIENT_ID')],
-                ['Further scopes', of('SCOPES')],
-                ['Rights', of('ROLE_POLICY') ? `${of('ROLE_POLICY')}, for all its users` : `The policies in the claim “${of('CLAIM_NAME') ?? 'policy'}”`],
-                ['Groups', !of('ROLE_POLICY') && of('GROUPS_CLAIM') && `Those in the claim “${of('GROUPS_CLAIM')}”`],
+                ['Configuration URL', <span className="mono name-long">{of('CONFIG_URL')}</span>],
+                ['Client IDs', of('CLIENT_ID')],
+                ['Additional scopes', of('SCOPES')],
+                ['Policies', of('ROLE_POLICY') ? `${of('ROLE_POLICY')}, for all users` : `From the claim “${of('CLAIM_NAME') ?? 'policy'}”`],
+                ['Groups', !of('ROLE_POLICY') && of('GROUPS_CLAIM') && `From the claim “${of('GROUPS_CLAIM')}”`],
               ]}
             />
           </Panel>

@@ -54,12 +54,12 @@ export function Policies() {
         }))}>
         {may('admin:CreatePolicy') && (
           <Button icon={<IconPlus size={18} />} onClick={() => begin(true)}>
-            New policy
+            Create policy
           </Button>
         )}
       </SideNav>
       {chosen === undefined ? (
-        <div className={css.answer}>There is no policy of this name.</div>
+        <div className={css.answer}>This policy does not exist.</div>
       ) : (
         <OnePolicy key={chosen.name} policy={chosen} />
       )}
@@ -105,10 +105,10 @@ function OnePolicy({ policy }: { policy: Policy }) {
         <div className={css.text}>
           <header>
             <h2 className="name">{policy.name}</h2>
-            {policy.isBuiltIn && <span className="note">comes with the store</span>}
+            {policy.isBuiltIn && <span className="note">built-in</span>}
             {canEdit && !isUsed && may('admin:DeletePolicy') && (
               <IconButton
-                label="Remove the policy"
+                label="Delete policy"
                 disabled={isBusy}
                 onClick={() =>
                   void change(
@@ -116,7 +116,7 @@ function OnePolicy({ policy }: { policy: Policy }) {
                       await admin.removePolicy(policy.name);
                       setValues({ policy: null });
                     },
-                    `${policy.name} is removed.`,
+                    `${policy.name} was deleted.`,
                     () => admin.putPolicy(policy.name, document.data),
                   )
                 }>
@@ -136,7 +136,7 @@ function OnePolicy({ policy }: { policy: Policy }) {
                 onClick={() =>
                   void change(
                     () => admin.putPolicy(policy.name, text),
-                    `${policy.name} is saved, and counts at once.`,
+                    `${policy.name} was saved and applies immediately.`,
                     () => admin.putPolicy(policy.name, document.data),
                   ).then(isDone => {
                     if (isDone) setDraft(null);
@@ -152,7 +152,7 @@ function OnePolicy({ policy }: { policy: Policy }) {
             </div>
           )}
           <Editor
-            label={`Text of ${policy.name}`}
+            label={`Policy document of ${policy.name}`}
             text={text}
             isReadOnly={!canEdit}
             isBad={marked !== null && sentences[marked]?.isAllowed === false}
@@ -163,11 +163,11 @@ function OnePolicy({ policy }: { policy: Policy }) {
       )}
       <div className={css.says}>
         <section>
-          <h2>{isPhone ? policy.name : 'What it says'}</h2>
+          <h2>{isPhone ? policy.name : 'Summary'}</h2>
           {problem !== null ? (
-            <Note state="warn">This is no JSON yet. {problem}</Note>
+            <Note state="warn">This is not valid JSON. {problem}</Note>
           ) : sentences.length === 0 ? (
-            <p>Nothing: it has no statement.</p>
+            <p>This policy has no statements.</p>
           ) : (
             <Sentences sentences={sentences} onPoint={point} />
           )}

@@ -19,23 +19,23 @@ export function Secret({ receipt, onClose, children }: { receipt: KeyReceipt; on
   };
 
   return (
-    <Dialog title={`A new access key of ${receipt.user || 'root'}`} onClose={onClose}>
+    <Dialog title={`New access key for ${receipt.user || 'root'}`} onClose={onClose}>
       <Note state="warn">
-        <strong>The secret is shown once.</strong> If it is lost, make another key.
+        <strong>The secret key is shown only once.</strong> If you lose it, create a new access key.
       </Note>
       <dl className={css.secret}>
         <dt>Access key</dt>
         <dd>
           <code className="name-long">{accessKey}</code>
-          <Copy text={accessKey} label="Copy the access key" />
+          <Copy text={accessKey} label="Copy access key" />
         </dd>
         <dt>Secret key</dt>
         <dd>
           <code className="name-long">{isShown ? secretKey : '•'.repeat(24)}</code>
-          <IconButton label={isShown ? 'Hide it' : 'Show it'} onClick={() => show(!isShown)}>
+          <IconButton label={isShown ? 'Hide secret key' : 'Show secret key'} onClick={() => show(!isShown)}>
             {isShown ? <IconEyeOff size={18} /> : <IconEye size={18} />}
           </IconButton>
-          <Copy text={secretKey} label="Copy the secret key" />
+          <Copy text={secretKey} label="Copy secret key" />
         </dd>
       </dl>
       {children}
@@ -43,7 +43,7 @@ export function Secret({ receipt, onClose, children }: { receipt: KeyReceipt; on
         <Button kind="main" icon={<IconDownload size={18} />} onClick={save}>
           Download
         </Button>
-        <Button onClick={onClose}>I have it</Button>
+        <Button onClick={onClose}>Done</Button>
       </Buttons>
     </Dialog>
   );

@@ -64,7 +64,7 @@ export function TryRequest({
     };
   return (
     <section>
-      <h3>Try a request</h3>
+      <h3>Test a request</h3>
       <form
         className={css.try}
         onSubmit={e => {
@@ -92,18 +92,18 @@ export function TryRequest({
           value={resource}
           onChange={e => forget(setResource)(e.target.value)}
         />
-        <Button type="submit">Try</Button>
+        <Button type="submit">Test</Button>
       </form>
       {error !== null && <Failure error={error} />}
       {answer !== null && (
         <Note state={answer.isAllowed ? 'ok' : 'bad'}>
           <span role="status">
-            <strong>{answer.isAllowed ? 'Allowed.' : 'Refused.'}</strong>{' '}
+            <strong>{answer.isAllowed ? 'Allowed.' : 'Denied.'}</strong>{' '}
             {answer.explanation.replace(/^(Allowed|Denied)( |: )/, '').replace(/^./, c => c.toUpperCase())}
           </span>
         </Note>
       )}
-      {isChanged && <p className="note">It is tried with the policy as it was saved.</p>}
+      {isChanged && <p className="note">The test uses the saved policy, without your unsaved changes.</p>}
     </section>
   );
 }

@@ -21,24 +21,24 @@ export function UserDetails({ user, onClose, onKey }: { user: User; onClose: () 
   const { isBusy, error, change } = useChange();
   const [isAsking, ask] = useState(false);
   return (
-    <SidePanel title={user.name} note={user.expires ? `until ${time(user.expires)}` : undefined} onClose={onClose}>
+    <SidePanel title={user.name} note={user.expires ? `expires ${time(user.expires)}` : undefined} onClose={onClose}>
       <Switch
         checked={user.isEnabled}
         disabled={isBusy || !may(user.isEnabled ? 'admin:DisableUser' : 'admin:EnableUser')}
         onChange={e =>
           void change(
             () => admin.enableUser(user.name, e.target.checked),
-            e.target.checked ? `${user.name} may sign in again.` : `${user.name} is shut out, with all keys.`,
+            e.target.checked ? `${user.name} was enabled.` : `${user.name} was disabled, including all access keys.`,
           )
         }>
-        May use the store
+        Enabled
       </Switch>
       {error !== null && <Failure error={error} />}
       <Rights user={user} />
       <PolicyChecks has={user.policies} of={{ user: user.name }}>
         {user.groups.length > 0 && (
           <p className="note">
-            And those of {counted(user.groups.length, 'group')}: {user.groups.join(', ')}.
+            The user also inherits the policies of {counted(user.groups.length, 'group')}: {user.groups.join(', ')}.
           </p>
         )}
       </PolicyChecks>
@@ -57,7 +57,7 @@ export function UserDetails({ user, onClose, onKey }: { user: User; onClose: () 
               icon={<IconPlus size={18} />}
               isBusy={isBusy}
               onClick={() => void change(async () => onKey(await admin.addKey({ user: user.name })))}>
-              New key
+              Create access key
             </Button>
           </div>
         )}
@@ -65,22 +65,22 @@ export function UserDetails({ user, onClose, onKey }: { user: User; onClose: () 
       {may('admin:DeleteUser') && (
         <div>
           <Button icon={<IconTrash size={18} />} onClick={() => ask(true)}>
-            Remove {user.name}
+            Delete {user.name}
           </Button>
         </div>
       )}
       {isAsking && (
         <Ask
-          title={`Remove ${user.name}?`}
-          deed="Remove the user"
-          stay="Keep the user"
+          title={`Delete ${user.name}?`}
+          deed="Delete user"
+          stay="Cancel"
           onClose={() => ask(false)}
           onDo={async () => {
             await admin.removeUser(user.name);
             onClose();
-            await change(() => Promise.resolve(), `${user.name} is removed.`);
+            await change(() => Promise.resolve(), `${user.name} was deleted.`);
           }}>
-          {counted(user.accessKeys.length, 'access key')} would stop to work at once. Objects stay where they are.
+          {counted(user.accessKeys.length, 'access key')} will stop working immediately. No objects are deleted.
         </Ask>
       )}
     </SidePanel>
@@ -105,11 +105,11 @@ function Rights({ user }: { user: User }) {
   const sentences = documents.flatMap(d => (d.data === undefined ? [] : read(d.data)));
   return (
     <section className={css.part}>
-      <h3>What may {user.name} do?</h3>
+      <h3>Permissions of {user.name}</h3>
       {documents.some(d => d.isPending) ? (
         <Loading rows={2} />
       ) : sentences.length === 0 ? (
-        <p className="second">Nothing, until a policy allows it.</p>
+        <p className="second">None. Attach a policy to grant permissions.</p>
       ) : (
         <Sentences sentences={[...sentences.filter(s => !s.isAllowed), ...sentences.filter(s => s.isAllowed)]} />
       )}

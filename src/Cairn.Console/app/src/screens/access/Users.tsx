@@ -23,7 +23,7 @@ export function Users() {
         nameOf={u => u.name}
         canAdd={may('admin:CreateUser')}
         onAdd={() => begin(true)}
-        about="A user is a person or a program with rights and keys of its own. Until there is one, everybody is root."
+        about="A user is a person or an application with its own permissions and access keys. Create users to avoid sharing root."
         columns={[
           { name: 'Name', cell: u => <CellName isMain>{u.name}</CellName> },
           {
@@ -31,11 +31,11 @@ export function Users() {
             cell: u => (names(u.policies) ? <CellName>{names(u.policies)}</CellName> : <span className="second">none</span>),
           },
           { name: 'Groups', cell: u => names(u.groups) },
-          { name: 'Keys', isNumber: true, cell: u => u.accessKeys.length },
-          { name: 'Made', cell: u => <span title={utc(u.created)}>{day(u.created)}</span> },
+          { name: 'Access keys', isNumber: true, cell: u => u.accessKeys.length },
+          { name: 'Created', cell: u => <span title={utc(u.created)}>{day(u.created)}</span> },
           {
-            name: 'State',
-            cell: u => <StateWord state={u.isEnabled ? 'ok' : 'off'}>{u.isEnabled ? 'may sign in' : 'shut out'}</StateWord>,
+            name: 'Status',
+            cell: u => <StateWord state={u.isEnabled ? 'ok' : 'off'}>{u.isEnabled ? 'enabled' : 'disabled'}</StateWord>,
           },
         ]}
         side={(user, close) => <UserDetails key={user.name} user={user} onClose={close} onKey={setReceipt} />}

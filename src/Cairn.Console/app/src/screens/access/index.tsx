@@ -14,7 +14,7 @@ const Parts: { text: string; to: string; needs: string; view: () => ReactNode }[
   { text: 'Users', to: '/access/users', needs: 'admin:ListUsers', view: Users },
   { text: 'Groups', to: '/access/groups', needs: 'admin:ListGroups', view: Groups },
   { text: 'Access keys', to: '/access/keys', needs: 'admin:ListServiceAccounts', view: Keys },
-  { text: 'Sign-in with OpenID', to: '/access/sign-in', needs: 'admin:OBDInfo', view: OpenId },
+  { text: 'OpenID', to: '/access/sign-in', needs: 'admin:OBDInfo', view: OpenId },
 ];
 
 export default function Access() {
@@ -24,7 +24,7 @@ export default function Access() {
   const part = open.find(p => p.to === path) ?? (path === '/access' ? open[0] : undefined);
   return (
     <Page crumbs={[{ text: 'Access' }]} tabs={open} isFull>
-      {part === undefined ? <Empty title="There is no such page, or you are not allowed to see it." /> : <part.view />}
+      {part === undefined ? <Empty title="This page does not exist, or you lack permission to view it." /> : <part.view />}
     </Page>
   );
 }

@@ -30,7 +30,7 @@ test('statements are sentences', () => {
       `${s.isAllowed ? 'May' : 'May never'} ${joined(s.verbs, s.isAllowed ? 'and' : 'or')} ${s.what}${s.only && `, ${s.only}`}.`,
   );
   expect(said).toEqual([
-    'May list the bucket photos, only what begins with ridge/.',
+    'May list the bucket photos, only under ridge/.',
     'May never write or delete photos/ridge/raw/.',
     'May read everything in exports, only from 10.20.0.0/16.',
   ]);

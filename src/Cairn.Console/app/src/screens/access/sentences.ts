@@ -12,8 +12,8 @@ export interface Sentence {
 }
 
 const Verbs: Record<string, string> = {
-  's3:*': 'do everything with',
-  '*': 'do everything with',
+  's3:*': 'perform any action on',
+  '*': 'perform any action on',
   'admin:*': 'administer',
   'kms:*': 'use all master keys of',
   's3:GetObject': 'read',
@@ -23,24 +23,24 @@ const Verbs: Record<string, string> = {
   's3:DeleteObjectVersion': 'delete versions of',
   's3:ListBucket': 'list',
   's3:ListBucketVersions': 'list versions of',
-  's3:ListAllMyBuckets': 'see the names of',
-  's3:GetBucketLocation': 'find',
-  's3:CreateBucket': 'make',
-  's3:DeleteBucket': 'remove',
+  's3:ListAllMyBuckets': 'list the names of',
+  's3:GetBucketLocation': 'get the location of',
+  's3:CreateBucket': 'create',
+  's3:DeleteBucket': 'delete',
   's3:PutObjectTagging': 'tag',
   's3:GetObjectTagging': 'read tags of',
   's3:DeleteObjectTagging': 'untag',
-  's3:AbortMultipartUpload': 'abort uploads to',
-  's3:ListMultipartUploadParts': 'see parts of uploads to',
-  's3:ListBucketMultipartUploads': 'see uploads to',
+  's3:AbortMultipartUpload': 'abort multipart uploads to',
+  's3:ListMultipartUploadParts': 'list parts of multipart uploads to',
+  's3:ListBucketMultipartUploads': 'list multipart uploads to',
   's3:GetObject*': 'read, with versions and tags,',
   's3:Get*': 'read everything about',
-  's3:List*': 'list everything about',
+  's3:List*': 'perform any list action on',
   's3:Put*': 'write and change',
-  's3:Delete*': 'delete everything of',
+  's3:Delete*': 'perform any delete action on',
   's3:PutObject*': 'write, tag and lock',
   's3:DeleteObject*': 'delete, with versions,',
-  's3:BypassGovernanceRetention': 'end locks early in',
+  's3:BypassGovernanceRetention': 'bypass governance retention in',
   's3:PutObjectRetention': 'lock',
   's3:GetBucketPolicy': 'read the policy of',
   's3:PutBucketPolicy': 'change the policy of',
@@ -77,8 +77,8 @@ export function read(text: string): Sentence[] {
     const what = isAdmin ? 'the store' : named.length === 0 ? 'it' : joined(named, 'and');
     return {
       isAllowed: s.Effect === 'Allow',
-      verbs: isNot ? [`do everything but ${joined(verbs, 'and')}`] : verbs,
-      what: s.NotResource === undefined ? what : `everything but ${what}`,
+      verbs: isNot ? [`do everything except ${joined(verbs, 'and')}`] : verbs,
+      what: s.NotResource === undefined ? what : `everything except ${what}`,
       only: conditions(s.Condition),
       lines: lines[i] ?? [1, 1],
     };
@@ -99,7 +99,7 @@ function conditions(all: Statement['Condition']): string {
     Object.entries(keys).map(([key, value]) => {
       const values = joined(list(value), 'or');
       if (key === 'aws:SourceIp') return test === 'NotIpAddress' ? `not from ${values}` : `only from ${values}`;
-      if (key === 's3:prefix') return `only what begins with ${values.replace(/\*/g, '') || 'anything'}`;
+      if (key === 's3:prefix') return `only under ${values.replace(/\*/g, '') || 'any prefix'}`;
       return `only if ${key} ${test} ${values}`;
     }),
   );

@@ -18,8 +18,8 @@ export function AsText({ bucket, document }: { bucket: string; document: string 
   return (
     <>
       <span className={css.asText}>
-        {button('json', 'As JSON')}
-        {button('command', 'As a command')}
+        {button('json', 'Show JSON')}
+        {button('command', 'Show CLI command')}
       </span>
       {form !== null && (
         <div className={css.text}>

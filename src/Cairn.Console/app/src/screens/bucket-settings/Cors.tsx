@@ -30,12 +30,12 @@ export function Cors({ bucket }: { bucket: string }) {
   const rules = cors.data === null ? [] : Xml.read(cors.data).all('CORSRule');
   return (
     <>
-      {rules.length === 0 && <p>No other page may use it. Programs that are not browsers do not ask for this.</p>}
+      {rules.length === 0 && <p>No cross-origin requests are allowed. CORS applies only to browsers.</p>}
       {rules.length > 0 && (
         <ul className={css.sentences}>
           {rules.map((r, i) => (
             <li key={i}>
-              Pages of <strong>{names(r.all('AllowedOrigin').map(o => (o.value === '*' ? 'any address' : o.value)))}</strong> may
+              Pages from <strong>{names(r.all('AllowedOrigin').map(o => (o.value === '*' ? 'any origin' : o.value)))}</strong> may
               send{' '}
               {names(
                 r.all('AllowedMethod').map(m => m.value),
@@ -48,7 +48,7 @@ export function Cors({ bucket }: { bucket: string }) {
       )}
       <TextSetting
         key={cors.data}
-        label="The rules"
+        label="CORS configuration"
         text={cors.data}
         example={Example}
         onSave={async text => {

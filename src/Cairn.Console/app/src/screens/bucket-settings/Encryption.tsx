@@ -51,12 +51,12 @@ export function Encryption({ bucket }: { bucket: string }) {
       <p className="note">
         {encryption.data?.key ? (
           <>
-            With the master key <code>{encryption.data.key}</code>.{' '}
+            Encryption uses the master key <code>{encryption.data.key}</code>.{' '}
           </>
         ) : (
-          'With the master keys of the store. '
+          'Encryption uses the master keys of the store. '
         )}
-        Objects that are there already stay as they are.
+        Existing objects are not changed.
       </p>
       {error !== null && <Failure error={error} />}
     </>

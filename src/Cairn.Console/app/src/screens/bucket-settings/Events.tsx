@@ -16,15 +16,15 @@ import { setEventRule, targetOf, useEventRules, type EventRule } from './notific
 import css from './Settings.module.css';
 
 const Kinds = [
-  { value: 's3:ObjectCreated:*,s3:ObjectRemoved:*', text: 'new and removed objects' },
-  { value: 's3:ObjectCreated:*', text: 'new objects' },
-  { value: 's3:ObjectRemoved:*', text: 'removed objects' },
+  { value: 's3:ObjectCreated:*,s3:ObjectRemoved:*', text: 'created and deleted objects' },
+  { value: 's3:ObjectCreated:*', text: 'created objects' },
+  { value: 's3:ObjectRemoved:*', text: 'deleted objects' },
 ];
 
 function describe({ events, prefix, suffix }: EventRule): string {
   const sent = events.filter(e => /^s3:Object(Created|Removed)/.test(e)).sort();
   const kinds = Kinds.find(k => k.value === sent.join())?.text ?? sent.join(', ');
-  return `${kinds}${prefix && ` below ${prefix}`}${suffix && ` ending in ${suffix}`}`;
+  return `${kinds}${prefix && ` under ${prefix}`}${suffix && ` ending in ${suffix}`}`;
 }
 
 export function Events({ bucket }: { bucket: string }) {
@@ -53,18 +53,18 @@ export function Events({ bucket }: { bucket: string }) {
       {rules.data.length > 0 && (
         <Panel isFlush>
           <Table
-            label="Rules for events"
+            label="Event notifications"
             rows={rules.data}
             rowKey={r => String(rules.data.indexOf(r))}
             columns={[
               { name: 'Target', cell: r => <strong>{targetOf(r.arn)}</strong> },
-              { name: 'Hears of', cell: r => <span className="name-long">{describe(r)}</span> },
-              { name: 'Delivery', cell: r => (targets.data ? <Delivery target={reportOf(r)} /> : 'not known') },
+              { name: 'Event types', cell: r => <span className="name-long">{describe(r)}</span> },
+              { name: 'Delivery', cell: r => (targets.data ? <Delivery target={reportOf(r)} /> : 'unknown') },
               {
-                name: <span className="heard">Remove</span>,
+                name: <span className="heard">Delete</span>,
                 cell: r => (
                   <Button kind="quiet" onClick={() => askRemove(r)}>
-                    Remove
+                    Delete
                   </Button>
                 ),
               },
@@ -74,32 +74,32 @@ export function Events({ bucket }: { bucket: string }) {
       )}
       {troubled?.map(t => (
         <Note key={t.arn} state={t.error ? 'bad' : 'warn'}>
-          {t.error && `${targetOf(t.arn)} takes no events: ${t.error}. They are kept, and sent when it answers again. `}
-          {t.lostAt && `${targetOf(t.arn)} was too far behind and lost its oldest events (${time(t.lostAt)}).`}
+          {t.error && `${targetOf(t.arn)} is not accepting events: ${t.error}. Events are queued until it responds. `}
+          {t.lostAt && `${targetOf(t.arn)} fell too far behind and lost its oldest events (${time(t.lostAt)}).`}
         </Note>
       ))}
       {targets.isError && <Failure error={targets.error} retry={() => void targets.refetch()} />}
       {targets.data?.length === 0 ? (
         <Note state="off">
-          The store has no webhook. Set <code className="name-long">CAIRN_NOTIFY_WEBHOOK_ENDPOINT</code> on all nodes.
+          No webhook is configured. Set <code className="name-long">CAIRN_NOTIFY_WEBHOOK_ENDPOINT</code> on all nodes.
         </Note>
       ) : isAdding ? (
         <NewEventRule targets={targets.data} onAdd={rule => set(rule, true)} onClose={() => add(false)} />
       ) : (
         <div>
           <Button disabled={targets.isLoading} onClick={() => add(true)}>
-            Send events to a webhook
+            Create event notification
           </Button>
         </div>
       )}
       {removed !== null && (
         <Ask
-          title="Stop these events?"
-          deed="Stop the events"
-          stay="Keep them"
+          title="Delete this event notification?"
+          deed="Delete notification"
+          stay="Cancel"
           onClose={() => askRemove(null)}
           onDo={() => set(removed, false)}>
-          {targetOf(removed.arn)} will not hear of {describe(removed)} any more. Events that still wait for it are dropped.
+          {targetOf(removed.arn)} will stop receiving events for {describe(removed)}. Its queued events are dropped.
         </Ask>
       )}
     </>
@@ -107,10 +107,10 @@ export function Events({ bucket }: { bucket: string }) {
 }
 
 function Delivery({ target }: { target: EventTargetReport | undefined }) {
-  if (target === undefined || target.state === 'missing') return <StateWord state="warn">no such webhook</StateWord>;
-  if (target.state === 'unused') return <StateWord state="warn">ended; add the rule again</StateWord>;
+  if (target === undefined || target.state === 'missing') return <StateWord state="warn">webhook not found</StateWord>;
+  if (target.state === 'unused') return <StateWord state="warn">inactive; create it again</StateWord>;
   if (target.waitingSince !== undefined)
-    return <StateWord state={target.error ? 'bad' : 'work'}>waiting since {time(target.waitingSince)}</StateWord>;
+    return <StateWord state={target.error ? 'bad' : 'work'}>pending since {time(target.waitingSince)}</StateWord>;
   return <StateWord state="ok">{target.lastSent ? `all sent, last ${time(target.lastSent)}` : 'nothing to send yet'}</StateWord>;
 }
 
@@ -135,7 +135,7 @@ function NewEventRule({
       className={css.rule}
       onSubmit={e => {
         e.preventDefault();
-        void save(() => onAdd({ ...fields, id: '', events: fields.events.split(',') }), 'Events are sent from now on.');
+        void save(() => onAdd({ ...fields, id: '', events: fields.events.split(',') }), 'The event notification was created.');
       }}>
       <div className={css.line}>
         {targets ? (
@@ -143,19 +143,19 @@ function NewEventRule({
         ) : (
           <TextField label="Target" required placeholder="arn:minio:sqs::NAME:webhook" {...field('arn')} />
         )}
-        <Select label="Hears of" options={Kinds} {...field('events')} />
+        <Select label="Event types" options={Kinds} {...field('events')} />
       </div>
       <div className={css.line}>
-        <TextField label="Keys begin with" placeholder="anything" {...field('prefix')} />
-        <TextField label="Keys end in" placeholder="anything" {...field('suffix')} />
+        <TextField label="Prefix" placeholder="optional" {...field('prefix')} />
+        <TextField label="Suffix" placeholder="optional" {...field('suffix')} />
       </div>
       {error !== null && <Failure error={error} />}
       <div className={css.line}>
         <Button kind="main" type="submit" isBusy={isBusy}>
-          Send the events
+          Create notification
         </Button>
         <Button kind="quiet" onClick={onClose}>
-          Discard
+          Cancel
         </Button>
       </div>
     </form>

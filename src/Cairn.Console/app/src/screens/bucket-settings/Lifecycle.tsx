@@ -58,15 +58,15 @@ export function Lifecycle({ bucket }: { bucket: string }) {
           </Panel>
           <Panel isFlush>
             <Table
-              label="Rules"
+              label="Lifecycle rules"
               rows={rules.data.rules}
               rowKey={r => r.id}
               columns={[
                 { name: 'Rule', cell: r => <CellName isMain>{r.id}</CellName> },
                 { name: 'Applies to', cell: r => <CellName>{r.appliesTo}</CellName> },
-                { name: 'Does', cell: r => <CellName>{r.does}</CellName> },
+                { name: 'Action', cell: r => <CellName>{r.does}</CellName> },
                 {
-                  name: 'Next run removes',
+                  name: 'Next run deletes',
                   isNumber: true,
                   cell: r => {
                     const sum = tonight.data?.rules.get(r.id);
@@ -82,23 +82,23 @@ export function Lifecycle({ bucket }: { bucket: string }) {
                   },
                 },
                 {
-                  name: <span className="heard">On or off</span>,
+                  name: <span className="heard">Enabled</span>,
                   cell: r => (
                     <Switch
                       aria-label={`Rule ${r.id}`}
                       checked={r.isOn}
                       disabled={isBusy}
-                      onChange={e => change(r, e.target.checked ? 'on' : 'off', `${r.id} is ${e.target.checked ? 'on' : 'off'}.`)}
+                      onChange={e => change(r, e.target.checked ? 'on' : 'off', `${r.id} is ${e.target.checked ? 'enabled' : 'disabled'}.`)}
                     />
                   ),
                 },
                 {
-                  name: <span className="heard">Remove</span>,
+                  name: <span className="heard">Delete</span>,
                   cell: r => (
                     <IconButton
-                      label={`Remove ${r.id}`}
+                      label={`Delete ${r.id}`}
                       disabled={isBusy}
-                      onClick={() => change(r, 'remove', `${r.id} is removed.`)}>
+                      onClick={() => change(r, 'remove', `${r.id} was deleted.`)}>
                       <IconTrash size={18} />
                     </IconButton>
                   ),
@@ -109,10 +109,10 @@ export function Lifecycle({ bucket }: { bucket: string }) {
         </>
       )}
       {tonight.isError && (
-        <Failure title="What goes tonight is not known." error={tonight.error} retry={() => void tonight.refetch()} />
+        <Failure title="Could not preview the next run." error={tonight.error} retry={() => void tonight.refetch()} />
       )}
       {error !== null && <Failure error={error} />}
-      {rules.data.rules.length === 0 && !isNew && <p>Nothing is removed by itself.</p>}
+      {rules.data.rules.length === 0 && !isNew && <p>This bucket has no lifecycle rules.</p>}
       {isNew ? (
         <NewRule
           bucket={bucket}
@@ -125,7 +125,7 @@ export function Lifecycle({ bucket }: { bucket: string }) {
       ) : (
         <div className={css.line}>
           <Button icon={<IconPlus size={18} />} onClick={() => begin(true)}>
-            New rule
+            Create rule
           </Button>
           {document !== null && <AsText bucket={bucket} document={document} />}
         </div>

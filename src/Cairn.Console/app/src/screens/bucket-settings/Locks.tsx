@@ -68,17 +68,17 @@ export function Locks({ bucket }: { bucket: string }) {
   if (locks.data === null) {
     return (
       <>
-        <Note state="off" action={versioning.data === 'Enabled' && <Button onClick={() => ask(true)}>Allow locks</Button>}>
-          This bucket has no locks.{versioning.data !== 'Enabled' && ' To allow them, keep old versions first.'}
+        <Note state="off" action={versioning.data === 'Enabled' && <Button onClick={() => ask(true)}>Enable Object Lock</Button>}>
+          Object Lock is disabled.{versioning.data !== 'Enabled' && ' To enable it, enable versioning first.'}
         </Note>
         {isAsking && (
           <Ask
-            title="Allow locks?"
-            deed="Allow locks for good"
-            stay="Leave it"
+            title="Enable Object Lock?"
+            deed="Enable permanently"
+            stay="Cancel"
             onClose={() => ask(false)}
             onDo={() => change({ mode: '', days: 0 })}>
-            Nothing is locked by it. But locks cannot be taken away again, and the bucket will always keep old versions.
+            This does not lock any object yet. Afterward, you cannot disable Object Lock or suspend versioning.
           </Ask>
         )}
       </>
@@ -94,19 +94,19 @@ export function Locks({ bucket }: { bucket: string }) {
         void save(
           () => change(shown),
           shown.mode === ''
-            ? 'New versions are not locked by themselves.'
+            ? 'Default retention is disabled.'
             : `New versions are locked for ${counted(shown.days, 'day')}.`,
         );
       }}>
       <div className={css.line}>
         <Select
-          label="New versions"
+          label="Default retention for new versions"
           value={shown.mode}
           onChange={e => setDraft({ days: shown.days || 30, mode: e.target.value as Retention['mode'] })}
           options={[
-            { value: '', text: 'are not locked by themselves' },
-            { value: 'GOVERNANCE', text: 'are locked; some may end it earlier' },
-            { value: 'COMPLIANCE', text: 'are locked, and nobody can end it earlier' },
+            { value: '', text: 'None' },
+            { value: 'GOVERNANCE', text: 'Governance: authorized users can bypass it' },
+            { value: 'COMPLIANCE', text: 'Compliance: nobody can bypass it' },
           ]}
         />
         {shown.mode !== '' && (
@@ -123,7 +123,7 @@ export function Locks({ bucket }: { bucket: string }) {
       </div>
       {shown.mode === 'COMPLIANCE' && draft !== null && (
         <Note state="warn">
-          What is written from then on takes its room for {counted(shown.days, 'day')}, whoever asks. Try it in the other way
+          Nobody can delete new versions or free their space for {counted(shown.days, 'day')}. Test with governance mode
           first.
         </Note>
       )}

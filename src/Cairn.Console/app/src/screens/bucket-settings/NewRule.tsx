@@ -16,7 +16,7 @@ import css from './Settings.module.css';
 const Things: Record<Subject, [string, string]> = {
   objects: ['object', 'objects'],
   versions: ['old version', 'old versions'],
-  uploads: ['unfinished upload', 'unfinished uploads'],
+  uploads: ['incomplete upload', 'incomplete uploads'],
 };
 
 /** A sentence with fields. The server says what the rule would remove, before there is a rule. */
@@ -54,34 +54,34 @@ export function NewRule({
 
   const add = async () => {
     const id = nameRule(draft, taken);
-    if (await save(() => onAdd(ruleXml(draft, id)), `The rule ${id} begins at midnight UTC.`)) onClose();
+    if (await save(() => onAdd(ruleXml(draft, id)), `The rule ${id} first runs at midnight UTC.`)) onClose();
   };
   return (
     <form
       className={css.rule}
-      aria-label="New rule"
+      aria-label="Create rule"
       onSubmit={e => {
         e.preventDefault();
         void add();
       }}>
       <div className={css.sentence}>
-        <span>Remove</span>
+        <span>Delete</span>
         <Select
-          label="What"
+          label="What to delete"
           isBare
           value={draft.subject}
           onChange={e => setDraft({ ...draft, subject: e.target.value as Subject })}
           options={(Object.keys(Things) as Subject[]).map(value => ({ value, text: Things[value][1] }))}
         />
-        <span>below</span>
+        <span>under</span>
         <TextField
           label="Prefix"
           isBare
-          placeholder="everything"
+          placeholder="any prefix"
           value={draft.prefix}
           onChange={e => setDraft({ ...draft, prefix: e.target.value })}
         />
-        <span>{draft.subject === 'versions' ? 'when they were replaced' : 'when they are'}</span>
+        <span>{draft.subject === 'versions' ? 'that were replaced' : 'that are'}</span>
         <TextField
           label="Days"
           isBare
@@ -97,28 +97,28 @@ export function NewRule({
       {isValid && trial.data && (
         <Note state={trial.data.count === 0 ? 'off' : 'warn'}>
           {trial.data.count === 0 ? (
-            <>This would remove nothing {trial.data.isAll ? 'tonight' : 'from the part of the bucket that was looked at'}.</>
+            <>This rule would delete nothing {trial.data.isAll ? 'in the next run' : 'in the scanned part of the bucket'}.</>
           ) : (
             <>
               <strong>
-                This would remove {trial.data.isAll ? '' : 'more than '}
-                {counted(trial.data.count, ...Things[draft.subject])} with {bytes(trial.data.bytes)} tonight.
+                This rule would delete {trial.data.isAll ? '' : 'more than '}
+                {counted(trial.data.count, ...Things[draft.subject])} ({bytes(trial.data.bytes)}) in the next run.
               </strong>
               {draft.subject === 'objects' &&
                 (hasVersions
-                  ? ' They stay as old versions, and take their room until another rule removes these.'
-                  : ' What it removes cannot be brought back.')}
+                  ? ' They remain as old versions and use space until another rule deletes them.'
+                  : ' Deleted objects cannot be restored.')}
             </>
           )}
         </Note>
       )}
       {isValid && trial.isError && (
-        <Failure title="What it would remove is not known." error={trial.error} retry={() => void trial.refetch()} />
+        <Failure title="Could not preview this rule." error={trial.error} retry={() => void trial.refetch()} />
       )}
       {error !== null && <Failure error={error} />}
       <div className={css.line}>
         <Button kind="main" type="submit" isBusy={isBusy} disabled={!isValid}>
-          Add the rule
+          Create rule
         </Button>
         <Button onClick={onClose}>Cancel</Button>
         {taken.length > 0 && <span className="note">{count(taken.length)} of 1,000 rules</span>}

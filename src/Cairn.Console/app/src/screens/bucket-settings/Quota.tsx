@@ -50,19 +50,19 @@ export function Quota({ bucket }: { bucket: string }) {
         e.preventDefault();
         void save(
           () => set(size),
-          size === 0 ? 'The bucket has no quota.' : `The bucket may hold ${bytes(size)}.`,
+          size === 0 ? 'The quota was removed.' : `The quota was set to ${bytes(size)}.`,
           () => set(report?.quota ?? 0),
         );
       }}>
       <div className={css.quota}>
         <TextField
-          label="Most that the bucket may hold"
+          label="Maximum bucket size"
           isBare
           type="number"
           min={0.000001}
           max={1e6}
           step="any"
-          placeholder={report?.usage || maySet ? 'none' : 'not known'}
+          placeholder={report?.usage || maySet ? 'none' : 'unknown'}
           disabled={!maySet}
           value={shown.amount}
           onChange={e => setDraft({ ...shown, amount: e.target.value })}
@@ -77,15 +77,15 @@ export function Quota({ bucket }: { bucket: string }) {
         />
         {report?.usage && (
           <p>
-            {bytes(report.usage.size)} are used
+            {bytes(report.usage.size)} used
             {daily !== 0 && `, ${bytes(Math.abs(daily))} ${daily > 0 ? 'more' : 'less'} each day`}
           </p>
         )}
       </div>
       {full !== null && (
         <Note state={full < 1 ? 'warn' : 'bad'}>
-          {full < 1 ? `The bucket holds ${percent(full)} of this quota.` : 'With this quota, the bucket takes no more writes.'} Raise
-          it, or delete objects or old versions.
+          {full < 1 ? `The bucket uses ${percent(full)} of this quota.` : 'With this quota, the bucket rejects writes.'} Raise
+          the quota, or delete objects or old versions.
         </Note>
       )}
       {error !== null && <Failure error={error} />}

@@ -41,8 +41,8 @@ export function Readers({ bucket }: { bucket: string }) {
         state={isPublic.data ? 'warn' : 'off'}
         action={
           isOpen ? (
-            <Button isBusy={isBusy} onClick={() => void save(() => change(false), 'Only users may read it now.')}>
-              Close it
+            <Button isBusy={isBusy} onClick={() => void save(() => change(false), 'Public read access was removed.')}>
+              Remove public access
             </Button>
           ) : (
             <Button
@@ -50,33 +50,33 @@ export function Readers({ bucket }: { bucket: string }) {
               onClick={() =>
                 void save(
                   () => change(true),
-                  'Everybody may read it now.',
+                  'Public read access was enabled.',
                   () => put(policy.data),
                 )
               }>
-              Let everybody read
+              Allow public read
             </Button>
           )
         }>
         {isOpen ? (
           <>
-            <strong>Everybody may read all objects,</strong> without signing in. Nobody can list or change them so.
+            <strong>Anyone can read all objects</strong> without signing in. This setting does not allow listing or writing.
           </>
         ) : isPublic.data ? (
           <>
-            <strong>The policy lets everybody do something.</strong> See below what it is.
+            <strong>The bucket policy grants public access.</strong> See the policy below.
           </>
         ) : (
-          'Only users with the right to it may read.'
+          'This bucket is private. Only users with permission can read it.'
         )}
       </Note>
       {error !== null && <Failure error={error} />}
       <TextSetting
         key={policy.data}
-        label="The policy of the bucket"
+        label="Bucket policy"
         text={policy.data}
         onSave={put}
-        hint="It can also let single users or other accounts in, or keep them out."
+        hint="The policy can also allow or deny access for individual users or other accounts."
         example={JSON.stringify(withReadAll(null, bucket, true), null, 2)}
       />
     </>

@@ -24,13 +24,13 @@ export function lanesOf(rules: Rule[], hasVersions: boolean): Lane[] {
   for (const e of ends) {
     if (e.prefix !== '')
       lanes.push({
-        name: e.subject === 'objects' ? e.prefix : `${e.prefix}, ${e.subject === 'versions' ? 'old' : 'unfinished'}`,
+        name: e.subject === 'objects' ? e.prefix : `${e.prefix}, ${e.subject === 'versions' ? 'old' : 'incomplete'}`,
         subject: e.subject,
         days: e.days,
       });
   }
 
-  if (first('uploads') !== null) lanes.push({ name: 'Broken uploads', subject: 'uploads', days: first('uploads') });
+  if (first('uploads') !== null) lanes.push({ name: 'Partial uploads', subject: 'uploads', days: first('uploads') });
   return lanes.slice(0, Most);
 }
 
@@ -45,7 +45,7 @@ export function RulesInTime({ rules, hasVersions }: { rules: Rule[]; hasVersions
   return (
     <figure className={css.time}>
       <figcaption className="heard">
-        {lanes.map(l => `${l.name}: ${l.days === null ? 'kept' : `removed after ${l.days} days`}`).join('. ')}
+        {lanes.map(l => `${l.name}: ${l.days === null ? 'kept' : `deleted after ${l.days} days`}`).join('. ')}
       </figcaption>
       <div aria-hidden>
         {lanes.map((l, i) => (
@@ -55,7 +55,7 @@ export function RulesInTime({ rules, hasVersions }: { rules: Rule[]; hasVersions
               <div data-subject={l.subject} className={css.kept} style={{ width: l.days === null ? '100%' : at(l.days) }}>
                 {l.days === null || l.days / end > 0.12 ? Words[l.subject] : ''}
               </div>
-              {l.days !== null && <div className={css.removed}>removed</div>}
+              {l.days !== null && <div className={css.removed}>deleted</div>}
             </div>
           </div>
         ))}

@@ -26,7 +26,7 @@ export function TextSetting({
   if (shown === null)
     return (
       <div>
-        <Button onClick={() => setDraft(example)}>Write it as text</Button>
+        <Button onClick={() => setDraft(example)}>Open editor</Button>
       </div>
     );
   return (
@@ -34,7 +34,7 @@ export function TextSetting({
       className={css.stack}
       onSubmit={e => {
         e.preventDefault();
-        void save(() => onSave(shown), `${label} is saved.`).then(isDone => {
+        void save(() => onSave(shown), `${label} saved.`).then(isDone => {
           if (isDone) setDraft(null);
         });
       }}>
@@ -64,11 +64,11 @@ export function TextSetting({
             onClick={() =>
               void save(
                 () => onSave(null),
-                `${label} is removed.`,
+                `${label} deleted.`,
                 () => onSave(text),
               )
             }>
-            Remove it
+            Delete
           </Button>
         )}
       </div>

@@ -28,19 +28,19 @@ export function Versions({ bucket }: { bucket: string }) {
         onChange={e =>
           void save(
             () => set(e.target.checked),
-            e.target.checked ? 'Old versions are kept from now on.' : 'New versions replace old ones.',
+            e.target.checked ? 'Versioning is enabled.' : 'Versioning is suspended.',
             () => set(isOn),
           )
         }>
-        Keep old versions
+        Enable versioning
       </Switch>
       {usage && usage.size > usage.currentSize && (
         <p className="note">
-          Old versions take {bytes(usage.size - usage.currentSize)}, {percent(1 - usage.currentSize / usage.size)} of the bucket.
+          Old versions use {bytes(usage.size - usage.currentSize)}, {percent(1 - usage.currentSize / usage.size)} of the bucket.
         </p>
       )}
-      {isLocked && <p className="note">A bucket with locks always keeps them.</p>}
-      {versioning.data === 'Suspended' && <p className="note">Versions that were kept before are still there.</p>}
+      {isLocked && <p className="note">Versioning cannot be suspended on a bucket with Object Lock.</p>}
+      {versioning.data === 'Suspended' && <p className="note">Versioning is suspended. Existing versions are kept.</p>}
       {error !== null && <Failure error={error} />}
     </>
   );

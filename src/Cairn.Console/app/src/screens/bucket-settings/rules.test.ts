@@ -14,7 +14,7 @@ test('a rule is a sentence', () => {
     id: 'a',
     isOn: true,
     appliesTo: 'x/, k = v',
-    does: 'removes objects after 30 days, old versions after 1 day but for the newest 3',
+    does: 'deletes objects after 30 days, old versions after 1 day except the newest 3',
   });
 });
 
@@ -22,7 +22,7 @@ test('rules are added, switched off and removed without a change to the others',
   const both = withRule(documentOf(old), ruleXml({ subject: 'uploads', prefix: 'a<b>&', days: 7 }, 'b'));
   expect(readRules(both).map(r => [r.id, r.does, r.prefix])[1]).toEqual([
     'b',
-    'removes unfinished uploads after 7 days',
+    'deletes incomplete uploads after 7 days',
     'a<b>&',
   ]);
   const off = changeRule(both, 'b', 'off')!;

@@ -30,34 +30,34 @@ export function readRules(document: string): Rule[] {
         does.push(`objects after ${counted(expiration.number('Days'), 'day')}`);
       }
 
-      if (expiration?.text('Date')) does.push(`objects from ${day(expiration.text('Date')!)} on`);
-      if (expiration?.isTrue('ExpiredObjectDeleteMarker')) does.push('delete markers that hide nothing');
+      if (expiration?.text('Date')) does.push(`objects starting ${day(expiration.text('Date')!)}`);
+      if (expiration?.isTrue('ExpiredObjectDeleteMarker')) does.push('expired delete markers');
       if (old) {
         const kept = old.number('NewerNoncurrentVersions');
         ends.push({ subject: 'versions', days: old.number('NoncurrentDays') });
         does.push(
-          `old versions after ${counted(old.number('NoncurrentDays'), 'day')}${kept > 0 ? ` but for the newest ${kept}` : ''}`,
+          `old versions after ${counted(old.number('NoncurrentDays'), 'day')}${kept > 0 ? ` except the newest ${kept}` : ''}`,
         );
       }
 
       if (uploads) {
         ends.push({ subject: 'uploads', days: uploads.number('DaysAfterInitiation') });
-        does.push(`unfinished uploads after ${counted(uploads.number('DaysAfterInitiation'), 'day')}`);
+        does.push(`incomplete uploads after ${counted(uploads.number('DaysAfterInitiation'), 'day')}`);
       }
 
       const limits = [
         prefix || null,
         ...filter.all('Tag').map(t => `${t.text('Key')} = ${t.text('Value')}`),
-        filter.text('ObjectSizeGreaterThan') && `above ${bytes(filter.number('ObjectSizeGreaterThan'))}`,
-        filter.text('ObjectSizeLessThan') && `below ${bytes(filter.number('ObjectSizeLessThan'))}`,
+        filter.text('ObjectSizeGreaterThan') && `larger than ${bytes(filter.number('ObjectSizeGreaterThan'))}`,
+        filter.text('ObjectSizeLessThan') && `smaller than ${bytes(filter.number('ObjectSizeLessThan'))}`,
       ].filter(Boolean);
       return {
         id: rule.text('ID') ?? '',
         isOn: rule.text('Status') === 'Enabled',
         prefix,
         ends,
-        appliesTo: limits.length === 0 ? 'everything' : limits.join(', '),
-        does: does.length === 0 ? 'nothing' : `removes ${does.join(', ')}`,
+        appliesTo: limits.length === 0 ? 'entire bucket' : limits.join(', '),
+        does: does.length === 0 ? 'none' : `deletes ${does.join(', ')}`,
       };
     });
 }
@@ -104,7 +104,7 @@ export function changeRule(document: string, id: string, change: 'on' | 'off' | 
   const rules = [...xml.documentElement.children].filter(r => r.localName === 'Rule');
   const child = (rule: Element, name: string) => [...rule.children].find(c => c.localName === name);
   const rule = rules.find(r => child(r, 'ID')?.textContent === id);
-  if (rule === undefined) throw new Error('Somebody has removed this rule in the meantime.');
+  if (rule === undefined) throw new Error('This rule was deleted in the meantime.');
   if (change === 'remove') rule.remove();
   else child(rule, 'Status')!.textContent = change === 'on' ? 'Enabled' : 'Disabled';
   return change === 'remove' && rules.length === 1 ? null : new XMLSerializer().serializeToString(xml);

@@ -69,7 +69,7 @@ export function BucketList() {
 
   const create = mayCreate && (
     <Button kind="main" icon={<IconPlus size={18} />} onClick={() => change({ new: '' })}>
-      New bucket
+      Create bucket
     </Button>
   );
   return (
@@ -98,7 +98,7 @@ export function BucketList() {
       )}
       {figures.isError && shown.length > 0 && (
         <div className={css.keep}>
-          <Failure title="The sizes could not be read." error={figures.error} retry={() => void figures.refetch()} />
+          <Failure title="Could not load bucket sizes." error={figures.error} retry={() => void figures.refetch()} />
         </div>
       )}
       {reports?.isKept === false && shown.length > 0 && may('admin:SetBucketTarget') && <KeepFigures />}
@@ -108,9 +108,9 @@ export function BucketList() {
         </div>
       )}
       {buckets.data?.length === 0 && (
-        <Empty title="There is no bucket yet." action={create}>
-          A bucket holds objects, as a drive holds files, and has settings of its own: who may read it, and how long things stay.
-          {!mayCreate && ' Making one needs the right s3:CreateBucket.'}
+        <Empty title="There are no buckets yet." action={create}>
+          A bucket is a container for objects. Each bucket has its own settings, such as permissions and lifecycle rules.
+          {!mayCreate && ' Creating one requires the permission s3:CreateBucket.'}
         </Empty>
       )}
       {buckets.data !== undefined && buckets.data.length > 0 && shown.length === 0 && (
@@ -161,21 +161,21 @@ function Head() {
       {sorting('Name', null, css.name)}
       {sorting('Size', 'size', css.figure)}
       <div role="columnheader" className={css.share}>
-        Share
+        Share of total
       </div>
       {sorting('Objects', 'objects', css.figure)}
       {sorting('30 days', 'growth', css.growth)}
       <div role="columnheader" className={css.marks}>
-        Protection
+        Versioning
       </div>
       <div role="columnheader" className={css.marks}>
-        Readers
+        Access
       </div>
       <div role="columnheader" className={css.created}>
-        Made
+        Created
       </div>
       <div role="columnheader" className={css.more}>
-        <span className="heard">More</span>
+        <span className="heard">Actions</span>
       </div>
     </>
   );
@@ -198,8 +198,8 @@ function BucketRow({
   const full = fullness(report);
   const versioning = useVersioning(bucket.name);
   const isPublic = useIsPublic(bucket.name);
-  const protection = versioning.data === 'Enabled' ? 'versions kept' : versioning.data === 'Suspended' ? 'versions paused' : '';
-  const readers = isPublic.data === true && <Tag state="warn">Everybody</Tag>;
+  const protection = versioning.data === 'Enabled' ? 'enabled' : versioning.data === 'Suspended' ? 'suspended' : '';
+  const readers = isPublic.data === true && <Tag state="warn">Public</Tag>;
   const made = <span title={utc(bucket.created)}>{day(bucket.created)}</span>;
   return (
     <>
@@ -212,7 +212,7 @@ function BucketRow({
           {isPhone && (
             <span className="note">
               {report?.usage ? `${bytes(report.usage.size)}, ${counted(report.usage.objects, 'object')}` : made}
-              {protection && `, ${protection}`}
+              {protection && `, versioning ${protection}`}
             </span>
           )}
         </div>

@@ -10,7 +10,7 @@ export function BucketMenu({ bucket, onDeleted }: { bucket: string; onDeleted: (
   return (
     <>
       <Menu
-        label={`More about ${bucket}`}
+        label={`Actions for ${bucket}`}
         className={css.dots}
         items={[
           { text: 'Settings', onDo: () => navigate(bucketSettingsPath(bucket)) },

@@ -32,29 +32,29 @@ export function DeleteBucket({ bucket, onClose, onDeleted }: { bucket: string; o
     <Ask
       title={`Delete ${bucket}?`}
       typed={bucket}
-      deed={isEmpty ? 'Delete the bucket' : 'Delete the bucket and all it holds'}
-      stay="Keep it"
+      deed={isEmpty ? 'Delete bucket' : 'Delete bucket and contents'}
+      stay="Cancel"
       onClose={onClose}
       onDo={async () => {
         // Emptiness is the server's to judge: an object may have come since it was counted.
         await deleteBucket(bucket, !isEmpty);
-        toast(`${bucket} is deleted.`);
+        toast(`${bucket} was deleted.`);
         onDeleted();
       }}>
       {content.isPending ? (
         <Loading rows={1} height={20} />
       ) : content.isError ? (
-        <p>What it holds could not be counted. All of it would be lost, and cannot be brought back.</p>
+        <p>The objects in this bucket could not be counted. All of them will be deleted. This cannot be undone.</p>
       ) : isEmpty ? (
-        <p>It is empty. Its settings go with it.</p>
+        <p>The bucket is empty. Its settings will be deleted with it.</p>
       ) : (
         <p>
           <strong>
             {content.data.isAll ? '' : 'More than '}
-            {counted(content.data.versions, 'object')} and old versions with {bytes(content.data.bytes)}
+            {counted(content.data.versions, 'object version')} ({bytes(content.data.bytes)})
           </strong>{' '}
-          would be lost{content.data.isAll ? '' : `; only the first ${count(MostPages * 1000)} were counted`}. They cannot be
-          brought back.
+          will be deleted{content.data.isAll ? '' : `; only the first ${count(MostPages * 1000)} were counted`}. This
+          cannot be undone.
         </p>
       )}
     </Ask>

@@ -15,7 +15,7 @@ export function Figures({ report, total }: { report: BucketReport | undefined; t
   return (
     <>
       <div role="gridcell" className={css.figure}>
-        {usage ? bytes(usage.size) : report && 'not known'}
+        {usage ? bytes(usage.size) : report && 'unknown'}
       </div>
       <div role="gridcell" className={css.share}>
         {usage && total !== null && total > 0 && (
@@ -45,7 +45,7 @@ export function Growth({ sizes, growth }: { sizes: number[]; growth: number }) {
       <svg width={56} height={18} aria-hidden>
         <polyline points={sizes.map((size, i) => `${1 + (54 * i) / (sizes.length - 1)},${y(size)}`).join(' ')} />
       </svg>
-      {growth === 0 ? 'the same' : `${growth > 0 ? '+' : '−'}${bytes(Math.abs(growth))}`}
+      {growth === 0 ? 'no change' : `${growth > 0 ? '+' : '−'}${bytes(Math.abs(growth))}`}
     </span>
   );
 }
@@ -64,11 +64,12 @@ export function KeepFigures() {
       <Note
         state="off"
         action={
-          <Button isBusy={isBusy} onClick={() => void save(keep, 'Sizes are kept from now on.')}>
-            Keep sizes
+          <Button isBusy={isBusy} onClick={() => void save(keep, 'Usage tracking is enabled.')}>
+            Enable usage tracking
           </Button>
         }>
-        To show growth and the size of large buckets, the store has to keep sizes. After that, older releases cannot run it.
+        Enable usage tracking to see growth and the size of large buckets. Afterward, you cannot downgrade to a release
+        without this feature.
       </Note>
       {error !== null && <Failure error={error} />}
     </div>

@@ -28,7 +28,7 @@ export function NewBucket({ suggested, onClose }: { suggested: string; onClose: 
     try {
       // Making one's own bucket again is a success for S3, but here somebody expects an empty one.
       if (client.getQueryData<{ name: string }[]>(['buckets'])?.some(b => b.name === name)) {
-        throw new ApiError(409, 'BucketAlreadyOwnedByYou', 'There is a bucket of this name already.');
+        throw new ApiError(409, 'BucketAlreadyOwnedByYou', 'A bucket with this name already exists.');
       }
 
       await createBucket(name, { hasVersions, hasLocks });
@@ -41,11 +41,11 @@ export function NewBucket({ suggested, onClose }: { suggested: string; onClose: 
   };
 
   return (
-    <Dialog title="New bucket" onClose={onClose}>
+    <Dialog title="Create bucket" onClose={onClose}>
       <form className={css.form} onSubmit={e => void create(e)}>
         <TextField
           label="Name"
-          hint="3 to 63 small letters, digits and hyphens. It cannot be changed later."
+          hint="3 to 63 lowercase letters, digits and hyphens. The name cannot be changed later."
           autoFocus
           required
           value={name}
@@ -54,24 +54,25 @@ export function NewBucket({ suggested, onClose }: { suggested: string; onClose: 
         />
         <div className={css.choice}>
           <Check checked={hasVersions || hasLocks} disabled={hasLocks} onChange={e => setVersions(e.target.checked)}>
-            Keep old versions
+            Enable versioning
           </Check>
           <p className="note">
-            What was overwritten or deleted can be brought back. Old versions take room until a rule removes them.
+            You can restore overwritten or deleted objects. Old versions use space until a lifecycle rule deletes them.
           </p>
         </div>
         <div className={css.choice}>
           <Check checked={hasLocks} onChange={e => setLocks(e.target.checked)}>
-            Allow locks
+            Enable Object Lock
           </Check>
           <p className="note">
-            A locked version cannot be deleted before its time. Locks can be allowed later, too, but never be taken away.
+            A locked version is protected from deletion until its retention ends. You can also enable Object Lock later, but
+            you can never disable it.
           </p>
         </div>
         {error !== null && !isOfName && <Failure error={error} />}
         <Buttons>
           <Button kind="main" type="submit" isBusy={isBusy}>
-            Create the bucket
+            Create bucket
           </Button>
           <Button onClick={onClose}>Cancel</Button>
         </Buttons>

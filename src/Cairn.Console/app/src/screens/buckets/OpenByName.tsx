@@ -17,7 +17,7 @@ export function OpenByName({ bucket = '' }: { bucket?: string }) {
         navigate(objectsPath(name, prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`));
       }}>
       <TextField
-        label="Open a folder that you may use"
+        label="Open a folder that you have access to"
         placeholder="bucket/folder"
         required
         value={path}

@@ -48,9 +48,9 @@ export function TagEditor({
       {shown.map(([name, value], i) => (
         <div key={i} className={css.tag}>
           <TextField
-            label={`Name of ${what} ${i + 1}`}
+            label={`Key of ${what} ${i + 1}`}
             isBare
-            placeholder="Name"
+            placeholder="Key"
             value={name}
             onChange={e => set(i, [e.target.value, value])}
           />
@@ -70,12 +70,12 @@ export function TagEditor({
       <div className={css.tagDeeds}>
         {shown.length < most && (
           <Button icon={<IconPlus size={18} />} onClick={() => setDraft([...shown, ['', '']])}>
-            Add {what === 'tag' ? 'a tag' : what}
+            Add {what}
           </Button>
         )}
         {draft !== null && (
           <Button kind="main" type="submit" isBusy={isBusy}>
-            Save the {what === 'tag' ? 'tags' : what}
+            Save {what === 'tag' ? 'tags' : what}
           </Button>
         )}
         {draft !== null && (

@@ -92,7 +92,7 @@ function Zone({ nodes }: { nodes: Node[] }) {
           used: node.drives.reduce((sum, d) => sum + usedShare(d), 0) / Math.max(1, node.drives.length),
         }))}>
         {troubled.length === 0 ? (
-          <span className={css.ok}>well</span>
+          <span className={css.ok}>healthy</span>
         ) : (
           troubled.slice(0, 4).map(({ node, state, words }) => (
             <span key={node.name} className={css[state]}>

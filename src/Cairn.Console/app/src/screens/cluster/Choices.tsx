@@ -20,9 +20,9 @@ interface Choice {
 export function TakeIn({ layout, change, set }: Choice) {
   const zones = [...new Set(layout.drives.map(d => d.zone).filter(z => z !== undefined))];
   return (
-    <Panel title="Take in">
+    <Panel title="Add nodes">
       {layout.candidates.length === 0 ? (
-        <p className="second">No node waits. Start one with the store's endpoints and its own, and it appears here.</p>
+        <p className="second">No nodes are waiting to join. Start a node with the cluster's endpoints and its own.</p>
       ) : (
         <ul className={css.choices}>
           {layout.candidates.map(c => (
@@ -42,7 +42,7 @@ export function TakeIn({ layout, change, set }: Choice) {
                     defaultValue={change.zones?.[c.node] ?? ''}
                     onBlur={e => set({ ...change, zones: { ...change.zones, [c.node]: e.target.value.trim() } })}
                   />
-                  <span className="note">fails as one</span>
+                  <span className="note">failure domain</span>
                 </div>
               )}
             </li>
@@ -102,7 +102,7 @@ export function Drain({ layout, cluster, change, set }: Choice & { cluster: Clus
                           checked={isChosen(d.id)}
                           disabled={d.duty === 'leaving'}
                           onChange={() => set({ ...change, drain: toggled(change.drain, d.id) })}>
-                          {found === null ? `Drive ${i + 1}` : driveName(found.node, found.drive).split(' of ')[0]}{' '}
+                          {found === null ? `Drive ${i + 1}` : driveName(found.node, found.drive).split(' on ')[0]}{' '}
                           <span className="note mono">{found?.drive.path}</span>
                         </Check>
                       </li>
@@ -115,7 +115,7 @@ export function Drain({ layout, cluster, change, set }: Choice & { cluster: Clus
         })}
       </ul>
       <button type="button" className={css.more} onClick={() => setSingle(!isSingle)}>
-        {isSingle ? 'Whole nodes' : 'Single drives'}
+        {isSingle ? 'Select whole nodes' : 'Select individual drives'}
       </button>
     </Panel>
   );

@@ -40,18 +40,19 @@ export function DrivePanel({
         <Note state="bad">
           {isAway(node) ? (
             <>
-              <strong>Bring {node.name} back.</strong> What its drives missed is caught up by itself.
+              <strong>Bring {node.name} back online.</strong> Its drives catch up on missed writes automatically.
             </>
           ) : (
             <>
-              <strong>Replace it</strong>, or mount it again. The store rebuilds what it held from the other drives.
+              <strong>Replace or remount this drive.</strong> Its data is then rebuilt from the other drives.
             </>
           )}
         </Note>
       )}
       {drive.aside === 'lagging' && !isAway(node) && (
         <Note state="warn">
-          <strong>It answers much later than the others.</strong> Slow drives often fail soon: drain it while it can be read.
+          <strong>This drive is much slower than the others.</strong> Slow drives often fail soon, so drain it while it is
+          still readable.
         </Note>
       )}
       {standing.state === 'work' && (
@@ -65,7 +66,7 @@ export function DrivePanel({
       )}
       {drive.unhealed && (
         <Note state="warn">
-          Too few shards are left of <span className="mono name-long">{drive.unhealed}</span>.
+          Too few shards remain to heal <span className="mono name-long">{drive.unhealed}</span>.
         </Note>
       )}
       {may('admin:Rebalance') && !isLeaving && (
@@ -79,14 +80,14 @@ export function DrivePanel({
         items={[
           ['Path', drive.path && <span className="mono">{drive.path}</span>],
           ['Used', size > 0 && `${bytesOf(drive.usedBytes!, size)}, ${percent(drive.usedBytes! / size)}`],
-          ['Holds', report.data && `${count(report.data.holds)} of ${count(report.data.partitions)} partitions`],
-          ['Leaves', isLeaving && `It is being drained: ${count(place.holds)} to go`],
+          ['Stores', report.data && `${count(report.data.holds)} of ${count(report.data.partitions)} partitions`],
+          ['Draining', isLeaving && `${count(place.holds)} left to move`],
           ['Node', <Link to={`/cluster?node=${encodeURIComponent(node.name)}`}>{node.name}</Link>],
-          ['Id', <span className="mono">{drive.id}</span>],
+          ['ID', <span className="mono">{drive.id}</span>],
         ]}
       />
       <section>
-        <h3>Calls to it, since each node started</h3>
+        <h3>Calls to this drive since each node started</h3>
         <Loaded query={report}>
           {({ seenBy, missing, asOf }) => (
             <>
@@ -97,7 +98,7 @@ export function DrivePanel({
                 columns={[
                   { name: 'From', cell: s => <span className="name-long">{s.node}</span> },
                   { name: 'Errors', isNumber: true, cell: s => count(s.errors) },
-                  { name: 'Mean time', isNumber: true, cell: s => (s.meanCallMs == null ? '–' : `${s.meanCallMs.toFixed(1)} ms`) },
+                  { name: 'Mean latency', isNumber: true, cell: s => (s.meanCallMs == null ? '–' : `${s.meanCallMs.toFixed(1)} ms`) },
                 ]}
               />
               <Missing nodes={missing} asOf={asOf} />
@@ -118,8 +119,8 @@ export function NodePanel({ node, cluster, onClose }: { node: Node; cluster: Clu
     <SidePanel title={node.name} note={<StateWord state={standing.state}>{standing.words}</StateWord>} onClose={onClose}>
       {isAway(node) && (
         <Note state="bad">
-          <strong>It is silent{node.silentSeconds !== undefined && ` for ${duration(node.silentSeconds)}`}.</strong> Look at its
-          power, its network and its log. The other nodes go on without it.
+          <strong>This node has not responded{node.silentSeconds !== undefined && ` for ${duration(node.silentSeconds)}`}.</strong>{' '}
+          Check its power, network and log. The other nodes continue without it.
         </Note>
       )}
       {Math.abs(clock) > 1 && (
@@ -127,7 +128,7 @@ export function NodePanel({ node, cluster, onClose }: { node: Node; cluster: Clu
           <strong>
             Its clock is {Math.abs(clock).toFixed(1)} s {clock > 0 ? 'ahead' : 'behind'}.
           </strong>{' '}
-          Set up NTP there.
+          Set up NTP on this node.
         </Note>
       )}
       <Facts
@@ -135,17 +136,17 @@ export function NodePanel({ node, cluster, onClose }: { node: Node; cluster: Clu
           ['Address', node.address && <span className="mono">{node.address}</span>],
           ['Zone', node.zone],
           ['Version', node.version],
-          ['Answers in', node.roundTripMs !== undefined && `${node.roundTripMs.toFixed(1)} ms`],
+          ['Round-trip time', node.roundTripMs !== undefined && `${node.roundTripMs.toFixed(1)} ms`],
           ['Drives', counted(node.drives.length, 'drive')],
-          ['This page', node.name === cluster.answeredBy && 'comes from this node'],
+          ['Console', node.name === cluster.answeredBy && 'served by this node'],
         ]}
       />
       <section>
-        <h3>Background work</h3>
+        <h3>Background jobs</h3>
         {node.jobs === undefined ? (
-          <p className="second">It did not tell.</p>
+          <p className="second">The node did not report its jobs.</p>
         ) : busy.length === 0 ? (
-          <p className="second">Nothing now.</p>
+          <p className="second">No jobs are running.</p>
         ) : (
           <ul className={css.jobs}>
             {busy.map(j => (

@@ -62,7 +62,7 @@ export function FlowChart({ flows, figure }: { flows: Flow[]; figure: (shards: n
       viewBox={`0 -4 ${Width} ${height}`}
       className={css.chart}
       role="img"
-      aria-label={`What moves: ${flows
+      aria-label={`Data to move: ${flows
         .slice(0, 6)
         .map(f => `${figure(f.shards)} from ${f.from} to ${f.to}`)
         .join(', ')}`}>

@@ -24,7 +24,7 @@ export function GoingOn({ items }: { items: Going[] }) {
         <li>
           <span className={css.title}>
             <Mark state="ok" />
-            Nothing is being healed or moved
+            No healing or rebalancing in progress
           </span>
         </li>
       )}

@@ -32,7 +32,7 @@ export function Layout() {
     <Page crumbs={[{ text: 'Cluster', to: '/cluster' }, { text: 'Add or drain' }]} tabs={tabs}>
       <header className={css.head}>
         <h1>Add or drain</h1>
-        <p className="second">See first what would move where. Nothing changes before you say so, and clients notice nothing.</p>
+        <p className="second">Preview which data would move. Nothing changes until you start, and clients are not affected.</p>
       </header>
       <Loaded query={layout} rows={2} height={160}>
         {l => (
@@ -46,8 +46,8 @@ export function Layout() {
               {isEmpty(change) ? (
                 l.state === 'at rest' && (
                   <Panel>
-                    <Empty title="Choose what is to join or to leave.">
-                      Then this place shows how much moves, from where to where, and what each node holds afterwards.
+                    <Empty title="Select nodes or drives to add or drain.">
+                      The plan shows how much data moves between nodes, and how much each node stores afterward.
                     </Empty>
                   </Panel>
                 )

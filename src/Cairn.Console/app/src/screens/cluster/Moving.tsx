@@ -28,18 +28,18 @@ export function Moving({ layout, cluster }: { layout: LayoutState; cluster: Clus
   };
 
   return (
-    <Panel title={going?.title ?? 'Data is moving to other drives'} note={going?.end}>
+    <Panel title={going?.title ?? 'Moving data to other drives'} note={going?.end}>
       <Progress value={going?.progress ?? null} label="Moved" state={isStopped ? 'off' : 'work'} />
       <div className={css.begin}>
         <span className="second">
           {going?.detail}
           {layout.toDrop > 0 && ` ${counted(layout.toDrop, 'partition')} to drop`}
         </span>
-        {may('admin:Rebalance') && <Button onClick={() => void turn()}>{isStopped ? 'Go on' : 'Stop it'}</Button>}
+        {may('admin:Rebalance') && <Button onClick={() => void turn()}>{isStopped ? 'Resume rebalance' : 'Stop rebalance'}</Button>}
       </div>
       {error !== null && <Failure error={error} />}
       <p className="note">
-        See <Link to="/cluster">what else is going on</Link>.
+        See <Link to="/cluster">other background activity</Link>.
       </p>
     </Panel>
   );

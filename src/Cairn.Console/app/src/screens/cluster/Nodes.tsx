@@ -18,10 +18,10 @@ import { useTabs } from './tabs';
 import css from './Nodes.module.css';
 
 const legend: [State, string][] = [
-  ['ok', 'well'],
-  ['work', 'being healed'],
-  ['warn', 'to look at'],
-  ['bad', 'not there'],
+  ['ok', 'healthy'],
+  ['work', 'healing'],
+  ['warn', 'with warnings'],
+  ['bad', 'offline or failed'],
 ];
 
 /** Zones, cairns, stones, and what the nodes are busy with. */
@@ -64,7 +64,7 @@ function Machines({ cluster: c, layout, open }: { cluster: Cluster; layout: Layo
             {counted(c.nodes.length, 'node')}, {counted(standings.length, 'drive')}
             {zones.size > 1 && `, ${counted(zones.size, 'zone')}`}
           </h1>
-          <p className="second">Each cairn is a node, each stone a drive, filled as far as it is used.</p>
+          <p className="second">Each stack is a node, and each stone is a drive. The fill shows used space.</p>
         </div>
         {may('admin:Rebalance') && (
           <ButtonLink to="/cluster/layout" icon={<IconPlus size={18} />}>
@@ -75,11 +75,11 @@ function Machines({ cluster: c, layout, open }: { cluster: Cluster; layout: Layo
       {waiting.length > 0 && (
         <Note
           state="work"
-          action={<ButtonLink to="/cluster/layout">{waiting.length === 1 ? 'Take it in' : 'Take them in'}</ButtonLink>}>
+          action={<ButtonLink to="/cluster/layout">{waiting.length === 1 ? 'Add node' : 'Add nodes'}</ButtonLink>}>
           <strong>
-            {counted(waiting.length, 'new node')} {waiting.length === 1 ? 'waits' : 'wait'}
+            {counted(waiting.length, 'new node')} {waiting.length === 1 ? 'is waiting' : 'are waiting'}
           </strong>{' '}
-          to be part of the store.
+          to join the cluster.
         </Note>
       )}
       <Panel>
@@ -97,11 +97,11 @@ function Machines({ cluster: c, layout, open }: { cluster: Cluster; layout: Layo
               ))}
           </ul>
           <span>
-            Each object is spread {width - parity} + {parity} over {width === 1 ? 'one drive' : `${width} drives`}
+            Each object has {width - parity} data + {parity} parity shards on {width === 1 ? 'one drive' : `${width} drives`}
           </span>
         </footer>
       </Panel>
-      <Panel title="What is going on" isFlush>
+      <Panel title="Background activity" isFlush>
         <GoingOn items={goingOn(c, layout)} />
       </Panel>
     </div>

@@ -46,7 +46,7 @@ export function Plan({
     setError(null);
     try {
       await admin.applyLayout({ ...change, epoch: plan.epoch });
-      toast('The move has begun.');
+      toast('The rebalance has started.');
       navigate('/cluster/layout');
     } catch (e) {
       setError(e);
@@ -58,34 +58,34 @@ export function Plan({
 
   return (
     <Panel
-      title="What would move"
+      title="Rebalance plan"
       note={
         <>
-          Plan for layout {plan.epoch}, made at {time(new Date(madeAt))}
+          For layout {plan.epoch}, created at {time(new Date(madeAt))}
         </>
       }>
       {plan.moves === 0 ? (
-        <p className="second">Nothing has to move for this.</p>
+        <p className="second">This change does not move any data.</p>
       ) : (
         <div className={css.figures}>
           <div>
             <strong>{size === null ? count(plan.moves) : `about ${plan.estimate ? bytes(plan.estimate.bytes) : figure(plan.moves)}`}</strong>
-            <span>{counted(plan.moves, 'shard')} of partitions move</span>
+            <span>{counted(plan.moves, 'partition shard')} to move</span>
           </div>
           {plan.estimate && (
             <div>
               <strong>{duration(plan.estimate.seconds)}</strong>
-              <span>{plan.estimate.isPaceMeasured ? 'at the pace of the last move' : 'if a drive copies 50 MB/s'}</span>
+              <span>{plan.estimate.isPaceMeasured ? 'at the speed of the last rebalance' : 'assuming 50 MB/s per drive'}</span>
             </div>
           )}
           <div>
-            <strong>no pause</strong>
-            <span>reads and writes go on</span>
+            <strong>no downtime</strong>
+            <span>reads and writes continue</span>
           </div>
           {plan.mayFail && (
             <div>
               <strong>{MayFail[plan.mayFail]}</strong>
-              <span>may fail meanwhile without stopping writes</span>
+              <span>can fail during the move without stopping writes</span>
             </div>
           )}
         </div>
@@ -93,24 +93,24 @@ export function Plan({
       <FlowChart flows={flowsOf(plan)} figure={figure} />
       <div className={css.table}>
         <Table<Share>
-          label="What each node holds now and after"
+          label="Data on each node before and after"
           rows={shares}
           rowKey={s => s.node}
           columns={[
             { name: 'Node', cell: s => <CellName isMain>{s.node}</CellName> },
             { name: 'Zone', cell: s => <span className="second">{s.zone}</span> },
             {
-              name: 'Now and after',
+              name: 'Before and after',
               width: '38%',
               cell: s => (
                 <div className={css.bars}>
-                  <Progress value={s.before / most} label={`${s.node} now`} state="stone" />
+                  <Progress value={s.before / most} label={`${s.node} before`} state="stone" />
                   <Progress value={s.after / most} label={`${s.node} after`} state="accent" />
                 </div>
               ),
             },
             {
-              name: 'Now',
+              name: 'Before',
               isNumber: true,
               cell: s => <span className="second">{s.before === 0 ? 'new' : figure(s.before)}</span>,
             },
@@ -128,10 +128,10 @@ export function Plan({
                   setError(null);
                   again();
                 }}>
-                Plan again
+                Refresh plan
               </Button>
             }>
-            <strong>Somebody else has changed the layout.</strong> Nothing was done. Look at the new plan first.
+            <strong>Someone else changed the layout.</strong> Your change was not applied. Review the new plan first.
           </Note>
         ) : (
           <Failure error={error} />
@@ -139,10 +139,10 @@ export function Plan({
       <footer className={css.begin}>
         {may('admin:Rebalance') && (
           <Button kind="main" isBusy={isBusy} onClick={() => void begin()}>
-            Begin to move
+            Start rebalance
           </Button>
         )}
-        <span className="note">You can stop it at any time, and go on later.</span>
+        <span className="note">You can stop the rebalance at any time and resume it later.</span>
       </footer>
       <Command>{asCommand(change, plan.epoch)}</Command>
     </Panel>

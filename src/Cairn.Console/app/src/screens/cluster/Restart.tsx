@@ -43,7 +43,7 @@ function Versions({ cluster }: { cluster: Cluster }) {
   const versions = new Set(cluster.nodes.map(n => n.version).filter(Boolean));
   const restart = async () => {
     await admin.restart();
-    toast(`${cluster.answeredBy} leaves, and comes back by its supervisor.`);
+    toast(`${cluster.answeredBy} is shutting down. Its supervisor will start it again.`);
     await client.invalidateQueries({ queryKey: ['cluster'] });
   };
 
@@ -51,26 +51,26 @@ function Versions({ cluster }: { cluster: Cluster }) {
     <div className={css.stack}>
       <header>
         <h1>
-          {versions.size > 1 ? 'The nodes run different releases' : `All nodes run ${[...versions][0] ?? 'the same release'}`}
+          {versions.size > 1 ? 'The nodes run different versions' : `All nodes run ${[...versions][0] ?? 'the same version'}`}
         </h1>
-        <p className="second">One node after the other: clients notice nothing while the others are there.</p>
+        <p className="second">Restart one node at a time. Clients are not affected while the other nodes are online.</p>
       </header>
       {!cluster.isWhole && !isRolling && (
         <Note state="warn">
-          <strong>Wait with a restart.</strong> Something is still away or being healed, and the next node that leaves counts
-          twice.
+          <strong>Do not restart yet.</strong> A node or drive is still offline or healing, so a restart would reduce
+          redundancy further.
         </Note>
       )}
       <Panel isFlush>
         <Table<Node>
-          label="Nodes and their releases"
+          label="Nodes and their versions"
           rows={cluster.nodes}
           rowKey={n => n.name}
           columns={[
             { name: 'Node', cell: n => <CellName isMain>{n.name}</CellName> },
-            { name: 'Release', cell: n => n.version ?? <span className="second">not known</span> },
+            { name: 'Version', cell: n => n.version ?? <span className="second">unknown</span> },
             {
-              name: 'State',
+              name: 'Status',
               cell: n => {
                 const s = nodeStanding(n);
                 return <StateWord state={s.state}>{s.words}</StateWord>;
@@ -90,16 +90,16 @@ function Versions({ cluster }: { cluster: Cluster }) {
           ]}
         />
       </Panel>
-      <Panel title="All nodes, one after the other">
+      <Panel title="Rolling restart">
         <p className={`second ${css.before}`}>
-          Each one leaves in an orderly way; the next one's turn comes when it is back and nothing is left to heal.
+          Each node shuts down gracefully. The next node restarts when the previous one is back and healing has finished.
         </p>
         <div className={css.stack}>
           {rolling?.stop ? (
             <div role="status">
-              <Note state="work" action={<Button onClick={rolling.stop}>Stop here</Button>}>
+              <Note state="work" action={<Button onClick={rolling.stop}>Stop rolling restart</Button>}>
                 <strong>
-                  {rolling.done.length} of {inTurn.length} are back. Keep this tab open.
+                  {rolling.done.length} of {inTurn.length} nodes restarted. Keep this tab open.
                 </strong>{' '}
                 {rolling.waitsFor.length > 0 && `Waiting: ${rolling.waitsFor.join(' ')}`}
               </Note>
@@ -107,11 +107,11 @@ function Versions({ cluster }: { cluster: Cluster }) {
           ) : (
             <>
               {rolling?.error !== undefined && <Failure title={`Restarted: ${rolling.done.join(', ') || 'none'}.`} error={rolling.error} />}
-              {rolling !== null && rolling.error === undefined && <Note state="ok">All nodes are back, and everything is whole.</Note>}
+              {rolling !== null && rolling.error === undefined && <Note state="ok">All nodes are back online and healthy.</Note>}
               {inTurn.length > 1 && may('admin:ServiceRestart') && (
                 <div>
                   <Button kind="main" onClick={() => ask('all')}>
-                    Restart all in turn
+                    Start rolling restart
                   </Button>
                 </div>
               )}
@@ -122,26 +122,26 @@ function Versions({ cluster }: { cluster: Cluster }) {
       </Panel>
       {asked === 'all' && (
         <Ask
-          title={`Restart ${inTurn.length} nodes in turn?`}
-          deed="Restart them"
-          stay="Let them run"
+          title={`Restart ${inTurn.length} nodes one at a time?`}
+          deed="Restart all nodes"
+          stay="Cancel"
           onDo={async () => void beginRolling(inTurn)}
           onClose={() => ask(null)}>
-          The supervisor of each node (systemd, compose) has to start it again. This tab drives the restart, and stops at a node that is
-          not back after five minutes. Where one node holds more shards than parity covers, requests fail while it is away.
+          Each node's supervisor (systemd, Compose) must start it again. This tab controls the restart, and stops if a node is
+          not back within five minutes. If one node holds more shards than parity covers, requests fail while it is offline.
         </Ask>
       )}
       {asked === 'one' && (
         <Ask
           title={`Restart ${cluster.answeredBy}?`}
-          deed="Restart it"
-          stay="Let it run"
+          deed="Restart node"
+          stay="Cancel"
           onDo={restart}
           onClose={() => ask(null)}>
-          It ends in an orderly way, and its supervisor (systemd, compose) has to start it again.{' '}
+          The node shuts down gracefully, and its supervisor (systemd, Compose) must start it again.{' '}
           {cluster.nodes.length > 1
-            ? 'The other nodes go on. This page comes from it, and is back when it is.'
-            : 'It is the only node: nothing can be read or written until it is back.'}
+            ? 'The other nodes keep running. This node serves the console, which is unavailable until the node is back.'
+            : 'It is the only node, so nothing can be read or written until it is back.'}
         </Ask>
       )}
     </div>
@@ -150,6 +150,6 @@ function Versions({ cluster }: { cluster: Cluster }) {
 
 function Turn({ node, rolling }: { node: string; rolling: Rolling }) {
   if (rolling.done.includes(node)) return <StateWord state="ok">restarted</StateWord>;
-  if (rolling.current !== node) return <StateWord state="off">not yet</StateWord>;
+  if (rolling.current !== node) return <StateWord state="off">pending</StateWord>;
   return <StateWord state="work">{rolling.hasLeft ? 'restarting' : 'next'}</StateWord>;
 }

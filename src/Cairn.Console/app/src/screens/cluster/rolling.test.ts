@@ -33,7 +33,7 @@ test('each node goes when the one before is back and healed, also the one that s
 
 test('a node that does not come back ends it, and the others are left alone', async () => {
   const { means, left } = cluster('b');
-  await expect(restartInTurn(['a', 'b', 'c'], means)).rejects.toThrow('b left and is not back');
+  await expect(restartInTurn(['a', 'b', 'c'], means)).rejects.toThrow('b did not come back');
   expect([...left.keys()]).toEqual(['a', 'b']);
 });
 

@@ -40,7 +40,7 @@ export async function restartInTurn(nodes: string[], means: Means): Promise<void
         throw e;
       }
     });
-    await waitFor(means, `${node} left and is not back in service. See its log and its supervisor's.`, tell(true), ({ instances, waitsFor }) =>
+    await waitFor(means, `${node} did not come back. Check its log and its supervisor's log.`, tell(true), ({ instances, waitsFor }) =>
       instances[node] === undefined || instances[node] === instance ? [`${node} is not back yet.`] : waitsFor,
     );
   }
@@ -61,7 +61,7 @@ async function waitFor(
       return null;
     });
     means.signal.throwIfAborted();
-    const reasons = turn === null ? ['The node that serves this page does not answer.'] : await judge(turn);
+    const reasons = turn === null ? ['The node that serves this page is not responding.'] : await judge(turn);
     tell(reasons);
     if (reasons.length === 0) return;
     if (means.now() - start > Patience) throw new Error(`${failure} ${reasons.join(' ')}`);

@@ -29,11 +29,11 @@ export const useRolling = () => useSyncExternalStore(subscribe, () => state);
 
 export async function beginRolling(nodes: string[]): Promise<void> {
   const control = new AbortController();
-  const stop = () => control.abort(new Error('It was stopped. No further node is restarted.'));
+  const stop = () => control.abort(new Error('The rolling restart was stopped. No more nodes will restart.'));
   const tell = (progress: Progress) => {
     set({ ...progress, stop });
     const detail = progress.waitsFor.join(' ');
-    report({ id: 'restart', title: 'Restart of all nodes', progress: progress.done.length / nodes.length, detail, to: '/cluster/restart', stop });
+    report({ id: 'restart', title: 'Rolling restart', progress: progress.done.length / nodes.length, detail, to: '/cluster/restart', stop });
   };
   const warn = (e: Event) => e.preventDefault();
   addEventListener('beforeunload', warn);
@@ -45,7 +45,7 @@ export async function beginRolling(nodes: string[]): Promise<void> {
     toast('All nodes were restarted.');
   } catch (error) {
     set({ ...state!, stop: null, error });
-    toast('The restart of all nodes has ended early.', { isBad: true });
+    toast('The rolling restart did not finish.', { isBad: true });
   } finally {
     removeEventListener('beforeunload', warn);
     finish('restart');

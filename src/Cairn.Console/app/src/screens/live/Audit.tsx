@@ -16,7 +16,7 @@ import css from './Live.module.css';
 const columns: Column<Request>[] = [
   timeColumn(true),
   ...requestColumns,
-  { title: 'From', className: css.who, cell: r => <span className="mono second">{r.client}</span> },
+  { title: 'Source IP', className: css.who, cell: r => <span className="mono second">{r.client}</span> },
 ];
 
 export function Audit() {
@@ -51,13 +51,13 @@ export function Audit() {
           </Button>
         }
         placeholder="bucket, key, user, code or node"
-        switches={{ errors: 'Errors', admin: 'Administration', reads: 'Reads too' }}
+        switches={{ errors: 'Errors', admin: 'Administration', reads: 'Include reads' }}
         note={rows && counted(rows.length, filter.changes ? 'change' : 'request')}
         file="audit.jsonl"
         rows={rows}
       />
       <List
-        label="Who did what"
+        label="Audit log"
         rows={rows}
         columns={columns}
         idOf={r => r.id}
@@ -71,19 +71,19 @@ export function Audit() {
                 its requests here.
               </Note>
             )}
-            {lost > 0 && <Note state="warn">This time lacks {counted(lost, 'record')} that a node could not write or read.</Note>}
+            {lost > 0 && <Note state="warn">This period is missing {counted(lost, 'record')} that a node could not write or read.</Note>}
           </>
         }
         empty={
           <Empty title={`No record${filter.text ? ` with “${filter.text}”` : ''} was found${audit.hasNextPage ? ' so far' : ''}.`}>
-            {filter.changes && 'Only changes are listed. “Reads too” widens the search.'}
+            {filter.changes && 'Only changes are listed. “Include reads” widens the search.'}
           </Empty>
         }
       />
       {audit.hasNextPage && (
         <div className={css.more}>
           <Button isBusy={audit.isFetchingNextPage} onClick={() => void audit.fetchNextPage()}>
-            Look further back
+            Load older records
           </Button>
         </div>
       )}

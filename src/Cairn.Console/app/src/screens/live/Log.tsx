@@ -32,9 +32,9 @@ export function Log() {
     <>
       <Tools
         first={button}
-        placeholder="words of a message, or a node"
+        placeholder="message text or node"
         switches={{ errors: 'Errors', warnings: 'Warnings and errors' }}
-        note={rows && counted(rows.length, 'entry', 'entries') + (stream.value?.isCut ? ', others are left out' : '')}
+        note={rows && counted(rows.length, 'entry', 'entries') + (stream.value?.isCut ? ', others omitted' : '')}
         file="log.jsonl"
         rows={rows}
       />
@@ -46,8 +46,8 @@ export function Log() {
         source={stream}
         onRead={hold}
         empty={
-          <Empty title={`No ${least ?? 'entry'}${text ? ` with “${text}”` : ''} is in the log.`}>
-            Each node keeps its last 2,000 entries until it stops. New ones appear here.
+          <Empty title={`The log has no ${least ?? 'entry'}${text ? ` with “${text}”` : ''}.`}>
+            Each node keeps its last 2,000 entries until it stops. New entries appear here.
           </Empty>
         }
         details={(line, close) => (
@@ -56,7 +56,7 @@ export function Log() {
             <Facts
               items={[
                 ['Node', line.node],
-                ['Written by', line.source],
+                ['Source', line.source],
                 ['Time', utc(line.time)],
               ]}
             />

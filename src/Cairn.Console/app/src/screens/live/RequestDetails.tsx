@@ -10,14 +10,14 @@ import css from './Live.module.css';
 
 const steps: Record<string, [text: string, colour: string]> = {
   authorize: ['Signature and policy', 'c6'],
-  operation: ['Until the answer began', 'c6'],
-  readRecord: ['Which version is current', 'c3'],
+  operation: ['Time until the response', 'c6'],
+  readRecord: ['Finding the current version', 'c3'],
   prepare: ['Reserving the key', 'c3'],
   writeRecord: ['Committing the version', 'c3'],
   holdShards: ['Holding the shards', 'c3'],
   readShard: ['Reading shards', 'c1'],
   writeShard: ['Writing shards', 'c1'],
-  send: ['Sent to the client', 'c2'],
+  send: ['Sending to the client', 'c2'],
 };
 
 /** Below this size the time of a request says nothing about throughput. */
@@ -40,17 +40,17 @@ export function RequestDetails({ request: r, onClose }: { request: Request; onCl
       <Facts
         items={[
           ['Error', r.error],
-          ['By', r.accessKey ? `${r.user ?? 'not verified'}, key ${r.accessKey}` : (r.user ?? 'everybody')],
+          ['User', r.accessKey ? `${r.user ?? 'not verified'}, key ${r.accessKey}` : (r.user ?? 'anonymous')],
           [decision?.allowed ? 'Allowed by' : 'Denied by', decision?.policy && `${decision.policy}, statement ${decision.statement}`],
-          ['From', r.client && <span className="mono">{r.client}</span>],
-          ['Program', r.userAgent],
+          ['Source IP', r.client && <span className="mono">{r.client}</span>],
+          ['User agent', r.userAgent],
           ['Bytes', size > 0 && bytes(size) + (size < RatedBytes ? '' : ` at ${bytes((size * 1000) / r.durationMs)}/s`)],
           ['Node', r.node],
-          ['Ended', utc(r.time)],
+          ['Completed', utc(r.time)],
           [
-            'Request',
+            'Request ID',
             <span className={css.id}>
-              <span className="mono">{r.id}</span> <Copy text={r.id} label="Copy the request's id" />
+              <span className="mono">{r.id}</span> <Copy text={r.id} label="Copy request ID" />
             </span>,
           ],
         ]}
@@ -69,10 +69,10 @@ function Spans({ spans, totalMs }: { spans: Span[]; totalMs: number }) {
       {odd && (
         <Note state={odd.fault ? 'bad' : 'warn'}>
           <strong>
-            Drive {odd.drive} of {odd.node} {odd.fault ? `failed (${odd.fault})` : 'was slow'}.
+            Drive {odd.drive} on {odd.node} {odd.fault ? `failed (${odd.fault})` : 'was slow'}.
           </strong>{' '}
-          {instead && `After ${took(Math.max(0, instead.startMs - odd.startMs))} another drive was asked instead.`}{' '}
-          <Link to={`/cluster?drive=${odd.driveId}`}>Show the drive</Link>
+          {instead && `After ${took(Math.max(0, instead.startMs - odd.startMs))}, the request used another drive.`}{' '}
+          <Link to={`/cluster?drive=${odd.driveId}`}>View drive</Link>
         </Note>
       )}
       <ul className={css.spans} aria-label="Time spent, in milliseconds">
@@ -87,7 +87,7 @@ function Spans({ spans, totalMs }: { spans: Span[]; totalMs: number }) {
                 return (
                   <li key={i}>
                     <span className={s.node && css.drive}>
-                      {s.node ? `${s.node}, drive ${s.drive}${s.isSubstitute ? ' instead' : ''}` : text}
+                      {s.node ? `${s.node}, drive ${s.drive}${s.isSubstitute ? ' (fallback)' : ''}` : text}
                     </span>
                     <span className={css.track}>
                       <span style={{ marginLeft: part(s.startMs), width: part(s.durationMs), background: `var(--${colour})` }} />

@@ -13,9 +13,9 @@ import css from './Live.module.css';
 /** What the trace and the audit both show of a request. */
 export const requestColumns: Column<Request>[] = [
   { title: 'Code', className: css.code, cell: r => <b className={css[stateOf(r.status)]}>{r.status}</b> },
-  { title: 'What', className: css.what, cell: r => r.operation },
-  { title: 'Where', className: css.wide, cell: subjectOf },
-  { title: 'Who', className: css.who, cell: r => <span className="second">{r.user ?? (r.accessKey ? 'not verified' : 'everybody')}</span> },
+  { title: 'Operation', className: css.what, cell: r => r.operation },
+  { title: 'Resource', className: css.wide, cell: subjectOf },
+  { title: 'User', className: css.who, cell: r => <span className="second">{r.user ?? (r.accessKey ? 'not verified' : 'anonymous')}</span> },
 ];
 
 const columns: Column<Request>[] = [
@@ -26,7 +26,7 @@ const columns: Column<Request>[] = [
     className: css.figure,
     cell: r => r.receivedBytes + r.sentBytes > 0 && <span className="second">{bytes(r.receivedBytes + r.sentBytes)}</span>,
   },
-  { title: 'Took', className: css.figure, cell: r => <span className={r.durationMs >= SlowMs ? css.warn : ''}>{took(r.durationMs)}</span> },
+  { title: 'Duration', className: css.figure, cell: r => <span className={r.durationMs >= SlowMs ? css.warn : ''}>{took(r.durationMs)}</span> },
 ];
 
 export function Requests() {
@@ -55,7 +55,7 @@ export function Requests() {
         details={(request, close) => <RequestDetails request={request} onClose={close} />}
         empty={
           <Empty title={`Waiting for ${filter.errors ? 'failed ' : ''}requests${filter.text ? ` with “${filter.text}”` : ''}.`}>
-            S3 requests of all nodes appear here as they end{filter.slowerThanMs && `, if they took ${SlowMs} ms or more`}.
+            S3 requests to all nodes appear here as they complete{filter.slowerThanMs && `, if they took ${SlowMs} ms or more`}.
           </Empty>
         }
       />

@@ -20,7 +20,7 @@ export function useHold<Row>(stream: string, rows: Row[] | undefined) {
       className={css.hold}
       icon={held ? <IconPlayerPlay size={18} stroke={1.6} /> : <IconPlayerPause size={18} stroke={1.6} />}
       onClick={held ? () => setHeld(null) : hold}>
-      {held ? 'Go on' : 'Hold'}
+      {held ? 'Resume' : 'Pause'}
     </Button>
   );
   return { rows: held?.rows ?? rows, hold, button };

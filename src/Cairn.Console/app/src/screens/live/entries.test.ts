@@ -11,9 +11,9 @@ const trace = (shown: number, matched: number): Trace => ({
 });
 
 it('says that all are shown only when they are', () => {
-  expect(share([trace(50, 9240)])).toBe('9,240 a second, one in 185 is shown');
-  expect(share([trace(50, 51)])).toBe('51 a second, 98 % are shown');
-  expect(share([trace(1, 1), trace(0, 0)])).toBe('Less than one a second, all are shown');
+  expect(share([trace(50, 9240)])).toBe('9,240 per second, one in 185 shown');
+  expect(share([trace(50, 51)])).toBe('51 per second, 98 % shown');
+  expect(share([trace(1, 1), trace(0, 0)])).toBe('Less than one per second, all shown');
 });
 
 it('keeps the newest requests, up to its bound', () => {

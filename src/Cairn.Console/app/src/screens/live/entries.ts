@@ -28,19 +28,19 @@ export function addLog(before: (Recording<LogLine> & { isCut: boolean }) | undef
   return { ...report, rows: rows.slice(0, MaxRows), isCut: Boolean(before?.isCut) || report.omitted > 0 || rows.length > MaxRows };
 }
 
-/** "9,240 a second, one in 185 is shown" */
+/** "9,240 per second, one in 185 shown" */
 export function share(recent: Trace[]): string {
   const sum = (of: (t: Trace) => number) => recent.reduce((all, t) => all + of(t), 0);
   const [matched, shown] = [sum(t => t.matched), sum(t => t.requests.length)];
-  if (matched === 0) return 'None at the moment';
+  if (matched === 0) return 'No requests at the moment';
   const rate = matched / Math.max(0.5, sum(t => t.seconds));
   const part =
     shown === matched
-      ? 'all are'
+      ? 'all'
       : shown * 2 > matched || shown === 0
-        ? `${Math.floor((100 * shown) / matched)} % are`
-        : `one in ${count(Math.round(matched / shown))} is`;
-  return `${rate < 1 ? 'Less than one' : count(Math.round(rate))} a second, ${part} shown`;
+        ? `${Math.floor((100 * shown) / matched)} %`
+        : `one in ${count(Math.round(matched / shown))}`;
+  return `${rate < 1 ? 'Less than one' : count(Math.round(rate))} per second, ${part} shown`;
 }
 
 export const took = (ms: number) =>

@@ -9,7 +9,7 @@ import { Requests } from './Requests';
 const parts = [
   { text: 'Requests', to: '/live', needs: 'admin:ServerTrace', View: Requests },
   { text: 'Log', to: '/live/log', needs: 'admin:ConsoleLog', View: Log },
-  { text: 'Who did what', to: '/live/audit', needs: 'admin:ServerTrace', View: Audit },
+  { text: 'Audit log', to: '/live/audit', needs: 'admin:ServerTrace', View: Audit },
 ];
 
 /** Requests as they pass, the log, and the audit records of all nodes. */
@@ -24,8 +24,8 @@ export default function Live() {
       {may(part.needs) ? (
         <part.View />
       ) : (
-        <Empty title="You are not allowed to see this page.">
-          It needs the right <code>{part.needs}</code>.
+        <Empty title="You do not have permission to view this page.">
+          It requires the permission <code>{part.needs}</code>.
         </Empty>
       )}
     </Page>

@@ -74,7 +74,7 @@ export function Chart({ kind, history, isInner }: { kind: ChartKind; history: Me
           ref={box}
           className={css.plot}
           role="img"
-          aria-label={`${kind.title}: ${known.length === 0 ? 'nothing measured' : `latest ${text(known.at(-1))}, highest ${text(Math.max(...known))}`}`}
+          aria-label={`${kind.title}: ${known.length === 0 ? 'no data' : `latest ${text(known.at(-1))}, highest ${text(Math.max(...known))}`}`}
         />
       )}
     </div>

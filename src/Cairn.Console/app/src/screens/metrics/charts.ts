@@ -46,10 +46,10 @@ export const traffic: ChartKind[] = [
     least: 1,
   },
   {
-    title: 'Errors of the store',
+    title: 'Server errors',
     lines: [
-      { series: 'serverErrorShare', name: 'store', colour: 'bad' },
-      { series: 'clientErrorShare', name: 'clients', colour: 'c6' },
+      { series: 'serverErrorShare', name: 'server', colour: 'bad' },
+      { series: 'clientErrorShare', name: 'client', colour: 'c6' },
     ],
     format: n => `${digits(n * 100)} %`,
     least: 0.004,
@@ -58,7 +58,7 @@ export const traffic: ChartKind[] = [
     title: 'Time to first byte',
     lines: [
       { series: 'firstByteMedianSeconds', name: 'median', colour: 'c1', isFilled: true },
-      { series: 'firstByteP99Seconds', name: '99 of 100', colour: 'c3' },
+      { series: 'firstByteP99Seconds', name: 'p99', colour: 'c3' },
     ],
     format: seconds,
     least: 0.002,
@@ -78,7 +78,7 @@ export const allCharts: ChartKind[] = [
   },
   { title: 'Healing', lines: [{ series: 'healedBytesPerSecond', name: 'rebuilt', colour: 'c3' }], format: byteRate, least: 1000 },
   {
-    title: 'Memory of the nodes',
+    title: 'Node memory',
     lines: [
       { series: 'memoryLargestBytes', name: 'largest', colour: 'c1', isFilled: true },
       { series: 'memorySmallestBytes', name: 'smallest', colour: 'c4' },
@@ -87,12 +87,12 @@ export const allCharts: ChartKind[] = [
     least: 1000,
   },
   {
-    title: 'Between nodes',
+    title: 'Internode traffic',
     lines: [{ series: 'linkBytesPerSecond', name: 'network', colour: 'c1', isFilled: true }],
     format: byteRate,
     least: 1000,
   },
-  { title: 'Objects', lines: [{ series: 'versions', name: 'with versions', colour: 'c1', isFilled: true }], format: about, least: 10 },
+  { title: 'Objects', lines: [{ series: 'versions', name: 'including versions', colour: 'c1', isFilled: true }], format: about, least: 10 },
 ];
 
 export const markColour = (kind: string) => (kind === 'drive' ? 'bad' : kind === 'update' ? 'c1' : 'c3');

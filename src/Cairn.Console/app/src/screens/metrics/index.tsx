@@ -24,10 +24,10 @@ export default function Metrics() {
       <header className={css.head}>
         <div>
           <h1>Metrics</h1>
-          <p className="second">Kept by the store itself for 30 days. Drag over a chart to look closer; all follow.</p>
+          <p className="second">Metrics are kept for 30 days. Drag across a chart to zoom all charts.</p>
         </div>
         <Switch checked={values.has('table')} onChange={e => set({ table: e.target.checked ? '' : null })}>
-          As tables
+          Show as tables
         </Switch>
         <Select
           label="Node"
@@ -60,7 +60,7 @@ export default function Metrics() {
 /** The newest events. What several nodes did in the same minute is one entry. */
 function Marks({ marks }: { marks: MetricMark[] }) {
   return (
-    <ul className={css.marks} aria-label="What happened">
+    <ul className={css.marks} aria-label="Recent events">
       {[...groupBy(marks, m => `${time(m.time)} ${m.text}`)].slice(-MostMarks).map(([key, same]) => (
         <li key={key} className="name-long" title={utc(same[0]!.time)} style={{ borderColor: `var(--${markColour(same[0]!.kind)})` }}>
           <span className="second">{time(same[0]!.time)}</span> {same[0]!.text}: {names([...new Set(same.map(m => m.node))], 2)}

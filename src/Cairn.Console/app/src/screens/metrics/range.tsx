@@ -25,14 +25,14 @@ export function useHistory() {
 
 export function Ranges() {
   const [values, set] = useValues();
-  return <Segments label="Time" value={values.get('from') ?? String(-Hour)} options={ranges} onChange={from => set({ from, to: null })} />;
+  return <Segments label="Time range" value={values.get('from') ?? String(-Hour)} options={ranges} onChange={from => set({ from, to: null })} />;
 }
 
 export function Missing({ history }: { history: MetricHistory }) {
   return (
     history.missing.length > 0 && (
       <p className="note">
-        Without the share of {names(history.missing)}, as of {time(history.asOf)}.
+        No data from {names(history.missing)} as of {time(history.asOf)}.
       </p>
     )
   );

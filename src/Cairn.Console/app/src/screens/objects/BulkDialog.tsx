@@ -20,7 +20,7 @@ export function BulkDialog({ deed, chosen, onClose, onBegun }: Props) {
   const folder = asPrefix(name.replace(/^\/+/, ''));
   const isRefused = deed === 'Move' && isInside(chosen, folder);
   return (
-    <Dialog title={`${deed} the selection`} onClose={onClose}>
+    <Dialog title={`${deed} selected objects`} onClose={onClose}>
       <form
         className={css.form}
         onSubmit={e => {
@@ -28,19 +28,22 @@ export function BulkDialog({ deed, chosen, onClose, onBegun }: Props) {
           onBegun(deed === 'Move' ? move(chosen, folder) : tag(chosen, name, value));
         }}>
         <TextField
-          label={deed === 'Move' ? 'To the folder' : 'Name of the tag'}
-          hint={deed === 'Move' && 'Its whole path in this bucket; / is the top. Nothing is replaced. Old versions and locks stay behind.'}
-          error={isRefused && name !== '' && 'Choose another folder, outside of the selection.'}
+          label={deed === 'Move' ? 'Destination folder' : 'Tag key'}
+          hint={
+            deed === 'Move' &&
+            'Enter the full path in this bucket, or / for the root. Nothing is overwritten. Old versions and locks are not moved.'
+          }
+          error={isRefused && name !== '' && 'Choose a different folder outside the selection.'}
           required
           autoFocus
           value={name}
           onChange={e => setName(e.target.value)}
         />
         {deed === 'Tag' && <TextField label="Value" value={value} onChange={e => setValue(e.target.value)} />}
-        <p className="note">Keep the console open until it is done.</p>
+        <p className="note">Keep the console open until the operation finishes.</p>
         <Buttons>
           <Button kind="main" type="submit" disabled={isRefused}>
-            {deed} them
+            {deed} objects
           </Button>
           <Button onClick={onClose}>Cancel</Button>
         </Buttons>

@@ -41,18 +41,18 @@ export function Connect({ bucket }: { bucket: string }) {
   return (
     <>
       <Button icon={<IconPlug size={18} />} onClick={() => ask(true)}>
-        Connect a program
+        Connect an application
       </Button>
       {isAsking && (
-        <Dialog title={`Connect a program to ${bucket}`} onClose={() => ask(false)}>
-          <p>The program gets an access key that opens this bucket and nothing else.</p>
+        <Dialog title={`Connect an application to ${bucket}`} onClose={() => ask(false)}>
+          <p>The application gets an access key that is limited to this bucket.</p>
           <Check checked={canWrite} onChange={e => setWrite(e.target.checked)}>
-            It may write and delete, too
+            Also allow writing and deleting
           </Check>
           {error !== null && <Failure error={error} />}
           <Buttons>
             <Button kind="main" isBusy={isBusy} onClick={() => void save(make)}>
-              Make the key
+              Create access key
             </Button>
           </Buttons>
         </Dialog>
@@ -60,7 +60,7 @@ export function Connect({ bucket }: { bucket: string }) {
       {receipt !== null && (
         <Secret receipt={receipt} onClose={() => setReceipt(null)}>
           <Segments
-            label="Program"
+            label="Client"
             value={program}
             options={(Object.keys(programs) as Program[]).map(value => ({ value, text: value }))}
             onChange={setProgram}

@@ -58,7 +58,7 @@ export function DeepSearch({ bucket, prefix }: { bucket: string; prefix: string 
   const [round, setRound] = useState(0);
   const { hits, seen, isWhole, error, stop } = useSearch(bucket, prefix, kind, text, round);
   return (
-    <SidePanel title="Search all folders below" onClose={() => change({ find: null, by: null })}>
+    <SidePanel title="Search all subfolders" onClose={() => change({ find: null, by: null })}>
       <form
         className={css.form}
         onSubmit={e => {
@@ -71,13 +71,13 @@ export function DeepSearch({ bucket, prefix }: { bucket: string; prefix: string 
           value={kind}
           options={[
             { value: 'name', text: 'Name contains' },
-            { value: 'tag', text: 'Has the tag' },
+            { value: 'tag', text: 'Has tag' },
           ]}
           onChange={by => change({ by, find: '' })}
         />
         <TextField
           label="Search for"
-          hint={kind === 'tag' && 'A name, or name=value. This asks for each object, so it is slow in large folders.'}
+          hint={kind === 'tag' && 'Enter a tag key, or key=value. This sends one request per object, so it is slow in large folders.'}
           required
           autoFocus
           value={draft}
@@ -90,7 +90,7 @@ export function DeepSearch({ bucket, prefix }: { bucket: string; prefix: string 
       {text !== '' && (
         <>
           <p role="status" aria-busy={stop !== null}>
-            {counted(hits.length, 'hit')} in {isWhole ? 'all' : 'the first'} {counted(seen, 'object')}
+            {counted(hits.length, 'match', 'matches')} in {isWhole ? 'all' : 'the first'} {counted(seen, 'object')}
           </p>
           {hits.map(key => (
             <Link key={key} className="name-long" to={objectsPath(bucket, key.slice(0, key.lastIndexOf('/') + 1), { key })}>

@@ -49,7 +49,7 @@ export function Details({
     <SidePanel
       title={nameOf(objectKey)}
       onClose={onClose}
-      note={isThere ? `${bytes(shown.size)}${about.data ? `, ${about.data.get('Content-Type') ?? 'no type'}` : ''}` : undefined}
+      note={isThere ? `${bytes(shown.size)}${about.data ? `, ${about.data.get('Content-Type') ?? 'no content type'}` : ''}` : undefined}
       picture={
         isThere && <Preview key={shown.version} bucket={bucket} objectKey={objectKey} version={version} size={shown.size} />
       }>
@@ -76,10 +76,10 @@ export function Details({
       )}
       {versions.isPending && <Loading />}
       {versions.isError && <Failure error={versions.error} needs="s3:ListBucketVersions" retry={() => void versions.refetch()} />}
-      {versions.data?.length === 0 && <p>There is no such object. It was deleted or moved, or the link is wrong.</p>}
+      {versions.data?.length === 0 && <p>This object does not exist. It was deleted or moved, or the link is wrong.</p>}
       {versions.data !== undefined && versions.data.length > 0 && (
         <>
-          <div role="tablist" aria-label="About the object" className={css.tabs}>
+          <div role="tablist" aria-label="Object details" className={css.tabs}>
             <button type="button" role="tab" aria-selected={tab === 'versions'} onClick={() => setTab('versions')}>
               Versions
             </button>
@@ -98,7 +98,7 @@ export function Details({
             />
           )}
           {tab === 'about' && !isThere && (
-            <p className="second">A deleted object has neither. Restore it first, or open an old version.</p>
+            <p className="second">A deleted object has no tags or metadata. Restore it first, or open an old version.</p>
           )}
           {tab === 'about' && isThere && (
             <>

@@ -26,8 +26,8 @@ export function metadataHeaders(entries: [string, string][]): Record<string, str
     entries.map(([name, value]) => {
       const heading = Headings.find(h => h.toLowerCase() === name.trim().toLowerCase());
       if (!/^[\w.-]+$/.test(name.trim()))
-        throw new Error(`“${name}” can only have letters, digits, hyphens, dots and underscores.`);
-      if (!/^[\x20-\x7e]*$/.test(value)) throw new Error(`The value of ${name} can only have characters of ASCII.`);
+        throw new Error(`“${name}” can contain only letters, digits, hyphens, dots and underscores.`);
+      if (!/^[\x20-\x7e]*$/.test(value)) throw new Error(`The value of ${name} can contain only ASCII characters.`);
       return [heading ?? Prefix + name.trim().toLowerCase(), value];
     }),
   );
@@ -73,9 +73,9 @@ export function Metadata({
         <h3>Storage</h3>
         <Facts
           items={[
-            ['Changed', <span title={utc(headers.get('Last-Modified') ?? '')}>{time(headers.get('Last-Modified') ?? '')}</span>],
+            ['Last modified', <span title={utc(headers.get('Last-Modified') ?? '')}>{time(headers.get('Last-Modified') ?? '')}</span>],
             ['ETag', <code>{(headers.get('ETag') ?? '').replace(/"/g, '')}</code>],
-            ['Encryption', encryption === null ? 'none' : encryption === 'AES256' ? 'by the store' : encryption],
+            ['Encryption', encryption === null ? 'none' : encryption === 'AES256' ? 'SSE-S3' : encryption],
             ['Storage class', storageClass],
             ['Locked until', until && <span title={utc(until)}>{time(until)}</span>],
             ['Legal hold', headers.get('x-amz-object-lock-legal-hold') === 'ON' && 'on'],

@@ -43,7 +43,7 @@ export function Head({
     <>
       <div role="columnheader" className={css.check}>
         <Check
-          aria-label="Select everything here"
+          aria-label="Select all"
           checked={isAll}
           disabled={!canSelectAll}
           isMixed={isSome && !isAll}
@@ -56,14 +56,14 @@ export function Head({
         </button>
       </div>
       {sortable('size', 'Size')}
-      {sortable('changed', 'Changed')}
+      {sortable('changed', 'Last modified')}
       {hasVersions && (
         <div role="columnheader" className={css.versions}>
           Versions
         </div>
       )}
       <div role="columnheader" className={css.more}>
-        <span className="heard">More</span>
+        <span className="heard">Actions</span>
       </div>
     </>
   );
@@ -88,7 +88,7 @@ export function ObjectRow({
   if (row === undefined)
     return (
       <div role="gridcell" className={css.coming}>
-        Reading more
+        Loading more
       </div>
     );
   const name = row.key.slice(question.prefix.length);
@@ -143,7 +143,7 @@ export function ObjectRow({
           type="button"
           tabIndex={-1}
           popoverTarget="row-menu"
-          aria-label={`More about ${name}`}
+          aria-label={`Actions for ${name}`}
           aria-haspopup="menu"
           onClick={e => onMenu(e.currentTarget)}>
           <IconDots size={18} />

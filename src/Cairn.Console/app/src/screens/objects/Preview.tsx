@@ -49,7 +49,7 @@ export function Preview({
     return <video src={address} controls preload="metadata" className={css.picture} onError={() => setBroken(true)} />;
   if (kind === 'audio')
     return <audio src={address} controls preload="metadata" className={css.sound} onError={() => setBroken(true)} />;
-  if (kind === 'pdf') return <iframe src={address} title="The document" className={css.document} />;
+  if (kind === 'pdf') return <iframe src={address} title="PDF preview" className={css.document} />;
   return <Text bucket={bucket} objectKey={objectKey} version={version} size={size} isTable={kind === 'table'} />;
 }
 
@@ -75,9 +75,9 @@ function Text({
   });
   if (text.data === undefined) return null;
   return (
-    <div className={css.text} tabIndex={0} role="region" aria-label="The beginning of the content">
+    <div className={css.text} tabIndex={0} role="region" aria-label="Content preview">
       {isTable ? <Rows text={text.data} isTabbed={objectKey.endsWith('.tsv')} /> : <pre>{text.data}</pre>}
-      {size > MostText && <p className="note">The first {bytes(MostText)}</p>}
+      {size > MostText && <p className="note">Showing the first {bytes(MostText)}</p>}
     </div>
   );
 }

@@ -19,7 +19,7 @@ export function Rail({ question, handle }: { question: Question; handle: Ref<Rai
 
   const here = stops.filter(stop => prefix + before(stop) <= inView).at(-1);
   return (
-    <nav aria-label="Places in this folder" className={css.rail}>
+    <nav aria-label="Jump to a position in this folder" className={css.rail}>
       {stops.map(stop => (
         <Link
           key={stop.name}

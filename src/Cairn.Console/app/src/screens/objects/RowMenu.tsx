@@ -79,8 +79,8 @@ export function RowMenu({
           Delete
         </button>
       )}
-      {row?.isFolder && !onDelete && <p className="note">Deleting needs the right s3:DeleteObject.</p>}
-      {row?.isDeleted && <p className="note">Open it to restore a version.</p>}
+      {row?.isFolder && !onDelete && <p className="note">Deleting requires the permission s3:DeleteObject.</p>}
+      {row?.isDeleted && <p className="note">Open the object to restore a version.</p>}
     </div>
   );
 }

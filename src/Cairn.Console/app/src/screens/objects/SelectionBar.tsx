@@ -24,8 +24,8 @@ export function SelectionBar({ chosen, onClear, onDelete, onChanged }: Props) {
   const size = objects.reduce((n, o) => n + o.size, 0);
   const what = selection.isAll
     ? selection.keys.size === 0
-      ? 'Everything here'
-      : `Everything but ${count(selection.keys.size)}`
+      ? 'All selected'
+      : `All except ${count(selection.keys.size)}`
     : `${count(selection.keys.size)} selected`;
   const only = !hasFolders && objects.length === 1 ? objects[0] : undefined;
   if (deed !== null) {
@@ -64,7 +64,7 @@ export function SelectionBar({ chosen, onClear, onDelete, onChanged }: Props) {
           Delete
         </button>
       )}
-      <button type="button" aria-label="Clear the selection" onClick={onClear}>
+      <button type="button" aria-label="Clear selection" onClick={onClear}>
         <IconX size={18} />
       </button>
     </div>

@@ -53,9 +53,9 @@ export function Share({ bucket, objectKey, onClose }: { bucket: string; objectKe
       {link === null && (
         <>
           <div className={css.lasts}>
-            <span>The link works for</span>
+            <span>Link expires after</span>
             <Segments
-              label="The link works for"
+              label="Link expires after"
               value={seconds}
               onChange={setSeconds}
               options={[
@@ -66,36 +66,36 @@ export function Share({ bucket, objectKey, onClose }: { bucket: string; objectKe
             />
           </div>
           <Select
-            label="Shows"
+            label="Version"
             value={version}
             onChange={e => setVersion(e.target.value)}
             options={[
-              { value: '', text: 'Whatever is current when it is opened' },
-              ...old.map(v => ({ value: v.version, text: `Always the version of ${time(v.changed)}` })),
+              { value: '', text: 'The current version when the link is opened' },
+              ...old.map(v => ({ value: v.version, text: `Always the version from ${time(v.changed)}` })),
             ]}
           />
         </>
       )}
       <p>
-        <strong>It ends on {exactly(end)}.</strong>
+        <strong>The link expires on {exactly(end)}.</strong>
       </p>
       {link !== null && <output className={css.link}>{link.url}</output>}
       {isQr && link !== null && <QrCode text={link.url} />}
       <p className="note">
-        Whoever has the link can read this object and nothing else. It has a key of its own, so you can end it earlier.
+        Anyone with the link can read this object and nothing else. The link has its own access key, so you can revoke it early.
       </p>
       {error !== null && <Failure error={error} />}
       <Buttons>
         {link === null ? (
           <Button kind="main" isBusy={isBusy} onClick={() => void create()}>
-            Create the link
+            Create link
           </Button>
         ) : (
           <>
-            <Button kind="main" autoFocus onClick={() => copyText(link.url).then(() => toast('The link is copied.'), setError)}>
-              Copy the link
+            <Button kind="main" autoFocus onClick={() => copyText(link.url).then(() => toast('Link copied.'), setError)}>
+              Copy link
             </Button>
-            <Button onClick={() => showQr(!isQr)}>{isQr ? 'Hide the QR code' : 'Show as QR code'}</Button>
+            <Button onClick={() => showQr(!isQr)}>{isQr ? 'Hide QR code' : 'Show QR code'}</Button>
           </>
         )}
         {others.data !== undefined && others.data.length > 0 && (
@@ -110,10 +110,10 @@ export function Share({ bucket, objectKey, onClose }: { bucket: string; objectKe
           {others.data?.map(s => (
             <li key={s.id}>
               <span>
-                Ends <span title={utc(s.end)}>{time(s.end)}</span>, made {time(s.created)}
+                Expires <span title={utc(s.end)}>{time(s.end)}</span>, created {time(s.created)}
               </span>
               <Button onClick={() => void admin.endShare(s.id).then(() => client.invalidateQueries({ queryKey }), setError)}>
-                End it
+                Revoke
               </Button>
             </li>
           ))}

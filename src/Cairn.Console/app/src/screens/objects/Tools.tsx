@@ -47,7 +47,7 @@ export function Tools({
     <div className={css.tools}>
       <div className={css.where}>
         <Crumbs bucket={bucket} prefix={prefix} />
-        <Copy text={`s3://${bucket}/${prefix}`} label="Copy the path" />
+        <Copy text={`s3://${bucket}/${prefix}`} label="Copy S3 URI" />
         {rows.length > 0 && (
           <span className="note">
             {below && begins === ''
@@ -66,20 +66,20 @@ export function Tools({
       <div className={css.search}>
         <TextField
           ref={search}
-          label="Name begins with"
+          label="Filter by prefix"
           isBare
           type="search"
-          placeholder="Name begins with"
+          placeholder="Filter by prefix"
           icon={<IconSearch size={18} />}
           value={begins}
           onChange={e => change({ begins: e.target.value || null, after: null }, { replace: true })}
         />
       </div>
-      <IconButton label="Search all folders below" kind="plain" onClick={() => change({ find: '', key: null, version: null })}>
+      <IconButton label="Search all subfolders" kind="plain" onClick={() => change({ find: '', key: null, version: null })}>
         <IconFolderSearch size={20} stroke={1.6} />
       </IconButton>
       {mayPut && (
-        <IconButton label="New folder" kind="plain" onClick={() => name(true)}>
+        <IconButton label="Create folder" kind="plain" onClick={() => name(true)}>
           <IconFolderPlus size={20} stroke={1.6} />
         </IconButton>
       )}
@@ -89,7 +89,7 @@ export function Tools({
           className={css.upload}
           items={[
             { text: 'Files', icon: <IconFile size={18} />, onDo: () => files.current!.click() },
-            { text: 'A folder', icon: <IconFolder size={18} />, onDo: () => folder.current!.click() },
+            { text: 'Folder', icon: <IconFolder size={18} />, onDo: () => folder.current!.click() },
           ]}>
           <IconUpload size={18} />
           Upload
@@ -153,7 +153,7 @@ function NewFolder({ bucket, prefix, onClose }: { bucket: string; prefix: string
   };
 
   return (
-    <Dialog title="New folder" onClose={onClose}>
+    <Dialog title="Create folder" onClose={onClose}>
       <form
         className={css.form}
         onSubmit={e => {
@@ -166,12 +166,12 @@ function NewFolder({ bucket, prefix, onClose }: { bucket: string; prefix: string
           autoFocus
           value={name}
           onChange={e => setName(e.target.value)}
-          hint="Folders also come by themselves when a folder is uploaded."
+          hint="Uploading a folder also creates it automatically."
         />
         {error !== null && <Failure error={error} />}
         <Buttons>
           <Button kind="main" type="submit">
-            Make the folder
+            Create folder
           </Button>
           <Button onClick={onClose}>Cancel</Button>
         </Buttons>

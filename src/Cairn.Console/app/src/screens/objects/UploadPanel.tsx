@@ -24,7 +24,7 @@ export function UploadPanel() {
         <h2>{titleOf(all)}</h2>
         {!isDone &&
           (all.state === 'paused' ? (
-            <IconButton label="Go on" onClick={() => uploads.resume()}>
+            <IconButton label="Resume" onClick={() => uploads.resume()}>
               <IconPlayerPlay size={18} />
             </IconButton>
           ) : (
@@ -60,7 +60,7 @@ export function UploadPanel() {
           {all.refused.length > 0 && <RefusedFiles refused={all.refused} />}
           {!isDone && (
             <p className="note">
-              You may close this page. Drop the same folders again later, and what is there already is skipped.
+              You may close this page. To resume, drop the same folders again: files that already exist are skipped.
             </p>
           )}
         </div>
@@ -74,7 +74,7 @@ function titleOf({ state, files, done, skipped }: Uploads): string {
   if (state === 'running') return `Uploading ${counted(files, 'file')}`;
   const sent = done - skipped;
   const there =
-    skipped === 0 ? '' : sent === 0 ? `${counted(skipped, 'file')} there already` : `, ${count(skipped)} there already`;
+    skipped === 0 ? '' : sent === 0 ? `${counted(skipped, 'file')} already present` : `, ${count(skipped)} already present`;
   return sent === 0 && there !== '' ? there : `${counted(sent, 'file')} uploaded${there}`;
 }
 
@@ -85,11 +85,11 @@ function GroupLine({ group: g, isDone }: { group: Group; isDone: boolean }) {
     <li>
       <Mark state={isWhole ? 'ok' : hasBegun ? 'work' : 'off'} />
       <div>
-        <div className="name">{g.name || 'Here'}</div>
+        <div className="name">{g.name || 'Bucket root'}</div>
         <div className="note">
           {isWhole || !hasBegun ? counted(g.files, 'file') : `${count(g.done)} of ${counted(g.files, 'file')}`}, {bytes(g.bytes)}
-          {!hasBegun && !isWhole && ', next'}
-          {g.skipped > 0 && `, ${count(g.skipped)} there already`}
+          {!hasBegun && !isWhole && ', queued'}
+          {g.skipped > 0 && `, ${count(g.skipped)} already present`}
         </div>
       </div>
       <span className="note">{hasBegun && percent(g.bytes === 0 ? g.done / g.files : g.sent / g.bytes)}</span>
@@ -110,7 +110,7 @@ function RefusedFiles({ refused }: { refused: Refused[] }) {
           </button>
         }>
         <strong>
-          {counted(refused.length, 'file')} {refused.length === 1 ? 'was' : 'were'} refused.
+          {counted(refused.length, 'file')} could not be uploaded.
         </strong>{' '}
         {reasons[0]}
       </Note>

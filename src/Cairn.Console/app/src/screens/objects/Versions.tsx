@@ -69,7 +69,7 @@ export function Versions({
     setBusy(v.version);
     try {
       await restore(bucket, objectKey, v.version);
-      toast(`The version of ${time(v.changed)} is the current one again.`);
+      toast(`The version from ${time(v.changed)} was restored.`);
       onChanged();
     } catch (e) {
       toast((e as Error).message, { isBad: true });
@@ -94,7 +94,7 @@ export function Versions({
                   {time(v.changed)}
                 </Link>
               )}
-              <span className="note">{v.isDeleteMarker ? 'deleted; older versions were kept' : bytes(v.size)}</span>
+              <span className="note">{v.isDeleteMarker ? 'delete marker; older versions are kept' : bytes(v.size)}</span>
             </div>
             {v.isDeleteMarker ? (
               <Tag state="bad">deleted</Tag>
@@ -109,7 +109,7 @@ export function Versions({
                   onClick={() => void bringBack(v)}>
                   Restore
                 </Button>
-                <IconButton label={`Delete the version of ${time(v.changed)}`} onClick={() => doom(v)}>
+                <IconButton label={`Delete the version from ${time(v.changed)}`} onClick={() => doom(v)}>
                   <IconTrash size={18} />
                 </IconButton>
               </>
@@ -119,15 +119,15 @@ export function Versions({
         {doomed !== null && (
           <Ask
             title="Delete this version?"
-            deed="Delete the version"
-            stay="Keep it"
+            deed="Delete version"
+            stay="Cancel"
             onClose={() => doom(null)}
             onDo={async () => {
               const { refused } = await deleteObjects(bucket, [{ key: objectKey, version: doomed.version }]);
               if (refused[0] !== undefined) throw new Error(refused[0].message);
               onChanged();
             }}>
-            The version of {time(doomed.changed)} with {bytes(doomed.size)} cannot be brought back. All other versions stay.
+            The version from {time(doomed.changed)} ({bytes(doomed.size)}) will be permanently deleted. Other versions are kept.
           </Ask>
         )}
       </ol>
@@ -146,7 +146,7 @@ function OldVersionsGo({ bucket, objectKey }: { bucket: string; objectKey: strin
   if (first === undefined) return null;
   return (
     <p className="note">
-      Old versions go {counted(first.days, 'day')} after they were replaced, by the rule{' '}
+      Old versions are deleted {counted(first.days, 'day')} after they are replaced. See the lifecycle rule{' '}
       <Link to={`${bucketSettingsPath(bucket)}?part=lifecycle`}>{first.id}</Link>.
     </p>
   );

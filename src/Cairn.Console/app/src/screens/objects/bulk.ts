@@ -67,7 +67,7 @@ export function move(chosen: Chosen, folder: string): Promise<void> {
       begin(key);
       const to = folder + key.slice(prefix.length);
       const etag = await copyObject(bucket, { key }, to, { 'If-None-Match': '*' }).catch(e => {
-        throw e.status === 412 ? new Error(`${to} exists already, or the object has just changed.`) : e;
+        throw e.status === 412 ? new Error(`${to} already exists, or the source object has just changed.`) : e;
       });
       // A move upwards can land in the selection too: a/a/x becomes a/x.
       if (to.startsWith(prefix)) landed.add(to);
@@ -90,14 +90,14 @@ export function tag(chosen: Chosen, name: string, value: string): Promise<void> 
 
 export function zip(chosen: Chosen): Promise<void> {
   const { bucket, prefix } = chosen.question;
-  return run(`Packing from ${bucket}`, 'packed', async (signal, begin) => {
+  return run(`Creating a ZIP from ${bucket}`, 'added to the ZIP', async (signal, begin) => {
     const keys: string[] = [];
     let size = 0;
     for await (const object of each(chosen, signal)) {
       if (!object.key.endsWith('/')) keys.push(object.key);
       size += object.size;
       if (size > MostZipBytes || keys.length > MostZipObjects) {
-        throw new Error(`A ZIP holds at most ${bytes(MostZipBytes)} and ${counted(MostZipObjects, 'object')}. Select less, or use an S3 client.`);
+        throw new Error(`A ZIP holds at most ${bytes(MostZipBytes)} and ${counted(MostZipObjects, 'object')}. Select fewer, or use an S3 client.`);
       }
     }
 

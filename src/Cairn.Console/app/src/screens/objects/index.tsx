@@ -149,7 +149,7 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
   const drop = useDrop(picked =>
     may('s3:PutObject')
       ? uploads.add(bucket, prefix, picked)
-      : toast('Uploading here needs the right s3:PutObject.', { isBad: true }),
+      : toast('Uploading here requires the permission s3:PutObject.', { isBad: true }),
   );
   const hasRail = !isPhone && shownOrder === undefined && begins === '' && (after !== '' || !isWhole || rows.length > Ahead);
   const isAnySelected = selection.isAll || selection.keys.size > 0;
@@ -186,8 +186,8 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
             {order !== shownOrder && rows.length > 0 && (
               <p className={css.after} role="status">
                 {canSort
-                  ? `Reading all entries to sort them: ${count(rows.length)} so far.`
-                  : `More than ${count(MostSorted)} entries are shown by name only. Narrow the list with “begins with” to sort it.`}
+                  ? `Loading all entries to sort them: ${count(rows.length)} so far.`
+                  : `Lists of more than ${count(MostSorted)} entries can only be sorted by name. Filter by prefix first.`}
               </p>
             )}
             {rows.length === 0 && isWhole && after === '' && <Nothing question={question} />}
@@ -279,18 +279,18 @@ function Nothing({ question }: { question: Question }) {
       <Empty
         title={
           <>
-            Nothing here begins with “<bdi>{question.begins}</bdi>”.
+            No names here start with “<bdi>{question.begins}</bdi>”.
           </>
         }
-        action={<Button onClick={() => change({ begins: null })}>Show everything</Button>}>
-        Capital and small letters are different in names of objects.
+        action={<Button onClick={() => change({ begins: null })}>Clear filter</Button>}>
+        Object names are case-sensitive.
       </Empty>
     );
   }
 
   return (
     <Empty title={question.prefix === '' ? 'This bucket is empty.' : 'This folder is empty.'}>
-      {may('s3:PutObject') ? 'Drop files or folders here, or use Upload above.' : 'Uploading here needs the right s3:PutObject.'}
+      {may('s3:PutObject') ? 'Drop files or folders here, or use Upload above.' : 'Uploading here requires the permission s3:PutObject.'}
     </Empty>
   );
 }

@@ -18,7 +18,7 @@ export function checked(xml: Xml): Xml {
   throw new ApiError(
     500,
     xml.text('Code') ?? 'Unknown',
-    xml.text('Message') ?? 'The store could not finish it.',
+    xml.text('Message') ?? 'The server could not complete the request.',
     xml.text('RequestId'),
   );
 }

@@ -312,7 +312,7 @@ async function mayPass(error: ApiError, tries: number, body: Blob): Promise<bool
       return true;
     } catch {
       // Browsers report a file that was moved or changed as a lost connection.
-      throw new Error('The file was changed, moved or deleted since it was chosen.');
+      throw new Error('The file was changed, moved or deleted after you selected it.');
     }
   }
 

@@ -101,7 +101,7 @@ export function useDelete(bucket: string, hasVersions: boolean, onDone: () => vo
       }
 
       if (next.count > Most) next.targets = known;
-      if (next.count === 0) return toast('There is nothing to delete: all of it is deleted already.');
+      if (next.count === 0) return toast('The selected objects are already deleted.');
       if (hasVersions && next.count <= Most) await act(next);
       else setPlan(next);
     } catch (e) {
@@ -117,19 +117,19 @@ export function useDelete(bucket: string, hasVersions: boolean, onDone: () => vo
     dialog = (
       <Ask
         title={isOne ? `Delete ${nameOf(only.key)}?` : `Delete ${what}?`}
-        deed={isOne ? 'Delete it' : `Delete ${count(plan.count)} objects`}
-        stay={isOne ? 'Keep it' : 'Keep them'}
+        deed={isOne ? 'Delete object' : `Delete ${count(plan.count)} objects`}
+        stay="Cancel"
         {...(plan.count > Most ? { typed: bucket } : {})}
         onClose={() => setPlan(null)}
         onDo={() => act(plan)}>
         {hasVersions ? (
-          <p>Their old versions stay, so they can be restored one by one. There is no Undo for so many.</p>
+          <p>Old versions are kept, so you can restore the objects one by one. Undo is not available for this many objects.</p>
         ) : (
           <p>
             <strong>
-              {what} {plan.bytes > 0 && `with ${bytes(plan.bytes)} `}would be lost.
+              {what} {plan.bytes > 0 && `(${bytes(plan.bytes)}) `}will be permanently deleted.
             </strong>{' '}
-            This bucket keeps no old versions.
+            Versioning is not enabled for this bucket.
           </p>
         )}
       </Ask>

@@ -19,7 +19,7 @@ export function Forecast({ capacity: { used, usable } }: { capacity: Capacity })
   if (data === undefined) return null;
   const points = data.series['usedBytes']!.flatMap((v, i): Point[] => (v === null ? [] : [[data.times[i]!, v]]));
   const growth = growthOf(points);
-  if (growth === null) return <p className="note">A forecast appears when the store has recorded a whole day.</p>;
+  if (growth === null) return <p className="note">A forecast appears after one full day of metrics.</p>;
 
   const now = Date.parse(data.asOf) / 1000;
   const daysLeft = growth > 0 ? (usable - used) / growth : Infinity;
@@ -40,7 +40,7 @@ export function Forecast({ capacity: { used, usable } }: { capacity: Capacity })
           <path d={`M${x(0)} ${y(used)}L${x(ahead)} ${y(used + growth * ahead)}`} stroke="var(--c1)" strokeWidth={2} strokeDasharray="4 3" />
         </g>
         <text y={Top - 5} fill="var(--bad)">full at {bytes(usable)}</text>
-        <text y={y(0.85 * usable) + 14} fill="var(--warn)">85 %: order drives before this</text>
+        <text y={y(0.85 * usable) + 14} fill="var(--warn)">85 %: add drives before this point</text>
         <g fill="var(--ink-3)" transform={`translate(0 ${Bottom + 15})`}>
           <text>{dayIn(-DaysBack)}</text>
           <text x={x(0)} textAnchor="middle">today</text>
@@ -49,8 +49,9 @@ export function Forecast({ capacity: { used, usable } }: { capacity: Capacity })
       </svg>
       <p className="note">
         {growth < 1
-          ? 'It does not grow.'
-          : `Grows by ${bytes(growth)} a day. At this rate it is full ${daysLeft > FarDays ? 'in more than ten years' : `on ${dayIn(daysLeft)}`}.`}
+          ? 'Usage is not growing.'
+          : `Usage grows by ${bytes(growth)} per day. ` +
+            `At this rate, the store will be full ${daysLeft > FarDays ? 'in more than ten years' : `on ${dayIn(daysLeft)}`}.`}
       </p>
     </>
   );

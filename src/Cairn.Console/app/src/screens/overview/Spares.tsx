@@ -10,8 +10,8 @@ export function Spares({ verdict }: { verdict: Verdict }) {
   if (all === 0) return null;
   const words =
     spare === 0
-      ? 'No further drive may fail before one is back'
-      : `${spare} of ${all} spare shards are there for the weakest data`;
+      ? 'No redundancy left: another drive failure cannot be tolerated'
+      : `${spare} of ${all} redundant shards are available for the least protected data`;
   return (
     <div className={css.spares}>
       <span className={css.row} aria-hidden>

@@ -12,24 +12,24 @@ const advice = (code: string, subject: string, urgency: Advice['urgency'] = 'bad
 
 it('leads to the drive, the node or the plan that it is about', () => {
   expect(deedOf(advice('driveFailing', 'node2 /mnt/drive6'), cluster, true)).toEqual({
-    title: 'Drive 6 of node2 does not work',
-    button: 'Show',
+    title: 'Drive 6 on node2 is failing',
+    button: 'View',
     to: '/cluster?drive=264ef207',
   });
   expect(deedOf(advice('driveFull', 'node2 drive 264ef207', 'warn'), cluster, true).title).toBe(
-    'Drive 6 of node2 is nearly full',
+    'Drive 6 on node2 is nearly full',
   );
   expect(deedOf(advice('nodeAway', 'node3'), cluster, true).to).toBe('/cluster?node=node3');
   expect(deedOf(advice('drivesWait', 'node7:9000'), cluster, true)).toMatchObject({
-    button: 'Take it in',
+    button: 'Add node',
     to: '/cluster/layout?add=node7%3A9000',
   });
-  expect(deedOf(advice('drivesWait', 'node7:9000'), cluster, false).button).toBe('Show');
+  expect(deedOf(advice('drivesWait', 'node7:9000'), cluster, false).button).toBe('View');
 });
 
 it('keeps what it does not know', () =>
   expect(deedOf(advice('somethingNew', 'The moon'), undefined, true)).toEqual({
     title: 'The moon',
-    button: 'Show',
+    button: 'View',
     to: '/cluster',
   }));

@@ -25,30 +25,30 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
       : node !== undefined
         ? `/cluster?node=${encodeURIComponent(node.name)}`
         : '/cluster';
-  const show = (title: string): Deed => ({ title, button: 'Show', to });
+  const show = (title: string): Deed => ({ title, button: 'View', to });
   switch (code) {
     case 'dataLost':
       return show(`${subject} cannot be rebuilt`);
     case 'nodeAway':
-      return show(`${subject} is away`);
+      return show(`${subject} is offline`);
     case 'driveFailing':
-      return show(`${name} does not work`);
+      return show(`${name} is failing`);
     case 'driveFull':
       return show(`${name} is ${advice.urgency === 'bad' ? 'full' : 'nearly full'}`);
     case 'quota':
-      return { title: `${subject} ${advice.urgency === 'bad' ? 'has reached' : 'is near'} its quota`, button: 'Raise or clean', to: bucketSettingsPath(subject) };
+      return { title: `${subject} ${advice.urgency === 'bad' ? 'has reached' : 'is near'} its quota`, button: 'Manage quota', to: bucketSettingsPath(subject) };
     case 'replicationFailing':
     case 'eventsFailing':
     case 'tablesFailing':
-      return { title: `${subject}: failing`, button: 'Show', to: code === 'tablesFailing' ? '/tables' : '/buckets' };
+      return { title: `${subject}: failing`, button: 'View', to: code === 'tablesFailing' ? '/tables' : '/buckets' };
     case 'clock':
-      return show('The clocks of the nodes differ');
+      return show('Node clocks are out of sync');
     case 'jobFailing':
-      return show(`Background work of ${nodeName} fails`);
+      return show(`A background job is failing on ${nodeName}`);
     case 'drivesWait':
       return {
-        title: `${subject} waits to be taken in`,
-        button: mayChange ? 'Take it in' : 'Show',
+        title: `${subject} is waiting to join`,
+        button: mayChange ? 'Add node' : 'View',
         to: `/cluster/layout?add=${encodeURIComponent(subject)}`,
       };
     default:
@@ -59,6 +59,6 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
 export function quotaAdvice(bucket: BucketReport): Advice[] {
   const share = fullness(bucket);
   if (share === null) return [];
-  const message = `It holds ${bytesOf(bucket.usage!.size, bucket.quota!)}. Writes beyond that are refused.`;
+  const message = `The bucket uses ${bytesOf(bucket.usage!.size, bucket.quota!)}. Writes that exceed the quota are rejected.`;
   return [{ code: 'quota', subject: bucket.name, message, urgency: share >= 1 ? 'bad' : 'warn' }];
 }

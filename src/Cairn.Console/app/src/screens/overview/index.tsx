@@ -96,13 +96,13 @@ function Answer({ verdict, cluster }: { verdict: Verdict; cluster: Cluster | und
         ))}
         {verdict.missing.length > 0 && (
           <p className="note">
-            Without {names(verdict.missing)}, as of {time(verdict.asOf)}.
+            No data from {names(verdict.missing)} as of {time(verdict.asOf)}.
           </p>
         )}
       </div>
       <section className={css.advice}>
-        <h2>{advice.some(a => a.urgency === 'bad') ? 'Do this first' : 'Needs you'}</h2>
-        {advice.length === 0 && <p className="second">Nothing needs you.</p>}
+        <h2>{advice.some(a => a.urgency === 'bad') ? 'Action required' : 'Alerts'}</h2>
+        {advice.length === 0 && <p className="second">Nothing needs your attention.</p>}
         <ul>
           {advice.map(a => {
             const deed = deedOf(a, cluster, mayChange);
@@ -119,7 +119,7 @@ function Answer({ verdict, cluster }: { verdict: Verdict; cluster: Cluster | und
           })}
         </ul>
         {all.length > MostAdvice && (
-          <p className="note">and {count(all.length - MostAdvice)} more, less urgent</p>
+          <p className="note">and {count(all.length - MostAdvice)} more with lower priority</p>
         )}
       </section>
     </div>
@@ -138,18 +138,18 @@ function Room() {
         {c => (
           <div className={css.room}>
             <p>
-              <strong>{bytes(Math.max(0, c.usable - c.used))}</strong> <span className="second">are free for objects</span>
+              <strong>{bytes(Math.max(0, c.usable - c.used))}</strong> <span className="second">of free space for objects</span>
             </p>
             <div className={css.gauge}>
               <Progress value={share} label="Used" state={share >= 0.95 ? 'bad' : share >= 0.85 ? 'warn' : 'accent'} />
             </div>
             <p className="second">
               {share >= 0.85
-                ? 'Add drives soon: a store that is full refuses writes, and healing needs room, too.'
-                : `On the disks, ${bytesOf(c.rawUsed, c.raw)} are in use. That includes parity and any other files there.`}
+                ? 'Add drives soon. A full store rejects writes, and healing also needs free space.'
+                : `Raw disk usage is ${bytesOf(c.rawUsed, c.raw)}, including parity and any other files on the disks.`}
             </p>
             {c.missing.length === 0 && may('admin:Prometheus') && <Forecast capacity={c} />}
-            {c.missing.length > 0 && <p className="note">Without drives of {names(c.missing)}, which do not tell their size.</p>}
+            {c.missing.length > 0 && <p className="note">Excludes drives of unknown size on {names(c.missing)}.</p>}
           </div>
         )}
       </Loaded>
@@ -160,22 +160,22 @@ function Room() {
 /** A new store: three ways to begin. */
 function Begin() {
   return (
-    <Panel title="The store is empty. Three ways to begin">
+    <Panel title="The store is empty. Get started">
       <ul className={css.begin}>
         <li>
-          <h3>Create a bucket here</h3>
-          <p className="second">Then drop files and folders into it.</p>
+          <h3>Store your first objects</h3>
+          <p className="second">Create a bucket, then drop files and folders into it.</p>
           <ButtonLink kind="main" to="/buckets?new">
-            Create a bucket
+            Create bucket
           </ButtonLink>
         </li>
         <li>
-          <h3>Connect a program</h3>
-          <p className="second">Make an access key for it. Every S3 client works.</p>
+          <h3>Connect an application</h3>
+          <p className="second">Create an access key for it. Any S3 client works.</p>
           <ButtonLink to="/access/keys">Access keys</ButtonLink>
         </li>
         <li>
-          <h3>Invite somebody</h3>
+          <h3>Add a user</h3>
           <p className="second">Users see only what their policies allow.</p>
           <ButtonLink to="/access/users">Users</ButtonLink>
         </li>

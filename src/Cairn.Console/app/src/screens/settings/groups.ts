@@ -15,8 +15,8 @@ const groups: [title: string, names: RegExp][] = [
   ['Cluster', /^(CLUSTER|NODE|GOSSIP|HEARTBEAT|FAILED|LEAVE|DRAIN)/],
   ['Keys', /^(ROOT|CREDENTIALS|MASTER|PLAIN)/],
   ['Sign-in', /^IDENTITY/],
-  ['Watching', /^(METRICS|AUDIT|LOG|OTLP|NOTIFY)/],
-  ['Others', /^/],
+  ['Monitoring', /^(METRICS|AUDIT|LOG|OTLP|NOTIFY)/],
+  ['Other', /^/],
 ];
 
 export function rowsOf(nodes: Settings['nodes']): Row[] {

@@ -44,15 +44,15 @@ function All({ report }: { report: Report }) {
   return (
     <>
       <header>
-        <h1>{counted(given.length, 'setting is', 'settings are')} given, the rest are defaults</h1>
+        <h1>{counted(given.length, 'setting is', 'settings are')} configured; the rest use defaults</h1>
         <p className="second">
-          The log level can change here. For another setting, change its flag or variable and restart the node.
+          You can change the log level here. For any other setting, edit its flag or environment variable and restart the node.
         </p>
       </header>
       <Missing nodes={report.missing} asOf={report.asOf} />
       {report.conflicts.length > 0 && (
         <Note state="warn">
-          <strong>The nodes differ in {names(report.conflicts)}.</strong> Give all of them the same value.
+          <strong>The nodes have different values for {names(report.conflicts)}.</strong> Use the same value on all nodes.
         </Note>
       )}
       {[...new Set(report.nodes.flatMap(n => n.ignored))].map(sentence => (
@@ -71,10 +71,10 @@ function All({ report }: { report: Report }) {
           onChange={e => change({ text: e.target.value || null }, { replace: true })}
         />
         <Segments
-          label="Which settings"
+          label="Settings to show"
           value={isAll ? 'all' : 'given'}
           options={[
-            { value: 'given', text: 'Given' },
+            { value: 'given', text: 'Configured' },
             { value: 'all', text: `All ${rows.length}` },
           ]}
           onChange={which => change({ all: which === 'all' ? '1' : null, text: null })}
@@ -133,7 +133,7 @@ function Change({ row, choices }: { row: Row; choices: string[] }) {
   const send = async (value: string | null) => {
     const { missing } = await changeSetting(row.name, value);
     await client.invalidateQueries({ queryKey: ['settings'] });
-    if (missing.length > 0) throw new Error(`${names(missing)} did not take the change. The other nodes have it.`);
+    if (missing.length > 0) throw new Error(`${names(missing)} did not apply the change. The other nodes did.`);
   };
 
   const first = row.values[0]!.setting;
@@ -142,13 +142,13 @@ function Change({ row, choices }: { row: Row; choices: string[] }) {
   return (
     <>
       <Select
-        label="Change it on all nodes, until they restart"
+        label="Override on all nodes until they restart"
         value={isMixed ? 'mixed' : chosen}
         disabled={isBusy}
-        onChange={e => void save(() => send(e.target.value || null), `${row.name} is changed.`)}
+        onChange={e => void save(() => send(e.target.value || null), `${row.name} was updated.`)}
         options={[
           ...(isMixed ? [{ value: 'mixed', text: 'differs between nodes' }] : []),
-          { value: '', text: 'as they were started' },
+          { value: '', text: 'no override' },
           ...choices.map(value => ({ value, text: value })),
         ]}
       />

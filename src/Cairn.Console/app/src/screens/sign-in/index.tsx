@@ -59,7 +59,7 @@ export function SignIn() {
                 kind={i === 0 ? 'main' : 'plain'}
                 icon={<IconLogin2 size={20} stroke={1.6} />}
                 onClick={() => void visit(name).catch(setError)}>
-                Go on with {displayName ?? (name === 'openid' ? 'your company account' : name)}
+                Continue with {displayName ?? (name === 'openid' ? 'your company account' : name)}
               </Button>
             ))}
             <p className="note">or with an access key</p>
@@ -85,7 +85,7 @@ export function SignIn() {
           {error !== null &&
             (wait > 0 ? (
               <p role="alert" className={css.wait}>
-                Too many tries. The next one is possible in {wait} s.
+                Too many attempts. Try again in {wait} s.
               </p>
             ) : (
               !(error instanceof ApiError && error.status === 429) && <Failure error={error} />
@@ -94,7 +94,7 @@ export function SignIn() {
             Sign in
           </Button>
         </form>
-        <p className="note">First start? The program printed the user and its password once.</p>
+        <p className="note">First time here? The server printed the root user and password when it first started.</p>
       </main>
       <Landscape />
     </div>

@@ -16,9 +16,9 @@ async function finish(): Promise<Session> {
   const begun = JSON.parse(sessionStorage.getItem(Key) ?? 'null') as { state: string; from: string } | null;
   sessionStorage.removeItem(Key);
   history.replaceState(null, '', begun?.from ?? `${Root}/`);
-  if (begun === null || begun.state !== given.get('state')) throw new Error('This sign-in was not begun in this tab. Sign in again.');
+  if (begun === null || begun.state !== given.get('state')) throw new Error('This sign-in was not started in this tab. Sign in again.');
   const code = given.get('code');
-  if (code === null) throw new Error(`The identity provider refused: ${given.get('error_description') ?? given.get('error')}`);
+  if (code === null) throw new Error(`The identity provider rejected the sign-in: ${given.get('error_description') ?? given.get('error')}`);
   return admin.finishOpenId({ code, state: begun.state, issuer: given.get('iss') });
 }
 

@@ -18,7 +18,7 @@ export function AddSite({ own, onClose }: { own: Site | null; onClose: () => voi
       <div className={css.stack}>
         {own === null && (
           <>
-            <p>Start the nodes of this store again with a name, and the address at which other sites reach them:</p>
+            <p>Restart the nodes of this store with a site name and an address that other sites can reach:</p>
             <Command>{settings('first')}</Command>
           </>
         )}
@@ -26,7 +26,7 @@ export function AddSite({ own, onClose }: { own: Site | null; onClose: () => voi
         <Command>{settings('second', own?.address ?? 'first.example.com:9001')}</Command>
         <p>
           Give all sites the same <code>CAIRN_SITE_SECRET</code>, or the same root credential, and the same master keys. The new site
-          fetches buckets, objects and users by itself, and shows here within seconds.
+          copies buckets, objects and users automatically, and appears here within seconds.
         </p>
       </div>
     </Dialog>

@@ -26,12 +26,12 @@ export function Compare({ conflict, onClose }: { conflict: Conflict; onClose: ()
       <Loaded query={both} rows={3}>
         {([ofCurrent, ofKept]) => (
           <div className={css.sides}>
-            <Side title="Current" write={current} lines={ofCurrent} others={ofKept} />
-            <Side title="Kept beside it" write={kept} lines={ofKept} others={ofCurrent} />
+            <Side title="Current version" write={current} lines={ofCurrent} others={ofKept} />
+            <Side title="Other version" write={kept} lines={ofKept} others={ofCurrent} />
           </div>
         )}
       </Loaded>
-      <p className="note">Lines that the other side does not have are marked. At most the first {bytes(MostBytes)} are shown.</p>
+      <p className="note">Lines that appear on only one side are highlighted. At most the first {bytes(MostBytes)} are shown.</p>
     </Dialog>
   );
 }
@@ -43,7 +43,7 @@ function Side({ title, write, lines, others }: { title: string; write: Write | n
       <h3>{title}</h3>
       <p className="note">{write === null ? 'The object was deleted.' : `${write.site}, ${utc(write.time)}, ${bytes(write.size)}`}</p>
       {lines === null ? (
-        write !== null && <p>This is no text.</p>
+        write !== null && <p>This content is not text.</p>
       ) : (
         <pre tabIndex={0}>{lines.map((line, i) => (shared.has(line) ? `${line}\n` : <mark key={i}>{`${line}\n`}</mark>))}</pre>
       )}

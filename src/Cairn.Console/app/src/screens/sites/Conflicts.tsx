@@ -15,8 +15,8 @@ import css from './Sites.module.css';
 
 const Reasons = {
   concurrent: 'written at two sites',
-  locked: 'removed elsewhere while locked',
-  restored: 'came back with a backup',
+  locked: 'deleted at another site while locked',
+  restored: 'restored from a backup',
   unfinished: 'left unfinished by a lost site',
 };
 
@@ -48,18 +48,18 @@ export function Conflicts() {
         </Link>
       ),
     },
-    { name: 'Why', cell: (c: Conflict) => Reasons[c.reason] },
-    { name: 'Current', cell: (c: Conflict) => (c.current === null ? 'none' : <Made write={c.current} isCurrent />) },
-    { name: 'Kept beside it', cell: (c: Conflict) => <Made write={c.kept} /> },
+    { name: 'Reason', cell: (c: Conflict) => Reasons[c.reason] },
+    { name: 'Current version', cell: (c: Conflict) => (c.current === null ? 'none' : <Made write={c.current} isCurrent />) },
+    { name: 'Other version', cell: (c: Conflict) => <Made write={c.kept} /> },
     {
       name: <span className="heard">Actions</span>,
       cell: (conflict: Conflict) => (
         <div className={css.actions}>
           <Button onClick={() => setCompared(conflict)}>Compare</Button>
-          {mayChange && <Button onClick={() => setAsked({ conflict, isTaken: true })}>Take the other</Button>}
+          {mayChange && <Button onClick={() => setAsked({ conflict, isTaken: true })}>Use other version</Button>}
           {mayChange && !conflict.is_open && (
             <Button kind="quiet" onClick={() => setAsked({ conflict, isTaken: false })}>
-              Drop it
+              Delete other version
             </Button>
           )}
         </div>
@@ -68,12 +68,12 @@ export function Conflicts() {
   ];
 
   return (
-    <Panel title="Conflicts" note="What is not current is kept for 30 days, and until its key is written again." isFlush>
+    <Panel title="Conflicts" note="The other version is kept for at least 30 days, and until the object is written again." isFlush>
       <Loaded query={log} rows={1}>
         {({ pages }) => {
           const rows = pages.flatMap(page => page.conflicts);
           return rows.length === 0 && !log.hasNextPage ? (
-            <p className={css.inside}>No object was changed at two sites at once.</p>
+            <p className={css.inside}>There are no conflicts.</p>
           ) : (
             <Table<Conflict> label="Conflicts" rows={rows} rowKey={c => c.kept.id} columns={columns} />
           );
@@ -88,12 +88,14 @@ export function Conflicts() {
       {asked !== null && (
         <Ask
           title={`${asked.conflict.bucket}/${asked.conflict.key}`}
-          deed={asked.isTaken ? 'Replace the object' : 'Drop the kept write'}
-          stay="Leave it"
+          deed={asked.isTaken ? 'Replace object' : 'Delete version'}
+          stay="Cancel"
           onDo={() => (asked.isTaken ? sites.restore : sites.drop)(asked.conflict).then(() => log.refetch())}
           onClose={() => setAsked(null)}>
-          What {asked.conflict.kept.site} wrote at {time(asked.conflict.kept.time)}{' '}
-          {asked.isTaken ? 'is written anew, on all sites. Without versioning the present object is gone then.' : 'is gone from this site.'}
+          The version that {asked.conflict.kept.site} wrote at {time(asked.conflict.kept.time)}{' '}
+          {asked.isTaken
+            ? 'becomes the current version on all sites. Without versioning, the version that it replaces is lost.'
+            : 'will be deleted from this site.'}
         </Ask>
       )}
     </Panel>

@@ -13,7 +13,7 @@ const Colours = 6;
 /** How long changes of this site have waited for each other one. */
 export function Delay() {
   return (
-    <Panel title="Delay" note={<Ranges />}>
+    <Panel title="Lag history" note={<Ranges />}>
       <Loaded query={useHistory()} rows={1} height={196}>
         {history => <Lines history={history} />}
       </Loaded>
@@ -26,7 +26,7 @@ function Lines({ history }: { history: MetricHistory }) {
   const names = JSON.stringify(Object.keys(history.series).filter(name => name.startsWith(Prefix)));
   const kind = useMemo<ChartKind>(
     () => ({
-      title: 'The oldest change that waits',
+      title: 'Age of the oldest pending change',
       lines: (JSON.parse(names) as string[]).map((series, i) => ({
         series,
         name: `to ${series.slice(Prefix.length)}`,
@@ -39,7 +39,7 @@ function Lines({ history }: { history: MetricHistory }) {
     [names],
   );
   return kind.lines.length === 0 ? (
-    <p className="note">Nothing was measured in this time yet.</p>
+    <p className="note">There is no data for this time range yet.</p>
   ) : (
     <>
       <Chart kind={kind} history={history} isInner />

@@ -30,7 +30,7 @@ export function Destinations({ others }: { others: Other[] }) {
             {bucket!.is_filtered ? 'some objects' : 'all objects'}, {standing(site).text}
           </StateWord>
         ) : (
-          'not sent'
+          'not replicated'
         ),
     })),
   ];
@@ -40,8 +40,8 @@ export function Destinations({ others }: { others: Other[] }) {
       {({ buckets, next }) =>
         buckets.length > 0 && (
           <>
-            <Table<SharedBucket[]> label="Where buckets go" rows={group(buckets)} rowKey={row => row[0]!.name} columns={columns} />
-            {next !== null && <p className="note">These are the first {count(buckets.length)} buckets.</p>}
+            <Table<SharedBucket[]> label="Replication destinations" rows={group(buckets)} rowKey={row => row[0]!.name} columns={columns} />
+            {next !== null && <p className="note">Showing the first {count(buckets.length)} buckets.</p>}
           </>
         )
       }

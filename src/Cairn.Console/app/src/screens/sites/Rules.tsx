@@ -30,11 +30,11 @@ export function Rules({ mode, others }: { mode: string; others: Other[] }) {
   };
 
   return (
-    <Panel title="What goes where" note={`Without a rule, everything goes everywhere, in mode ${mode}.`}>
+    <Panel title="Replication rules" note={`Without a rule, all objects replicate to all sites in ${mode} mode.`}>
       <div className={css.stack}>
         {others.length > 0 && <Destinations others={others} />}
         <TextField
-          label="Rules of the bucket"
+          label="Bucket name"
           placeholder="all buckets"
           onBlur={e => choose(e.target.value.trim())}
           onKeyDown={e => e.key === 'Enter' && choose(e.currentTarget.value.trim())}
@@ -43,7 +43,7 @@ export function Rules({ mode, others }: { mode: string; others: Other[] }) {
           {stored => (
             <TextArea
               label={bucket === '' ? 'Rules for all buckets' : `Rules for ${bucket}`}
-              hint={`For example ${Example}`}
+              hint={`Example: ${Example}`}
               rows={4}
               readOnly={!mayChange}
               value={draft ?? JSON.stringify(stored, null, 2)}
@@ -54,8 +54,8 @@ export function Rules({ mode, others }: { mode: string; others: Other[] }) {
         {error !== null && <Failure error={error} />}
         {draft !== null && (
           <div className={css.line}>
-            <Button isBusy={isBusy} onClick={() => void save(() => store(draft), 'The rules are saved, and go to all sites.')}>
-              Save the rules
+            <Button isBusy={isBusy} onClick={() => void save(() => store(draft), 'The rules were saved and apply to all sites.')}>
+              Save rules
             </Button>
             <Button kind="quiet" onClick={() => setDraft(null)}>
               Discard

@@ -26,7 +26,7 @@ function Stones({ x, y, site, isOwn }: { x: number; y: number; site: Site; isOwn
 export function SiteMap({ own, others }: { own: Site; others: Other[] }) {
   const drawn = others.toSorted((a, b) => delayMs(b) - delayMs(a)).slice(0, MostDrawn);
   return (
-    <svg viewBox={`0 0 ${Width} 300`} className={css.map} role="img" aria-label="How late each site gets the changes of this one">
+    <svg viewBox={`0 0 ${Width} 300`} className={css.map} role="img" aria-label="Replication lag from this site to each other site">
       <Stones x={Width / 2} y={40} site={own} isOwn />
       {others
         .filter(site => drawn.includes(site))
@@ -41,7 +41,7 @@ export function SiteMap({ own, others }: { own: Site; others: Other[] }) {
                 <path d={`M${start} 86L${x} 178`} />
                 <path d="M-9 -5L0 0L-9 5" transform={`translate(${x} 178) rotate(${angle})`} />
                 <text x={(start + x) / 2 + (x < Width / 2 ? -14 : 14)} y={128} textAnchor={x < Width / 2 ? 'end' : 'start'}>
-                  {state === 'bad' ? 'silent' : delayText(delayMs(site))}
+                  {state === 'bad' ? 'offline' : delayText(delayMs(site))}
                 </text>
               </g>
               <Stones x={x} y={220} site={site} />

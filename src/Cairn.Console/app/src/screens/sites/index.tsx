@@ -37,8 +37,9 @@ export default function Sites() {
         {now => {
           const [heading, sentence] = verdict(now);
           return now.own === null ? (
-            <Empty title="This store has no other site" action={add}>
-              Sites are stores in different places that all take writes and end up equal. When one is lost, the others go on.
+            <Empty title="Site replication is not set up" action={add}>
+              Sites are stores in different locations that all accept writes and replicate them to each other. If one site is
+              lost, the others keep running.
             </Empty>
           ) : (
             <div className={css.stack}>
@@ -56,7 +57,7 @@ export default function Sites() {
               ))}
               {now.others.length > 0 && (
                 <div className={css.pair}>
-                  <Panel title="How far behind">
+                  <Panel title="Replication lag">
                     <SiteMap own={now.own} others={now.others} />
                   </Panel>
                   {may('admin:Prometheus') && <Delay />}
@@ -80,7 +81,7 @@ function Others({ known, onChange }: { known: Known; onChange: () => Promise<unk
   const { isBusy, error, save } = useSaving();
   const repair = async () => {
     const { unreached } = await sites.repair();
-    toast(unreached.length === 0 ? 'The sites compare all that they hold.' : `Comparing; ${names(unreached)} did not answer.`);
+    toast(unreached.length === 0 ? 'The resync has started.' : `The resync has started, but ${names(unreached)} did not respond.`);
   };
 
   return (
@@ -90,7 +91,7 @@ function Others({ known, onChange }: { known: Known; onChange: () => Promise<unk
       note={
         may('admin:SiteReplicationResync') && (
           <Button isBusy={isBusy} onClick={() => void save(repair)}>
-            Compare now
+            Resync now
           </Button>
         )
       }>
@@ -100,11 +101,11 @@ function Others({ known, onChange }: { known: Known; onChange: () => Promise<unk
         rows={known.others}
         rowKey={site => site.id}
         columns={[
-          { name: 'To', cell: site => <strong title={site.address}>{site.node_id}</strong> },
-          { name: 'State', cell: site => <StateWord state={standing(site).state}>{standing(site).text}</StateWord> },
-          { name: 'Waiting', isNumber: true, cell: site => (site.pending === null ? 'everything' : count(site.pending)) },
+          { name: 'Site', cell: site => <strong title={site.address}>{site.node_id}</strong> },
+          { name: 'Status', cell: site => <StateWord state={standing(site).state}>{standing(site).text}</StateWord> },
+          { name: 'Pending', isNumber: true, cell: site => (site.pending === null ? 'all' : count(site.pending)) },
           { name: 'Sent', isNumber: true, cell: site => bytes(site.bytes_sent) },
-          { name: 'Compared', cell: site => (site.last_compared === null ? 'not yet' : time(site.last_compared)) },
+          { name: 'Last resync', cell: site => (site.last_compared === null ? 'not yet' : time(site.last_compared)) },
           {
             name: <span className="heard">Actions</span>,
             cell: site =>
@@ -119,14 +120,14 @@ function Others({ known, onChange }: { known: Known; onChange: () => Promise<unk
       />
       {removed !== null && (
         <Ask
-          title={`Remove ${removed.node_id}`}
-          deed="Remove the site for good"
-          stay="Keep waiting for it"
+          title={`Remove ${removed.node_id}?`}
+          deed="Remove site permanently"
+          stay="Cancel"
           typed={removed.node_id}
           onDo={() => sites.remove(removed.id).then(onChange)}
           onClose={() => setRemoved(null)}>
-          What was written there and has reached no other site is lost to the other {counted(known.others.length, 'site')}. It can only
-          join again with empty drives.
+          Writes that exist only at this site will never reach the remaining {counted(known.others.length, 'site')}. The site
+          can rejoin only with empty drives.
         </Ask>
       )}
     </Panel>

@@ -19,7 +19,7 @@ it('says what would be lost with this site', () => {
 });
 
 it('does not call a site up to date that is silent or still joining', () => {
-  expect(of({ state: 'failed' })[0]).toBe('2 sites, 1 silent');
+  expect(of({ state: 'failed' })[0]).toBe('2 sites, 1 offline');
   expect(of({ state: 'joining', pending: null })[0]).toBe('2 sites, not all ready');
-  expect(of({ state: 'failed' }, false)[0]).toBe('2 sites, too few for writes');
+  expect(of({ state: 'failed' }, false)[0]).toBe('2 sites, no write quorum');
 });

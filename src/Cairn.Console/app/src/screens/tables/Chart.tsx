@@ -33,7 +33,7 @@ export function Chart({ columns, rows, hasMore }: { columns: Column[]; rows: Row
         <h3 className="name">{drawing.title}</h3>
         {measures.length > 1 && (
           <Select
-            label="Column to draw"
+            label="Column to plot"
             isBare
             value={measure}
             options={measures.map(i => ({ value: String(i), text: columns[i]!.name }))}
@@ -61,7 +61,7 @@ export function Chart({ columns, rows, hasMore }: { columns: Column[]; rows: Row
 function Plot({ drawing, width, height }: { drawing: Drawing; width: number; height: number }) {
   const { kind, series, labels } = drawing;
   const points = series.flatMap(s => s.points);
-  if (points.length === 0) return <p className="note">This column has no numbers to draw.</p>;
+  if (points.length === 0) return <p className="note">This column has no numbers to plot.</p>;
 
   // Bars stand on those before them, or hang below them.
   const ends = labels.map(() => ({ up: 0, down: 0 }));

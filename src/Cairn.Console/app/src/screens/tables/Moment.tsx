@@ -15,11 +15,11 @@ export function Moment({ mention, onChange }: { mention: Mention | undefined; on
   });
   const snapshots = [...(data?.snapshots ?? [])].sort((a, b) => Date.parse(b.time) - Date.parse(a.time)).slice(0, MostOffered);
   const options = [
-    { value: '', text: 'as it is now' },
+    { value: '', text: 'current data' },
     ...snapshots.map(s => ({ value: s.id, text: `as of ${time(s.time)}, ${counted(s.record_count, 'row')}` })),
   ];
   const value = mention?.moment ?? '';
-  if (!options.some(o => o.value === value)) options.push({ value, text: 'as the statement says' });
+  if (!options.some(o => o.value === value)) options.push({ value, text: 'as set in the statement' });
   return (
     <Select
       label={`Snapshot of ${mention?.table ?? 'the table'}`}

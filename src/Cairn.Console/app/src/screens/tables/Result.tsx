@@ -34,12 +34,12 @@ interface Props {
 
 export function Result({ run, estimate, line, onMore }: Props) {
   if (run === null) {
-    return <Empty title="Ask the tables something.">Write a statement above, or open a table and choose “Show some rows”.</Empty>;
+    return <Empty title="Run a query to see results.">Write a statement above, or open a table and choose “Preview rows”.</Empty>;
   }
 
   if (run.state === 'stopped') {
     return (
-      <Empty title="The statement was stopped.">{isChange(run.sql) && 'It may have changed its rows before that. Look at them.'}</Empty>
+      <Empty title="The statement was stopped.">{isChange(run.sql) && 'It may already have changed rows. Check the table.'}</Empty>
     );
   }
 
@@ -76,7 +76,7 @@ function Answered({ run, answer, estimate, onMore }: Omit<Props, 'line'> & { run
       <div className={css.bar}>
         <div role="status" className={css.said}>
           <h2>{`${cursor ? 'More than ' : ''}${counted(rows.length, 'row')}`}</h2>
-          <span className="note">{run.state === 'running' ? 'of the statement before' : `${answer.seconds.toFixed(2)} s${read}`}</span>
+          <span className="note">{run.state === 'running' ? 'from the previous statement' : `${answer.seconds.toFixed(2)} s${read}`}</span>
         </div>
         {canDraw && (
           <Segments label="Show" value={view} options={Views} onChange={v => change({ view: v === 'both' ? null : v }, { replace: true })} />
@@ -85,7 +85,7 @@ function Answered({ run, answer, estimate, onMore }: Omit<Props, 'line'> & { run
       </div>
       {!mayRead && (
         <div className={css.failure}>
-          <Failure title="Further rows could not be read." error={run.error} retry={onMore} />
+          <Failure title="Could not load more rows." error={run.error} retry={onMore} />
         </div>
       )}
       {/* The time tells one run from the next, which begins at the top again. */}
@@ -108,14 +108,14 @@ function Download({ sql }: { sql: string }) {
     try {
       saveBlob(await tables.file(sql, format, signal), `rows.${format}`);
     } catch (e) {
-      if (!signal.aborted) toast(`The file could not be made: ${(e as Error).message}`, { isBad: true });
+      if (!signal.aborted) toast(`The download failed: ${(e as Error).message}`, { isBad: true });
     }
 
     setBusy(false);
   };
 
   return isBusy ? (
-    <Button onClick={() => request.current.abort()}>Stop the download</Button>
+    <Button onClick={() => request.current.abort()}>Cancel download</Button>
   ) : (
     <Menu
       label="Download"

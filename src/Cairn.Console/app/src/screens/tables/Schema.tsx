@@ -47,14 +47,14 @@ export function Schema({ tables, inUse, onInsert, onShow }: Props) {
               .filter(c => fits(table) || fits(c))
               .map(c => (
                 <li key={c.name}>
-                  <button type="button" title={`Write ${c.name} into the statement`} onClick={() => onInsert(quoted(c.name))}>
+                  <button type="button" title={`Insert ${c.name} into the statement`} onClick={() => onInsert(quoted(c.name))}>
                     <span className="name">{c.name}</span> <span className="note">{c.type}</span>
                   </button>
                 </li>
               ))}
             <li>
               <button type="button" className={css.link} onClick={() => onShow(table.name)}>
-                Show some rows
+                Preview rows
               </button>
             </li>
           </ul>
@@ -89,7 +89,7 @@ export function Schema({ tables, inUse, onInsert, onShow }: Props) {
           No table or column has “<bdi>{search}</bdi>” in its name.
         </p>
       )}
-      {found.length > MostShown && <p className="note">The search finds {counted(found.length - MostShown, 'more table')}.</p>}
+      {found.length > MostShown && <p className="note">Search to find {counted(found.length - MostShown, 'more table')}.</p>}
     </section>
   );
 }

@@ -74,7 +74,7 @@ export function Workbench({ tables }: { tables: Table[] }) {
     if (isRunning || isEmpty(sql)) return;
     if (!isChange(sql)) start(sql);
     else if (may('admin:WriteTables')) ask(true);
-    else toast('Changing rows needs the right admin:WriteTables.', { isBad: true });
+    else toast('Changing rows requires the permission admin:WriteTables.', { isBad: true });
   };
   useKeys({ 'ctrl enter': onRun });
 
@@ -102,7 +102,7 @@ export function Workbench({ tables }: { tables: Table[] }) {
           </Button>
           <kbd className={css.wide}>Ctrl Enter</kbd>
           <span className={css.estimate}>
-            {estimate && `Would read ${bytes(estimate.size_bytes)}${whole > estimate.size_bytes ? ` of ${bytes(whole)}` : ''}`}
+            {estimate && `Scans up to ${bytes(estimate.size_bytes)}${whole > estimate.size_bytes ? ` of ${bytes(whole)}` : ''}`}
           </span>
           <div className={css.moment}>
             <Moment mention={isChange(sql) ? undefined : mentions[0]} onChange={id => setSql(withMoment(sql, mentions[0]!.table, id))} />
@@ -120,8 +120,11 @@ export function Workbench({ tables }: { tables: Table[] }) {
               <span className={css.wide}>History</span>
             </Menu>
           )}
-          <Button title="In the history of this browser" disabled={isEmpty(sql)} onClick={() => (isSaved ? saved.remove : saved.add)(sql)}>
-            {isSaved ? 'Forget' : 'Save'}
+          <Button
+            title="Saved statements are kept in this browser"
+            disabled={isEmpty(sql)}
+            onClick={() => (isSaved ? saved.remove : saved.add)(sql)}>
+            {isSaved ? 'Unsave' : 'Save'}
           </Button>
         </div>
         <Editor text={sql} tables={tables} mistake={run?.sql === sql ? place : null} onChange={setSql} handle={editor} />
@@ -133,8 +136,9 @@ export function Workbench({ tables }: { tables: Table[] }) {
         />
       </div>
       {isAsking && (
-        <Ask title="Change rows?" deed="Change the rows" stay="Keep them" onDo={async () => start(sql)} onClose={() => ask(false)}>
-          This statement changes or deletes {estimate ? `up to ${counted(estimate.rows, 'row')}` : 'rows'}, for everybody and at once.
+        <Ask title="Modify rows?" deed="Modify rows" stay="Cancel" onDo={async () => start(sql)} onClose={() => ask(false)}>
+          This statement updates or deletes {estimate ? `up to ${counted(estimate.rows, 'row')}` : 'rows'}.
+          The change takes effect immediately for all users.
         </Ask>
       )}
     </div>

@@ -18,8 +18,8 @@ export default function Tables() {
     <Page crumbs={[{ text: 'Tables' }]} isFull={!isOff && Boolean(list.data?.length)}>
       <h1 className="heard">Tables</h1>
       {isOff ? (
-        <Empty title="Tables are switched off on this node.">
-          Start it with <code>--tables on</code> or <code>CAIRN_TABLES=on</code>, and in a cluster all other nodes too. Tables that{' '}
+        <Empty title="Tables are disabled on this node.">
+          Start every node with <code>--tables on</code> or <code>CAIRN_TABLES=on</code>. Tables that{' '}
           <code>cairn tables</code> serves are not shown here.
         </Empty>
       ) : (
@@ -38,9 +38,9 @@ function FirstRow() {
     `-d '{"table": "weather",\n       "payload": {"city": "Oslo", "celsius": 4.5}}'`,
   ].join(' \\\n  ');
   return (
-    <Empty title="There is no table yet." action={<div className={css.first}>{!nodes.isPending && <Command>{line}</Command>}</div>}>
-      The first row makes a table, with a column for each field. Run this where the node runs, with its environment. If the node was
-      given API keys, take one of those.
+    <Empty title="There are no tables yet." action={<div className={css.first}>{!nodes.isPending && <Command>{line}</Command>}</div>}>
+      Writing the first row creates a table with a column for each field. Run this command on the node's machine, with the
+      node's environment variables. If the node has API keys configured, use one of those.
     </Empty>
   );
 }

@@ -75,7 +75,7 @@ export function drawingOf(columns: Column[], all: Row[], measure: number, hasMor
     series,
     labels: bars.map(labelOf),
     isTime: isTime(along),
-    sample: left.length === 0 ? '' : `A sample: ${left.join(' in ')}.`,
+    sample: left.length === 0 ? '' : `The chart shows only ${left.join(' in ')}.`,
   };
 }
 

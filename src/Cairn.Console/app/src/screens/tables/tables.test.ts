@@ -48,6 +48,6 @@ it('says when a chart adds up, and when it is a sample', () => {
   const bars = drawingOf(columns('VARCHAR'), [['a', '1'], ['b', null], ['a', '2']], 1, false);
   expect(bars).toMatchObject({ title: 'sum of y by x', labels: ['a'], sample: '', series: [{ points: [{ y: 3 }] }] });
   const line = drawingOf(columns('BIGINT'), Array.from({ length: 5001 }, (_, i) => [`${i}`, '1']), 1, false);
-  expect([line.kind, line.series[0]!.points.length, line.sample]).toEqual(['lines', 5000, 'A sample: the first 5,000 rows.']);
+  expect([line.kind, line.series[0]!.points.length, line.sample]).toEqual(['lines', 5000, 'The chart shows only the first 5,000 rows.']);
   expect([ticksOf(-3, 14), ticksOf(0, 0)]).toEqual([[-5, 0, 5, 10, 15], [0, 0.5]]);
 });

@@ -1,1 +1,0 @@
-import{j as s,a7 as n,t as e,w as a}from"./index-D8z_pnmI.js";function i({nodes:r,asOf:t}){return r.length===0?null:s.jsxs(n,{state:"warn",children:[s.jsxs("strong",{children:["Without ",e(r),", as of ",a(t),"."]})," ",r.length===1?"It does not answer, or runs":"They do not answer, or run"," an older release."]})}export{i as M};

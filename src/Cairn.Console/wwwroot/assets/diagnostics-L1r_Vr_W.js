@@ -1,4 +1,0 @@
-import{aS as p,aT as w,A as c,aR as g}from"./index-D8z_pnmI.js";async function*h(e){const t=e.getReader(),r=new TextDecoder;let a="";for(let n=await t.read();!n.done;n=await t.read()){const o=(a+r.decode(n.value,{stream:!0})).split(`
-
-`);a=o.pop();for(const i of o.map(s=>s.split(`
-`))){const s=f=>i.find(l=>l.startsWith(f))?.slice(f.length),d=s("data: ");d!==void 0&&(yield{name:s("event: ")??"message",data:d})}}}const u=(e,t)=>p(`audit${e}`,t),v=e=>p("settings",e),y=(e,t)=>g(`settings/${e}`,{value:t});async function S(e,t,r){try{for await(const{name:a,data:n}of h((await w(e,t)).body)){if(a==="end"){const{code:o,message:i,requestId:s}=JSON.parse(n);throw new c(200,o,i,s)}r(JSON.parse(n))}}catch(a){if(a instanceof c)throw a}throw new c(0,"NoAnswer","The connection broke off.")}export{u as a,y as c,S as f,v as r};
