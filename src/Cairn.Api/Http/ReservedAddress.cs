@@ -45,7 +45,7 @@ public sealed class ReservedAddress : IDisposable
         {
             throw new IOException(
                 $"{setting}: {address} cannot be used ({failure.Message}); "
-                + "stop the program that has it, or choose another one",
+                + "stop the process that is using it, or choose another address",
                 failure);
         }
     }

@@ -38,11 +38,11 @@ internal static class WebhookClient
         {
             using HttpResponseMessage response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
             int status = (int)response.StatusCode;
-            return response.IsSuccessStatusCode ? null : new DeliveryFailure($"it answered {status}", status is 400 or 413 or 422);
+            return response.IsSuccessStatusCode ? null : new DeliveryFailure($"it returned {status}", status is 400 or 413 or 422);
         }
         catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
         {
-            return new DeliveryFailure(failure is HttpRequestException ? failure.Message : "it did not answer in time");
+            return new DeliveryFailure(failure is HttpRequestException ? failure.Message : "it did not respond in time");
         }
     }
 }

@@ -9,6 +9,6 @@ internal static partial class Log
     public static partial void RequestFailed(
         ILogger logger, Exception exception, string requestId, string operation);
 
-    [LoggerMessage(8001, LogLevel.Warning, "Request {RequestId} met an object whose data cannot be read")]
+    [LoggerMessage(8001, LogLevel.Warning, "Request {RequestId} could not read the data of an object")]
     public static partial void DataUnavailable(ILogger logger, Exception exception, string requestId);
 }

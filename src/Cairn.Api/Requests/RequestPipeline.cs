@@ -71,7 +71,7 @@ internal sealed class RequestPipeline(S3Services services, ILogger<RequestPipeli
         catch (DataUnavailableException exception)
         {
             Log.DataUnavailable(logger, exception, call.RequestId);
-            error = S3Error.ServiceUnavailable.Because("Too few good shards of the object answer. Try again.");
+            error = S3Error.ServiceUnavailable.Because("Too few intact shards of the object are available. Try again.");
         }
         catch (OutOfMemoryException exception)
         {

@@ -26,7 +26,7 @@ internal static class ObjectKey
         }
 
         return key.Contains('\0', StringComparison.Ordinal)
-            ? S3Error.InvalidUri.Because("A key cannot contain the character NUL.")
+            ? S3Error.InvalidUri.Because("A key cannot contain the NUL character.")
             : null;
     }
 
@@ -34,7 +34,7 @@ internal static class ObjectKey
     public static S3Error? CheckNew(string key) => key.Contains("..", StringComparison.Ordinal) && ClimbsOut(key)
         ? S3Error.InvalidArgument
             .Because(
-                "Read as a path, the key leads out of the bucket's folder. Choose one with fewer '..' segments.")
+                "The key points outside the bucket when it is interpreted as a path. Use a key with fewer '..' segments.")
             .With("ArgumentName", "Key")
             .With("ArgumentValue", key)
         : null;

@@ -45,7 +45,7 @@ internal sealed class StsCall(S3Call request, S3Query parameters, StsServices se
             if (parameter.Value.Length > 0
                 && Unsupported.Any(name => parameter.Key.StartsWith(name, StringComparison.Ordinal)))
             {
-                throw new S3Exception(S3Error.NotImplemented.Because($"The parameter {parameter.Key} is not implemented. Ask without it."));
+                throw new S3Exception(S3Error.NotImplemented.Because($"The parameter {parameter.Key} is not implemented. Omit it."));
             }
         }
 
@@ -54,7 +54,7 @@ internal sealed class StsCall(S3Call request, S3Query parameters, StsServices se
         {
             duration = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int seconds)
                 ? TimeSpan.FromSeconds(seconds)
-                : throw new S3Exception(StsErrors.ValidationError.Because($"DurationSeconds is '{text}'; accepted: a number."));
+                : throw new S3Exception(StsErrors.ValidationError.Because($"DurationSeconds must be a number, not '{text}'."));
         }
 
         return new SessionRequest(Find("RoleSessionName") ?? UsualName, duration, Find("Policy"));

@@ -67,13 +67,13 @@ internal sealed class StsEndpoint(HostStyle hosts, StsServices? services) : IReq
 
         if (services is null)
         {
-            return S3Error.NotImplemented.Because("This server has no users but root.");
+            return S3Error.NotImplemented.Because("This server has no users other than root.");
         }
 
         ReadOnlyMemory<byte> body = await BufferedBody.ReadUncheckedAsync(call, MaxForm); // (1)
         if (!S3Query.TryParse($"{call.Target.Query}&{Encoding.UTF8.GetString(body.Span)}", out S3Query parameters))
         {
-            return StsErrors.ValidationError.Because("The form or the query is not URL-encoded text.");
+            return StsErrors.ValidationError.Because("The form or the query string is not valid URL-encoded text.");
         }
 
         S3Error? error = Find(parameters, out StsOperation? operation);
@@ -117,6 +117,6 @@ internal sealed class StsEndpoint(HostStyle hosts, StsServices? services) : IReq
         { Mechanism: SignatureMechanism.HeaderV4, Payload.Mode: PayloadMode.Hash } => null,
         { Mechanism: SignatureMechanism.QueryV4, Payload.Mode: PayloadMode.Hash }
             when operation.Name == nameof(Operations.GetCallerIdentity) => null,
-        _ => S3Error.AccessDenied.Because("Sign with version 4 in the Authorization header, and sign the body."),
+        _ => S3Error.AccessDenied.Because("Use signature version 4 in the Authorization header, and sign the body."),
     };
 }

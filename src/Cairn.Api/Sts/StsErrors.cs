@@ -9,7 +9,7 @@ internal static class StsErrors
     public static readonly S3Error ExpiredIdentityToken = new(
         "ExpiredTokenException",
         400,
-        "The web identity token has expired, or does not count yet. Get a new one from the identity provider.");
+        "The web identity token has expired or is not valid yet. Get a new one from the identity provider.");
 
     public static readonly S3Error IdpCommunicationError = new(
         "IDPCommunicationError", 400, "The identity provider cannot be reached.");
@@ -35,7 +35,7 @@ internal static class StsErrors
         "MissingParameter", 400, "A required parameter for the specified action is not supplied.");
 
     public static readonly S3Error PackedPolicyTooLarge = new(
-        "PackedPolicyTooLarge", 400, "The session policy and all that is said of the user take too much room.");
+        "PackedPolicyTooLarge", 400, "The session policy and the user's claims are too large.");
 
     public static readonly S3Error Throttling = new("ThrottlingException", 400, "Too many requests.");
 

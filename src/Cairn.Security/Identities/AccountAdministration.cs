@@ -38,7 +38,7 @@ public sealed class AccountAdministration(ObjectStore store, AccountDirectory ac
         }
 
         return await store.AllowOwnersAsync(cancellationToken) is { } obstacle
-            ? new IdentityProblem(IdentityError.Unavailable, $"A node of the store does not know accounts yet. {obstacle}")
+            ? new IdentityProblem(IdentityError.Unavailable, $"Not all nodes support accounts yet. {obstacle}")
             : await accounts.Open(account).AdministerAsync(
                 edit =>
                 {
@@ -161,7 +161,7 @@ public sealed class AccountAdministration(ObjectStore store, AccountDirectory ac
     }
 
     private static IdentityProblem Unavailable { get; } =
-        new(IdentityError.Unavailable, "Too few drives answer to know all accounts and buckets. Nothing was removed; try again.");
+        new(IdentityError.Unavailable, "Too few drives are responding to list all accounts and buckets. Nothing was removed; try again.");
 
     private static string NameOf(Account account) => AccountDirectory.Folder + account.Id;
 
@@ -190,7 +190,7 @@ public sealed class AccountAdministration(ObjectStore store, AccountDirectory ac
         ObjectError.None => null,
         ObjectError.NoSuchDocument => IdentityRules.NoSuchAccount(account.Id),
         ObjectError.PreconditionFailed => new IdentityProblem(
-            IdentityError.Conflict, "The account was changed while it was being removed. Look at it, and try again."),
+            IdentityError.Conflict, "The account was changed while it was being removed. Check its state and try again."),
         _ => new IdentityProblem(
             IdentityError.Unavailable, result.Problem ?? $"The account cannot be changed ({result.Error}). Try again."),
     };

@@ -26,7 +26,7 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
     private const string Keys = "4-keys";
 
     private static readonly IdentityStateJson Json = IdentityStateJson.Default;
-    private static readonly IdentityProblem Wait = new(IdentityError.Conflict, "It has to wait.");
+    private static readonly IdentityProblem Wait = new(IdentityError.Conflict, "The change cannot be applied yet.");
 
     public string Prefix => "identities/";
 
@@ -38,7 +38,7 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
         for (string? after = ""; after is not null;)
         {
             (var page, after) = await identities.Accounts.ListAsync(after, cancellationToken)
-                ?? throw new IOException("Too few drives answer to list the accounts.");
+                ?? throw new IOException("Too few drives are responding to list the accounts.");
             accounts.AddRange(page.Select(one => one.Account));
         }
 
@@ -71,7 +71,7 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
         string[] parts = name[Prefix.Length..].Split('/', 3);
         Account account = Account.IsId(parts[0]) && parts.Length != 2
             ? Account.Of(parts[0])
-            : throw new InvalidDataException($"Another site has named an item {name}.");
+            : throw new InvalidDataException($"Another site sent an item with an invalid name: {name}.");
         (string kind, string own) = parts.Length == 1 ? ("", "") : (parts[1], parts[2]);
         string? fingerprint = null;
         IdentityProblem? problem = kind.Length == 0 && content is null

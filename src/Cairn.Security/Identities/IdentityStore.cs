@@ -32,12 +32,12 @@ public sealed class IdentityStore(
 
     private static readonly IdentityProblem SecretsLocked = new(
         IdentityError.SecretsLocked,
-        "Users cannot sign in here, only root can: their secret keys are encrypted under another root password. Start this node with "
-        + "that one in CAIRN_ROOT_PASSWORD_OLD beside the present one.");
+        "Only root can sign in on this node: the users' secret keys are encrypted with a different root password. Start this node with "
+        + "that password in CAIRN_ROOT_PASSWORD_OLD, in addition to the current password.");
 
     internal static readonly IdentityProblem SignerGone = new(
         IdentityError.InvalidAccessKeyId,
-        "Your access key does not count any more: it was removed, disabled or changed while this request was under way.");
+        "Your access key is no longer valid: it was removed, disabled or changed while this request was in progress.");
 
     private readonly AsyncLock _loading = new();
     private readonly AsyncLock _changing = new();
@@ -311,8 +311,8 @@ public sealed class IdentityStore(
         return problem is not null ? (problem, null)
             : isOvertaken ? await RenewStoreKeyAsync(cancellationToken)
             : renewed.Wraps.Count > 1
-                ? (null, "The new root password opens the secret keys of users, and so does the old one until a node starts without it.")
-                : (null, "The old root password opens no secret keys of users any more.");
+                ? (null, "The new root password decrypts the users' secret keys. The old one does too, until a node starts without it.")
+                : (null, "The old root password no longer decrypts the users' secret keys.");
     }
 
     /// <summary>Root has another password from now on. Temporary keys that it asked for with the one before end.</summary>
@@ -353,7 +353,7 @@ public sealed class IdentityStore(
             : null;
 
     internal async ValueTask<IdentityProblem?> AllowLongTokensAsync(CancellationToken cancellationToken) =>
-        await documents.AllowWiderSettingsAsync("a session token with so many groups and claims", cancellationToken) is { } obstacle
+        await documents.AllowWiderSettingsAsync("a session token with this many groups and claims", cancellationToken) is { } obstacle
             ? new IdentityProblem(IdentityError.Unavailable, obstacle)
             : null;
 
@@ -413,7 +413,7 @@ public sealed class IdentityStore(
             // An account that was removed must not come back through a change of its users that was under way.
             if (!Account.IsStore && found.IsOk == isNew)
             {
-                return isNew ? new IdentityProblem(IdentityError.Conflict, $"There is an account {Account.Id} already. Try again.")
+                return isNew ? new IdentityProblem(IdentityError.Conflict, $"The account {Account.Id} already exists. Try again.")
                     : IdentityRules.NoSuchAccount(Account.Id);
             }
 
@@ -438,8 +438,8 @@ public sealed class IdentityStore(
             {
                 return new IdentityProblem(IdentityError.TooMany, string.Create(
                     CultureInfo.InvariantCulture,
-                    $"The users, keys and policies would take {content.Length:N0} bytes, and {unpacked:N0} before compression; possible "
-                    + $"are {DocumentCatalog.MostContentBytes:N0} and {IdentityCodec.MostUnpacked:N0}. Remove some that nobody uses."));
+                    $"The users, keys and policies would take {content.Length:N0} bytes ({unpacked:N0} uncompressed); the limits "
+                    + $"are {DocumentCatalog.MostContentBytes:N0} and {IdentityCodec.MostUnpacked:N0}. Remove unused ones."));
             }
 
             DocumentResult written = found.IsOk // (4)
@@ -451,7 +451,7 @@ public sealed class IdentityStore(
             }
         }
 
-        return new IdentityProblem(IdentityError.Conflict, "Others change users and policies all the time. Try again.");
+        return new IdentityProblem(IdentityError.Conflict, "There are too many concurrent changes to users and policies. Try again.");
     }
 
     private Signer CreateRoot() =>
@@ -503,9 +503,9 @@ public sealed class IdentityStore(
         IdentityError.Unavailable,
         result.Problem ?? result.Error switch
         {
-            ObjectError.ReadQuorumLost => "Too few drives answer to know users and policies. Only root is served; try again.",
-            ObjectError.WriteQuorumLost => "Too few drives take writes. Nothing has changed; try again.",
-            ObjectError.OutcomeUnknown => "Too few drives confirmed the change: it may or may not take effect. Look before you repeat it.",
+            ObjectError.ReadQuorumLost => "Too few drives are responding to read users and policies. Only root has access; try again.",
+            ObjectError.WriteQuorumLost => "Too few drives are accepting writes. Nothing has changed; try again.",
+            ObjectError.OutcomeUnknown => "Too few drives confirmed the change: it may or may not take effect. Check before you retry.",
             ObjectError.StorageFull => "The drives are full. Nothing has changed.",
             _ => $"The users and policies cannot be read or written ({result.Error}). Try again.",
         });

@@ -5,48 +5,48 @@ namespace Cairn.Security.Keys;
 /// <summary>What an operator hears of master keys. Event ids from 5000.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(5000, LogLevel.Information, "Read {Count} master keys from {Source}; new objects take {Name}")]
+    [LoggerMessage(5000, LogLevel.Information, "Read {Count} master keys from {Source}; new objects are encrypted with {Name}")]
     public static partial void Read(ILogger logger, string source, int count, string name);
 
     [LoggerMessage(
         5001,
         LogLevel.Warning,
-        "Made a master key for encrypted objects: {File}. Keep a copy in a safe place, not with the drives: without it encrypted "
+        "Created a master key for encrypted objects: {File}. Keep a copy in a safe place, separate from the drives: without it, encrypted "
             + "objects are lost")]
     public static partial void Made(ILogger logger, string file);
 
     [LoggerMessage(
         5002,
         LogLevel.Warning,
-        "Objects cannot be encrypted, since no master key was made: {Reason}. To encrypt objects, keep a key in a file that stays, "
-            + "and name it with --master-key-file")]
+        "Objects cannot be encrypted because no master key was created: {Reason}. To encrypt objects, store a key in a persistent file "
+            + "and pass it with --master-key-file")]
     public static partial void NotMade(ILogger logger, string reason);
 
     [LoggerMessage(5003, LogLevel.Error, "There is no master key, so encrypted objects cannot be read: {Problem}")]
     public static partial void NoKey(ILogger logger, string problem);
 
     [LoggerMessage(
-        5004, LogLevel.Error, "The master keys that were read before stay in use, but a restart would lose them: {Problem}")]
+        5004, LogLevel.Error, "The previously loaded master keys remain in use, but a restart would lose them: {Problem}")]
     public static partial void Stale(ILogger logger, string problem);
 
     [LoggerMessage(
         5005,
         LogLevel.Error,
-        "The master key {Name} ({Fingerprint}) is missing: objects that are encrypted with it cannot be read. Put its line back into "
+        "The master key {Name} ({Fingerprint}) is missing: objects that are encrypted with it cannot be read. Restore the key to "
             + "{Source}")]
     public static partial void Missing(ILogger logger, string name, string fingerprint, string source);
 
     [LoggerMessage(
         5006,
         LogLevel.Error,
-        "The master key {Name} in {Source} is not the one that objects are encrypted with, and is not used. Put the former one back, "
-            + "whose fingerprint is {Fingerprint}, and give the new one another name")]
+        "The master key {Name} in {Source} is ignored because it is not the key that objects are encrypted with. Restore the original key, "
+            + "whose fingerprint is {Fingerprint}, and rename the new one")]
     public static partial void Exchanged(ILogger logger, string name, string fingerprint, string source);
 
     [LoggerMessage(
         5007,
         LogLevel.Warning,
-        "{Node} has other master keys than this node ({Names}): objects that one of them encrypts may be unreadable through the other. "
-            + "Give all nodes the same file")]
+        "{Node} and this node have different master keys ({Names}): objects encrypted by one node may be unreadable on the other. "
+            + "Use the same master key file on all nodes")]
     public static partial void Differ(ILogger logger, string node, string names);
 }

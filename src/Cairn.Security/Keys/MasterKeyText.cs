@@ -48,7 +48,7 @@ public static class MasterKeyText
             MasterKey? same = keys.Find(other => other.Description.Name == key.Description.Name);
             if (same is not null && same.Description != key.Description)
             {
-                throw Wrong(number, "has another key under a name that stands further up; give each key a name of its own");
+                throw Wrong(number, "reuses the name of an earlier line for a different key; give each key a unique name");
             }
 
             if (same is null)
@@ -59,9 +59,9 @@ public static class MasterKeyText
 
         return keys.Count switch
         {
-            0 => throw new InvalidDataException("it holds no key; needed is a line such as " + Recipe + " prints"),
+            0 => throw new InvalidDataException("it contains no key; generate a key line with " + Recipe),
             > MostKeys => throw new InvalidDataException(
-                string.Create(CultureInfo.InvariantCulture, $"it holds {keys.Count} keys; possible are {MostKeys}")),
+                string.Create(CultureInfo.InvariantCulture, $"it contains {keys.Count} keys; the limit is {MostKeys}")),
             _ => keys,
         };
     }
@@ -71,20 +71,20 @@ public static class MasterKeyText
         int colon = line.IndexOf(':');
         if (colon < 0 || !IsName(line[..colon].Trim()))
         {
-            throw Wrong(number, "is not understood; accepted: " + Accepted);
+            throw Wrong(number, "is malformed; accepted: " + Accepted);
         }
 
         ReadOnlySpan<char> encoded = line[(colon + 1)..].Trim();
         byte[] key = new byte[encoded.Length];
         if (!Convert.TryFromBase64Chars(encoded, key, out int size))
         {
-            throw Wrong(number, "has a key that is not base64; it may have lost a part");
+            throw Wrong(number, "has a key that is not valid base64; it may be truncated");
         }
 
         return size == SecretKey.SizeBytes
             ? new MasterKey(line[..colon].Trim().ToString(), key[..size])
             : throw Wrong(number, string.Create(
-                CultureInfo.InvariantCulture, $"has a key of {size} bytes; needed are {SecretKey.SizeBytes}, such as {Recipe} makes"));
+                CultureInfo.InvariantCulture, $"has a key of {size} bytes instead of {SecretKey.SizeBytes}; generate one with {Recipe}"));
     }
 
     private static InvalidDataException Wrong(int line, string problem) =>

@@ -35,13 +35,13 @@ public sealed record UsedMasterKeys(int Format, IReadOnlyList<UsedMasterKey> Key
         }
         catch (JsonException failure)
         {
-            throw new InvalidDataException("What the store remembers of its master keys cannot be read.", failure);
+            throw new InvalidDataException("The store's record of its master keys cannot be read.", failure);
         }
 
-        return keys is not { Keys: not null } ? throw new InvalidDataException("The store remembers no list of master keys.")
+        return keys is not { Keys: not null } ? throw new InvalidDataException("The store's master key record has no key list.")
             : keys.Format > CurrentFormat ? throw new InvalidDataException(
-                $"A newer release stored the names of the master keys in format {keys.Format}; this one reads {CurrentFormat}. "
-                + "Update this node.")
+                $"A newer release stored the names of the master keys in format {keys.Format}; this release reads {CurrentFormat}. "
+                + "Upgrade this node.")
             : keys;
     }
 

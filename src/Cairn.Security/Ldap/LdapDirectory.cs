@@ -68,7 +68,7 @@ internal sealed class LdapDirectory(LdapOptions options, FailureLimit failures)
         }
         catch (Exception failure) when (failure is DirectoryException or DllNotFoundException)
         {
-            throw new LdapFailureException($"The directory {options} fails: {failure.Message}", failure);
+            throw new LdapFailureException($"A request to the directory {options} failed: {failure.Message}", failure);
         }
     }
 
@@ -148,7 +148,7 @@ internal sealed class LdapDirectory(LdapOptions options, FailureLimit failures)
         catch (DirectoryException failure) when (IsRefusal(failure))
         {
             throw new LdapFailureException(
-                $"The directory {options} refuses the account that searches, {options.LookupName ?? "none"}. Correct name and password.",
+                $"The directory {options} rejected the lookup account ({options.LookupName ?? "none"}). Check its name and password.",
                 failure);
         }
     }
@@ -190,7 +190,7 @@ internal sealed class LdapDirectory(LdapOptions options, FailureLimit failures)
         }
         catch (DirectoryOperationException failure) when (failure.Response is SearchResponse { ResultCode: ResultCode.NoSuchObject })
         {
-            throw new LdapFailureException($"The directory has no entry {root}, or does not show it.", failure);
+            throw new LdapFailureException($"The directory has no entry {root}, or the entry is not visible.", failure);
         }
         catch (DirectoryOperationException failure) when (failure.Response is SearchResponse { ResultCode: ResultCode.SizeLimitExceeded })
         {

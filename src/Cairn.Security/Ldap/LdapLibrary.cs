@@ -11,8 +11,8 @@ namespace Cairn.Security.Ldap;
 internal static class LdapLibrary
 {
     public const string Missing =
-        "Sign-in through LDAP needs the library libldap, which this machine does not have. Install it and restart the node: on Debian 12 "
-        + "and Ubuntu 22.04 apt-get install libldap-2.5-0, on later ones libldap2, on Fedora and its relatives dnf install openldap.";
+        "LDAP sign-in requires libldap, which is not installed. Install it and restart the node. On Debian 12 and Ubuntu 22.04, run "
+        + "apt-get install libldap-2.5-0 (libldap2 on later releases). On Fedora and related systems, run dnf install openldap.";
 
     /// <summary>For one step: to connect, or to get an answer. The library applies it to everything but searches and TLS.</summary>
     private static readonly TimeSpan StepTime = TimeSpan.FromSeconds(5);
@@ -69,8 +69,8 @@ internal static class LdapLibrary
         }
 
         return isSet ? null
-            : options.AuthoritiesFile is { } file ? $"libldap refuses its settings. Does {file} hold certificates in PEM?"
-            : "libldap refuses its settings. It may have been built without TLS.";
+            : options.AuthoritiesFile is { } file ? $"libldap rejected its settings. Check that {file} contains PEM certificates."
+            : "libldap rejected its settings. It may have been built without TLS.";
     }
 
     /// <summary>A <c>timeval</c>.</summary>

@@ -31,7 +31,7 @@ public sealed class LdapOptionsReader
 
         if (Others.Any(name => find(name) is not null))
         {
-            refuse("SERVER", "is missing while others say how users are found");
+            refuse("SERVER", "is missing, but other LDAP settings are set");
         }
 
         return null;
@@ -48,7 +48,7 @@ public sealed class LdapOptionsReader
         string? authorities = _find("CA_FILE");
         if (authorities is not null && !File.Exists(authorities))
         {
-            _refuse("CA_FILE", $"{authorities} is not there");
+            _refuse("CA_FILE", $"{authorities} does not exist");
         }
 
         NeedBoth("LOOKUP_BIND_DN", "LOOKUP_BIND_PASSWORD");
@@ -78,7 +78,7 @@ public sealed class LdapOptionsReader
         bool isPort = !hasPort || int.TryParse(text[(colon + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out port);
         if (Uri.CheckHostName(host) == UriHostNameType.Unknown || !isPort || port is < 1 or > 65_535)
         {
-            _refuse("SERVER", $"'{text}' is not a host with a port");
+            _refuse("SERVER", $"'{text}' is not a valid host and port");
         }
 
         return (host, port);
@@ -89,7 +89,7 @@ public sealed class LdapOptionsReader
         string text = _find(name)?.ToLowerInvariant() ?? "off";
         if (text is not ("on" or "off" or "true" or "false"))
         {
-            _refuse(name, $"'{text}' is not a choice");
+            _refuse(name, $"'{text}' is not a valid value");
         }
 
         return text is "on" or "true";
@@ -100,7 +100,7 @@ public sealed class LdapOptionsReader
         string? text = _find(name);
         if (text is not null && !(LdapOptions.SplitBases(text) is [_, ..] bases && bases.All(one => EntryName.TryNormalize(one, out _))))
         {
-            _refuse(name, $"'{text}' is not the name of an entry, or several separated by semicolons");
+            _refuse(name, $"'{text}' is not a distinguished name or a semicolon-separated list of them");
         }
 
         return text;
@@ -111,7 +111,7 @@ public sealed class LdapOptionsReader
         string? text = _find(name);
         if (text is not null && !(text.StartsWith('(') && text.EndsWith(')') && places.Any(text.Contains)))
         {
-            _refuse(name, $"'{text}' is not a filter with {string.Join(" or ", places)}");
+            _refuse(name, $"'{text}' is not a filter that contains {string.Join(" or ", places)}");
         }
 
         return text;
@@ -127,7 +127,7 @@ public sealed class LdapOptionsReader
     {
         if (_find(one) is null != _find(other) is null)
         {
-            _refuse(_find(one) is null ? one : other, "is missing while its counterpart is set");
+            _refuse(_find(one) is null ? one : other, "is missing, but the setting that it is paired with is set");
         }
     }
 }

@@ -31,7 +31,7 @@ public sealed class LdapSignIn
     private static readonly LdapVerdict Refused = new(LdapOutcome.Refused, null, "The user name or the password is wrong.");
 
     private static readonly LdapVerdict TooManyFailures = new(
-        LdapOutcome.TooManyFailures, null, $"Too many failures to sign in. Try again in {FailureLimit.Period.TotalMinutes:0} minutes.");
+        LdapOutcome.TooManyFailures, null, $"Too many failed sign-in attempts. Try again in {FailureLimit.Period.TotalMinutes:0} minutes.");
 
     private readonly LdapOptions _options;
     private readonly LdapDirectory _directory;
@@ -99,7 +99,7 @@ public sealed class LdapSignIn
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return Fail($"The directory {_options} does not answer within {MostTime.TotalSeconds:0} s.");
+            return Fail($"The directory {_options} did not respond within {MostTime.TotalSeconds:0} s.");
         }
         catch (LdapFailureException failure)
         {
@@ -155,7 +155,7 @@ public sealed class LdapSignIn
     {
         Note(problem);
         return new LdapVerdict(
-            LdapOutcome.Unavailable, null, "The directory of users cannot be asked at the moment. Try again; the server's log says why.");
+            LdapOutcome.Unavailable, null, "The LDAP directory is unavailable. Try again, or see the server log for the cause.");
     }
 
     /// <summary>Tells the operator when the directory fails, and when it works again; not each time somebody tries.</summary>
@@ -168,7 +168,7 @@ public sealed class LdapSignIn
         }
         else if (problem is null && before is not null)
         {
-            _report($"The directory {_options} answers again.", false);
+            _report($"The directory {_options} is responding again.", false);
         }
     }
 
@@ -188,5 +188,5 @@ public sealed class LdapSignIn
 
     private static string Normalize(string name) => EntryName.TryNormalize(name, out string? entry)
         ? entry
-        : throw new LdapFailureException($"The directory names an entry in a way that is not understood: {name}");
+        : throw new LdapFailureException($"The directory returned an entry name that cannot be parsed: {name}");
 }

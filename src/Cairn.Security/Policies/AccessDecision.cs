@@ -20,14 +20,14 @@ public readonly record struct AccessDecision(
         AccessReason.UnknownAction => "Denied: no policy can allow an action that does not exist.",
         AccessReason.StatementDenies => $"Denied by {Source}.",
         AccessReason.SessionPolicyLimits =>
-            "Denied: the policies of the user allow it, but the policy of the session or service account does not.",
+            "Denied: the user's policies allow it, but the policy of the session or service account does not.",
         AccessReason.OwnAccountDoesNotAllow =>
-            "Denied: the bucket of the other account is open for it, but no policy of the caller allows it.",
+            "Denied: the other account's bucket allows it, but none of the caller's policies does.",
         AccessReason.OtherAccountDoesNotAllow =>
-            "Denied: the bucket belongs to another account, and neither its policy nor a list allows it.",
+            "Denied: the bucket belongs to another account, and neither its policy nor an ACL allows it.",
         AccessReason.PublicAccessIsBlocked => "Denied: the bucket blocks public access.",
-        AccessReason.ValueIsNotKnown => "Denied: a policy compares what is not known before the request is carried out.",
-        AccessReason.Root => "Allowed: the root of an account may do everything in it.",
+        AccessReason.ValueIsNotKnown => "Denied: a policy condition uses a value that is not known until the request runs.",
+        AccessReason.Root => "Allowed: the root of an account has full access to that account.",
         AccessReason.StatementAllows => $"Allowed by {Source}.",
         AccessReason.AclAllows => "Allowed by an access control list.",
         AccessReason.OwnKeys => "Allowed: users manage their own access keys unless a policy denies it.",

@@ -62,14 +62,14 @@ public sealed class SessionIssuer
         if (caller.Identity.Session is not null)
         {
             return (null, new IdentityProblem(
-                IdentityError.ExceedsOwnRights, "Temporary keys cannot ask for further ones. Sign with a key that lasts."));
+                IdentityError.ExceedsOwnRights, "Temporary credentials cannot be used to request new ones. Use a long-term access key."));
         }
 
         if (request.Policy is not null && caller.Policies?.Session is not null)
         {
             return (null, new IdentityProblem(
                 IdentityError.InvalidPolicy,
-                "The access key has a policy of its own, which limits its temporary keys as well. Ask without a session policy."));
+                "The access key has its own policy, which also limits its temporary credentials. Omit the session policy."));
         }
 
         return await IssueAsync(
@@ -101,8 +101,8 @@ public sealed class SessionIssuer
         {
             return (null, new IdentityProblem(
                 IdentityError.NoSuchPolicy,
-                $"{NameOf(user)} has no rights in this store: nothing that {user.Provider} says of this user names one of its policies "
-                + "or groups."));
+                $"{NameOf(user)} has no permissions in this store: none of the user's claims from {user.Provider} matches a policy "
+                + "or a group."));
         }
 
         return await IssueAsync(request, (_, _) => new SessionRecord { User = known }, rootAlone: null, cancellationToken);
@@ -153,7 +153,7 @@ public sealed class SessionIssuer
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"The session token would have more than {SessionCodec.MostTokenLength:N0} characters. Shorten the session policy, or ")
-                + "have the identity provider say less of the user, such as fewer groups."));
+                + "have the identity provider send fewer claims about the user, such as fewer groups."));
         }
 
         if (token.Length > SessionCodec.EarlierTokenLength && await _identities.AllowLongTokensAsync(cancellationToken) is { } tooEarly)
@@ -190,14 +190,14 @@ public sealed class SessionIssuer
         {
             return new IdentityProblem(
                 IdentityError.InvalidName,
-                $"The session cannot be named '{name}'; accepted: 2 to {MostNameLength} letters, digits and _=,.@+-");
+                $"The session name '{name}' is invalid; accepted: 2 to {MostNameLength} letters, digits and _=,.@+-");
         }
 
         if (duration < ShortestDuration || duration > LongestDuration)
         {
             return new IdentityProblem(IdentityError.InvalidExpiry, string.Create(
                 CultureInfo.InvariantCulture,
-                $"Keys cannot last {duration.TotalSeconds:0} seconds; accepted: {ShortestDuration.TotalSeconds:0} to "
+                $"Temporary credentials cannot last {duration.TotalSeconds:0} seconds; accepted: {ShortestDuration.TotalSeconds:0} to "
                 + $"{LongestDuration.TotalSeconds:0}."));
         }
 
@@ -206,7 +206,7 @@ public sealed class SessionIssuer
                 IdentityError.TooMany,
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"The session policy has {policy.Length:N0} characters; at most {MostPolicyLength:N0} are possible."))
+                    $"The session policy has {policy.Length:N0} characters; at most {MostPolicyLength:N0} are allowed."))
             : IdentityRules.CheckPolicy("", PolicyKind.Session, policy);
     }
 }

@@ -21,7 +21,7 @@ internal sealed class Authenticator(S3Options options, CredentialDirectory direc
     public SessionCookie? Cookie { get; init; }
 
     /// <summary>No answer for a client: load the identities and authenticate again.</summary>
-    public static S3Error IdentitiesNotLoaded { get; } = S3Error.ServiceUnavailable.Because("The users are not loaded.");
+    public static S3Error IdentitiesNotLoaded { get; } = S3Error.ServiceUnavailable.Because("This node has not loaded the users.");
 
     /// <summary>Notes whose identities a request needs.</summary>
     public static S3Error Demand(S3Call call, ReadOnlySpan<char> accessKey)

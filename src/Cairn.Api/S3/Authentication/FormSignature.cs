@@ -55,13 +55,13 @@ internal static class FormSignature
         var claim = default(SigV4Claim);
         if (!claim.TryParseCredential(form.Fields.GetValueOrDefault("x-amz-credential"), call.SignedService))
         {
-            return Missing("x-amz-credential", "Error parsing it; " + claim.Fault);
+            return Missing("x-amz-credential", "Error parsing the field; " + claim.Fault);
         }
 
         if (!SigV4Time.TryParse(form.Fields.GetValueOrDefault("x-amz-date") ?? "", out DateTimeOffset time)
             || SigV4Time.DayOf(time) != claim.Day)
         {
-            return Missing("x-amz-date", "It must be a time such as 20300102T030405Z, of the day that x-amz-credential names.");
+            return Missing("x-amz-date", "It must be a time such as 20300102T030405Z, on the date given in x-amz-credential.");
         }
 
         string region = claim.Region.ToString();

@@ -26,7 +26,7 @@ internal sealed class SessionCookie(string name)
 
     /// <summary>Nobody is signed in, or not any more.</summary>
     public static S3Error NotSignedIn { get; } = new S3Error(
-        "NotSignedIn", StatusCodes.Status401Unauthorized, "You are not signed in, or your session has ended. Sign in.")
+        "NotSignedIn", StatusCodes.Status401Unauthorized, "You are not signed in, or your session has ended. Sign in to continue.")
         .WithHeader("WWW-Authenticate", "Cookie");
 
     /// <summary>Finds out who is signed in; nobody is no valid answer here.</summary>

@@ -147,7 +147,7 @@ internal sealed class SigV2Verifier(CredentialDirectory directory, SignatureCloc
         S3Error? error = PayloadClaim.TryParse(literal, out PayloadClaim payload);
         if (error is null && payload.Mode is PayloadMode.SignedChunks or PayloadMode.SignedChunksWithTrailer)
         {
-            error = S3Error.InvalidRequest.Because("Signed chunks need a version 4 signature.");
+            error = S3Error.InvalidRequest.Because("Signed chunks require signature version 4.");
         }
 
         signature = new RequestSignature(signer.Identity, mechanism, payload, null) { Signer = signer };

@@ -78,7 +78,7 @@ internal static class BucketLookup
         bucket.Length == 0 ? BucketModel.None
         : bucket == call.Bucket ? call.BucketModel
         : bucket == call.OtherBucket.Bucket ? call.OtherBucket.Model
-        : throw new InvalidOperationException("A request asks for a bucket whose settings were not loaded.");
+        : throw new InvalidOperationException("The request refers to a bucket whose settings were not loaded.");
 
     private static bool IsMending(S3Call call, string action) =>
         call.Signature.Identity.Kind == IdentityKind.Root

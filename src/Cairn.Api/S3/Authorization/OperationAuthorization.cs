@@ -60,7 +60,7 @@ internal static class OperationAuthorization
     {
         OperationMatchKind.WrongMethod => S3Error.MethodNotAllowed,
         OperationMatchKind.ListingOfObject => S3Error.InvalidRequest.Because(
-            "Versions and uploads are listed for a bucket. Leave the key out of the path, and give it as the prefix."),
+            "Versions and uploads can be listed only on a bucket. Remove the key from the path and pass it as the prefix."),
         OperationMatchKind.Conflicting => S3Error.InvalidArgument
             .Because("Conflicting query string parameters: " + match.Conflict),
         _ => S3Error.NotImplemented,

@@ -41,7 +41,7 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, A
 
     /// <summary>The error for a request that compares it.</summary>
     public S3Error Refuse() => S3Error.AccessDenied.Because(
-        $"Access Denied: a policy compares {Unknown}, which this server cannot know before it carries out the operation.");
+        $"Access Denied: a policy condition uses {Unknown}, which this server cannot determine before it runs the operation.");
 
     public override ConditionValue Find(string name, string tag) => name switch
     {

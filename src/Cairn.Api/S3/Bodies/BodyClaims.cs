@@ -71,7 +71,7 @@ internal sealed record BodyClaims(long Length, byte[]? PayloadHash, byte[]? Cont
             if (ContentEncoding.IsAwsChunked(call.Request.Headers.ContentEncoding))
             {
                 return S3Error.InvalidRequest.Because(
-                    "aws-chunked needs an x-amz-content-sha256 that announces a streamed payload.");
+                    "aws-chunked encoding requires an x-amz-content-sha256 value that specifies a streaming payload.");
             }
 
             length = call.Request.ContentLength ?? -1;

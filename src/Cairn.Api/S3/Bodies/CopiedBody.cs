@@ -43,7 +43,7 @@ internal sealed class CopiedBody : IObjectBody, IAsyncDisposable
     {
         if (_received != _length)
         {
-            throw new IOException("The source of a copy ended early.");
+            throw new IOException("The data of the copy source ended unexpectedly.");
         }
 
         _pipe.Verify();

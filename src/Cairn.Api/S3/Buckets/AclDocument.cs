@@ -47,7 +47,7 @@ internal static class AclDocument
         AccessControlList list = Read(XmlInput.Parse(document, "AccessControlPolicy"), owner);
         return list.Owner == owner.CanonicalId
             ? list
-            : throw new S3Exception(S3Error.AccessDenied.Because("A list cannot change the owner."));
+            : throw new S3Exception(S3Error.AccessDenied.Because("An ACL cannot change the owner."));
     }
 
     /// <param name="policy">The list.</param>
@@ -58,7 +58,7 @@ internal static class AclDocument
             [.. (policy.Child("AccessControlList") ?? throw Malformed("AccessControlList")).ChildrenNamed("Grant").Select(ReadGrant)];
         return grants.Length <= MaxGrants
             ? new AccessControlList(policy.Child("Owner")?.ChildText("ID")?.Trim() ?? owner.CanonicalId, grants)
-            : throw new S3Exception(S3Error.MalformedXml.Because($"A list has {MaxGrants} grants at most."));
+            : throw new S3Exception(S3Error.MalformedXml.Because($"An ACL can have at most {MaxGrants} grants."));
     }
 
     /// <summary>Who a grant is for: an account by its canonical id, or a group by its address.</summary>
@@ -111,7 +111,7 @@ internal static class AclDocument
     }
 
     private static S3Exception Malformed(string element) =>
-        new(DocumentShape.Malformed($"An element {element} is missing or wrong."));
+        new(DocumentShape.Malformed($"The {element} element is missing or invalid."));
 
     private static S3Exception Invalid(string argument, string message, string value) =>
         new(S3Error.InvalidArgument.Because(message).With("ArgumentName", argument).With("ArgumentValue", value));

@@ -36,7 +36,7 @@ internal static class AclHeaders
         {
             return grants.Count == 0 ? null
                 : grants.Count <= AclDocument.MaxGrants ? new AccessControlList(owner.CanonicalId, grants)
-                : S3Error.InvalidArgument.Because($"A list has {AclDocument.MaxGrants} grants at most.");
+                : S3Error.InvalidArgument.Because($"An ACL can have at most {AclDocument.MaxGrants} grants.");
         }
 
         return grants.Count > 0

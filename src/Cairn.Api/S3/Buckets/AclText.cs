@@ -41,6 +41,6 @@ internal static class AclText
                 parts[0] == BucketOwner ? bucketOwner : Groups.FirstOrDefault(known => known.Word == parts[0]).Grantee ?? parts[0],
                 permission)
             : throw new S3Exception(S3Error.ServiceUnavailable.Because(
-                "This release cannot read the access control list of the object. Run the release that wrote it, or put the list again."));
+                "This release cannot read the object's ACL. Run the release that wrote it, or set the ACL again."));
     }
 }

@@ -81,7 +81,7 @@ internal static class BucketAcl
             obstacle = present == ObjectOwnership.Enforced ? S3Error.AccessControlListNotSupported
                 : list.IsPublic && PublicAccess.Read(settings.Find(BucketSetting.PublicAccessBlock.Name)).BlocksPublicAcls
                     ? S3Error.AccessDenied.Because(
-                        "The list would open the bucket to the public, which its public access block forbids (BlockPublicAcls).")
+                        "The ACL would make the bucket public, which its public access block forbids (BlockPublicAcls).")
                 : null;
             return obstacle is null
                 ? settings.With(Name, AclDocument.IsDefault(list) ? null : Render(list))

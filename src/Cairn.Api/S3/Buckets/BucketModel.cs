@@ -122,7 +122,7 @@ internal sealed record BucketModel
         catch (S3Exception exception)
         {
             return Unknown(S3Error.ServiceUnavailable.Because(
-                "This release cannot read the settings of the bucket, so that nobody but root is let in. Put them again, or run "
+                "This release cannot read the bucket's settings, so only root has access. Apply the settings again, or run "
                 + $"the release that wrote them. {exception.Error.Message}"));
         }
     }

@@ -27,7 +27,7 @@ internal static class BucketPolicy
     public static S3Error? FindObstacle(BucketSettings settings, string text) =>
         PublicAccess.Read(settings.Find(BucketSetting.PublicAccessBlock.Name)).BlocksPublicPolicy && IsPublic(settings.Bucket, text)
             ? S3Error.AccessDenied.Because(
-                "The policy would open the bucket to the public, which its public access block forbids (BlockPublicPolicy).")
+                "The policy would make the bucket public, which its public access block forbids (BlockPublicPolicy).")
             : null;
 
     /// <summary>Answers whether the policy opens the bucket to the public.</summary>

@@ -67,7 +67,7 @@ internal static class BucketPolicyReach
         string? key = operators.EnumerateObject()
             .SelectMany(comparison => comparison.Value.EnumerateObject(), (_, condition) => condition.Name)
             .FirstOrDefault(name => ListingKeys.Contains(name, StringComparer.OrdinalIgnoreCase));
-        return key is null ? null : $"the condition key {key} applies only to listings; to limit objects, write the prefix in Resource";
+        return key is null ? null : $"the condition key {key} applies only to listings; to restrict objects, put the prefix in Resource";
     }
 
     private static bool Matches(string pattern, string action) => FileSystemName.MatchesSimpleExpression(pattern, action);

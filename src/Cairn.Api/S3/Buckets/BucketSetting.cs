@@ -168,7 +168,7 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
         {
             ObjectError.None => null,
             ObjectError.NodesOutdated => S3Error.ServiceUnavailable.Because(
-                $"A node of the store does not know settings of buckets yet. {result.Problem}"),
+                $"Not all nodes support bucket settings yet. {result.Problem}"),
             _ => result.Error.ToS3(),
         };
     }

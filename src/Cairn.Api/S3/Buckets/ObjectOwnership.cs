@@ -37,7 +37,7 @@ internal static class ObjectOwnership
         return controls.ChildrenNamed("Rule").Count() == 1 && IsKnown(ReadValue(controls))
             ? XmlText.Render(controls)
             : throw new S3Exception(S3Error.MalformedXml.Because(
-                $"{S3Error.MalformedXml.Message}. Write one Rule whose ObjectOwnership is BucketOwnerEnforced, BucketOwnerPreferred "
+                $"{S3Error.MalformedXml.Message}. Specify one Rule whose ObjectOwnership is BucketOwnerEnforced, BucketOwnerPreferred "
                 + "or ObjectWriter."));
     }
 

@@ -76,7 +76,7 @@ internal sealed record CorsRules(IReadOnlyList<CorsRule> Rules)
         CorsRule[] rules = [.. root.ChildrenNamed("CORSRule").Select(ReadRule)];
         return rules.Length is > 0 and <= MaxRules
             ? new CorsRules(rules)
-            : throw Malformed($"There are {rules.Length} rules; write 1 to {MaxRules}.");
+            : throw Malformed($"The configuration has {rules.Length} rules; it must have 1 to {MaxRules}.");
     }
 
     private static CorsRule ReadRule(XmlElement rule)
@@ -100,12 +100,12 @@ internal sealed record CorsRules(IReadOnlyList<CorsRule> Rules)
         // They go into a header of every answer, where a line break would begin another one.
         if (Array.Find(exposed, name => name.Contains('*', StringComparison.Ordinal) || !StoredHeaders.IsName(name)) is { } bad)
         {
-            throw Invalid($"ExposeHeader \"{bad}\" is not the name of a header. Wildcards are not supported there.");
+            throw Invalid($"ExposeHeader \"{bad}\" is not a valid header name. ExposeHeader does not support wildcards.");
         }
 
         if (rule.ChildText("ID")?.Length > MaxIdLength)
         {
-            throw Malformed($"An ID has {MaxIdLength} characters at most.");
+            throw Malformed($"An ID can have at most {MaxIdLength} characters.");
         }
 
         return new CorsRule(

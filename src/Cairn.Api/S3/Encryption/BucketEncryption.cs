@@ -47,7 +47,7 @@ internal static class BucketEncryption
     /// <summary>Why nothing can be encrypted yet; null: all nodes know encryption.</summary>
     public static async ValueTask<S3Error?> AllowAsync(S3Call call) =>
         await call.Store.AllowEncryptionAsync(call.Cancellation) is { } problem
-            ? S3Error.ServiceUnavailable.Because($"Not every node of the store knows encryption. {problem}")
+            ? S3Error.ServiceUnavailable.Because($"Not all nodes support encryption yet. {problem}")
             : null;
 
     /// <summary>What was set for a bucket; null: nothing.</summary>
@@ -80,7 +80,7 @@ internal static class BucketEncryption
         if (rule?.ChildText("SSEAlgorithm")?.Trim() is not { } method)
         {
             throw new S3Exception(DocumentShape.Malformed(
-                "Write one Rule with an ApplyServerSideEncryptionByDefault, whose SSEAlgorithm is AES256 or aws:kms."));
+                "Specify one Rule with an ApplyServerSideEncryptionByDefault, whose SSEAlgorithm is AES256 or aws:kms."));
         }
 
         S3Error? error = ServerSideEncryption.TryParse(method, rule.ChildText("KMSMasterKeyID")?.Trim(), out EncryptionRequest? request);

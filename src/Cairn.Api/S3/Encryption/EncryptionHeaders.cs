@@ -37,7 +37,7 @@ internal static class EncryptionHeaders
         if (customerKey is not null && call.BucketModel.BlocksCustomerKeys)
         {
             return S3Error.AccessDenied.Because(
-                "The bucket blocks uploads that are encrypted with a key of the client (SSE-C). Use AES256 or aws:kms.");
+                "The bucket blocks uploads that are encrypted with a customer-provided key (SSE-C). Use AES256 or aws:kms.");
         }
 
         if (customerKey is not null)
@@ -128,7 +128,7 @@ internal static class EncryptionHeaders
             ObjectError.None => null,
             ObjectError.MasterKeyMissing => S3Error.KmsKeyNotFound.Because(
                 $"The object is encrypted with the master key '{description.Encryption!.MasterKey}', which this node does not have. "
-                + "Put its line back into the file with master keys."),
+                + "Restore the key to the master key file."),
             ObjectError error => error.ToS3(),
         };
 

@@ -31,7 +31,7 @@ internal static class ServerSideEncryption
             Kms => new EncryptionRequest(EncryptionKind.SseKms) { MasterKey = string.IsNullOrEmpty(key) ? null : NameOf(key) },
             _ => null,
         };
-        return method == "aws:kms:dsse" ? S3Error.NotImplemented.Because("Encryption in two layers (aws:kms:dsse) is not implemented.")
+        return method == "aws:kms:dsse" ? S3Error.NotImplemented.Because("Dual-layer encryption (aws:kms:dsse) is not implemented.")
             : request is null ? S3Error.InvalidArgument.Because(
                 key is null ? "The encryption method specified is not supported. Use AES256 or aws:kms." : NeedsKms)
             : request.Kind == EncryptionKind.SseS3 && !string.IsNullOrEmpty(key) ? S3Error.InvalidArgument.Because(NeedsKms)

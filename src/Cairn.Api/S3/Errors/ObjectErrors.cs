@@ -32,23 +32,23 @@ internal static class ObjectErrors
             + "the new version."),
         ObjectError.VersioningRequired => S3Error.InvalidBucketState,
         ObjectError.DateAhead => S3Error.InvalidArgument.Because(
-            "The version is dated ahead of this store's clock, and is taken once that time has come. Set the clocks."),
+            "The version's date is ahead of this store's clock, so it cannot be accepted until that time. Synchronize the clocks."),
         ObjectError.ReadQuorumLost => S3Error.ServiceUnavailable.Because(
-            "Read quorum lost: too few drives answer. Nothing happened; try again."),
+            "Read quorum lost: too few drives are responding. Nothing was changed; try again."),
         ObjectError.WriteQuorumLost => S3Error.ServiceUnavailable.Because(
-            "Write quorum lost: too few drives take writes. Nothing happened; try again."),
+            "Write quorum lost: too few drives are accepting writes. Nothing was changed; try again."),
         ObjectError.SiteQuorumLost => S3Error.ServiceUnavailable.Because(
-            "Too few sites answer for the mode of replication. Nothing happened; try again, or write at a site of the majority."),
+            "Too few sites are responding for the replication mode. Nothing was changed; try again, or write to a site in the majority."),
         ObjectError.OutcomeUnknown => S3Error.OutcomeUnknown,
         ObjectError.StorageFull => S3Error.StorageFull,
         ObjectError.QuotaExceeded => S3Error.QuotaExceeded,
         ObjectError.NodesOutdated => S3Error.ServiceUnavailable.Because(
-            "Another node runs an older release, which does not know what was to be stored. Update it, and try again."),
+            "Another node runs an older release that does not support this write. Upgrade that node and try again."),
         ObjectError.NoMasterKey => S3Error.NotImplemented.Because(
-            "Server side encryption specified, but this node has no master key, and so nothing to encrypt with. Give it one."),
+            "Server side encryption specified, but this node has no master key. Configure a master key."),
         ObjectError.UnknownMasterKey => S3Error.KmsKeyNotFound,
         ObjectError.MasterKeyMissing => S3Error.KmsKeyNotFound.Because(
-            "This node does not have the master key that the object is encrypted with. Put its line back into the file with master keys."),
+            "This node does not have the master key that the object is encrypted with. Restore the key to the master key file."),
         ObjectError.CustomerKeyRequired => S3Error.InvalidRequest.Because(
             "The object was stored using a form of Server Side Encryption. The correct parameters must be provided to retrieve the "
             + "object."),

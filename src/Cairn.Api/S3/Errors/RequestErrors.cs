@@ -45,7 +45,7 @@ internal static class RequestErrors
     public static S3Error ForCondition(S3Error error, bool isConditional) =>
         isConditional && (error == S3Error.OutcomeUnknown || error == S3Error.InternalError || error == S3Error.OutOfMemory)
             ? S3Error.ConditionalRequestConflict.Because(
-                "The conditional write may or may not have taken effect. Read the object before you repeat it.")
+                "The conditional write may or may not have taken effect. Read the object before you retry.")
             : error;
 
     private static bool IsConditionalWrite(HttpRequest request) =>

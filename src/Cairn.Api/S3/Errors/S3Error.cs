@@ -214,7 +214,7 @@ internal sealed record S3Error(string Code, int Status, string Message)
 
     /// <summary>AWS's name for a master key that is not there.</summary>
     public static readonly S3Error KmsKeyNotFound = new(
-        "KMS.NotFoundException", 400, "This node has no master key of the name that the request asks for.");
+        "KMS.NotFoundException", 400, "This node has no master key with the requested name.");
 
     public static readonly S3Error NoSuchPublicAccessBlock = new(
         "NoSuchPublicAccessBlockConfiguration", 404, "The public access block configuration was not found");
@@ -231,7 +231,7 @@ internal sealed record S3Error(string Code, int Status, string Message)
     public static readonly S3Error UnresolvableGrantByEmailAddress = new(
         "UnresolvableGrantByEmailAddress",
         400,
-        "The email address you provided does not match any account on record. Name accounts by their canonical id.");
+        "The email address you provided does not match any account on record. Specify accounts by their canonical ID.");
 
     public static readonly S3Error NoSuchTagSet = new("NoSuchTagSet", 404, "The TagSet does not exist");
 
@@ -291,13 +291,13 @@ internal sealed record S3Error(string Code, int Status, string Message)
         "PreconditionFailed", 412, "At least one of the pre-conditions you specified did not hold");
 
     /// <summary>No client sees it: the audit log says that the client did not wait for its answer.</summary>
-    public static readonly S3Error ClientDisconnected = new("ClientDisconnected", 499, "The client went away.");
+    public static readonly S3Error ClientDisconnected = new("ClientDisconnected", 499, "The client disconnected.");
 
     // The store's own state.
     public static readonly S3Error OutcomeUnknown = new(
         "ServiceUnavailable",
         503,
-        "Too few drives confirmed the write. It may or may not have taken effect; read before you repeat it.");
+        "Too few drives confirmed the write. It may or may not have taken effect; check with a read before you retry.");
 
     public static readonly S3Error InternalError = new(
         "InternalError", 500, "We encountered an internal error. Please try again.");
@@ -314,7 +314,7 @@ internal sealed record S3Error(string Code, int Status, string Message)
 
     /// <summary>The memory budget stayed used up while the request waited. Nothing happened.</summary>
     public static readonly S3Error NoMemory = SlowDown
-        .Because("Please reduce your request rate. The node has no memory for another request now.")
+        .Because("Please reduce your request rate. The node does not have enough free memory for another request.")
         .WithHeader("Retry-After", "1");
 
     /// <summary>An allocation failed in the middle of the request.</summary>

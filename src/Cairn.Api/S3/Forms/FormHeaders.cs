@@ -47,6 +47,6 @@ internal static class FormHeaders
     }
 
     private static S3Exception Malformed(string field) => new(S3Error.InvalidArgument
-        .Because("The name of a field contains characters that no header may have.")
+        .Because("A form field name contains characters that are not allowed in a header.")
         .With("ArgumentName", field));
 }

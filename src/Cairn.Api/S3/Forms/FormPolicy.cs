@@ -107,7 +107,7 @@ internal sealed class FormPolicy
                 DateTimeStyles.AssumeUniversal,
                 out DateTimeOffset time))
         {
-            throw Invalid("Invalid 'expiration' value; write a time such as 2030-12-01T12:00:00.000Z.");
+            throw Invalid("Invalid 'expiration' value; use a time such as 2030-12-01T12:00:00.000Z.");
         }
 
         if (!root.TryGetProperty("conditions", out JsonElement conditions) || conditions.ValueKind != JsonValueKind.Array)
@@ -146,7 +146,7 @@ internal sealed class FormPolicy
             return;
         }
 
-        throw Invalid("Invalid Simple-Condition: write {\"field\": \"value\"} or [\"eq\", \"$field\", \"value\"].");
+        throw Invalid("Invalid Simple-Condition: expected {\"field\": \"value\"} or [\"eq\", \"$field\", \"value\"].");
     }
 
     private void AddMatch(JsonElement condition)
@@ -163,8 +163,8 @@ internal sealed class FormPolicy
         string field = ReadText(condition[1]);
         if (kind is not ("eq" or "starts-with") || field.Length < 2 || field[0] != '$')
         {
-            throw Invalid($"Invalid condition {condition.GetRawText()}; there are eq, starts-with and content-length-range, and a "
-                + "field is written as $field.");
+            throw Invalid($"Invalid condition {condition.GetRawText()}; the operator must be eq, starts-with or content-length-range, "
+                + "and a field must be written as $field.");
         }
 
         _conditions.Add(new FormCondition(field[1..], ReadText(condition[2]), kind == "starts-with", condition.GetRawText()));
@@ -174,13 +174,13 @@ internal sealed class FormPolicy
     {
         JsonValueKind.String => value.GetString()!,
         JsonValueKind.Number => value.GetRawText(),
-        _ => throw Invalid($"Invalid value {value.GetRawText()}; write a text."),
+        _ => throw Invalid($"Invalid value {value.GetRawText()}; expected a string."),
     };
 
     private static long ReadSize(JsonElement value) =>
         long.TryParse(ReadText(value), NumberStyles.None, CultureInfo.InvariantCulture, out long size)
             ? size
-            : throw Invalid($"Invalid content-length-range {value.GetRawText()}; write a number of bytes.");
+            : throw Invalid($"Invalid content-length-range {value.GetRawText()}; expected a number of bytes.");
 
     // AWS lets a dollar sign be escaped, which JSON does not know.
     private static ReadOnlyMemory<byte> WithoutDollarEscapes(ReadOnlySpan<byte> json)

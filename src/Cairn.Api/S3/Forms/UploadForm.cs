@@ -63,7 +63,7 @@ internal sealed class UploadForm : IDisposable
     {
         S3Exception known => known.Error,
         InvalidDataException => S3Error.MalformedPostRequest,
-        IOException => S3Error.IncompleteBody.Because("The form ended early."),
+        IOException => S3Error.IncompleteBody.Because("The form data ended unexpectedly."),
         _ => null,
     };
 
@@ -130,6 +130,6 @@ internal sealed class UploadForm : IDisposable
         int length = await field.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
         return length == bytes.Length ? throw new S3Exception(S3Error.MaxPostPreDataLengthExceeded)
             : System.Text.Unicode.Utf8.IsValid(bytes.AsSpan(0, length)) ? Encoding.UTF8.GetString(bytes, 0, length)
-            : throw new S3Exception(S3Error.MalformedPostRequest.Because("A field of the form is not UTF-8."));
+            : throw new S3Exception(S3Error.MalformedPostRequest.Because("A form field is not valid UTF-8."));
     }
 }

@@ -82,7 +82,7 @@ public static class LifecycleDocument
         LifecycleRule[] rules = [.. root.ChildrenNamed("Rule").Select(ReadRule)];
         if (rules.Length is 0 or > MaxRules)
         {
-            throw Malformed($"There are {rules.Length} rules; write 1 to {MaxRules}.");
+            throw Malformed($"The configuration has {rules.Length} rules; it must have 1 to {MaxRules}.");
         }
 
         return rules.GroupBy(rule => rule.Id).FirstOrDefault(group => group.Count() > 1) is { } twice
@@ -101,12 +101,12 @@ public static class LifecycleDocument
         string? status = rule.ChildText("Status")?.Trim();
         if (status is not ("Enabled" or "Disabled"))
         {
-            throw Malformed("Each Rule needs a Status, Enabled or Disabled.");
+            throw Malformed("Each Rule needs a Status of Enabled or Disabled.");
         }
 
         if (rule.Child("Filter") is not null && rule.Child("Prefix") is not null)
         {
-            throw Malformed("A Rule has either a Filter or, in the older form, a Prefix.");
+            throw Malformed("A Rule can have either a Filter or the legacy Prefix element, but not both.");
         }
 
         LifecycleRule read = ReadFilter(rule, new LifecycleRule { Id = id, IsEnabled = status == "Enabled" });
@@ -130,13 +130,13 @@ public static class LifecycleDocument
 
         if (filter.Children.Count > 1)
         {
-            throw Malformed("A Filter holds one condition; write several into an And.");
+            throw Malformed("A Filter can contain only one condition; combine multiple conditions in an And element.");
         }
 
         XmlElement conditions = filter.Child("And") ?? filter;
         if (conditions != filter && conditions.Children.Count < 2)
         {
-            throw Malformed("An And holds at least two conditions.");
+            throw Malformed("An And element must contain at least two conditions.");
         }
 
         long? above = ReadNumber(conditions, "ObjectSizeGreaterThan", least: 0);
@@ -165,10 +165,10 @@ public static class LifecycleDocument
         bool removesMarkers = string.Equals(markers, "true", StringComparison.OrdinalIgnoreCase);
         if (markers is not null && !removesMarkers && !string.Equals(markers, "false", StringComparison.OrdinalIgnoreCase))
         {
-            throw Malformed("ExpiredObjectDeleteMarker is true or false.");
+            throw Malformed("ExpiredObjectDeleteMarker must be true or false.");
         }
 
-        return days is not null && date is not null ? throw Malformed("An Expiration has either Days or a Date.")
+        return days is not null && date is not null ? throw Malformed("An Expiration can have either Days or a Date, but not both.")
             : days is null && date is null && markers is null
                 ? throw Malformed("An Expiration needs Days, a Date or an ExpiredObjectDeleteMarker.")
             : removesMarkers && (days is not null || date is not null) ? throw new S3Exception(S3Error.InvalidRequest.Because(

@@ -14,7 +14,7 @@ namespace Cairn.Api.S3.Listings;
 internal static class PageEnd
 {
     private static readonly S3Error NoEnd = S3Error.InvalidRequest.Because(
-        "The listing cannot go on here, because XML cannot hold the names of the keys. Ask for encoding-type=url.");
+        "The listing cannot continue because the key names cannot be represented in XML. Use encoding-type=url.");
 
     public static S3Error? Adjust(KeyEncoding encoding, ref ObjectPage page)
     {

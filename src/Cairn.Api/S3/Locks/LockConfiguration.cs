@@ -14,7 +14,7 @@ internal static class LockConfiguration
         XmlElement configuration = XmlInput.Parse(document, "ObjectLockConfiguration");
         if (configuration.ChildText("ObjectLockEnabled")?.Trim() != "Enabled")
         {
-            throw Malformed("ObjectLockEnabled must be Enabled: object lock cannot be switched off.");
+            throw Malformed("ObjectLockEnabled must be Enabled: object lock cannot be disabled.");
         }
 
         if (configuration.Child("Rule") is not { } rule)

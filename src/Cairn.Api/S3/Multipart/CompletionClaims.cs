@@ -105,8 +105,8 @@ internal static class CompletionClaims
                 string name = NameOf(checksum.Algorithm);
                 throw new S3Exception(upload!.Checksum is null
                     ? WrongPart(call, part).Because(
-                        $"Part {part.Number} comes with a {name} checksum, and the upload was created without an algorithm. "
-                        + "Leave the checksum out, or create the upload with x-amz-checksum-algorithm.")
+                        $"Part {part.Number} has a {name} checksum, but the upload was created without a checksum algorithm. "
+                        + "Omit the checksum, or create the upload with x-amz-checksum-algorithm.")
                     : S3Error.BadDigest
                         .Because($"The {name} you specified for part {part.Number} did not match what we received.")
                         .With("PartNumber", Text(part.Number)));

@@ -53,7 +53,7 @@ internal sealed record CopySource(string Bucket, string Key)
         if (path.StartsWith("arn:", StringComparison.Ordinal))
         {
             return S3Error.NotImplemented
-                .Because("Access points are not implemented. Name the source as bucket/key.")
+                .Because("Access points are not implemented. Specify the source as bucket/key.")
                 .With("ArgumentName", Header)
                 .With("ArgumentValue", header);
         }

@@ -53,12 +53,12 @@ internal static class ForcedDelete
 
         if (call.Signature.Mechanism is SignatureMechanism.HeaderV2 or SignatureMechanism.QueryV2)
         {
-            return S3Error.AccessDenied.Because($"A signature of version 2 does not cover {Header}. Sign with version 4.");
+            return S3Error.AccessDenied.Because($"Signature version 2 does not cover {Header}. Use signature version 4.");
         }
 
         return isSelective
             ? S3Error.InvalidRequest.Because(
-                $"{Header} removes every version. Leave it out to delete one version, or on a condition.")
+                $"{Header} removes every version. Omit it to delete a single version or to delete conditionally.")
             : null;
     }
 

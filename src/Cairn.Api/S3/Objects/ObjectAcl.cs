@@ -49,7 +49,7 @@ internal static class ObjectAcl
     public static S3Error? CheckPublic(S3Call call, AccessControlList list) =>
         list.IsPublic && call.BucketModel.Access is { PublicAccessBlock.BlocksPublicAcls: true }
             ? S3Error.AccessDenied.Because(
-                "The list would open the object to the public, which the public access block of its bucket forbids (BlockPublicAcls).")
+                "The ACL would make the object public, which the bucket's public access block forbids (BlockPublicAcls).")
             : null;
 
     /// <summary>The S3 error for a store error of a request that may have given a list.</summary>
@@ -61,7 +61,7 @@ internal static class ObjectAcl
         }
 
         return await call.Store.AllowAclsAsync(call.Cancellation) is { } obstacle
-            ? S3Error.ServiceUnavailable.Because($"A node of the store does not know access control lists of objects yet. {obstacle}")
+            ? S3Error.ServiceUnavailable.Because($"Not all nodes support object ACLs yet. {obstacle}")
             : error.ToS3();
     }
 }

@@ -100,7 +100,7 @@ internal static class StoredHeaders
             // A parameter can carry what no header can; given back in a header it would forge others.
             if (!IsName(name) || ContainsControl(value))
             {
-                return S3Error.InvalidArgument.Because("A metadata header contains characters that no header may have.")
+                return S3Error.InvalidArgument.Because("A metadata header contains characters that are not allowed in a header.")
                     .With("ArgumentName", UserPrefix + "*");
             }
 

@@ -159,7 +159,7 @@ internal static class CopyObject
         return range is null
             ? null
             : S3Error.InvalidArgument
-                .Because("An object is copied whole. To copy a range, use UploadPartCopy.")
+                .Because("CopyObject copies the entire object. To copy a range, use UploadPartCopy.")
                 .With("ArgumentName", range);
     }
 

@@ -99,7 +99,7 @@ internal static class CreateBucket
     {
         ObjectResult<BucketDescription> result =
             await AccountAdministration.CreateBucketAsync(call.Store, owner, bucket, call.Cancellation)
-            ?? throw new S3Exception(S3Error.AccessDenied.Because("The account is being removed, and gets no new buckets."));
+            ?? throw new S3Exception(S3Error.AccessDenied.Because("Cannot create a bucket because the account is being removed."));
         return result.Error == ObjectError.BucketAlreadyExists && result.Value is { } taken && Account.Of(taken.Owner) != owner
             ? throw new S3Exception(S3Error.BucketAlreadyExists)
             : result;

@@ -26,7 +26,7 @@ internal static class PostObject
     {
         if (call.Signature.Mechanism != SignatureMechanism.None)
         {
-            return S3Error.InvalidRequest.Because("An upload form carries its signature in its fields, and nowhere else.");
+            return S3Error.InvalidRequest.Because("A POST upload can be signed only through its form fields.");
         }
 
         if (call.Request.ContentType?.StartsWith("multipart/form-data", StringComparison.OrdinalIgnoreCase) != true)

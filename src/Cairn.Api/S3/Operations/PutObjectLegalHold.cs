@@ -18,7 +18,7 @@ internal static class PutObjectLegalHold
         ReadOnlyMemory<byte> document = await BufferedBody.ReadAsync(call, needsIntegrity: false);
         if (LockText.FindHold(XmlInput.Parse(document, "LegalHold").ChildText("Status")?.Trim()) is not { } isHeld)
         {
-            return DocumentShape.Malformed("Write a Status, which is ON or OFF.");
+            return DocumentShape.Malformed("Specify a Status of ON or OFF.");
         }
 
         (S3Error? denied, version) = await LockedVersion.ConfirmAsync(call, version);

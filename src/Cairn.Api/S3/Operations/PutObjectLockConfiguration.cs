@@ -31,6 +31,6 @@ internal static class PutObjectLockConfiguration
     /// <summary>The S3 error for a store error of a request that wanted object lock for a bucket.</summary>
     public static async ValueTask<S3Error> ToErrorAsync(S3Call call, ObjectError error) =>
         error == ObjectError.NodesOutdated && await call.Store.AllowLocksAsync(call.Cancellation) is { } obstacle
-            ? S3Error.ServiceUnavailable.Because($"A node of the store does not know object lock yet. {obstacle}")
+            ? S3Error.ServiceUnavailable.Because($"Not all nodes support object lock yet. {obstacle}")
             : error.ToS3();
 }

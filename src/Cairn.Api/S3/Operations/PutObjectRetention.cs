@@ -57,7 +57,7 @@ internal static class PutObjectRetention
         if (LockText.FindMode(element.ChildText("Mode")?.Trim()) is not { } mode || until is null)
         {
             return DocumentShape.Malformed(
-                "Write a Mode, which is GOVERNANCE or COMPLIANCE, and a RetainUntilDate.");
+                "Specify a Mode (GOVERNANCE or COMPLIANCE) and a RetainUntilDate.");
         }
 
         S3Error? error = LockText.TryReadUntil(call, "RetainUntilDate", until, out DateTimeOffset date);

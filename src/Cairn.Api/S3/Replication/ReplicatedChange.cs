@@ -62,6 +62,6 @@ internal static class ReplicatedChange
             && source.VersionText == VersionName.Normalize(call.Query.Find("versionId"))
                 ? null
                 : S3Error.InvalidArgument
-                    .Because("A version that another store changed is copied onto itself: bucket, key and version must be the same.")
+                    .Because("To replicate a change, copy the version onto itself: the bucket, key and version must be the same.")
                     .With("ArgumentName", "x-amz-copy-source");
 }

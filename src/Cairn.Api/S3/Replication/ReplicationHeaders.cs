@@ -64,7 +64,7 @@ internal static class ReplicationHeaders
         string text = call.Query.Find("versionId") ?? "";
         if (!VersionName.IsOrigin(text, out Guid id) && text != "null")
         {
-            return Refuse("versionId", text, "The id of a version that another store hands over must be a UUID or 'null'.");
+            return Refuse("versionId", text, "The ID of a version replicated from another store must be a UUID or 'null'.");
         }
 
         // An upload hears the date when it is completed.
@@ -97,9 +97,9 @@ internal static class ReplicationHeaders
     public static async ValueTask<S3Error> ToErrorAsync(S3Call call, ObjectError error) => error switch
     {
         ObjectError.NodesOutdated when await call.Store.AllowOriginsAsync(call.Cancellation) is { } obstacle =>
-            S3Error.ServiceUnavailable.Because($"A node of the store does not know versions of another store yet. {obstacle}"),
+            S3Error.ServiceUnavailable.Because($"Not all nodes support versions replicated from another store yet. {obstacle}"),
         ObjectError.VersioningRequired => S3Error.InvalidBucketState.Because(
-            "Versions of another store keep their ids, for which the bucket needs versioning. Enable it."),
+            "Versions replicated from another store keep their IDs, which requires versioning. Enable versioning on the bucket."),
         ObjectError.DateAhead => error.ToS3().With("ArgumentName", Modified),
         _ => error.ToS3(),
     };
@@ -111,7 +111,7 @@ internal static class ReplicationHeaders
                 text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out modified)
             && modified > DateTimeOffset.UnixEpoch
                 ? null
-                : Refuse(Modified, text, "It must be the time at which the other store made the version, such as 2026-01-31T12:00:00Z.");
+                : Refuse(Modified, text, "It must be the time when the source store created the version, such as 2026-01-31T12:00:00Z.");
     }
 
     private static S3Error Refuse(string name, string value, string reason) =>

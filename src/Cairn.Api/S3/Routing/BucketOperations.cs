@@ -24,7 +24,7 @@ internal static class BucketOperations
             ],
             Refuses =
             [
-                InputRefusal.NotImplemented("x-amz-bucket-namespace", "Namespaces for buckets are not implemented.")
+                InputRefusal.NotImplemented("x-amz-bucket-namespace", "Bucket namespaces are not implemented.")
                     with { NeutralValue = "global" },
             ],
             Handler = CreateBucket.HandleAsync,
@@ -204,7 +204,7 @@ internal static class BucketOperations
         },
         new("PutBucketEncryption", "PUT", Level, "encryption", "s3:PutEncryptionConfiguration")
         {
-            Missing = "encryption in two layers; refusing a kind of encryption",
+            Missing = "dual-layer encryption; blocking an encryption type",
             Heeds = KnownInputs.Body,
             Handler = BucketSetting.Encryption.PutAsync,
         },
@@ -288,8 +288,8 @@ internal static class BucketOperations
         },
         new("PutBucketNotificationConfiguration", "PUT", Level, "notification", "s3:PutBucketNotification")
         {
-            Missing = "other targets than webhooks, AMQP, Kafka, NATS, Redis and PostgreSQL; "
-                + "other events than created and removed objects",
+            Missing = "targets other than webhooks, AMQP, Kafka, NATS, Redis and PostgreSQL; "
+                + "events other than object creation and removal",
             Heeds = KnownInputs.Body,
             // No test event is sent in any case.
             Ignores = ["x-amz-skip-destination-validation"],
@@ -374,7 +374,7 @@ internal static class BucketOperations
         new("DeleteBucketWebsite", "DELETE", Level, "website", "s3:DeleteBucketWebsite"),
         new("ListenBucketNotification", "GET", Level, "events", "s3:ListenBucketNotification")
         {
-            Missing = "other events than created and removed objects",
+            Missing = "events other than object creation and removal",
             Heeds = ["ping", "prefix", "suffix"],
             Memory = RequestMemory.None,
             Handler = static call => call.Listeners.HandleAsync(call),

@@ -53,7 +53,7 @@ internal static class KnownInputs
     ];
 
     /// <summary>See <see cref="OperationRow.Missing"/>.</summary>
-    public const string MissingForNewObjects = "encryption in two layers";
+    public const string MissingForNewObjects = "dual-layer encryption";
 
     /// <summary>What is kept with a new object.</summary>
     public static readonly string[] NewObject =
@@ -114,12 +114,12 @@ internal static class KnownInputs
     /// <summary>Headers and parameters that no operation needs to heed, and why.</summary>
     public static readonly (string Name, string Reason)[] Ignored =
     [
-        ("x-amz-bypass-governance-retention", "only operations that delete versions or loosen their locks ask for it"),
-        ("x-amz-mfa", "MFA delete cannot be switched on"),
+        ("x-amz-bypass-governance-retention", "it applies only to operations that delete versions or weaken their locks"),
+        ("x-amz-mfa", "MFA delete cannot be enabled"),
         ("x-amz-object-annotation-directive", "objects have no annotations"),
         ("x-amz-optional-object-attributes", "no object is archived, so none has a restore status"),
         ("x-amz-request-payer", "requests are free"),
-        ("x-amz-server-side-encryption-bucket-key-enabled", "the store has its master keys at hand, and asks no service for each object"),
+        ("x-amz-server-side-encryption-bucket-key-enabled", "master keys are held locally, so no key service is called per object"),
     ];
 
     /// <summary>What would change the meaning of a request to an operation that does not heed it.</summary>
@@ -143,11 +143,11 @@ internal static class KnownInputs
             ],
             name => InputRefusal.NotImplemented(name, $"The condition {name} is not implemented for this operation.")
                 with { IsForWritesOnly = true }),
-        InputRefusal.NotImplemented("content-range", "Replacing a part of an object is not implemented.")
+        InputRefusal.NotImplemented("content-range", "Overwriting part of an object is not implemented.")
             with { IsForWritesOnly = true },
         InputRefusal.NotImplemented("x-amz-write-offset-bytes", "Appending to objects is not implemented.")
             with { IsForWritesOnly = true },
-        InputRefusal.Invalid("partNumber", "A part number needs an upload id.") with { IsForWritesOnly = true },
+        InputRefusal.Invalid("partNumber", "A part number requires an upload ID.") with { IsForWritesOnly = true },
         InputRefusal.Invalid("versionId", "This operation does not accept a version-id."),
         .. OfMinio(),
     ];
@@ -164,7 +164,7 @@ internal static class KnownInputs
 
     private static InputRefusal[] OfMinio()
     {
-        const string replication = "A request by which another store hands over a version must name it, by the parameter versionId.";
+        const string replication = "A replication request from another store must specify the version in the versionId parameter.";
         InputRefusal[] refusals =
         [
             InputRefusal.NotImplemented(ReplicationHeaders.Request, replication) with { IsForWritesOnly = true },
@@ -175,7 +175,7 @@ internal static class KnownInputs
                 "Unpacking an uploaded archive is not implemented. Upload its files one by one.")
                 with { IsForWritesOnly = true },
             InputRefusal.NotImplemented("lambdaArn", "Transforming an object while it is read is not implemented."),
-            InputRefusal.NotImplemented("replication-metrics", "'cairn admin replication status' shows how replication stands."),
+            InputRefusal.NotImplemented("replication-metrics", "Run 'cairn admin replication status' to see the replication status."),
         ];
         return Array.ConvertAll(refusals, refusal => refusal with { NeutralValue = "false" });
     }

@@ -27,7 +27,7 @@ internal static class ServiceOperations
             "s3-object-lambda:WriteGetObjectResponse"),
         new("ListenNotification", "GET", Level, "events", "s3:ListenNotification")
         {
-            Alternative = " Listen to each bucket.",
+            Alternative = " Listen to each bucket separately.",
         },
     ];
 }

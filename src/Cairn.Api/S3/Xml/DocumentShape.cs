@@ -37,7 +37,7 @@ internal sealed class DocumentShape
             XmlElement child = element.Children[index];
             if (!_children.TryGetValue(child.Name, out DocumentShape? shape))
             {
-                return Malformed($"{Name} cannot hold an element {child.Name}.");
+                return Malformed($"{Name} cannot contain the element {child.Name}.");
             }
 
             if (shape.Refusal is not null && !string.Equals(child.Text.Trim(), "false", StringComparison.OrdinalIgnoreCase))
@@ -47,7 +47,7 @@ internal sealed class DocumentShape
 
             if (!shape.IsRepeated && IsSecond(element, index))
             {
-                return Malformed($"{Name} can hold only one element {child.Name}.");
+                return Malformed($"{Name} can contain only one {child.Name} element.");
             }
 
             if (shape.Refusal is null && shape.Check(child) is { } error)

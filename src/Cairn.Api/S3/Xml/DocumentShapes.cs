@@ -12,14 +12,14 @@ internal static class DocumentShapes
     private const string DirectoryBuckets = "Directory buckets are not implemented.";
 
     /// <summary>MinIO's versioning that spares some keys: they would be versioned all the same.</summary>
-    private const string PartialVersioning = "Versioning of only a part of a bucket is not implemented.";
+    private const string PartialVersioning = "Versioning only part of a bucket is not implemented.";
 
     private const string Transitions = "Transitions to other storage classes are not implemented.";
 
     /// <summary>MinIO's rules by which all versions of an object go at once.</summary>
     private const string AllVersions = "Expiration of all versions of an object at once is not implemented.";
 
-    private const string OtherTargets = "Events go to the targets of the store only. Name one in a QueueConfiguration.";
+    private const string OtherTargets = "Events can be sent only to the store's own targets. Specify one in a QueueConfiguration.";
 
     public static readonly FrozenDictionary<string, DocumentShape> ByRoot = new[]
     {

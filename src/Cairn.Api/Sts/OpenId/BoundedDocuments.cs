@@ -35,12 +35,12 @@ internal sealed class BoundedDocuments(bool isSecure) : IDocumentRetriever
         if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? uri)
             || (uri.Scheme != Uri.UriSchemeHttps && (isSecure || uri.Scheme != Uri.UriSchemeHttp)))
         {
-            throw new HttpRequestException($"{address} is no address for its keys");
+            throw new HttpRequestException($"{address} is not an acceptable URL for the provider's keys");
         }
 
         using HttpResponseMessage answer = await Http.GetAsync(uri, cancel);
         return answer.IsSuccessStatusCode
             ? await answer.Content.ReadAsStringAsync(cancel)
-            : throw new HttpRequestException($"{uri.AbsoluteUri} answers {(int)answer.StatusCode}");
+            : throw new HttpRequestException($"{uri.AbsoluteUri} returned {(int)answer.StatusCode}");
     }
 }

@@ -50,7 +50,7 @@ internal sealed class CodeFlow(OpenIdProvider provider, string secret, string re
         OpenIdConnectConfiguration known = await DiscoverAsync(cancellationToken);
         if (returned.Issuer is null ? known.AuthorizationResponseIssParameterSupported : returned.Issuer != known.Issuer)
         {
-            throw new S3Exception(S3Error.AccessDenied.Because("The browser came back from another identity provider. Sign in again."));
+            throw new S3Exception(S3Error.AccessDenied.Because("The browser returned from a different identity provider. Sign in again."));
         }
 
         JsonWebToken token = OpenIdProviders.Read(await RedeemAsync(known, returned.Code, cancellationToken));
@@ -71,10 +71,10 @@ internal sealed class CodeFlow(OpenIdProvider provider, string secret, string re
     private async Task<OpenIdConnectConfiguration> DiscoverAsync(CancellationToken cancellationToken)
     {
         OpenIdConnectConfiguration known = await provider.DiscoverAsync(cancellationToken)
-            ?? throw Unusable("cannot be reached. Try again; the server's log says why.");
+            ?? throw Unusable("cannot be reached. Try again, or see the server log for the cause.");
         return IsUsable(known.AuthorizationEndpoint) && IsUsable(known.TokenEndpoint)
             ? known
-            : throw Unusable("names no usable addresses for signing in with a browser. Use an access key.");
+            : throw Unusable("does not publish usable endpoints for browser sign-in. Use an access key.");
 
         bool IsUsable(string? address) => Uri.TryCreate(address, UriKind.Absolute, out Uri? uri)
             && (uri.Scheme == Uri.UriSchemeHttps || uri.Scheme == provider.Options.Configuration.Scheme);
@@ -90,13 +90,13 @@ internal sealed class CodeFlow(OpenIdProvider provider, string secret, string re
             // The provider's own words are not passed on to somebody who is not signed in.
             return answer.IsSuccessStatusCode ? document.RootElement.GetProperty("id_token").GetString() ?? ""
                 : document.RootElement.GetProperty("error").ValueEquals("invalid_grant")
-                    ? throw new S3Exception(S3Error.AccessDenied.Because("This sign-in has expired or was used already. Sign in again."))
-                    : throw Unusable("refuses this store. An operator should check the client's id and secret.");
+                    ? throw new S3Exception(S3Error.AccessDenied.Because("This sign-in has expired or was already used. Sign in again."))
+                    : throw Unusable("rejected this store's request. An operator should check the client ID and secret.");
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested && failure
             is HttpRequestException or OperationCanceledException or JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            throw Unusable("did not answer with a token. Try again.");
+            throw Unusable("did not return a token. Try again.");
         }
     }
 

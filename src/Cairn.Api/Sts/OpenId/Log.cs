@@ -6,9 +6,11 @@ namespace Cairn.Api.Sts.OpenId;
 internal static partial class Log
 {
     [LoggerMessage(
-        8200, LogLevel.Warning, "The identity provider cannot be asked for its keys ({Reason}): nobody can sign in whose key is not known")]
+        8200,
+        LogLevel.Warning,
+        "Cannot fetch the identity provider's keys ({Reason}): tokens signed with a key that is not cached cannot be used to sign in")]
     public static partial void IsAway(ILogger logger, string reason);
 
-    [LoggerMessage(8201, LogLevel.Information, "The identity provider at {Address} answers again")]
+    [LoggerMessage(8201, LogLevel.Information, "The identity provider at {Address} is responding again")]
     public static partial void Answers(ILogger logger, string address);
 }

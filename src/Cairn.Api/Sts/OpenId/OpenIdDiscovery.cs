@@ -79,13 +79,13 @@ internal sealed class OpenIdDiscovery(string address, IDocumentRetriever documen
         try
         {
             read = await OpenIdConnectConfigurationRetriever.GetAsync(address, documents, limit.Token);
-            problem = string.IsNullOrEmpty(read.Issuer) ? $"{address} names no issuer" : null;
+            problem = string.IsNullOrEmpty(read.Issuer) ? $"{address} does not specify an issuer" : null;
         }
         catch (Exception failure)
         {
             // Whatever the provider sends must end in an answer to those who wait; the library has many exceptions for it.
             problem = limit.IsCancellationRequested || failure is OperationCanceledException
-                ? $"{address} does not answer in time"
+                ? $"{address} did not respond in time"
                 : failure.GetBaseException().Message;
         }
 

@@ -55,7 +55,7 @@ internal sealed class OpenIdProvider(OpenIdOptions options, TimeProvider time, I
         if (known is null)
         {
             return (null, StsErrors.IdpCommunicationError.Because(
-                $"The identity provider {Name} cannot be asked for its keys now. Try again; the server's log says why."));
+                $"Cannot fetch the keys of the identity provider {Name}. Try again, or see the server log for the cause."));
         }
 
         if (!IsIssuer(known, token))
@@ -80,11 +80,11 @@ internal sealed class OpenIdProvider(OpenIdOptions options, TimeProvider time, I
             return (null, result.Exception is SecurityTokenInvalidLifetimeException
                 ? StsErrors.ExpiredIdentityToken
                 : StsErrors.InvalidIdentityToken.Because(
-                    $"The token is not one that {Name} signed with one of its keys and an asymmetric algorithm."));
+                    $"The token was not signed by {Name} with one of its keys and an asymmetric algorithm."));
         }
 
         FederatedUser? user = OpenIdClaims.Read(token.EncodedPayload, options);
-        return (user, user is null ? StsErrors.InvalidIdentityToken.Because("The token names no user: the claim sub is missing.") : null);
+        return (user, user is null ? StsErrors.InvalidIdentityToken.Because("The token has no sub claim to identify the user.") : null);
     }
 
     /// <summary>Google documents that its tokens name their issuer with or without the scheme.</summary>

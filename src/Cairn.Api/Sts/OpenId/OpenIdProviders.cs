@@ -24,12 +24,12 @@ internal sealed class OpenIdProviders(IReadOnlyList<OpenIdOptions> options, Time
         if (_providers.Length == 0)
         {
             throw new S3Exception(S3Error.NotImplemented.Because(
-                "This server has no identity provider. Name one in CAIRN_IDENTITY_OPENID_CONFIG_URL."));
+                "This server has no identity provider. Configure one with CAIRN_IDENTITY_OPENID_CONFIG_URL."));
         }
 
         JsonWebToken token = Read(text);
         S3Error problem = StsErrors.InvalidIdentityToken.Because(
-            $"The token is for the audience {string.Join(", ", token.Audiences)}, which is none of this store's.");
+            $"The token is for the audience {string.Join(", ", token.Audiences)}, which this store does not accept.");
         foreach (OpenIdProvider provider in _providers.Where(provider => provider.IsAudience(token)))
         {
             (FederatedUser? user, S3Error? refusal) = await provider.VerifyAsync(token, cancellationToken);
@@ -40,7 +40,7 @@ internal sealed class OpenIdProviders(IReadOnlyList<OpenIdOptions> options, Time
 
             // Two providers can have the same audience: then the token may be of the one that cannot be asked.
             problem = refusal is null && problem.Code == StsErrors.IdpCommunicationError.Code ? problem : refusal
-                ?? StsErrors.InvalidIdentityToken.Because($"The token is from {token.Issuer}, whom this store does not know.");
+                ?? StsErrors.InvalidIdentityToken.Because($"The token is from an unknown issuer: {token.Issuer}.");
             if (refusal is not null && refusal.Code != StsErrors.IdpCommunicationError.Code)
             {
                 break;

@@ -41,33 +41,33 @@ public sealed record OpenIdSettings(string Ending)
 
         if (wish is not ("on" or "true"))
         {
-            refuse(Enable, $"'{wish}' is not a choice");
+            refuse(Enable, $"'{wish}' is not a valid value");
         }
 
         if (!Values.TryGetValue(Configuration, out string? address))
         {
-            refuse(Configuration, "is missing while other settings of the provider are there");
+            refuse(Configuration, "is missing, but other settings of the provider are set");
             return null;
         }
 
         if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? uri) || uri.Scheme is not ("https" or "http") || uri.UserInfo.Length > 0)
         {
             refuse(Configuration, uri?.UserInfo.Length > 0
-                ? "an address with a password would be shown in answers"
-                : $"'{AddressText.HideQueries(address)}' is not an address");
+                ? "the URL must not contain a password, because it appears in responses"
+                : $"'{AddressText.HideQueries(address)}' is not a valid URL");
             return null;
         }
 
         string name = Ending.Length == 0 ? FirstName : Ending[1..].ToLowerInvariant();
         if (name == LdapSignIn.Provider || (name == FirstName && Ending.Length > 0))
         {
-            refuse(Configuration, $"no provider can be named {name}; end the variables in another name");
+            refuse(Configuration, $"the name {name} is reserved; use a different suffix for this provider's variables");
         }
 
         string[] clients = Split(Clients);
         if (clients.Length == 0)
         {
-            refuse(Clients, "is missing: tokens for other applications would be accepted");
+            refuse(Clients, "is missing; without it, tokens for other applications would be accepted");
         }
 
         return new OpenIdOptions(name, uri, clients)

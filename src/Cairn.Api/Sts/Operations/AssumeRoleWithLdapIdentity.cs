@@ -11,12 +11,12 @@ internal static class AssumeRoleWithLdapIdentity
     {
         if (call.Services.Ldap is not { } directory)
         {
-            return S3Error.NotImplemented.Because("This server asks no LDAP directory. CAIRN_IDENTITY_LDAP_SERVER names one.");
+            return S3Error.NotImplemented.Because("This server has no LDAP directory. Configure one with CAIRN_IDENTITY_LDAP_SERVER.");
         }
 
         if (call.Find("LDAPUsername") is not { } name || call.Find("LDAPPassword") is not { } password)
         {
-            return StsErrors.MissingParameter.Because("LDAPUsername and LDAPPassword are needed.");
+            return StsErrors.MissingParameter.Because("LDAPUsername and LDAPPassword are required.");
         }
 
         SessionRequest request = call.ReadSession();

@@ -11,7 +11,7 @@ internal static class AssumeRoleWithWebIdentity
     {
         if (call.Find("WebIdentityToken") is not { } token)
         {
-            return StsErrors.MissingParameter.Because("WebIdentityToken is missing: the token that the identity provider gave.");
+            return StsErrors.MissingParameter.Because("WebIdentityToken is missing. Pass the token that the identity provider issued.");
         }
 
         SessionRequest request = call.ReadSession();

@@ -14,7 +14,7 @@ public static class GroupChanges
         return problem
             ?? (edit.State.Groups.TryAdd(name, new GroupRecord { Policies = [.. policies.Distinct()], Created = edit.Now })
                 ? null
-                : new IdentityProblem(IdentityError.GroupExists, $"There is a group {name} already."));
+                : new IdentityProblem(IdentityError.GroupExists, $"The group {name} already exists."));
     }
 
     public static IdentityProblem? Remove(IdentityEdit edit, string name)

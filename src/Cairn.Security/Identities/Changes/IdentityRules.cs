@@ -27,7 +27,7 @@ internal static class IdentityRules
             ? null
             : new IdentityProblem(
                 IdentityError.InvalidName,
-                $"{kind} '{name}' has no usable name; accepted: {least} to {MostNameLength} ASCII characters without "
+                $"{kind} '{name}' has an invalid name; accepted: {least} to {MostNameLength} ASCII characters without "
                 + "'=', ',', '/' or spaces.");
 
     /// <summary>Whether an account can have an access key of this name: no two accounts can have the same.</summary>
@@ -36,11 +36,11 @@ internal static class IdentityRules
         bool isOfAccount = AccountKey.TryRead(name, out long owner);
         return isOfAccount == !account.IsStore && (!isOfAccount || owner == AccountKey.NumberOf(account)) ? null
             : account.IsStore ? new IdentityProblem(
-                IdentityError.InvalidName, $"The access key {name} has the form of those of other accounts. Choose another one.")
+                IdentityError.InvalidName, $"The access key {name} has a format that is reserved for other accounts. Choose another one.")
             : new IdentityProblem(
                 IdentityError.InvalidName,
-                $"The access key cannot be '{name}': the server names the access keys of this account. Leave the name out, or use "
-                + "'cairn admin user add' where a client always gives one.");
+                $"The access key cannot be '{name}': the server generates this account's access keys. Omit the name, or use "
+                + "'cairn admin user add' if your client always sends one.");
     }
 
     public static IdentityProblem? CheckSecret(string secret) =>
@@ -48,16 +48,16 @@ internal static class IdentityRules
             ? null
             : new IdentityProblem(
                 IdentityError.InvalidSecretKey,
-                "The secret key is not usable; accepted: 8 to 128 ASCII characters without spaces at either end.");
+                "The secret key is invalid; accepted: 8 to 128 ASCII characters without spaces at either end.");
 
     public static IdentityProblem? CheckExpiry(DateTimeOffset? expires, DateTimeOffset now) => expires is null || expires > now
         ? null
-        : new IdentityProblem(IdentityError.InvalidExpiry, $"The expiry {expires:u} is over; give a time to come, or none.");
+        : new IdentityProblem(IdentityError.InvalidExpiry, $"The expiry time {expires:u} is in the past; use a future time, or omit it.");
 
     public static IdentityProblem? CheckDescription(string? description) => (description?.Length ?? 0) <= MostDescriptionLength
         ? null
         : new IdentityProblem(
-            IdentityError.InvalidDescription, $"The description is too long; accepted: {MostDescriptionLength} characters.");
+            IdentityError.InvalidDescription, $"The description is too long; the limit is {MostDescriptionLength} characters.");
 
     public static IdentityProblem? CheckPolicy(string name, PolicyKind kind, string json)
     {
@@ -71,7 +71,7 @@ internal static class IdentityRules
         if (names.Count > MostPoliciesOfOne)
         {
             return new IdentityProblem(
-                IdentityError.TooMany, $"{names.Count} policies are too many; at most {MostPoliciesOfOne} can be attached to one.");
+                IdentityError.TooMany, $"Cannot attach {names.Count} policies; the limit is {MostPoliciesOfOne} per user or group.");
         }
 
         // A client can also send a list with null in it.

@@ -31,7 +31,7 @@ public static class KeyChanges
 
         if (name == edit.RootAccessKey || edit.State.AccessKeys.ContainsKey(name))
         {
-            return new IdentityProblem(IdentityError.AccessKeyExists, $"The access key {name} is taken. Choose another one.");
+            return new IdentityProblem(IdentityError.AccessKeyExists, $"The access key {name} is already in use. Choose another one.");
         }
 
         if (edit.Seal(name, secret) is not { } box)
@@ -87,8 +87,8 @@ public static class KeyChanges
 
     private static IdentityProblem Locked { get; } = new(
         IdentityError.SecretsLocked,
-        "No secret key can be encrypted: those that are stored are encrypted under another root password. Start this node with it in "
-        + "CAIRN_ROOT_PASSWORD_OLD, or remove all access keys.");
+        "Cannot encrypt the secret key: the stored secret keys are encrypted with a different root password. Start this node with "
+        + "that password in CAIRN_ROOT_PASSWORD_OLD, or remove all access keys.");
 
     private static IdentityProblem? Check(IdentityEdit edit, AccessKeyRecord key) =>
         IdentityRules.CheckExpiry(key.Expires, edit.Now)

@@ -77,7 +77,7 @@ public static class PolicyChanges
         {
             return new IdentityProblem(
                 IdentityError.InvalidName,
-                $"'{text}' names no entry of a directory; accepted: a distinguished name of at most {MostEntryNameLength} characters, such "
+                $"'{text}' is not a valid LDAP name; accepted: a distinguished name of at most {MostEntryNameLength} characters, such "
                 + "as cn=editors,ou=groups,dc=example,dc=org.");
         }
 
@@ -100,5 +100,5 @@ public static class PolicyChanges
     private static IdentityProblem? CheckOwn(string name) => BuiltInPolicies.Find(name) is null
         ? null
         : new IdentityProblem(
-            IdentityError.BuiltInPolicy, $"The policy {name} belongs to Cairn and cannot be changed. Store yours under another name.");
+            IdentityError.BuiltInPolicy, $"The policy {name} is built in and cannot be changed. Save yours under another name.");
 }

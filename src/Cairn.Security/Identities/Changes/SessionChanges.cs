@@ -42,7 +42,7 @@ public static class SessionChanges
             {
                 return new IdentityProblem(
                     IdentityError.InvalidName,
-                    $"'{name}' names nobody in a directory; accepted: {directory} and a distinguished name, such as "
+                    $"'{name}' is not a valid LDAP user; accepted: {directory} followed by a distinguished name, such as "
                     + $"{directory}uid=bob,ou=people,dc=example,dc=org, or {directory} alone for all its users.");
             }
 

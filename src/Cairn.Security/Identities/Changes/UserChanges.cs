@@ -20,7 +20,7 @@ public static class UserChanges
         return edit.State.Users.TryAdd(
             name, new UserRecord { Policies = [.. policies.Distinct()], Expires = expires, Created = edit.Now })
             ? null
-            : new IdentityProblem(IdentityError.UserExists, $"There is a user {name} already.");
+            : new IdentityProblem(IdentityError.UserExists, $"The user {name} already exists.");
     }
 
     /// <summary>Removes a user with its keys and memberships: a later one of the same name starts with nothing.</summary>

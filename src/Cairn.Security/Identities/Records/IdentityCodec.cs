@@ -38,8 +38,8 @@ internal static class IdentityCodec
             return state.Format <= IdentityState.CurrentFormat
                 ? state
                 : throw new InvalidDataException(
-                    $"A newer release stored the users and policies in format {state.Format}; this one reads "
-                    + $"{IdentityState.CurrentFormat}. Update this node.");
+                    $"A newer release stored the users and policies in format {state.Format}; this release reads "
+                    + $"{IdentityState.CurrentFormat}. Upgrade this node.");
         }
         catch (JsonException failure)
         {

@@ -35,7 +35,7 @@ internal sealed class ConditionReader(string where, PolicyTextSyntax variables, 
 
                 if (!seen.Add(condition.Key))
                 {
-                    problems.Add($"{where} {name} has {key} twice; write its values as one list.");
+                    problems.Add($"{where} {name} has {key} twice; combine its values into one list.");
                 }
 
                 conditions.Add(condition with { Quantifier = quantifier, IfExists = ifExists });

@@ -30,7 +30,7 @@ internal static class ElementReader
 
             if (!members.TryAdd(member.Name, member.Value))
             {
-                problems.Add($"{where} has {member.Name} twice; join the two into one.");
+                problems.Add($"{where} has {member.Name} twice; merge the two into one.");
             }
         }
 
@@ -76,7 +76,7 @@ internal static class ElementReader
 
         if (texts.Count == 0)
         {
-            problems.Add($"{where} is an empty list; write at least one value or leave it out.");
+            problems.Add($"{where} is an empty list; add at least one value or omit it.");
         }
 
         return texts;

@@ -15,7 +15,7 @@ public static class PolicyJson
         problem = null;
         if (!Utf8.IsValid(json.Span))
         {
-            problem = "The policy is not text in UTF-8.";
+            problem = "The policy is not valid UTF-8 text.";
             return null;
         }
 
@@ -23,7 +23,7 @@ public static class PolicyJson
         {
             if (!JsonTexts.AreValid(json.Span, MaxDepth))
             {
-                problem = "The policy has half of a surrogate pair (\\uD800 to \\uDFFF); write the character itself.";
+                problem = "The policy contains half of a surrogate pair (\\uD800 to \\uDFFF); write the character itself.";
                 return null;
             }
 

@@ -41,7 +41,7 @@ public static class PolicyParser
         if (json.Length > MaxSizeBytes)
         {
             problem = $"The policy has {json.Length:N0} bytes; at most {MaxSizeBytes:N0} are allowed. "
-                + "Join statements that differ in one element, or use wildcards.";
+                + "Merge statements that differ in one element, or use wildcards.";
             return null;
         }
 

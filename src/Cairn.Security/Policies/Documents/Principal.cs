@@ -52,7 +52,7 @@ internal sealed record Principal(PrincipalReach Reach, string Account = "", stri
             }
         }
 
-        problem = $"names {text}, which is no principal; write *, an account of 12 digits, or an ARN without wildcards "
+        problem = $"names {text}, which is not a valid principal; write *, a 12-digit account ID, or an ARN without wildcards "
             + "such as arn:aws:iam::123456789012:user/name";
         return null;
     }

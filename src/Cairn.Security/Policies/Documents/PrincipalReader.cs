@@ -44,7 +44,7 @@ internal static class PrincipalReader
 
         if (principals.Count == 0)
         {
-            problems.Add($"{where} names nobody; write \"*\" for everybody, or {{\"AWS\": [ ... ]}}");
+            problems.Add($"{where} specifies no principal; write \"*\" for everyone, or {{\"AWS\": [ ... ]}}");
         }
 
         return principals;

@@ -96,7 +96,7 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         found = isNegated ? "Not" + name : name;
         if (isThere && isNegated)
         {
-            Refuse($"{name} and Not{name} exclude each other; write one of them, or two statements");
+            Refuse($"{name} and Not{name} are mutually exclusive; use only one, or write two statements");
         }
 
         return isNegated ? negated : isThere ? json : null;
@@ -109,7 +109,7 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         {
             if (json is not null)
             {
-                Refuse($"{name} belongs in the policy of a bucket; leave it out, since this one is for those it is attached to");
+                Refuse($"{name} is allowed only in a bucket policy; omit it, since this policy applies to the identities that have it");
             }
 
             return null;
@@ -117,14 +117,14 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
 
         if (json is not { } value)
         {
-            Refuse("Principal is missing; write \"Principal\": \"*\" for everybody, or {\"AWS\": [ ... ]}");
+            Refuse("Principal is missing; write \"Principal\": \"*\" for everyone, or {\"AWS\": [ ... ]}");
             return null;
         }
 
         bool isNegated = name == "NotPrincipal";
         if (isNegated && effect == PolicyEffect.Allow)
         {
-            Refuse("NotPrincipal with Allow would open the bucket to everybody else; name them in Principal");
+            Refuse("NotPrincipal with Allow would open the bucket to everyone else; list the allowed principals in Principal instead");
         }
 
         return new PrincipalSet([.. PrincipalReader.Read(value, $"{_where}: {name}", problems)], isNegated);
@@ -163,7 +163,7 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
             _isAboutOtherServices |= isNegated && actions.Count == 0;
             if (kind == PolicyKind.Bucket && !actions.Any(PolicyActions.HasResource))
             {
-                Refuse($"{name} has {text}, which is not about buckets; write actions of S3, such as s3:GetObject");
+                Refuse($"{name} has {text}, which does not apply to buckets; use S3 actions, such as s3:GetObject");
             }
 
             string service = text[..Math.Max(0, text.IndexOf(':', StringComparison.Ordinal))];

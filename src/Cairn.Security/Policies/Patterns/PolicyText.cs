@@ -146,7 +146,7 @@ internal sealed class PolicyText
         int end = text.IndexOf('}', position);
         if (end < 0)
         {
-            problem = "begins a variable with ${ and does not end it with }; write ${$}{ for the characters themselves";
+            problem = "opens a variable with ${ but does not close it with }; write ${$}{ for the literal characters";
             return null;
         }
 
@@ -179,7 +179,7 @@ internal sealed class PolicyText
 
         if (key.Key.IsList)
         {
-            problem = $"uses {name} as a variable, which can have several values; compare it in a Condition instead";
+            problem = $"uses the multivalued key {name} as a variable; compare it in a Condition instead";
             return null;
         }
 

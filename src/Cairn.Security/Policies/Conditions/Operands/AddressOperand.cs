@@ -18,7 +18,7 @@ internal sealed class AddressOperand(IPNetwork network) : ConditionOperand
 
     public static ConditionOperand? Parse(string text, PolicyTextSyntax variables, out string? problem)
     {
-        problem = "is not an address or a range of addresses; write 203.0.113.7, 203.0.113.0/24 or 2001:db8::/32";
+        problem = "is not an IP address or range; write for example 203.0.113.7, 203.0.113.0/24 or 2001:db8::/32";
         int slash = text.IndexOf('/', StringComparison.Ordinal);
         string plain = slash < 0 ? text : text[..slash];
 
