@@ -62,7 +62,7 @@ public sealed class DeliveryTests : IAsyncLifetime
             await Task.Delay(TimeSpan.FromMilliseconds(50), Token);
         }
 
-        Assert.Equal([$"{_bucket}/poison: it answered 400"], (await root.Admin.ListEventTargetsAsync(Token))[0].Quarantined);
+        Assert.Equal([$"{_bucket}/poison: it returned 400"], (await root.Admin.ListEventTargetsAsync(Token))[0].Quarantined);
         VerdictReport verdict = await root.Admin.GetVerdictAsync(Token);
         Assert.Equal("serviceFailing", verdict.Code);
         Assert.Contains(verdict.Advice, advice => advice.Code == "eventsFailing");

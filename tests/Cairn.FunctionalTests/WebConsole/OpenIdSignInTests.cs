@@ -23,13 +23,13 @@ public sealed class OpenIdSignInTests(S3Server server)
     [InlineData("nothing", "idp/carol")]
     [InlineData("browser", "not begun in this browser")]
     [InlineData("state", "not begun in this browser")]
-    [InlineData("issuer", "another identity provider")]
-    [InlineData("code", "used already")]
+    [InlineData("issuer", "a different identity provider")]
+    [InlineData("code", "already used")]
     [InlineData("nonce", "not for this sign-in")]
     [InlineData("audience", "not for this sign-in")]
     [InlineData("key", "InvalidIdentityToken")]
-    [InlineData("policy", "no rights")]
-    [InlineData("answer", "did not answer with a token")]
+    [InlineData("policy", "no permissions")]
+    [InlineData("answer", "did not return a token")]
     public async Task A_browser_is_signed_in_only_if_nothing_is_wrong(string wrong, string told)
     {
         await using OpenIdServer provider = await OpenIdServer.StartAsync();

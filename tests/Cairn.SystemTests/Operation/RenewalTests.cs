@@ -28,7 +28,7 @@ public sealed class RenewalTests
         await WaitAsync(async () =>
         {
             Assert.True(await ShowsAsync(node.Port, second));
-            return node.CountInLog("The former certificate stays in use") > 0;
+            return node.CountInLog("The previous certificate remains in use") > 0;
         });
     }
 
@@ -56,11 +56,11 @@ public sealed class RenewalTests
         await WaitAsync(() => Task.FromResult(node.CountInLog("Root keeps its password") > 0));
         await File.WriteAllTextAsync(file, "the wrong password");
         await WaitAsync(() => IsAcceptedAsync(node, node.AccessKey, "the wrong password"));
-        await WaitAsync(() => Task.FromResult(node.CountInLog("The new root password opens the secret keys") == 1));
+        await WaitAsync(() => Task.FromResult(node.CountInLog("The new root password decrypts the users' secret keys") == 1));
         await File.WriteAllTextAsync(file, "the second password");
         await WaitAsync(() => IsAcceptedAsync(node, node.AccessKey, "the second password"));
         Assert.False(await IsAcceptedAsync(node, node.AccessKey, "the first password"));
-        await WaitAsync(() => Task.FromResult(node.CountInLog("The new root password opens the secret keys") == 2));
+        await WaitAsync(() => Task.FromResult(node.CountInLog("The new root password decrypts the users' secret keys") == 2));
         Assert.True(await IsAcceptedAsync(node, "alice", "the secret of alice"));
 
         Assert.Equal(0, await node.StopAsync());

@@ -162,7 +162,7 @@ public sealed class LdapSignInTests : IAsyncLifetime
         await _directory.StartAsync();
         Assert.Equal(LdapOutcome.SignedIn, (await SignInAsync(signIn, "alice", "secret of alice")).Outcome);
         Assert.Equal(2, _reports.Count);
-        Assert.EndsWith("answers again.", _reports[1], StringComparison.Ordinal);
+        Assert.EndsWith("is responding again.", _reports[1], StringComparison.Ordinal);
     }
 
     [Theory]

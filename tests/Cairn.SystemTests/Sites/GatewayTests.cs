@@ -44,7 +44,7 @@ public sealed class GatewayTests
         Array.ForEach([0, 1], other => deployment.Network.Cut(2, other));
         AmazonS3Exception refused = await Assert.ThrowsAsync<AmazonS3Exception>(() => three.WriteAsync("test", "minority", "never"));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
-        Assert.Contains("Nothing happened", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Nothing was changed", refused.Message, StringComparison.Ordinal);
         await two.WriteAsync("test", "majority", "goes on");
         await one.DeleteObjectAsync("test", "file.txt");
         Assert.NotNull(await three.ReadAsync("test", "file.txt"));

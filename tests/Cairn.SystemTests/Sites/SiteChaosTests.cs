@@ -183,7 +183,7 @@ public sealed class SiteChaosTests
         catch (Exception failure) when (failure is AmazonServiceException or HttpRequestException or IOException or TimeoutException
             or OperationCanceledException or System.Net.Sockets.SocketException)
         {
-            return failure.Message.Contains("Nothing happened", StringComparison.Ordinal) ? Outcome.Refused : Outcome.Unknown;
+            return failure.Message.Contains("Nothing was changed", StringComparison.Ordinal) ? Outcome.Refused : Outcome.Unknown;
         }
     }
 

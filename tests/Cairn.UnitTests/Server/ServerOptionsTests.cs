@@ -465,11 +465,11 @@ public sealed class ServerOptionsTests
     [Theory]
     [InlineData("CONFIG_URL=https://idp", "CAIRN_IDENTITY_OPENID_CLIENT_ID")]
     [InlineData("CLIENT_ID=store", "CAIRN_IDENTITY_OPENID_CONFIG_URL")]
-    [InlineData("CONFIG_URL=idp CLIENT_ID=store", "'idp' is not an address")]
+    [InlineData("CONFIG_URL=idp CLIENT_ID=store", "'idp' is not a valid URL")]
     [InlineData("CONFIG_URL=https://user:secret@idp CLIENT_ID=store", "CAIRN_IDENTITY_OPENID_CONFIG_URL")]
-    [InlineData("CONFIG_URL_LDAP=https://idp CLIENT_ID_LDAP=store", "CAIRN_IDENTITY_OPENID_CONFIG_URL_LDAP: no provider can be named ldap")]
+    [InlineData("CONFIG_URL_LDAP=https://idp CLIENT_ID_LDAP=store", "CAIRN_IDENTITY_OPENID_CONFIG_URL_LDAP: the name ldap is reserved")]
     [InlineData("CLIENT_ID_X=store", "CAIRN_IDENTITY_OPENID_CONFIG_URL_X: is missing")]
-    [InlineData("CONFIG_URL=https://idp CLIENT_ID=store ENABLE=maybe", "'maybe' is not a choice")]
+    [InlineData("CONFIG_URL=https://idp CLIENT_ID=store ENABLE=maybe", "'maybe' is not a valid value")]
     public void Half_an_identity_provider_is_refused(string settings, string part)
     {
         foreach (string[] setting in settings.Split(' ').Select(setting => setting.Split('=')))

@@ -73,7 +73,7 @@ public sealed class OpenIdDiscoveryTests
         var documents = new BoundedDocuments(isSecure: true);
         HttpRequestException refusal = await Assert.ThrowsAsync<HttpRequestException>(
             () => documents.GetDocumentAsync($"http://{own.LocalEndpoint}/keys", Cancellation));
-        Assert.Contains("no address for its keys", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("not an acceptable URL for the provider's keys", refusal.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<HttpRequestException>(
             () => new BoundedDocuments(isSecure: false).GetDocumentAsync("file:///etc/hostname", Cancellation));
     }

@@ -112,13 +112,13 @@ public sealed class IdentityStoreTests
             Assert.Equal(IdentityError.SecretsLocked, (await AddAsync(locked, "bob"))?.Error);
 
             IdentityStore told = Open(store, store.Store, "new password", "old password");
-            Assert.Contains("and so does the old one", (await told.RenewStoreKeyAsync(default)).Done, StringComparison.Ordinal);
+            Assert.Contains("The old one does too", (await told.RenewStoreKeyAsync(default)).Done, StringComparison.Ordinal);
             Assert.Equal((null, null), await told.RenewStoreKeyAsync(default));
             IdentityStore other = Open(store, store.Store, "old password");
             Assert.Equal((null, null), await other.RenewStoreKeyAsync(default)); // A node that was not told yet is restarted.
 
             IdentityStore renewed = Open(store, store.Store, "new password");
-            Assert.Contains("no secret keys", (await renewed.RenewStoreKeyAsync(default)).Done, StringComparison.Ordinal);
+            Assert.Contains("no longer decrypts", (await renewed.RenewStoreKeyAsync(default)).Done, StringComparison.Ordinal);
             Assert.Equal(KeyLookup.Found, await FindAsync(new CredentialDirectory(Root.Credential, renewed), "alice"));
             IdentityStore late = Open(store, store.Store, "old password");
             Assert.Equal(IdentityError.SecretsLocked, (await late.RenewStoreKeyAsync(default)).Problem?.Error);
@@ -134,7 +134,7 @@ public sealed class IdentityStoreTests
             Assert.NotNull((await Open(store, store.Store, "first", "second").RenewStoreKeyAsync(default)).Done);
             Assert.Equal((null, null), await Open(store, store.Store, "second").RenewStoreKeyAsync(default)); // A node not yet restarted.
             Assert.Contains(
-                "no secret keys", (await Open(store, store.Store, "first").RenewStoreKeyAsync(default)).Done, StringComparison.Ordinal);
+                "no longer decrypts", (await Open(store, store.Store, "first").RenewStoreKeyAsync(default)).Done, StringComparison.Ordinal);
             Assert.Equal(IdentityError.SecretsLocked, (await Open(store, store.Store, "second").LoadAsync(default)).Problem?.Error);
             Assert.Null((await Open(store, store.Store, "first").LoadAsync(default)).Problem);
         },

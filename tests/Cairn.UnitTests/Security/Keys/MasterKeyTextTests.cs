@@ -27,16 +27,16 @@ public sealed class MasterKeyTextTests
         MasterKeyText.Parse($"new/2026:{Second}\nold.key_1:{First}\n").Select(key => key.Description.Name));
 
     [Theory]
-    [InlineData("", "holds no key")]
-    [InlineData("\n# main:" + First + "\n", "holds no key")]
-    [InlineData(First, "line 1 is not understood")]
-    [InlineData(First + ":main", "line 1 is not understood")]
-    [InlineData("MINIO_KMS_SECRET_KEY=main:" + First, "line 1 is not understood")]
-    [InlineData(":" + First, "line 1 is not understood")]
-    [InlineData("main:" + First + "\nother:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdH", "line 2 has a key that is not base64")]
+    [InlineData("", "contains no key")]
+    [InlineData("\n# main:" + First + "\n", "contains no key")]
+    [InlineData(First, "line 1 is malformed")]
+    [InlineData(First + ":main", "line 1 is malformed")]
+    [InlineData("MINIO_KMS_SECRET_KEY=main:" + First, "line 1 is malformed")]
+    [InlineData(":" + First, "line 1 is malformed")]
+    [InlineData("main:" + First + "\nother:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdH", "line 2 has a key that is not valid base64")]
     [InlineData("main:c2VjcmV0c2VjcmV0", "line 1 has a key of 12 bytes")]
     [InlineData("main:", "line 1 has a key of 0 bytes")]
-    [InlineData("main:" + First + "\nmain:" + Second, "line 2 has another key under a name")]
+    [InlineData("main:" + First + "\nmain:" + Second, "line 2 reuses the name of an earlier line")]
     public void A_text_with_a_mistake_is_refused_by_its_line_and_without_its_keys(string text, string expected)
     {
         string problem = Assert.Throws<InvalidDataException>(() => MasterKeyText.Parse(text)).Message;

@@ -61,13 +61,13 @@ public sealed class PolicyParserTests
     [InlineData("'Effect':'Allow','Action':'s3:GetObjekt','Resource':'*'", "did you mean s3:GetObject?")]
     [InlineData("'Effect':'Allow','Action':'s3:Fetch*','Resource':'*'", "s3:Fetch*, which matches no action")]
     [InlineData("'Effect':'Allow','Action':'GetObject','Resource':'*'", "write it as s3:GetObject")]
-    [InlineData("'NotAction':'s3:*'," + Read, "exclude each other")]
-    [InlineData("'Principal':'*'," + Read, "policy of a bucket")]
+    [InlineData("'NotAction':'s3:*'," + Read, "are mutually exclusive")]
+    [InlineData("'Principal':'*'," + Read, "only in a bucket policy")]
     [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'b/*'", "arn:aws:s3:::bucket/key")]
     [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:eu-west-1::b'", "names no bucket")]
-    [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::b/${aws:username'", "does not end it")]
+    [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::b/${aws:username'", "does not close it")]
     [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::b/${aws:usrname}'", "did you mean aws:username?")]
-    [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::b/${aws:groups}'", "several values")]
+    [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::b/${aws:groups}'", "multivalued key")]
     [InlineData("'Effect':'Allow','Action':'s3:*','Resource':'arn:aws:s3:::b/${aws:username, x}'", "single quotes")]
     public void Statement_with_a_mistake_is_refused_with_the_way_out(string statement, string named)
     {
@@ -90,9 +90,9 @@ public sealed class PolicyParserTests
     [InlineData("'Bool':{'aws:SecureTransport':'yes'}", "neither true nor false")]
     [InlineData("'Null':{'aws:SecureTransport':'yes'}", "neither true nor false")]
     [InlineData("'BinaryEquals':{'s3:x-amz-acl':'?'}", "not base64")]
-    [InlineData("'IpAddress':{'aws:SourceIp':'10'}", "not an address")]
-    [InlineData("'IpAddress':{'aws:SourceIp':'010.0.0.1'}", "not an address")]
-    [InlineData("'IpAddress':{'aws:SourceIp':'10.0.0.0/33'}", "not an address")]
+    [InlineData("'IpAddress':{'aws:SourceIp':'10'}", "not an IP address")]
+    [InlineData("'IpAddress':{'aws:SourceIp':'010.0.0.1'}", "not an IP address")]
+    [InlineData("'IpAddress':{'aws:SourceIp':'10.0.0.0/33'}", "not an IP address")]
     [InlineData("'ArnLike':{'aws:PrincipalArn':'alice'}", "not an ARN")]
     [InlineData("'IpAddress':{'s3:max-keys':'10.0.0.1'}", "cannot compare")]
     public void Condition_with_a_mistake_is_refused_with_the_way_out(string condition, string named) => Assert.Contains(
@@ -108,11 +108,11 @@ public sealed class PolicyParserTests
     [InlineData("'Principal':'*'", "arn:aws:s3:::x/:::b", "outside the bucket")]
     [InlineData("'Principal':'*'", "arn:aws:s3:::/b", "outside the bucket")]
     [InlineData("'Principal':'alice'", "arn:aws:s3:::b", "Principal is not a JSON object")]
-    [InlineData("'Principal':{}", "arn:aws:s3:::b", "names nobody")]
+    [InlineData("'Principal':{}", "arn:aws:s3:::b", "specifies no principal")]
     [InlineData("'Principal':{'Aws':'*'}", "arn:aws:s3:::b", "did you mean AWS?")]
-    [InlineData("'Principal':{'AWS':'alice'}", "arn:aws:s3:::b", "alice, which is no principal")]
+    [InlineData("'Principal':{'AWS':'alice'}", "arn:aws:s3:::b", "alice, which is not a valid principal")]
     [InlineData("'Principal':{'AWS':'arn:aws:iam::123456789012:user/*'}", "arn:aws:s3:::b", "without wildcards")]
-    [InlineData("'NotPrincipal':{'AWS':'123456789012'}", "arn:aws:s3:::b", "name them in Principal")]
+    [InlineData("'NotPrincipal':{'AWS':'123456789012'}", "arn:aws:s3:::b", "list the allowed principals in Principal")]
     [InlineData("'Sid':''", "arn:aws:s3:::b", "Principal is missing")]
     public void Bucket_policy_names_principals_and_stays_inside_the_bucket(string principal, string resource, string? named)
     {
@@ -123,7 +123,7 @@ public sealed class PolicyParserTests
     }
 
     [Theory]
-    [InlineData("'Action':'admin:*'", "not about buckets")]
+    [InlineData("'Action':'admin:*'", "does not apply to buckets")]
     [InlineData("'Action':['s3:*','*']", null)]
     public void Bucket_policy_is_about_buckets(string action, string? named)
     {
