@@ -35,7 +35,7 @@ internal sealed class AdminCall(S3Call request, AdminServices services, string a
 
     /// <summary>Users, groups, keys and policies of the caller's account.</summary>
     public IdentityStore Identities => services.FindIdentities(Author.Identity.Account)
-        ?? throw new S3Exception(S3Error.NotImplemented.Because("This server has no users but root."));
+        ?? throw new S3Exception(S3Error.NotImplemented.Because("This server has only the root user."));
 
     /// <summary>The rest of the path, for an operation whose row has a parameter.</summary>
     public string Subject => Uri.UnescapeDataString(request.Target.Path[(AdminPaths.Root.Length + request.AdminOperation!.Path.Length)..]);
@@ -63,7 +63,7 @@ internal sealed class AdminCall(S3Call request, AdminServices services, string a
         if (bucket.Length > 0 && (model.Owner ?? caller) != caller)
         {
             throw new S3Exception(S3Error.AccessDenied.Because(
-                "The bucket belongs to another account, which alone can see what its policy says."));
+                "The bucket belongs to another account. Only that account can see its policy."));
         }
 
         if (model.Owner is null || !model.HasAcls(request.Options) || ObjectKey.Check(key) is not null)
@@ -138,7 +138,7 @@ internal sealed class AdminCall(S3Call request, AdminServices services, string a
             T document = JsonSerializer.Deserialize(body.Span, type)
                 ?? throw new S3Exception(S3Error.InvalidRequest.Because("The document is null."));
             return JsonTexts.AreValid(body.Span) ? document : throw new S3Exception(S3Error.InvalidRequest.Because(
-                "The document has a string that is not text: bytes that are not UTF-8, or half of a surrogate pair (\\uD800 to \\uDFFF)."));
+                "The document contains an invalid string: bytes that are not UTF-8, or half of a surrogate pair (\\uD800 to \\uDFFF)."));
         }
         catch (JsonException failure)
         {

@@ -54,7 +54,8 @@ internal sealed class AdminEndpoint(HostStyle hosts, AdminServices services, Adm
         account.IsStore || operation is { IsOfAccount: true }
             ? null
             : S3Error.AccessDenied.Because(
-                "Your account administers its own users, groups, policies and access keys. All else is for the account of the store.");
+                "Your account can manage only its own users, groups, policies and access keys. "
+                    + "Other operations require the store's own account.");
 
     private static S3Error? CheckSignature(RequestSignature signature) => signature switch
     {
@@ -63,6 +64,6 @@ internal sealed class AdminEndpoint(HostStyle hosts, AdminServices services, Adm
         // Only on the console's port, where no link can make a change: those need a header.
         { Mechanism: SignatureMechanism.Cookie } => null,
         _ => S3Error.AccessDenied.Because(
-            "The admin API takes signatures of version 4 in the Authorization header that cover the body."),
+            "The admin API requires Signature Version 4 in the Authorization header, and the signature must cover the body."),
     };
 }

@@ -53,7 +53,7 @@ internal sealed class AutoDrain(AdminServices services, LayoutAdministration lay
         if (_failed.Keys.FirstOrDefault(node => time.GetElapsedTime(_failed[node]) >= after) is { } due
             && await TryDrainAsync(due, reading, stopping) is { } obstacle)
         {
-            throw new IOException($"{due} is not drained. {obstacle}");
+            throw new IOException($"{due} cannot be drained. {obstacle}");
         }
 
         return Period;
@@ -74,7 +74,7 @@ internal sealed class AutoDrain(AdminServices services, LayoutAdministration lay
 
         if (state.IsStopped || state.Waiting + state.UnderWay > 0)
         {
-            return "Another change of the layout is under way, or moves were stopped.";
+            return "Another layout change is in progress, or data moves were stopped.";
         }
 
         LayoutWish wish = new() { Drained = [node] };
@@ -87,7 +87,7 @@ internal sealed class AutoDrain(AdminServices services, LayoutAdministration lay
         Dictionary<string, DriveStatus> known = reading.Drives.ToDictionary(pair => pair.Drive.Id, pair => pair.Drive);
         if (!HasSpace([.. plan.Shares.Zip(plan.Layout.Drives, (share, place) => (share, known.GetValueOrDefault(place.Id.ToString())))]))
         {
-            return "A drive that would take its data is offline, or would be more than 80 % full. Add drives.";
+            return "A drive that would receive its data is offline or would be more than 80% full. Add drives.";
         }
 
         LayoutAnswer applied = await layout.ApplyAsync(wish, state.Layout.Epoch, stopping);

@@ -38,7 +38,7 @@ internal static class ClusterAdvice
     public static IEnumerable<Advice> Find(MetricReading reading, IReadOnlyList<string> waiting, DateTimeOffset now) =>
     [
         .. FindLost(reading) is { } lost
-            ? [new Advice("dataLost", lost, "Too few of its shards are left to rebuild it. Restore it from a backup, or delete it.", Bad)]
+            ? [new Advice("dataLost", lost, "Too few shards remain to rebuild this object. Restore it from a backup, or delete it.", Bad)]
             : Array.Empty<Advice>(),
         .. reading.Cluster.Nodes.Where(IsAway).Select(node => Describe(node, reading)),
         .. reading.Drives.SelectMany(pair => Describe(pair.Node, pair.Drive)),
@@ -49,11 +49,11 @@ internal static class ClusterAdvice
         .. Describe(reading.Site),
         .. reading.FailingServices,
         .. waiting.Select(name => new Advice(
-            "drivesWait", name, "It waits to become a part of the store. Plan the layout with it, or stop it.", Warn)),
+            "drivesWait", name, "This node is waiting to join the store. Add it to the layout, or stop it.", Warn)),
         .. reading.Own?.Jobs?.Where(job => job.State == "failing").Select(job => new Advice(
             "jobFailing",
             $"{reading.Node} {job.Name}{(job.Drive is null ? "" : " " + job.Drive)}",
-            $"This background work fails and is tried again: {job.Error}",
+            $"This background job is failing and will be retried: {job.Error}",
             Warn)) ?? [],
     ];
 
@@ -70,7 +70,7 @@ internal static class ClusterAdvice
             yield return new Advice(
                 "siteQuorumLost",
                 subject,
-                $"A write needs {site.WriteQuorum} sites, and fewer are connected. 'cairn admin site status' shows which are missing.",
+                $"A write needs {site.WriteQuorum} sites, but fewer are connected. 'cairn admin site status' shows which are missing.",
                 Bad);
         }
 
@@ -84,8 +84,8 @@ internal static class ClusterAdvice
         "nodeAway",
         node.Name,
         node.IsUnreachable && node.State == "active" && !node.IsSuspect
-            ? $"{reading.Node} does not reach it, and others do. Look at the network between them."
-            : "It does not answer. Start it, or look at its power and network.",
+            ? $"{reading.Node} cannot reach this node, but other nodes can. Check the network between the two."
+            : "The node is not responding. Start it, or check its power and network.",
         reading.Quorum is { CanRead: true, CanWrite: true } ? Warn : Bad);
 
     private static IEnumerable<Advice> Describe(NodeStatus node, DriveStatus drive)
@@ -94,16 +94,16 @@ internal static class ClusterAdvice
         if (IsFailing(node, drive))
         {
             yield return new Advice(
-                "driveFailing", subject, $"{drive.Problem ?? $"It is {drive.State}."} Look at its device, or replace it.", Bad);
+                "driveFailing", subject, $"{drive.Problem ?? $"The drive is {drive.State}."} Check the device, or replace it.", Bad);
         }
         else if (drive.IsFull)
         {
-            yield return new Advice("driveFull", subject, "It is full and takes no data. Delete objects, or add drives.", Bad);
+            yield return new Advice("driveFull", subject, "The drive is full and accepts no new data. Delete objects, or add drives.", Bad);
         }
         else if (drive is { UsedBytes: { } used, FreeBytes: { } free } && used > (used + free) * FullShare)
         {
             string percent = (100.0 * used / (used + free)).ToString("0", CultureInfo.InvariantCulture);
-            yield return new Advice("driveFull", subject, $"It is {percent} % full. Delete objects, or add drives.", Warn);
+            yield return new Advice("driveFull", subject, $"The drive is {percent}% full. Delete objects, or add drives.", Warn);
         }
     }
 
@@ -114,7 +114,7 @@ internal static class ClusterAdvice
             yield return new Advice(
                 "certificate",
                 $"{subject}, {reading.Node}",
-                $"{(date > now ? "It ends soon." : "It has ended.")} Put a new one in its place: no restart is needed.",
+                $"{(date > now ? "It expires soon." : "It has expired.")} Replace it. No restart is needed.",
                 date > now ? Warn : Bad)
             {
                 Deadline = date,

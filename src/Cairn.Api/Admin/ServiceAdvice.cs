@@ -31,11 +31,11 @@ internal static class ServiceAdvice
             {
                 if (await services.Targets.ReportAsync(target, cancellationToken) is { State: "failing" } report)
                 {
-                    string cause = report.Error ?? "it refuses some objects";
+                    string cause = report.Error ?? "it rejects some objects";
                     found.Add(new Advice(
                         "replicationFailing",
                         $"Replication of {report.Bucket} to {report.Address}",
-                        $"The target fails: {cause}. See 'cairn admin replication status'.",
+                        $"The target is failing: {cause}. See 'cairn admin replication status'.",
                         Bad));
                 }
             }
@@ -45,7 +45,7 @@ internal static class ServiceAdvice
                 if ((status.Delivery.Error ?? status.Delivery.Quarantined?[0].Problem) is { } cause)
                 {
                     found.Add(new Advice(
-                        "eventsFailing", $"Events to {status.Target}", $"The target fails: {cause}. See 'cairn admin events'.", Bad));
+                        "eventsFailing", $"Events to {status.Target}", $"The target is failing: {cause}. See 'cairn admin events'.", Bad));
                 }
             }
         }

@@ -76,7 +76,7 @@ internal sealed class AuditQueue : IAuditDestination, IDisposable
     {
         if (WaitingBytes + lines.Length > AuditLimits.MaxQueuedBytes)
         {
-            throw new IOException($"it is full with {AuditLimits.MaxQueuedBytes >> 20} MiB");
+            throw new IOException($"it is full ({AuditLimits.MaxQueuedBytes >> 20} MiB)");
         }
 
         if (_lastLength >= AuditLimits.QueueFileBytes)

@@ -57,14 +57,16 @@ internal static class Diagnosis
         string.Join("; ", nodesByValue.Select(nodes => $"{nodes.Key} on {string.Join(", ", nodes)}"));
 
     private static Advice Describe(MissingNode node) => node.IsOlder
-        ? new Advice("nodeOlder", node.Node, "It runs an older release, which cannot be examined. Update it.", Warn)
-        : new Advice("nodeAway", node.Node, "It does not answer and was not examined. Start it, or check its power and network.", Bad);
+        ? new Advice("nodeOlder", node.Node, "The node runs an older release that cannot be examined. Upgrade it.", Warn)
+        : new Advice(
+            "nodeAway", node.Node, "The node is not responding and was not examined. Start it, or check its power and network.", Bad);
 
     private static IEnumerable<Advice> FindVersions(IReadOnlyList<MachineReport> machines)
     {
         if (machines.ToLookup(machine => machine.Version, machine => machine.Node) is { Count: > 1 } versions)
         {
-            yield return new Advice("versionsDiffer", "Versions", $"The program is {Describe(versions)}. Finish the update.", Warn);
+            yield return new Advice(
+                "versionsDiffer", "Versions", $"The nodes run different versions: {Describe(versions)}. Finish the upgrade.", Warn);
         }
     }
 
@@ -75,8 +77,8 @@ internal static class Diagnosis
             yield return new Advice(
                 "clock",
                 machine.Node,
-                $"Its clock is {Round(Math.Abs(ahead))} s {(ahead > 0 ? "ahead of" : "behind")} the median of all clocks. "
-                    + "Switch on NTP (timedatectl set-ntp true).",
+                $"The node's clock is {Round(Math.Abs(ahead))} s {(ahead > 0 ? "ahead of" : "behind")} the median of all clocks. "
+                    + "Enable NTP (timedatectl set-ntp true).",
                 Math.Abs(ahead) > SkewSeconds ? Bad : Warn);
         }
     }
@@ -87,8 +89,12 @@ internal static class Diagnosis
         where link.Value is null or > SlowLinkMs && !missing.Contains(new MissingNode(link.Key, IsOlder: false))
         let subject = $"{machine.Node} to {link.Key}"
         select link.Value is { } ms
-            ? new Advice("linkSlow", subject, $"A round trip takes {Round(ms)} ms. Check the network and the load of both nodes.", Warn)
-            : new Advice("linkDown", subject, "Both nodes run, but their link is down. Check firewall and route of the cluster port.", Bad);
+            ? new Advice("linkSlow", subject, $"A round trip takes {Round(ms)} ms. Check the network and the load on both nodes.", Warn)
+            : new Advice(
+                "linkDown",
+                subject,
+                "Both nodes are running, but their link is down. Check the firewall and routing for the cluster port.",
+                Bad);
 
     private static IEnumerable<Advice> FindLimits(MachineReport machine)
     {
@@ -97,7 +103,8 @@ internal static class Diagnosis
             yield return new Advice(
                 "openFiles",
                 machine.Node,
-                $"It may open {limit} files and has {machine.OpenFiles} open. Raise the limit (LimitNOFILE=1048576 with systemd).",
+                $"The node has {machine.OpenFiles} files open, and its limit is {limit}. "
+                    + "Raise the limit (LimitNOFILE=1048576 with systemd).",
                 Warn);
         }
     }
@@ -109,7 +116,7 @@ internal static class Diagnosis
             yield break;
         }
 
-        const string Remedy = "Raise --memory, or the limit of its container or service.";
+        const string Remedy = "Raise --memory, or the memory limit of its container or service.";
         bool hasTables = memory.Shares.Any(share => share is { Name: MemoryExposition.Queries, CapacityBytes: > 0 });
         long minimum = hasTables ? MemoryBudget.MinBytesWithTables : MemoryBudget.MinBytes;
         if (memory.LimitBytes < minimum)
@@ -117,7 +124,7 @@ internal static class Diagnosis
             yield return new Advice(
                 "memorySmall",
                 machine.Node,
-                $"It has {memory.LimitBytes >> 20} MiB and needs {minimum >> 20} MiB{(hasTables ? " with tables" : "")}. {Remedy}",
+                $"The node has {memory.LimitBytes >> 20} MiB but needs {minimum >> 20} MiB{(hasTables ? " with tables" : "")}. {Remedy}",
                 memory.LimitBytes < MemoryBudget.MinBytes ? Bad : Warn);
         }
 
@@ -127,7 +134,7 @@ internal static class Diagnosis
             yield return new Advice(
                 "memoryRefusals",
                 machine.Node,
-                $"It has refused requests for lack of memory since it started ({string.Join(", ", refused)}). {Remedy}",
+                $"The node has rejected requests for lack of memory since it started ({string.Join(", ", refused)}). {Remedy}",
                 Warn);
         }
     }

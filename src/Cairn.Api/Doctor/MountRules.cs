@@ -5,7 +5,7 @@ namespace Cairn.Api.Doctor;
 /// <summary>Says what is wrong with the file systems that hold a node's drives.</summary>
 internal static class MountRules
 {
-    private const string Move = "Give each drive a local device of its own with XFS or ext4.";
+    private const string Move = "Give each drive its own local device with XFS or ext4.";
 
     public static IEnumerable<Advice> FindInMounts(MachineReport machine) =>
         from device in machine.Mounts.GroupBy(mount => mount.Device)
@@ -21,7 +21,7 @@ internal static class MountRules
         .. machine.UnknownMounts.Select(path => new Advice(
             "mountUnknown",
             $"{machine.Node} {path}",
-            "The folder is missing or its device does not answer. Look at it with findmnt and dmesg.",
+            "The directory is missing or its device is not responding. Check it with findmnt and dmesg.",
             Diagnosis.Warn)),
     ];
 
@@ -32,12 +32,14 @@ internal static class MountRules
         {
             yield return (
                 "mountShared",
-                $"These {sameDevice.Length} drives are on one file system: they fail together, and its room is counted for each. {Move}",
+                $"These {sameDevice.Length} drives share one file system, "
+                    + $"so they fail together and its free space is counted once per drive. {Move}",
                 Diagnosis.Warn);
         }
         else if (sameDevice[0].MountPoint == "/")
         {
-            yield return ("mountRoot", "The drive is on the root file system, which it can fill. Mount a device for it.", Diagnosis.Warn);
+            yield return (
+                "mountRoot", "The drive is on the root file system and can fill it. Mount a separate device for it.", Diagnosis.Warn);
         }
 
         if (flags.Contains("ro"))
@@ -49,14 +51,16 @@ internal static class MountRules
         if (flags.FirstOrDefault(flag => flag is "nobarrier" or "volatile") is { } unsafeFlag)
         {
             yield return (
-                "mountUnsafe", $"With the mount option {unsafeFlag}, a power failure loses acknowledged writes. Remove it.", Diagnosis.Bad);
+                "mountUnsafe",
+                $"With the mount option {unsafeFlag}, a power failure loses acknowledged writes. Remove the option.",
+                Diagnosis.Bad);
         }
     }
 
     private static (string Message, string Urgency)? Judge(string fileSystem) => fileSystem switch
     {
         "xfs" or "ext4" => null,
-        "tmpfs" or "ramfs" => ($"{fileSystem} is in memory: a restart of the machine loses the data.", Diagnosis.Bad),
+        "tmpfs" or "ramfs" => ($"{fileSystem} is in memory: the data is lost when the machine restarts.", Diagnosis.Bad),
         "overlay" => ("overlay is a container's own layer: the data is deleted with the container.", Diagnosis.Bad),
         "nfs" or "nfs4" or "cifs" or "smb3" or "9p" or "ceph" =>
             ($"{fileSystem} is a network file system: drives on one server fail together, and syncs are slow.", Diagnosis.Warn),

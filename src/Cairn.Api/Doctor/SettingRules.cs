@@ -15,11 +15,23 @@ internal static class SettingRules
 
     public static readonly (string Name, Predicate<string> IsRisky, string Message)[] Risks =
     [
-        ("CAIRN_LIFECYCLE_DAY_SECONDS", value => value != "86400", "Lifecycle rules delete sooner than they say. Unset it outside tests."),
-        ("CAIRN_WAIT_PERCENT", value => value != "100", "Slow drives time out early, and new ones vote early. Unset it outside tests."),
-        ("CAIRN_SCRUB_SECONDS", value => value == "0", "Damage is found only when a client reads it. Unset it for a weekly check."),
-        ("CAIRN_IDENTITY_LDAP_INSECURE", IsOn, "Passwords go to the directory unencrypted. Give the directory TLS, and unset it."),
-        ("CAIRN_IDENTITY_LDAP_TLS_SKIP_VERIFY", IsOn, "Anybody can pose as the directory. Set CAIRN_IDENTITY_LDAP_CA_FILE instead."),
+        (
+            "CAIRN_LIFECYCLE_DAY_SECONDS",
+            value => value != "86400",
+            "Lifecycle rules delete objects earlier than they specify. Unset this variable outside tests."),
+        (
+            "CAIRN_WAIT_PERCENT",
+            value => value != "100",
+            "Slow drives time out too early, and new drives vote too early. Unset this variable outside tests."),
+        (
+            "CAIRN_SCRUB_SECONDS",
+            value => value == "0",
+            "Damaged data is detected only when a client reads it. Unset this variable for a weekly scrub."),
+        (
+            "CAIRN_IDENTITY_LDAP_INSECURE",
+            IsOn,
+            "Passwords are sent to the LDAP server unencrypted. Enable TLS on that server, and unset this variable."),
+        ("CAIRN_IDENTITY_LDAP_TLS_SKIP_VERIFY", IsOn, "Anyone can impersonate the LDAP server. Set CAIRN_IDENTITY_LDAP_CA_FILE instead."),
     ];
 
     /// <summary>Removes a secret's value, and all of a URL but scheme, host and port: receivers take tokens in path and query.</summary>
@@ -43,7 +55,7 @@ internal static class SettingRules
         let values = nodes.ToLookup(node => FindValue(node, name) ?? "not set", node => node.Node)
         where values.Count > 1
         select new Advice(
-            "settingDiffers", name, $"It is {Diagnosis.Describe(values)}. Restart the nodes with the same value.", Diagnosis.Warn);
+            "settingDiffers", name, $"The value is {Diagnosis.Describe(values)}. Restart the nodes with the same value.", Diagnosis.Warn);
 
     public static IEnumerable<Advice> Find(IReadOnlyList<NodeSettings> nodes) =>
     [
@@ -58,7 +70,7 @@ internal static class SettingRules
         .. from node in nodes
            where !IsAudited(node) && nodes.Any(IsAudited)
            select new Advice(
-               "auditGap", node.Node, "Other nodes record their requests and this one does not. Set CAIRN_AUDIT_FILE.", Diagnosis.Warn),
+               "auditGap", node.Node, "Other nodes write an audit log, but this one does not. Set CAIRN_AUDIT_FILE.", Diagnosis.Warn),
     ];
 
     private static bool IsOn(string value) => value.ToUpperInvariant() is "ON" or "TRUE";

@@ -42,7 +42,7 @@ internal sealed class BucketListeners(ServingState serving, IdentityStore? ident
         if (!int.TryParse(call.Query.FindText("ping") ?? "10", NumberStyles.None, CultureInfo.InvariantCulture, out int ping)
             || ping is < 1 or > LongestPingSeconds)
         {
-            return S3Error.InvalidArgument.Because($"ping: accepted: 1 to {LongestPingSeconds} seconds.");
+            return S3Error.InvalidArgument.Because($"The parameter 'ping' must be 1 to {LongestPingSeconds} seconds.");
         }
 
         EventKinds kinds = EventNames.Parse(
@@ -57,7 +57,8 @@ internal sealed class BucketListeners(ServingState serving, IdentityStore? ident
         {
             if (serving.IsLeaving || _listening.Count(other => other == caller) >= MostListeners)
             {
-                return S3Error.ServiceUnavailable.Because($"This node is stopping, or has its {MostListeners} listeners. Ask another.");
+                return S3Error.ServiceUnavailable.Because(
+                    $"This node is shutting down or has reached its limit of {MostListeners} listeners. Try another node.");
             }
 
             _listening.Add(caller);

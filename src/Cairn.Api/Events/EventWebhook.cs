@@ -39,14 +39,14 @@ public sealed class EventWebhook(string id, Uri address, string? token, string r
         string? token = values.GetValueOrDefault(Token);
         if (wish is not ("on" or "true"))
         {
-            Check(wish is "off" or "false", Enable, $"'{wish}' is not a choice");
+            Check(wish is "off" or "false", Enable, $"'{wish}' is not a valid value");
             return null;
         }
 
-        Check(IsId(id), Endpoint, $"a webhook's name has up to {LongestId} letters, digits, _ and -");
+        Check(IsId(id), Endpoint, $"a webhook name can have at most {LongestId} characters: letters, digits, _ and -");
         Check(token?.Any(letter => letter is < ' ' or > '~') != true, Token, "the token cannot be sent in a header");
         bool hasAddress = AuditWebhookOptions.TryParseAddress(values.GetValueOrDefault(Endpoint, ""), out Uri? address);
-        Check(hasAddress, Endpoint, "the address is missing or cannot be used");
+        Check(hasAddress, Endpoint, "the address is missing or invalid");
         return hasAddress ? new EventWebhook(id, address!, token, region) : null;
 
         void Check(bool holds, string setting, string problem)

@@ -42,7 +42,7 @@ public static class NotificationDocument
         elements = [.. elements.DistinctBy(ReadRule)];
         string[] ids = [.. elements.Select(element => ReadRule(element).Id).Where(id => id.Length > 0)];
         return elements.Count > MostRules || document.Length > MostBytes
-                ? throw Invalid($"A bucket can have {MostRules} rules for events, in {MostBytes} bytes.")
+                ? throw Invalid($"A bucket can have at most {MostRules} event rules, with a total size of at most {MostBytes} bytes.")
             : ids.Distinct().Count() < ids.Length ? throw Invalid("Two rules have the same Id.")
             : elements.Count == 0 ? null
             : Render(elements);
@@ -53,14 +53,15 @@ public static class NotificationDocument
     {
         if (!call.BucketOwner.IsStore)
         {
-            return S3Error.AccessDenied.Because("Targets of events belong to the account of the store. Listen to the bucket instead.");
+            return S3Error.AccessDenied.Because(
+                "Only the store's own account can use event targets. Listen for the bucket's events instead.");
         }
 
         string[] targets = [.. Read(text).Select(rule => rule.Target).Distinct()];
         if (Array.Find(targets, target => call.Store.Events.FindTarget(target) is null) is { } unknown)
         {
             return S3Error.InvalidArgument
-                .Because("A specified destination ARN does not exist. The operator sets targets with the variables CAIRN_NOTIFY_...; "
+                .Because("A specified destination ARN does not exist. The operator configures targets with the CAIRN_NOTIFY_... variables; "
                     + "'cairn admin events' lists them.")
                 .With("ArgumentName", "Queue")
                 .With("ArgumentValue", ArnStart + unknown);
@@ -68,7 +69,7 @@ public static class NotificationDocument
 
         // Earlier releases send copies and forms as Put, and cannot read a rule that asks for them alone.
         if (Read(text).Any(rule => (rule.Kinds & (EventKinds.Copy | EventKinds.Post)) != 0 && !rule.Kinds.HasFlag(EventKinds.Put))
-            && await BucketSetting.AllowWiderAsync(call, "a rule for copies or forms alone") is { } tooEarly)
+            && await BucketSetting.AllowWiderAsync(call, "a rule for only Copy or Post events") is { } tooEarly)
         {
             return tooEarly;
         }
@@ -107,7 +108,7 @@ public static class NotificationDocument
             string value = filter.ChildText("Value") ?? "";
             if (name is not ("prefix" or "suffix") || value.Length > LongestText || !filters.TryAdd(name, value))
             {
-                throw Invalid($"A filter can have one prefix and one suffix, each of {LongestText} characters at most.");
+                throw Invalid($"A filter can have one prefix and one suffix, each of at most {LongestText} characters.");
             }
         }
 

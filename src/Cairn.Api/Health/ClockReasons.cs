@@ -32,8 +32,8 @@ internal static class ClockReasons
                 "clockSkew",
                 isOwn && deviation.Duration() > BlockingSkew && right * 2 > clocks.Length,
                 $"The clock of {(isOwn ? "this node" : "another node")} is {seconds} s "
-                + $"{(deviation > TimeSpan.Zero ? "ahead of" : "behind")} the median of all clocks. Set it right; its writes "
-                + "do not win by it.");
+                + $"{(deviation > TimeSpan.Zero ? "ahead of" : "behind")} the median of all clocks. Correct the clock. "
+                + "The skew does not affect the order of writes.");
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, 
     {
         if (serving.IsLeaving)
         {
-            yield return new ReadinessReason("leaving", true, "The node is stopping and finishes what it has begun.");
+            yield return new ReadinessReason("leaving", true, "The node is shutting down and is finishing the requests in progress.");
         }
 
         if (!quorum.CanRead)
@@ -48,7 +48,7 @@ internal sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, 
             yield return new ReadinessReason(
                 "readQuorum",
                 true,
-                $"{quorum.Unreadable} of {quorum.Partitions} partitions have fewer than {quorum.ReadQuorum} drives that answer.");
+                $"{quorum.Unreadable} of {quorum.Partitions} partitions have fewer than {quorum.ReadQuorum} responding drives.");
         }
 
         if (quorum.Unwritable > quorum.WithoutRoom)
@@ -57,7 +57,7 @@ internal sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, 
                 "writeQuorum",
                 false,
                 $"{quorum.Unwritable - quorum.WithoutRoom} of {quorum.Partitions} partitions have fewer than "
-                + $"{quorum.WriteQuorum} drives that answer: writes to them are refused.");
+                + $"{quorum.WriteQuorum} responding drives, so writes to them are rejected.");
         }
 
         foreach (ReadinessReason reason in FindDriveReasons(quorum).Concat(FindSkews()).Concat(FindLayoutReasons()))
@@ -71,7 +71,7 @@ internal sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, 
         if (quorum.FullDrives > 0)
         {
             string refused = quorum.WithoutRoom > 0
-                ? $" Writes to {quorum.WithoutRoom} of {quorum.Partitions} partitions are refused; deletes work."
+                ? $" Writes to {quorum.WithoutRoom} of {quorum.Partitions} partitions are rejected, but deletes still work."
                 : "";
             yield return new ReadinessReason(
                 "full",
@@ -84,7 +84,7 @@ internal sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, 
             yield return new ReadinessReason(
                 "drives",
                 false,
-                $"Drives that do not answer: {quorum.AbsentDrives} of {quorum.Drives}. \"cairn admin status\" names them.");
+                $"Drives not responding: {quorum.AbsentDrives} of {quorum.Drives}. \"cairn admin status\" lists them.");
         }
     }
 
@@ -100,16 +100,16 @@ internal sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, 
         if (!layout.HasNode(cluster.OwnNode))
         {
             yield return new ReadinessReason(
-                "layout", false, "The layout has no drive of this node, which serves through the others.");
+                "layout", false, "None of this node's drives is in the layout. The node serves requests through the other nodes.");
         }
     }
 
     private static string DescribeChange(StoreLayout layout)
     {
         int left = layout.PositionsLeft;
-        return layout.IsStopped ? $"A change of the layout is stopped: {left} shards of partitions have yet to move."
-            : left > 0 ? $"The layout changes: {left} shards of partitions have yet to move."
-            : "The layout has changed: drives have yet to drop what they no longer hold.";
+        return layout.IsStopped ? $"A layout change is stopped: {left} partition shards have not been moved yet."
+            : left > 0 ? $"The layout is changing: {left} partition shards have not been moved yet."
+            : "The layout has changed: drives still have to delete the data that is no longer assigned to them.";
     }
 
     private IEnumerable<ReadinessReason> FindSkews() => cluster.Membership is { } membership
@@ -123,11 +123,11 @@ internal sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, 
         try
         {
             ObjectResult<BucketPage> page = await store.ListBucketsAsync("", "", 1, linked.Token);
-            return page.IsOk ? null : new ReadinessReason("readQuorum", true, $"A read ended with {page.Error}.");
+            return page.IsOk ? null : new ReadinessReason("readQuorum", true, $"A test read failed with {page.Error}.");
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
-            return new ReadinessReason("timeout", true, "The drives do not answer in time.");
+            return new ReadinessReason("timeout", true, "The drives did not respond in time.");
         }
     }
 }

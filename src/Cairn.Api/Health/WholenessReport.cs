@@ -25,7 +25,7 @@ internal static class WholenessReport
                     + $" in {drive.Elapsed.TotalSeconds:F0} s");
                 if (drive.WaitsFor is { } reason)
                 {
-                    report.Append(culture, $", waits {drive.Remaining?.TotalSeconds ?? 0:F0} s for {reason}");
+                    report.Append(culture, $", waiting {drive.Remaining?.TotalSeconds ?? 0:F0} s for {reason}");
                 }
                 else if (drive.Remaining is { } remaining)
                 {
@@ -43,7 +43,7 @@ internal static class WholenessReport
 
         if (status.QueuedRepairs > 0)
         {
-            report.Append(culture, $"{status.QueuedRepairs} damaged shards wait for their repair\n");
+            report.Append(culture, $"{status.QueuedRepairs} damaged shards are waiting for repair\n");
         }
 
         return report.ToString();

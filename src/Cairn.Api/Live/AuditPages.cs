@@ -53,7 +53,7 @@ internal static class AuditPages
         }
         catch (Exception failure) when (failure is FormatException or JsonException)
         {
-            throw LiveParameters.Refuse("from", "the field next of the page before");
+            throw LiveParameters.Refuse("from", "the 'next' value of the previous page");
         }
     }
 }

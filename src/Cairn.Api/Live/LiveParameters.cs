@@ -30,7 +30,7 @@ internal static class LiveParameters
     public static DateTimeOffset? GetTime(this AdminCall call, string name) =>
         call.Query(name) is not { } text ? null
         : DateTimeOffset.TryParseExact(text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time
-        : throw Refuse(name, "a time such as 2026-03-14T09:30:00Z, or a day");
+        : throw Refuse(name, "a time such as 2026-03-14T09:30:00Z, or a date");
 
     public static S3Exception Refuse(string name, string accepted) =>
         new(S3Error.InvalidArgument.Because($"The parameter {name} is not valid. Accepted: {accepted}."));

@@ -17,9 +17,9 @@ namespace Cairn.Api.Live;
 internal sealed class LiveStreams
 {
     private static readonly S3Error TooMany = S3Error.SlowDown.Because(
-        $"This node serves {LiveLimits.MaxStreams} streams already. Close one, or ask another node.");
+        $"This node is already serving {LiveLimits.MaxStreams} streams. Close one, or try another node.");
 
-    private static readonly S3Error Leaving = S3Error.ServiceUnavailable.Because("This node is stopping. Ask another node.");
+    private static readonly S3Error Leaving = S3Error.ServiceUnavailable.Because("This node is shutting down. Try another node.");
 
     private int _open;
 

@@ -71,7 +71,7 @@ internal sealed class MetricsEndpoint(HostStyle hosts, AdminServices services, C
             S3Error? error = call.Authenticator.Authenticate(call, out RequestSignature signature);
             call.Signature = signature;
             return error ?? (signature.Mechanism == SignatureMechanism.HeaderV4 ? null : S3Error.AccessDenied.Because(
-                "Metrics need a bearer token, as 'mc admin prometheus generate' makes it, or a signature of version 4 in the header."));
+                "Metrics require a bearer token from 'mc admin prometheus generate', or Signature Version 4 in the Authorization header."));
         }
 
         S3Error? refused = MetricsToken.Verify(call, authorization[Bearer.Length..].Trim(), directory, out Signer? signer);
@@ -86,5 +86,5 @@ internal sealed class MetricsEndpoint(HostStyle hosts, AdminServices services, C
     /// <summary>Metrics tell of the whole store: they are for its own account, as all of its administration.</summary>
     private static S3Error? Check(S3Call call, AdminOperation? operation) => call.Signature.Identity.Account.IsStore
         ? call.Authorize(operation?.Action ?? AdminTable.NoAction, bucket: "", key: "")
-        : S3Error.AccessDenied.Because("Metrics are for the account of the store.");
+        : S3Error.AccessDenied.Because("Only the store's own account can read metrics.");
 }

@@ -25,8 +25,8 @@ internal static class MetricsToken
     private const int MostLength = 2_048;
 
     private static readonly S3Error Refused = S3Error.AccessDenied.Because(
-        "The bearer token does not count: it is damaged, has expired, or its access key is gone or has another secret. "
-        + "'mc admin prometheus generate' makes a new one.");
+        "The bearer token is not valid: it is malformed or expired, or its access key was deleted or has a different secret. "
+        + "'mc admin prometheus generate' creates a new one.");
 
     /// <param name="call">The request.</param>
     /// <param name="token">From its header.</param>

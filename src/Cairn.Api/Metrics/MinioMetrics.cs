@@ -72,26 +72,26 @@ internal static class MinioMetrics
 
     private static MinioMetric[] OfCluster() =>
     [
-        OfHealth("nodes_online", "Nodes that are there.", reading => reading.Cluster.Nodes.Count(IsOnline)),
-        OfHealth("nodes_offline", "Nodes that are not there.", reading => reading.Cluster.Nodes.Count(node => !IsOnline(node))),
-        OfHealth("drives_online", "Drives that are there.", reading => reading.Quorum.Drives - reading.Quorum.AbsentDrives),
-        OfHealth("drives_offline", "Drives that do not answer or take no writes.", reading => reading.Quorum.AbsentDrives),
-        OfHealth("drives", "Drives of the layout.", reading => reading.Quorum.Drives),
+        OfHealth("nodes_online", "Online nodes.", reading => reading.Cluster.Nodes.Count(IsOnline)),
+        OfHealth("nodes_offline", "Offline nodes.", reading => reading.Cluster.Nodes.Count(node => !IsOnline(node))),
+        OfHealth("drives_online", "Online drives.", reading => reading.Quorum.Drives - reading.Quorum.AbsentDrives),
+        OfHealth("drives_offline", "Drives that are not responding or do not accept writes.", reading => reading.Quorum.AbsentDrives),
+        OfHealth("drives", "Drives in the layout.", reading => reading.Quorum.Drives),
         OfCapacity("raw_total", "Size of all drives.", TotalBytes),
         OfCapacity("raw_free", "Free bytes of all drives.", FreeBytes),
-        OfCapacity("usable_total", "Size of all drives without parity.", reading => TotalBytes(reading) * DataShare(reading)),
-        OfCapacity("usable_free", "Free bytes of all drives without parity.", reading => FreeBytes(reading) * DataShare(reading)),
-        OfQuorum("health_status", "overall_health", "1 if writes are taken everywhere.", reading => reading.Quorum.CanWrite ? 1 : 0),
+        OfCapacity("usable_total", "Size of all drives, excluding parity.", reading => TotalBytes(reading) * DataShare(reading)),
+        OfCapacity("usable_free", "Free bytes of all drives, excluding parity.", reading => FreeBytes(reading) * DataShare(reading)),
+        OfQuorum("health_status", "overall_health", "1 if all partitions accept writes.", reading => reading.Quorum.CanWrite ? 1 : 0),
         OfQuorum("write_quorum", "overall_write_quorum", "Drives that a write needs.", reading => reading.Quorum.WriteQuorum),
         Gauge("Shards of an object that can be lost.", reading => reading.Cluster.Layout.StandardParity) with
         {
             Third = (Config, "minio_cluster_config_standard_parity"),
         },
-        Gauge("The same of REDUCED_REDUNDANCY.", reading => reading.Cluster.Layout.ReducedParity) with
+        Gauge("Shards of a REDUCED_REDUNDANCY object that can be lost.", reading => reading.Cluster.Layout.ReducedParity) with
         {
             Third = (Config, "minio_cluster_config_rrs_parity"),
         },
-        new(MetricKind.Gauge, "The version of the program.", static (text, reading) =>
+        new(MetricKind.Gauge, "The Cairn version.", static (text, reading) =>
             text.Add(1, ("server", reading.Node), ("version", reading.Own?.Version ?? "")))
         {
             Second = (ClusterCollection, "minio_software_version_info"),
@@ -101,18 +101,18 @@ internal static class MinioMetrics
     /// <summary>The weakest partition stands for MinIO's one erasure set, so that its alerts on the quorum fire when they should.</summary>
     private static MinioMetric[] OfErasureSet() =>
     [
-        OfSet("online_drives", "online_drives_count", "Drives of the weakest partition that are there.", reading =>
+        OfSet("online_drives", "online_drives_count", "Online drives in the partition that has the fewest.", reading =>
             reading.Quorum.FewestDrives),
         OfSet("healing_drives", "healing_drives_count", "Drives that are being rebuilt.", reading =>
             reading.Drives.Count(pair => pair.Drive.Healing == "rebuilding")),
         OfSet("read_quorum", "read_quorum", "Drives that a read needs.", reading => reading.Quorum.ReadQuorum),
         OfSet("write_quorum", "write_quorum", "Drives that a write needs.", reading => reading.Quorum.WriteQuorum),
-        OfSet("status", "health", "1 if writes are taken everywhere.", reading => reading.Quorum.CanWrite ? 1 : 0),
+        OfSet("status", "health", "1 if all partitions accept writes.", reading => reading.Quorum.CanWrite ? 1 : 0),
         OfSet(null, "read_health", "1 if everything can be read.", reading => reading.Quorum.CanRead ? 1 : 0),
-        OfSet(null, "write_health", "1 if writes are taken everywhere.", reading => reading.Quorum.CanWrite ? 1 : 0),
-        OfSet(null, "read_tolerance", "Drives that may fail before reads do.", reading =>
+        OfSet(null, "write_health", "1 if all partitions accept writes.", reading => reading.Quorum.CanWrite ? 1 : 0),
+        OfSet(null, "read_tolerance", "Number of drives that can fail without making reads fail.", reading =>
             reading.Quorum.FewestDrives - reading.Quorum.ReadQuorum),
-        OfSet(null, "write_tolerance", "Drives that may fail before writes do.", reading =>
+        OfSet(null, "write_tolerance", "Number of drives that can fail without making writes fail.", reading =>
             reading.Quorum.FewestDrives - reading.Quorum.WriteQuorum),
     ];
 
@@ -126,23 +126,23 @@ internal static class MinioMetrics
 
     private static MinioMetric[] OfRequests() =>
     [
-        OfOperations("total", "Requests that have ended.", operation => operation.Ended),
+        OfOperations("total", "Finished requests.", operation => operation.Ended),
         OfOperations(
-            "errors_total", "Requests that ended in an error.", operation => operation.EndedInClass("4xx") + operation.EndedInClass("5xx")),
-        OfOperations("4xx_errors_total", "Requests that ended in an error of the client.", operation => operation.EndedInClass("4xx")),
-        OfOperations("5xx_errors_total", "Requests that ended in an error of the server.", operation => operation.EndedInClass("5xx")),
-        Gauge("Requests that are being served.", reading => reading.Requests.InFlight) with
+            "errors_total", "Requests that failed.", operation => operation.EndedInClass("4xx") + operation.EndedInClass("5xx")),
+        OfOperations("4xx_errors_total", "Requests that failed with a client error.", operation => operation.EndedInClass("4xx")),
+        OfOperations("5xx_errors_total", "Requests that failed with a server error.", operation => operation.EndedInClass("5xx")),
+        Gauge("Requests in progress.", reading => reading.Requests.InFlight) with
         {
             Second = (ClusterCollection, "minio_s3_requests_inflight_total"),
             Third = (Requests, "minio_api_requests_inflight_total"),
         },
-        new(MetricKind.Gauge, "Requests by the time to the first byte of the answer.", WriteFirstBytes)
+        new(MetricKind.Gauge, "Requests by time to the first byte of the response.", WriteFirstBytes)
         {
             Second = (ClusterCollection, "minio_s3_requests_ttfb_seconds_distribution"),
             Third = (Requests, "minio_api_requests_ttfb_seconds_distribution"),
         },
-        OfTraffic("received", "Bytes in the bodies of requests.", operation => operation.Received),
-        OfTraffic("sent", "Bytes in the bodies of answers.", operation => operation.Sent),
+        OfTraffic("received", "Bytes received in request bodies.", operation => operation.Received),
+        OfTraffic("sent", "Bytes sent in response bodies.", operation => operation.Sent),
     ];
 
     private static MinioMetric[] OfDrives() =>
@@ -150,7 +150,7 @@ internal static class MinioMetrics
         OfDrive("total", "Size of a drive.", drive => drive.UsedBytes + drive.FreeBytes),
         OfDrive("used", "Used bytes of a drive.", drive => drive.UsedBytes),
         OfDrive("free", "Free bytes of a drive.", drive => drive.FreeBytes),
-        new(MetricKind.Gauge, "1 if a drive is there.", (text, reading) =>
+        new(MetricKind.Gauge, "1 if a drive is online.", (text, reading) =>
             WriteDrives(text, reading, drive => drive.State is "online" or "recovering" ? 1 : 0))
         {
             Third = (Drive, "minio_system_drive_health"),
@@ -160,16 +160,16 @@ internal static class MinioMetrics
     private static MinioMetric[] OfProcess() =>
     [
         OfProcess(
-            MetricKind.Counter, "Processor time of the process.", "cpu_total_seconds", "cpu_total_seconds",
+            MetricKind.Counter, "CPU time used by the process.", "cpu_total_seconds", "cpu_total_seconds",
             reading => reading.Process.ProcessorTime.TotalSeconds),
         OfProcess(
-            MetricKind.Gauge, "Memory of the process.", "resident_memory_bytes", "resident_memory_bytes",
+            MetricKind.Gauge, "Resident memory of the process.", "resident_memory_bytes", "resident_memory_bytes",
             reading => reading.Process.ResidentBytes),
         OfProcess(
-            MetricKind.Gauge, "When the process started, in seconds since 1970.", "starttime_seconds", "start_time_seconds",
+            MetricKind.Gauge, "Start time of the process, as Unix time in seconds.", "starttime_seconds", "start_time_seconds",
             reading => reading.Process.Started.ToUnixTimeSeconds()),
         OfProcess(
-            MetricKind.Gauge, "How long the process runs.", "uptime_seconds", "uptime_seconds",
+            MetricKind.Gauge, "Uptime of the process.", "uptime_seconds", "uptime_seconds",
             reading => (DateTimeOffset.UtcNow - reading.Process.Started).TotalSeconds),
         Gauge("Open files and sockets.", reading => reading.Process.OpenFiles) with
         {
@@ -182,9 +182,9 @@ internal static class MinioMetrics
 
     private static MinioMetric[] OfUsage() =>
     [
-        .. OfUsage("total_bytes", "total_bytes", "The size of all versions.", totals => totals.Bytes),
+        .. OfUsage("total_bytes", "total_bytes", "Size of all versions.", totals => totals.Bytes),
         .. OfUsage("object_total", "objects_count", "Current objects.", totals => totals.Objects),
-        .. OfUsage("version_total", "versions_count", "Versions, with delete markers.", totals => totals.Entries),
+        .. OfUsage("version_total", "versions_count", "Versions, including delete markers.", totals => totals.Entries),
         .. OfUsage("deletemarker_total", "delete_markers_count", "Delete markers.", totals => totals.DeleteMarkers),
         Gauge("Buckets.", reading => reading.Buckets?.Count) with
         {

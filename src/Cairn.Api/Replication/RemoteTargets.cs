@@ -83,7 +83,7 @@ internal sealed class RemoteTargets(ObjectStore store, IdentityStore? identities
         RemoteTarget? present = Array.Find(all, other => other.BucketId == target.BucketId && other.Address == target.Address);
         if (present is null && all.Length >= MostTargets)
         {
-            throw Invalid($"A store can have {MostTargets} targets. Remove one.");
+            throw Invalid($"A store can have at most {MostTargets} targets. Remove one.");
         }
 
         await ProbeAsync(target, request.SecretKey, cancellationToken);
@@ -100,7 +100,8 @@ internal sealed class RemoteTargets(ObjectStore store, IdentityStore? identities
         target = target with
         {
             Secret = box
-                ?? throw new S3Exception(S3Error.ServiceUnavailable.Because("No secret can be stored now; 'cairn admin status' says why.")),
+                ?? throw new S3Exception(S3Error.ServiceUnavailable.Because(
+                    "Secrets cannot be stored right now. 'cairn admin status' shows why.")),
         };
         await ChangeAsync(targets => targets.Where(other => other.Id != target.Id).Append(target), cancellationToken);
         return target;
@@ -112,7 +113,7 @@ internal sealed class RemoteTargets(ObjectStore store, IdentityStore? identities
         RemoteTarget target = await FindAsync(arn, cancellationToken);
         if ((await FindRulesAsync(target, cancellationToken)).Length > 0)
         {
-            throw Invalid($"A rule of the bucket {target.Bucket} names the target. Remove the rule first.");
+            throw Invalid($"A replication rule of the bucket {target.Bucket} uses the target. Remove the rule first.");
         }
 
         // In this order, a removal that is cut off can be repeated.
@@ -141,7 +142,7 @@ internal sealed class RemoteTargets(ObjectStore store, IdentityStore? identities
             .FirstOrDefault(follower => follower.Name == TargetFollowers.Prefix + target.Id);
         ChangePage? next = follower is null ? null : (await store.Changes.PeekAsync(follower.Position, cancellationToken)).OrThrow();
         string rules = ReplicationDocument.DigestOf(await FindRulesAsync(target, cancellationToken));
-        string? error = follower is null ? "the change log is not kept for it; add the target again" : state.Error;
+        string? error = follower is null ? "the change log is not kept for this target; add the target again" : state.Error;
         return new RemoteTargetReport
         {
             Arn = target.Arn,
@@ -173,13 +174,14 @@ internal sealed class RemoteTargets(ObjectStore store, IdentityStore? identities
             || address is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "", OriginalString.Length: <= LongestText }
             || !BucketName.IsPossible(address.AbsolutePath.Trim('/')))
         {
-            throw Invalid("address: accepted: http://HOST:PORT/BUCKET or https://HOST/BUCKET, without a password.");
+            throw Invalid("The address must have the form http://HOST:PORT/BUCKET or https://HOST/BUCKET, without a password.");
         }
 
         return !IsWord(request.AccessKey) || !IsWord(region) || request.SecretKey is not { Length: > 0 and <= LongestText }
-                ? throw Invalid($"accessKey, secretKey, region: accepted: 1 to {LongestText} characters; only the secret may have spaces.")
+                ? throw Invalid(
+                    $"accessKey, secretKey and region must each have 1 to {LongestText} characters. Only secretKey may contain spaces.")
             : request.BytesPerSecond is not (0 or >= LeastBytesPerSecond)
-                ? throw Invalid($"bytesPerSecond: accepted: {LeastBytesPerSecond} or more, or 0 for no limit.")
+                ? throw Invalid($"bytesPerSecond must be at least {LeastBytesPerSecond}, or 0 for no limit.")
             : new RemoteTarget(
                 RandomNumberGenerator.GetHexString(16, lowercase: true),
                 bucket.Name,
@@ -215,7 +217,7 @@ internal sealed class RemoteTargets(ObjectStore store, IdentityStore? identities
         string? problem;
         try
         {
-            problem = await client.HasBucketAsync(target.TargetBucket, limit.Token) ? null : "it has no such bucket";
+            problem = await client.HasBucketAsync(target.TargetBucket, limit.Token) ? null : "the bucket does not exist there";
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -224,13 +226,15 @@ internal sealed class RemoteTargets(ObjectStore store, IdentityStore? identities
 
         if (problem is not null)
         {
-            throw Invalid($"{target.Address} cannot be used: {problem}. Check the address, the region, the key and its right to list.");
+            throw Invalid(
+                $"{target.Address} cannot be used: {problem}. "
+                    + "Check the address, the region, the access key and its permission to list the bucket.");
         }
     }
 
     private async Task<RemoteTarget> FindAsync(string? arn, CancellationToken cancellationToken) =>
         Array.Find((await FindAllAsync(store, cancellationToken)).OrThrow(), target => target.Arn == arn)
-        ?? throw Invalid("arn: there is no such target; 'cairn admin replication status' lists them.");
+        ?? throw Invalid("There is no target with this ARN. 'cairn admin replication status' lists the targets.");
 
     private async Task ChangeAsync(Func<RemoteTarget[], IEnumerable<RemoteTarget>> change, CancellationToken cancellationToken)
     {

@@ -44,7 +44,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
     public ConcurrentQueue<string> Deleted { get; } = new();
 
     public static string Describe(Exception failure) => LiveText.Cut(
-        failure is OperationCanceledException ? "it did not answer in time"
+        failure is OperationCanceledException ? "it did not respond in time"
         : failure is HttpRequestException ? failure.GetBaseException().Message
         : failure.Message,
         LongestReason)!;
@@ -185,7 +185,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         {
             if (ObjectEncryption.Open(reader!.Description.Encryption, customerKey: null) is not ObjectError.None and var error)
             {
-                throw new DataUnavailableException($"it cannot be decrypted here: {error}");
+                throw new DataUnavailableException($"the object cannot be decrypted at the source: {error}");
             }
 
             await UploadAsync(reader, rule, mark, cancellationToken);
@@ -206,7 +206,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         string key = rule.KeyAtTarget(version.Key);
         S3ObjectDescription? copy = await client.DescribeObjectAsync(target.TargetBucket, key, limit.Token);
         _keepsEncryption = copy is { IsEncrypted: false }
-            ? throw new InvalidDataException($"it ignores x-amz-server-side-encryption, and has stored {key} unencrypted; delete that copy")
+            ? throw new InvalidDataException(
+                $"the target ignores x-amz-server-side-encryption and has stored {key} unencrypted; delete that copy")
             : copy is not null;
     }
 
@@ -254,7 +255,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         (ReplicaMark? held, long? heldSize, _) = await AskAsync(key, reader.Description.Key, cancellationToken);
         if (held is null || (held.Id == mark.Id && heldSize != size))
         {
-            throw new InvalidDataException("it confirmed an upload, and does not show it as it was sent");
+            throw new InvalidDataException("the target confirmed an upload, but does not show the object as it was sent");
         }
     }
 
@@ -282,6 +283,6 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         await writer.CompleteAsync();
         return stream.Position == length
             ? buffer.AsMemory(0, length)
-            : throw new DataUnavailableException("it could not be read to its end here");
+            : throw new DataUnavailableException("the object could not be read completely at the source");
     }
 }

@@ -44,11 +44,11 @@ internal sealed record ReplicationDocument(IReadOnlyList<ReplicationRule> Rules)
                 "Destination",
                 Text("Bucket"),
                 Text("StorageClass"),
-                Refused("Account", "The key of the target decides who owns copies."),
-                Refused("AccessControlTranslation", "The key of the target decides who owns copies."),
-                Refused("EncryptionConfiguration", "Choosing the key of copies is not implemented."),
-                Refused("Metrics", "Every target has metrics; thresholds are not implemented."),
-                Refused("ReplicationTime", "Replication within a set time is not implemented.")),
+                Refused("Account", "The target's access key determines who owns the replicas."),
+                Refused("AccessControlTranslation", "The target's access key determines who owns the replicas."),
+                Refused("EncryptionConfiguration", "Choosing the encryption key for replicas is not implemented."),
+                Refused("Metrics", "Metrics are always enabled for every target. Thresholds are not implemented."),
+                Refused("ReplicationTime", "Replication Time Control is not implemented.")),
             Of(
                 "Transformation",
                 Of("RenamePrefix", Text("From"), Text("To")),
@@ -70,7 +70,9 @@ internal sealed record ReplicationDocument(IReadOnlyList<ReplicationRule> Rules)
         string[] ids = [.. root.ChildrenNamed("Rule").Select(rule => rule.ChildText("ID") ?? "").Where(id => id.Length > 0)];
         if (document.Length > MostBytes || ReadRules(root).Length == 0 || ids.Distinct().Count() < ids.Length)
         {
-            throw Invalid($"A bucket can have one rule or more, each with an ID of its own, in {MostBytes} bytes.");
+            throw Invalid(
+                "A replication configuration needs at least one rule, a unique ID for each rule, "
+                    + $"and a size of at most {MostBytes} bytes.");
         }
 
         using var xml = new XmlOutput();
@@ -89,7 +91,7 @@ internal sealed record ReplicationDocument(IReadOnlyList<ReplicationRule> Rules)
             is not { } unknown
             ? null
             : S3Error.InvalidArgument
-                .Because("The destination is no target of this bucket. An administrator adds one with 'cairn admin replication add'.")
+                .Because("The destination is not a target of this bucket. An administrator can add one with 'cairn admin replication add'.")
                 .With("ArgumentName", "Bucket")
                 .With("ArgumentValue", unknown.Destination);
     }
@@ -119,10 +121,12 @@ internal sealed record ReplicationDocument(IReadOnlyList<ReplicationRule> Rules)
         string destination = rule.Child("Destination")?.ChildText("Bucket")?.Trim() ?? throw Invalid("A rule needs a Destination.");
         string? storageClass = rule.Child("Destination")!.ChildText("StorageClass")?.Trim();
         long priority = 0;
-        Demand(prefixes.Length <= 1, "A rule can have one prefix.");
-        Demand(prefix.StartsWith(rename.From, StringComparison.Ordinal), "The prefix must begin with what RenamePrefix replaces.");
-        Demand(rule.Child("Priority")?.TryReadNumber(out priority) != false, "A Priority is a whole number.");
-        Demand(storageClass?.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_') != false, "That is no StorageClass.");
+        Demand(prefixes.Length <= 1, "A rule can have only one prefix.");
+        Demand(
+            prefix.StartsWith(rename.From, StringComparison.Ordinal),
+            "The rule's prefix must begin with the prefix that RenamePrefix replaces.");
+        Demand(rule.Child("Priority")?.TryReadNumber(out priority) != false, "Priority must be an integer.");
+        Demand(storageClass?.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_') != false, "The StorageClass is not valid.");
         return new ReplicationRule
         {
             // Older releases of MinIO's client name the target as the role.
@@ -161,7 +165,8 @@ internal sealed record ReplicationDocument(IReadOnlyList<ReplicationRule> Rules)
         Demand(
             (Headers.Contains(name) || name.StartsWith(StoredHeaders.UserPrefix, StringComparison.Ordinal))
                 && name != ReplicaMark.Header && StoredHeaders.IsName(name) && !StoredHeaders.ContainsControl(header.Value),
-            $"Metadata is named {StoredHeaders.UserPrefix}NAME or one of {string.Join(", ", Headers)}, and has no control characters.");
+            $"A metadata name must be {StoredHeaders.UserPrefix}NAME or one of {string.Join(", ", Headers)}. "
+                + "Metadata must not contain control characters.");
         return new(name, header.Value);
     }
 
@@ -170,7 +175,7 @@ internal sealed record ReplicationDocument(IReadOnlyList<ReplicationRule> Rules)
         "Enabled" => true,
         "Disabled" => false,
         "" or null when element.Name != "Rule" => false,
-        _ => throw Invalid($"The Status of {element.Name} is Enabled or Disabled."),
+        _ => throw Invalid($"The Status of {element.Name} must be Enabled or Disabled."),
     };
 
     private static void Demand(bool holds, string reason)

@@ -95,7 +95,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             }
         }
 
-        return _state.Error is not null ? throw new IOException($"Copies wait for {target.Address}: {_state.Error}")
+        return _state.Error is not null ? throw new IOException($"Replication to {target.Address} is stalled: {_state.Error}")
             : isIdle ? Pause
             : TimeSpan.Zero;
     }
@@ -106,7 +106,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         (byte[] before, byte[] after) = (_saved!.Encode(), _state.Encode());
         ObjectResult<bool> saved = await store.Targets.SaveAsync(
             document, present => ReplicationCheckpoint.Of(present).Encode().AsSpan().SequenceEqual(before) ? after : null, stopping);
-        return saved.IsOk ? saved.Value : throw new IOException($"The store answered {saved.Error}.");
+        return saved.IsOk ? saved.Value : throw new IOException($"The store returned {saved.Error}.");
     }
 
     /// <summary>Begins a listing where rules are new, the log has a gap, or somebody asks for it.</summary>
@@ -301,7 +301,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         sender.Deleted.Clear();
         if (isFull)
         {
-            throw new IOException($"too many keys are refused, the last with: {refused[^1].Error}");
+            throw new IOException($"too many keys were rejected; the last error was: {refused[^1].Error}");
         }
 
         async Task<KeyChange?> TryAsync(KeyChange change)

@@ -90,7 +90,7 @@ internal static class TargetOperations
         if (document.IsTrue("replicationSync") || call.Query("update") == "true")
         {
             return S3Error.NotImplemented.Because(
-                "Copies are sent after the answer to a write, and targets are changed by 'cairn admin replication add'.");
+                "Synchronous replication and target updates are not supported. To change a target, use 'cairn admin replication add'.");
         }
 
         MinioDocument credentials = new(Encoding.UTF8.GetBytes(document.Policy("credentials") ?? "{}"));

@@ -29,7 +29,8 @@ internal static class ConflictOperations
     private static readonly S3Error StillOpen = new(
         "ConflictOpen",
         StatusCodes.Status409Conflict,
-        "The entry is under retention, or may yet be shown, since nobody has written its key since. Write or delete the object first.");
+        "The entry is under retention, or may still become visible because its key has not been written since the conflict. "
+            + "Write or delete the object first.");
 
     public static async Task<S3Error?> ListAsync(AdminCall call, Site site)
     {
@@ -160,7 +161,7 @@ internal static class ConflictOperations
                 && Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text)).Split(' ', 2) is [string birth, string key]
                 && (birth.Length == 0 || VersionId.TryParse(birth, out older))
             ? new WalkCursor("", key, older.IsNull ? null : older.Birth)
-            : throw new S3Exception(S3Error.InvalidArgument.Because("from: accepted: the field next of the page before."));
+            : throw new S3Exception(S3Error.InvalidArgument.Because("The parameter 'from' must be the 'next' value of the previous page."));
     }
 
     private static async Task<(BucketDescription Bucket, ConflictEntry Entry)> FindAsync(AdminCall call)

@@ -23,9 +23,9 @@ internal static class ModeHeader
         {
             "async" => ReplicationMode.Async,
             not ("quorum" or "sync") => throw new S3Exception(
-                S3Error.InvalidArgument.Because("x-cairn-replication: accepted: async, quorum, sync.")),
+                S3Error.InvalidArgument.Because("The header x-cairn-replication must be async, quorum or sync.")),
             _ when call.Store.Replicas.Guard is null => throw new S3Exception(
-                S3Error.InvalidRequest.Because("This store is no site, so a write cannot wait for other sites. Leave the header out.")),
+                S3Error.InvalidRequest.Because("This store is not a site, so a write cannot wait for other sites. Omit the header.")),
             "quorum" => ReplicationMode.Quorum,
             _ => ReplicationMode.Sync,
         };

@@ -54,7 +54,7 @@ public static class SiteOpening
         }
         catch (SocketException taken)
         {
-            throw new IOException($"--site-port (CAIRN_SITE_PORT): {model.Listen} cannot be listened on: {taken.Message}", taken);
+            throw new IOException($"--site-port (CAIRN_SITE_PORT): cannot listen on {model.Listen}: {taken.Message}", taken);
         }
     }
 

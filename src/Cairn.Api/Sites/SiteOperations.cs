@@ -21,7 +21,7 @@ internal static class SiteOperations
     private static readonly TimeSpan LeavePatience = TimeSpan.FromSeconds(20);
 
     private static readonly S3Error NoSite = new(
-        "NotASite", StatusCodes.Status409Conflict, "This store is no site. Start its nodes with CAIRN_FEDERATION=on.");
+        "NotASite", StatusCodes.Status409Conflict, "This store is not a site. Start its nodes with CAIRN_FEDERATION=on.");
 
     private static readonly SiteReportJson Json = SiteReportJson.Default;
 
@@ -103,7 +103,7 @@ internal static class SiteOperations
     {
         call.AnswerNothing();
         return await site.RemoveAsync(call.Query("site") ?? "", call.Cancellation) ? null : S3Error.InvalidArgument.Because(
-            "site: accepted: the name or the id of exactly one other site. A site cannot remove itself; it can leave.");
+            "Specify the name or ID of exactly one other site. A site cannot remove itself, but it can leave the federation.");
     }
 
     public static async Task<S3Error?> LeaveAsync(AdminCall call, Site site)

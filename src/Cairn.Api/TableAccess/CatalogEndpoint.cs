@@ -71,6 +71,7 @@ internal sealed class CatalogEndpoint(HostStyle hosts, AdminServices services) :
             signed.AsSpan().SequenceEqual(hash) ? null : S3Error.XAmzContentSha256Mismatch,
         { Mechanism: SignatureMechanism.HeaderV4 } when body.IsEmpty => null,
         _ => S3Error.AccessDenied.Because(
-            "Sign with version 4 in the Authorization header, and sign the body. For tokens, use /iceberg on the REST port of tables."),
+            "Use Signature Version 4 in the Authorization header, and sign the body. "
+                + "To use a token, call /iceberg on the tables REST port."),
     };
 }

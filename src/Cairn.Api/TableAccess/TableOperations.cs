@@ -24,9 +24,9 @@ internal static class TableOperations
     {
         TableRight? right = routes?.FindRight(call.Request.Method, PathOf(call, out bool isCatalog), isCatalog);
         call.AdminOperation = Rows[(int)(right ?? TableRight.Read)];
-        return !call.Signature.Identity.Account.IsStore ? S3Error.AccessDenied.Because("Tables are for the account of the store.")
+        return !call.Signature.Identity.Account.IsStore ? S3Error.AccessDenied.Because("Only the store's own account can use tables.")
             : call.Authorize(call.AdminOperation.Action, bucket: "", key: "")
-            ?? (routes is null ? S3Error.NotImplemented.Because("This node serves no tables. Start it with --tables on.")
+            ?? (routes is null ? S3Error.NotImplemented.Because("This node does not serve tables. Start it with --tables on.")
                 : right is null ? AdminTable.Unknown
                 : null);
     }

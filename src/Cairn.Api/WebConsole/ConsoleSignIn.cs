@@ -37,7 +37,7 @@ internal sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? l
 
     private static readonly S3Error Refused = S3Error.AccessDenied.Because("The user name or the password is wrong.");
 
-    private static readonly S3Error NoUsers = S3Error.NotImplemented.Because("This server has no users but root.");
+    private static readonly S3Error NoUsers = S3Error.NotImplemented.Because("This server has only the root user.");
 
     private readonly FailedSignIns _failures = new(time);
 
@@ -172,7 +172,7 @@ internal sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? l
     {
         string seconds = Math.Ceiling(wait.TotalSeconds).ToString("0", CultureInfo.InvariantCulture);
         return new S3Error(
-            "TooManyFailures", StatusCodes.Status429TooManyRequests, $"Too many failures to sign in. Try again in {seconds} seconds.")
+            "TooManyFailures", StatusCodes.Status429TooManyRequests, $"Too many failed sign-in attempts. Try again in {seconds} seconds.")
             .WithHeader("Retry-After", seconds);
     }
 }

@@ -36,7 +36,8 @@ internal static class OpenIdOperations
     {
         if (ProvidersOf(call).FirstOrDefault(known => known.Name == call.Query("name")) is not { } provider)
         {
-            return S3Error.InvalidArgument.Because("The parameter name must name an identity provider of this node.");
+            return S3Error.InvalidArgument.Because(
+                "The parameter 'name' must be the name of an identity provider that is configured on this node.");
         }
 
         string secret = RandomNumberGenerator.GetHexString(SecretLength);
@@ -49,7 +50,8 @@ internal static class OpenIdOperations
     {
         if (await SessionOperations.ReadAsync(call, IdentityJson.Default.ProviderReturn) is not { Code.Length: > 0 } returned)
         {
-            return S3Error.InvalidRequest.Because("The document must have the code and the state that the identity provider gave.");
+            return S3Error.InvalidRequest.Because(
+                "The request body must contain the code and the state that the identity provider returned.");
         }
 
         CodeFlow? flow = call.Request.Request.Cookies[Cookie] is { Length: SecretLength } secret
@@ -57,7 +59,7 @@ internal static class OpenIdOperations
             : null;
         if (flow is null)
         {
-            return S3Error.AccessDenied.Because("This sign-in was not begun in this browser, or took too long. Sign in again.");
+            return S3Error.AccessDenied.Because("This sign-in was not started in this browser, or took too long. Sign in again.");
         }
 
         FederatedUser user = await flow.FinishAsync(returned, call.Cancellation);

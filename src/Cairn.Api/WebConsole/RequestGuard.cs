@@ -25,14 +25,14 @@ internal static class RequestGuard
         if ((origin.Length > 0 && !IsOwn(origin, request)) || headers["Sec-Fetch-Site"] == "same-site")
         {
             return S3Error.AccessForbidden.Because(
-                "The request comes from a page of another address. A proxy in front of the console must pass on the header Host as it "
-                + "came.");
+                "The request comes from a page with a different origin. A proxy in front of the console must forward the Host header "
+                + "unchanged.");
         }
 
         bool isReading = HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method);
         if (!isReading && (headers[Header] != "1" || HttpMethods.IsOptions(request.Method)))
         {
-            return S3Error.AccessForbidden.Because($"On this port a request that changes anything carries the header {Header}: 1.");
+            return S3Error.AccessForbidden.Because($"On this port, a request that changes anything must have the header {Header}: 1.");
         }
 
         // No rule of a bucket may let another page read answers, and what a proxy wants of its users signs nothing here.
@@ -44,7 +44,7 @@ internal static class RequestGuard
     /// <returns>Why a stream is refused to a session; null when nothing stands against it.</returns>
     public static S3Error? CheckStream(S3Call call) =>
         call.Signature.Mechanism == SignatureMechanism.Cookie && call.Request.Headers[Header] != "1"
-            ? S3Error.AccessForbidden.Because($"On this port a request for a stream carries the header {Header}: 1.")
+            ? S3Error.AccessForbidden.Because($"On this port, a request for a stream must have the header {Header}: 1.")
             : null;
 
     // The scheme may differ: a proxy may have taken TLS off.

@@ -33,7 +33,7 @@ internal static class SessionOperations
 
         if (await ReadAsync(call, IdentityJson.Default.SignInRequest) is not { User.Length: > 0, Password.Length: > 0 } request)
         {
-            return S3Error.InvalidRequest.Because("The document must have a user and a password.");
+            return S3Error.InvalidRequest.Because("The request body must contain a user and a password.");
         }
 
         return await signIn.SignInAsync(call.Request, request) ?? await AnswerAsync(call);

@@ -55,7 +55,7 @@ internal static class AccountOperations
     private static Account ReadAccount(AdminCall call) => call.Query("id") is { } id && Account.IsId(id) && id != Account.StoreId
         ? Account.Of(id)
         : throw new S3Exception(S3Error.InvalidRequest.Because(
-            "Name an account by its 12 digits (cairn admin account list). The store's own account cannot be changed."));
+            "Specify an account by its 12-digit ID (see 'cairn admin account list'). The store's own account cannot be changed."));
 
     private static S3Error? Answer(AdminCall call, IdentityProblem? problem)
     {

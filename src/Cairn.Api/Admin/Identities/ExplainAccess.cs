@@ -14,7 +14,7 @@ internal static class ExplainAccess
         AccessQuestion question = await call.ReadAsync(IdentityJson.Default.AccessQuestion);
         if (question.User is null == question.AccessKey is null)
         {
-            return S3Error.InvalidRequest.Because("Name either a user or an access key.");
+            return S3Error.InvalidRequest.Because("Specify either a user or an access key.");
         }
 
         IdentityDirectory directory = await call.ReadIdentitiesAsync();

@@ -25,7 +25,7 @@ internal static class IdentityCalls
     /// <summary>What the parameter "name" of the query names.</summary>
     /// <exception cref="S3Exception">It is missing.</exception>
     public static string Name(this AdminCall call) =>
-        call.Query("name") ?? throw new S3Exception(S3Error.InvalidRequest.Because("Say which one with ?name=."));
+        call.Query("name") ?? throw new S3Exception(S3Error.InvalidRequest.Because("The query parameter 'name' is required."));
 
     /// <exception cref="S3Exception">They cannot be read.</exception>
     public static async Task<IdentityDirectory> ReadIdentitiesAsync(this AdminCall call)

@@ -78,7 +78,7 @@ internal static class KeyOperations
         KeyRequest request = await call.ReadAsync(IdentityJson.Default.KeyRequest);
         if (request.AccessKey is not { } name || request.User is not null)
         {
-            return S3Error.InvalidRequest.Because("Name the access key, and no user: a key stays with its owner.");
+            return S3Error.InvalidRequest.Because("Specify the access key but no user. The owner of a key cannot be changed.");
         }
 
         return await call.ChangeAndAnswerAsync(edit => OwnKeys.Update(call, edit, name, request.SecretKey, Change));
@@ -100,7 +100,7 @@ internal static class KeyOperations
         string? user = call.Query("user");
         return (user is null) == (call.Query("all") == "true")
             ? await call.ChangeAndAnswerAsync(edit => SessionChanges.Revoke(edit, user))
-            : S3Error.InvalidRequest.Because("Say whose sessions to end with ?user=, or ?all=true for everybody's.");
+            : S3Error.InvalidRequest.Because("Specify ?user= to end one user's sessions, or ?all=true to end all sessions.");
     }
 
     private static Task<S3Error?> SwitchAsync(AdminCall call, bool isDisabled)

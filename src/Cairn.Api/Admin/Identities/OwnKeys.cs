@@ -49,7 +49,7 @@ internal static class OwnKeys
         // The key that has the user's name is the user's password.
         if (call.IsLimitedToOwnKeys && name == call.Author.Identity.Name && name != call.Author.Credential.AccessKey)
         {
-            return new IdentityProblem(IdentityError.ExceedsOwnRights, $"Sign with the access key {name} itself to change it.");
+            return new IdentityProblem(IdentityError.ExceedsOwnRights, $"To change the access key {name}, sign the request with that key.");
         }
 
         return Check(call, edit, edit.State.AccessKeys.GetValueOrDefault(name)?.Owner);
@@ -66,7 +66,7 @@ internal static class OwnKeys
         return own.Length > MaxKeys || own.Sum(key => (key.Policy?.Length ?? 0) + (key.Description?.Length ?? 0)) > MaxTextLength
             ? new IdentityProblem(
                 IdentityError.TooMany,
-                $"You may have {MaxKeys} access keys, with {MaxTextLength:N0} characters of policies and descriptions in all. "
+                $"You may have at most {MaxKeys} access keys, with a total of {MaxTextLength:N0} characters of policies and descriptions. "
                     + "Remove a key, or ask an administrator.")
             : null;
     }
@@ -80,7 +80,8 @@ internal static class OwnKeys
 
         AccessKeyRecord? calling = edit.State.AccessKeys.GetValueOrDefault(call.Author.Credential.AccessKey);
         return call.IsLimitedToOwnKeys && calling is not { Expires: null }
-            ? new IdentityProblem(IdentityError.ExceedsOwnRights, "A key that expires cannot manage keys. Sign with one that lasts.")
+            ? new IdentityProblem(
+                IdentityError.ExceedsOwnRights, "An access key that expires cannot manage keys. Sign with a key that does not expire.")
             : null;
     }
 }

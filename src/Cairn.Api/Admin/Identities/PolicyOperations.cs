@@ -38,7 +38,7 @@ internal static class PolicyOperations
         ReadOnlyMemory<byte> body = await call.ReadAsync();
         if (!Utf8.IsValid(body.Span))
         {
-            return new IdentityProblem(IdentityError.InvalidPolicy, "The policy is not text in UTF-8.").ToError();
+            return new IdentityProblem(IdentityError.InvalidPolicy, "The policy is not valid UTF-8.").ToError();
         }
 
         string json = Encoding.UTF8.GetString(body.Span);
@@ -61,7 +61,7 @@ internal static class PolicyOperations
         PolicyAttachment request = await call.ReadAsync(IdentityJson.Default.PolicyAttachment);
         if (request.User is null == request.Group is null)
         {
-            return S3Error.InvalidRequest.Because("Name either a user or a group.");
+            return S3Error.InvalidRequest.Because("Specify either a user or a group.");
         }
 
         return await call.ChangeAndAnswerAsync(edit =>

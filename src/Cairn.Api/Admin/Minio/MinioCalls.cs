@@ -21,7 +21,7 @@ internal static class MinioCalls
         byte[]? text = await SealedBody.OpenAsync(await call.ReadAsync(), call.Author.Credential.SecretKey, call.Cancellation);
         return text is null
             ? throw new S3Exception(S3Error.InvalidRequest.Because(
-                "The body is not encrypted under your secret key, as it must be for this operation."))
+                "This operation requires a request body that is encrypted with your secret key."))
             : Read(call, text);
     }
 

@@ -19,7 +19,7 @@ internal sealed class MinioDocument
             _root = document.RootElement.Clone();
             if (!JsonTexts.AreValid(json.Span))
             {
-                throw new S3Exception(S3Error.InvalidRequest.Because("The document has a string that is not text."));
+                throw new S3Exception(S3Error.InvalidRequest.Because("The document contains a string that is not valid Unicode."));
             }
         }
         catch (JsonException failure)
@@ -29,7 +29,7 @@ internal sealed class MinioDocument
 
         if (_root.ValueKind != JsonValueKind.Object)
         {
-            throw new S3Exception(S3Error.InvalidRequest.Because("The document is no JSON object."));
+            throw new S3Exception(S3Error.InvalidRequest.Because("The document is not a JSON object."));
         }
     }
 
@@ -37,24 +37,24 @@ internal sealed class MinioDocument
     {
         null => null,
         { ValueKind: JsonValueKind.String } text => text.GetString() is { Length: > 0 } value ? value : null,
-        _ => throw Wrong(name, "a text"),
+        _ => throw Wrong(name, "a string"),
     };
 
-    public string NeedText(string name) => Text(name) ?? throw Wrong(name, "a text");
+    public string NeedText(string name) => Text(name) ?? throw Wrong(name, "a string");
 
     public IReadOnlyList<string> Texts(string name) => Find(name) switch
     {
         null => [],
         { ValueKind: JsonValueKind.Array } list when list.EnumerateArray().All(item => item.ValueKind == JsonValueKind.String) =>
             [.. list.EnumerateArray().Select(item => item.GetString()!)],
-        _ => throw Wrong(name, "a list of texts"),
+        _ => throw Wrong(name, "a list of strings"),
     };
 
     public int? Number(string name) => Find(name) switch
     {
         null => null,
         { ValueKind: JsonValueKind.Number } number when number.TryGetInt32(out int value) => value,
-        _ => throw Wrong(name, "a whole number"),
+        _ => throw Wrong(name, "an integer"),
     };
 
     public bool IsTrue(string name) => Find(name) switch
@@ -74,7 +74,7 @@ internal sealed class MinioDocument
 
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
             ? time.Year <= 1970 ? null : time
-            : throw Wrong(name, "a time");
+            : throw Wrong(name, "a timestamp");
     }
 
     /// <summary>The JSON of a policy; some clients send it as a text, others as it is.</summary>

@@ -11,19 +11,19 @@ internal static class MinioGaps
     /// <summary>The first row whose word is in the path counts.</summary>
     private static readonly (string[] Words, string Instead)[] Rows =
     [
-        (["config"], "Nodes are set by flags and variables; 'cairn admin settings' shows them."),
+        (["config"], "Nodes are configured with flags and environment variables. 'cairn admin settings' shows them."),
         (["pools/", "rebalance/"], "'cairn admin layout' adds and drains drives."),
-        (["export-"], "'cairn backup' saves buckets with their settings. Secret keys are never given out."),
+        (["export-"], "'cairn backup' saves buckets with their settings. Secret keys are never exported."),
         (["import-"], "'cairn admin import' reads MinIO's exports."),
         (["healthinfo", "inspect-data", "profil"], "See 'cairn admin doctor' and 'cairn admin support-bundle'."),
-        (["speedtest"], "'cairn bench' measures a store."),
+        (["speedtest"], "'cairn bench' measures the performance of a store."),
         (["metrics", "storageinfo"], "'cairn admin status' shows drives and background work."),
-        (["update"], "Install the new program, then run 'cairn admin restart'."),
+        (["update"], "Install the new binary, then run 'cairn admin restart'."),
     ];
 
     /// <param name="path">Behind the version.</param>
     public static string Describe(string path) =>
-        $"Cairn does not have MinIO's admin operation '{LiveText.Cut(path, MaxPath)}'. "
+        $"Cairn does not support MinIO's admin operation '{LiveText.Cut(path, MaxPath)}'. "
         + (Rows.FirstOrDefault(row => row.Words.Any(word => path.Contains(word, StringComparison.Ordinal))).Instead
-            ?? "See 'cairn admin --help' for what there is.");
+            ?? "See 'cairn admin --help' for the available commands.");
 }

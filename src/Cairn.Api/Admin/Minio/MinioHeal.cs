@@ -24,7 +24,7 @@ internal static class MinioHeal
         {
             // mc computes progress from counts of objects, which a rebuild does not have. It would say that nothing is being healed.
             return S3Error.NotImplemented.Because(
-                $"Being rebuilt: {string.Join(", ", healing)}. mc cannot show the progress; 'cairn admin status' does.");
+                $"Rebuilding: {string.Join(", ", healing)}. mc cannot show the progress; 'cairn admin status' does.");
         }
 
         return await call.AnswerClearAsync(new JsonObject
@@ -42,7 +42,7 @@ internal static class MinioHeal
     }
 
     public static Task<S3Error?> HealAsync(AdminCall call) =>
-        call.GetFlag("forceStop") ? throw Lacks("--force-stop", "A check runs to its end, and leaves clients their share.")
+        call.GetFlag("forceStop") ? throw Lacks("--force-stop", "A check runs to completion, and is throttled in favor of clients.")
         : call.Query("clientToken") is { } token ? FollowAsync(call, token)
         : StartAsync(call);
 
@@ -56,7 +56,7 @@ internal static class MinioHeal
 
         if (options.IsTrue("remove"))
         {
-            throw Lacks("--remove", "A check never deletes. It names the objects that it cannot repair.");
+            throw Lacks("--remove", "A check never deletes anything. It lists the objects that it cannot repair.");
         }
 
         string path = call.Request.Target.Path.ToString();
@@ -67,7 +67,9 @@ internal static class MinioHeal
         return report.IsNew
             ? await call.AnswerClearAsync(new JsonObject { ["clientToken"] = report.Id, ["startTime"] = report.Started.ToJson() })
             : new S3Error(
-                "XMinioHealAlreadyRunning", StatusCodes.Status400BadRequest, "A check is running already. 'cairn admin heal' follows it.");
+                "XMinioHealAlreadyRunning",
+                StatusCodes.Status400BadRequest,
+                "A check is already running. 'cairn admin heal' shows its progress.");
     }
 
     private static async Task<S3Error?> FollowAsync(AdminCall call, string token)
@@ -75,7 +77,9 @@ internal static class MinioHeal
         if (JobReports.OfCheck(await call.Services.Jobs.AskAsync(call.Cancellation)) is not { } report || report.Id != token)
         {
             return new S3Error(
-                "XMinioHealInvalidClientToken", StatusCodes.Status400BadRequest, "The last check has another token. Start a new one.");
+                "XMinioHealInvalidClientToken",
+                StatusCodes.Status400BadRequest,
+                "The token does not belong to the most recent check. Start a new check.");
         }
 
         bool isRunning = report.State == "running";
@@ -116,5 +120,5 @@ internal static class MinioHeal
     }
 
     private static S3Exception Lacks(string option, string reason) =>
-        new(S3Error.NotImplemented.Because($"Cairn has no heal {option}. {reason}"));
+        new(S3Error.NotImplemented.Because($"Cairn does not support heal {option}. {reason}"));
 }

@@ -104,7 +104,7 @@ internal static class MinioKeys
     {
         if (call.Query("tokenRevokeType") is not null)
         {
-            return S3Error.NotImplemented.Because("Sessions have no types here. Ask for fullRevoke, which ends all of the user's.");
+            return S3Error.NotImplemented.Because("Cairn has no session types. Use fullRevoke, which ends all of the user's sessions.");
         }
 
         string user = call.Query("user") ?? CallerOf(call);

@@ -54,14 +54,14 @@ internal static class MinioMasterKeys
     }
 
     public static Task<S3Error?> CreateKeyAsync(AdminCall call) => Task.FromResult<S3Error?>(S3Error.NotImplemented.Because(
-        "Master keys come from a file that all nodes have, and the server does not write it. 'cairn admin encryption create-key NAME' "
-        + "prints a line for it."));
+        "Master keys come from a file on every node, which the server never writes. 'cairn admin encryption create-key NAME' "
+        + "prints a line to add to that file."));
 
     private static S3Error NoKeys(AdminCall call)
     {
         MasterKeyReport? report = call.Services.Store.MasterKeys?.GetReport();
         return S3Error.NotImplemented.Because(
-            $"This node has no master key{(report?.Problem is null ? "" : ", since its file cannot be used")}. See 'cairn admin encryption "
-            + "status'.");
+            $"This node has no master key{(report?.Problem is null ? "" : " because its key file cannot be used")}. "
+            + "See 'cairn admin encryption status'.");
     }
 }

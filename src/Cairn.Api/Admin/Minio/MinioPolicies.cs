@@ -14,7 +14,7 @@ namespace Cairn.Api.Admin.Minio;
 internal static class MinioPolicies
 {
     private static readonly S3Error NothingChanges = new(
-        "XMinioAdminPolicyChangeAlreadyApplied", StatusCodes.Status400BadRequest, "The policies are attached or detached already.");
+        "XMinioAdminPolicyChangeAlreadyApplied", StatusCodes.Status400BadRequest, "The policies are already attached or detached.");
 
     public static async Task<S3Error?> PutAsync(AdminCall call)
     {
@@ -22,7 +22,7 @@ internal static class MinioPolicies
         ReadOnlyMemory<byte> body = await call.ReadAsync();
         if (!System.Text.Unicode.Utf8.IsValid(body.Span))
         {
-            return new IdentityProblem(IdentityError.InvalidPolicy, "The policy is not text in UTF-8.").ToError();
+            return new IdentityProblem(IdentityError.InvalidPolicy, "The policy is not valid UTF-8.").ToError();
         }
 
         string json = Encoding.UTF8.GetString(body.Span);
@@ -129,7 +129,7 @@ internal static class MinioPolicies
         string? group = document.Text("group");
         if (policies.Count == 0 || user is null == group is null)
         {
-            return S3Error.InvalidRequest.Because("Name policies, and either a user or a group.");
+            return S3Error.InvalidRequest.Because("Specify at least one policy, and either a user or a group.");
         }
 
         await call.ChangeAsync(edit =>

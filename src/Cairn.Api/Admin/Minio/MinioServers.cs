@@ -59,7 +59,7 @@ internal static class MinioServers
         if (action != "restart")
         {
             return S3Error.NotImplemented.Because(
-                $"Cairn has no service action '{action}'. Stop a node through its supervisor, or with SIGTERM.");
+                $"Cairn does not support the service action '{action}'. Stop a node through its supervisor, or with SIGTERM.");
         }
 
         bool isDryRun = call.GetFlag("dry-run");
@@ -76,8 +76,8 @@ internal static class MinioServers
                 ["err"] = missing.FirstOrDefault(one => one.Node == node) switch
                 {
                     null => "",
-                    { IsOlder: true } => "It runs an older release. Use 'cairn admin restart'.",
-                    _ => "It does not answer.",
+                    { IsOlder: true } => "The node runs an older release. Use 'cairn admin restart'.",
+                    _ => "The node is not responding.",
                 },
             })]),
         });
@@ -111,7 +111,7 @@ internal static class MinioServers
 
     // All sums or none: with a count of buckets alone, mc would print the others as zero.
     private static JsonObject Sum(string name, IReadOnlyList<BucketUsage>? buckets, Func<UsageTotals, long> figure) =>
-        buckets is null ? new JsonObject { ["error"] = "Too few drives answer." }
+        buckets is null ? new JsonObject { ["error"] = "Too few drives are responding." }
         : buckets.Any(bucket => bucket.Totals is null) ? new JsonObject { ["error"] = "Not counted yet. See 'cairn admin usage'." }
         : new JsonObject { [name] = buckets.Sum(bucket => figure(bucket.Totals!.Value)) };
 

@@ -26,7 +26,7 @@ internal static partial class MinioStreams
         if (!call.GetFlag("s3") && !call.GetFlag("all"))
         {
             return S3Error.NotImplemented.Because(
-                "Cairn traces only the call type s3. 'cairn admin trace --spans' shows the calls of drives within each request.");
+                "Cairn traces only the call type s3. 'cairn admin trace --spans' shows the drive calls within each request.");
         }
 
         RequestFilter filter = new()
@@ -46,7 +46,7 @@ internal static partial class MinioStreams
     {
         if (call.Query("logType")?.ToUpperInvariant() is not (null or "ALL" or "MINIO"))
         {
-            return S3Error.NotImplemented.Because("Cairn has one type of log. Leave --type out.");
+            return S3Error.NotImplemented.Because("Cairn has only one type of log. Omit --type.");
         }
 
         int limit = call.GetNumber("limit", 0, int.MaxValue) is > 0 and < LiveLimits.MaxEntries and int last ? last : LiveLimits.MaxEntries;

@@ -39,7 +39,7 @@ internal static class OpenApiDocument
         return new JsonObject
         {
             ["openapi"] = "3.1.0",
-            ["info"] = new JsonObject { ["title"] = "Admin API of Cairn", ["version"] = "1" },
+            ["info"] = new JsonObject { ["title"] = "Cairn admin API", ["version"] = "1" },
             ["servers"] = new JsonArray(new JsonObject { ["url"] = AdminPaths.Root.TrimEnd('/') }),
             ["paths"] = paths,
         };
@@ -53,16 +53,16 @@ internal static class OpenApiDocument
         {
             ["operationId"] = row.Name,
             ["description"] = row.Action == AdminTable.NoAction
-                ? "On the port of the web console. Nobody needs a right for it."
-                : $"Needs the right {row.Action}.",
+                ? "Served on the web console's port. Requires no permission."
+                : $"Requires the permission {row.Action}.",
             ["parameters"] = new JsonArray([.. query.Select(name => new JsonObject
             {
                 ["name"] = name, ["in"] = "query", ["schema"] = new JsonObject { ["type"] = "string" },
             })]),
             ["responses"] = new JsonObject
             {
-                ["2XX"] = Answer("Done.", answers, OperationDocuments.Streams.GetValueOrDefault(row.Name)),
-                ["default"] = Answer("Not done; the message says why.", AdminJson.Default.AdminError),
+                ["2XX"] = Answer("Success.", answers, OperationDocuments.Streams.GetValueOrDefault(row.Name)),
+                ["default"] = Answer("Failure. The message gives the reason.", AdminJson.Default.AdminError),
             },
         };
         if (row.Parameter is not null)

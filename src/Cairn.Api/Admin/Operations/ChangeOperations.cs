@@ -23,8 +23,8 @@ internal static class ChangeOperations
     private static readonly S3Error NoFollower = new(
         "NoSuchFollower",
         StatusCodes.Status404NotFound,
-        "The change log is not kept for a follower of this name. It never was, its following was ended, or it was given up: silent for "
-        + "7 days, or too far behind. POST changes/followers begins anew, from now on.");
+        "The change log has no follower with this name. It was never registered, was removed, or was dropped because it was inactive for "
+        + "7 days or too far behind. POST changes/followers registers it again, starting from now.");
 
     public static async Task<S3Error?> ListFollowersAsync(AdminCall call)
     {
@@ -47,7 +47,7 @@ internal static class ChangeOperations
 
         if (await call.Services.Store.Changes.AllowAsync(call.Cancellation) is { } problem)
         {
-            return S3Error.ServiceUnavailable.Because($"Nobody can follow the store yet. {problem}");
+            return S3Error.ServiceUnavailable.Because($"The change log cannot be followed yet. {problem}");
         }
 
         ObjectResult<ChangeFollower> taken = await call.Services.Store.Changes.FollowAsync(name, call.Cancellation);
@@ -55,7 +55,7 @@ internal static class ChangeOperations
             ? await call.AnswerAsync(Describe(taken.Value), AdminJson.Default.FollowerReport)
             : taken.Error == ObjectError.Conflict
                 ? S3Error.InvalidRequest.Because(
-                    $"The store has {ChangeLog.MostFollowers} followers at most. End one with DELETE changes/followers?name=.")
+                    $"The store can have at most {ChangeLog.MostFollowers} followers. Remove one with DELETE changes/followers?name=.")
                 : taken.Error.ToS3();
     }
 
@@ -69,7 +69,8 @@ internal static class ChangeOperations
     {
         string follower = ReadClientName(call, "follower");
         long position = ReadPosition(call, "position")
-            ?? throw new S3Exception(S3Error.InvalidArgument.Because("position: accepted: the position of an answer to GET changes."));
+            ?? throw new S3Exception(S3Error.InvalidArgument.Because(
+                "The parameter 'position' must be a position returned by GET changes."));
         return Answer(call, await call.Services.Store.Changes.ConfirmAsync(follower, position, call.Cancellation));
     }
 
@@ -85,7 +86,7 @@ internal static class ChangeOperations
 
         if (bucket.Value.Owner.Length > 0)
         {
-            return S3Error.AccessDenied.Because("The bucket belongs to another account, which alone can see what is in it.");
+            return S3Error.AccessDenied.Because("The bucket belongs to another account. Only that account can see its contents.");
         }
 
         // The prefix is what a condition on s3:prefix sees, so it also limits the answer.
@@ -132,20 +133,21 @@ internal static class ChangeOperations
         call.Query(parameter) is { Length: <= LongestName } name
             ? name
             : throw new S3Exception(S3Error.InvalidArgument.Because(
-                $"{parameter}: accepted: a name for the follower, of {LongestName} characters at most."));
+                $"The parameter '{parameter}' must be a follower name of at most {LongestName} characters."));
 
     private static string ReadClientName(AdminCall call, string parameter) =>
         ReadName(call, parameter) is var name && !name.StartsWith(ChangeLog.OwnPrefix, StringComparison.Ordinal)
             ? name
             : throw new S3Exception(S3Error.InvalidArgument.Because(
-                $"{parameter}: names that begin with {ChangeLog.OwnPrefix} belong to the store itself. Choose another one."));
+                $"The parameter '{parameter}' must not begin with {ChangeLog.OwnPrefix}, which is reserved for the store. "
+                    + "Choose another name."));
 
     private static long? ReadPosition(AdminCall call, string parameter) => call.Query(parameter) is not { } text
         ? null
         : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long position) && position < long.MaxValue
             ? position
             : throw new S3Exception(S3Error.InvalidArgument.Because(
-                $"{parameter}: accepted: the position of an answer to GET changes."));
+                $"The parameter '{parameter}' must be a position returned by GET changes."));
 
     private static FollowerReport Describe(ChangeFollower follower) =>
         new() { Name = follower.Name, IsNew = follower.IsNew, Position = follower.Position, Seen = follower.Seen };

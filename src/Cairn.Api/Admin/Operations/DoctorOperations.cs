@@ -18,7 +18,7 @@ internal static class DoctorOperations
         {
             return S3Error.InvalidArgument.Because(
                 $"A running node can change only {string.Join(", ", RunningSettings.Changeable.Keys)}. "
-                + "For another setting, change its flag or variable and restart the node.");
+                + "For any other setting, change its flag or environment variable and restart the node.");
         }
 
         return change.Value is not null && !accepted.Contains(change.Value)

@@ -42,7 +42,8 @@ internal static class EncryptionOperations
         {
             ObjectError.None => await call.AnswerAsync(
                 EncryptionReports.Of(started.Value!), AdminJson.Default.RotationStatus, StatusCodes.Status202Accepted),
-            ObjectError.UnknownMasterKey => S3Error.InvalidRequest.Because($"Nothing was ever encrypted with a master key {from}."),
+            ObjectError.UnknownMasterKey => S3Error.InvalidRequest.Because(
+                $"Nothing has ever been encrypted with a master key named {from}."),
             _ => started.Error.ToS3(),
         };
     }
@@ -80,12 +81,12 @@ internal static class EncryptionOperations
 
         if (from == target.Name)
         {
-            return $"New objects still take the master key {from}. Put another one before it in the file with master keys.";
+            return $"New objects are still encrypted with the master key {from}. Put another key before it in the master key file.";
         }
 
         NodeJobs? lacking = (await call.Services.Jobs.AskAsync(call.Cancellation))
             .FirstOrDefault(node => node.MasterKeys?.Keys.Contains(target) != true);
         return lacking is null ? null
-            : $"Node {lacking.Node} does not answer, or lacks the master key {target.Name}. Give all nodes the same file first.";
+            : $"Node {lacking.Node} is not responding or lacks the master key {target.Name}. Give all nodes the same key file first.";
     }
 }

@@ -12,7 +12,7 @@ namespace Cairn.Api.Admin.Operations;
 internal static class GetDrive
 {
     private static readonly S3Error NoSuchDrive = new(
-        "NoSuchDrive", StatusCodes.Status404NotFound, "The store has no drive with this id. 'cairn admin layout show' lists the ids.");
+        "NoSuchDrive", StatusCodes.Status404NotFound, "The store has no drive with this ID. 'cairn admin layout show' lists the IDs.");
 
     public static async Task<S3Error?> HandleAsync(AdminCall call)
     {

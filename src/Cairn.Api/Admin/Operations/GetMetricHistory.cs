@@ -25,9 +25,9 @@ internal static class GetMetricHistory
         string[] names = call.QueryAll("names") is { Length: > 0 } named ? named : [.. HistorySeries.Names];
         string? node = call.Query("node");
         ClusterQuestions questions = call.Services.Questions;
-        string? problem = from >= to ? "from: accepted: a time before 'to'."
-            : !names.All(HistorySeries.Names.Contains) ? $"names: accepted: {string.Join(", ", HistorySeries.Names)}."
-            : node is not null && !questions.Nodes.Contains(node) ? $"node: accepted: {string.Join(", ", questions.Nodes)}."
+        string? problem = from >= to ? "'from' must be a time before 'to'."
+            : !names.All(HistorySeries.Names.Contains) ? $"'names' accepts only: {string.Join(", ", HistorySeries.Names)}."
+            : node is not null && !questions.Nodes.Contains(node) ? $"'node' must be one of: {string.Join(", ", questions.Nodes)}."
             : null;
         if (problem is not null)
         {
@@ -53,5 +53,5 @@ internal static class GetMetricHistory
         : long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long seconds)
             ? (seconds < 0 ? now + seconds : seconds)
             : throw new S3Exception(S3Error.InvalidArgument.Because(
-                $"{parameter}: accepted: seconds since 1970, or a negative number of seconds before now."));
+                $"'{parameter}' must be a Unix time in seconds, or a negative number of seconds relative to now."));
 }

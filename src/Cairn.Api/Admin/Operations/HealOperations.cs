@@ -12,7 +12,7 @@ namespace Cairn.Api.Admin.Operations;
 internal static class HealOperations
 {
     private static readonly S3Error NoCheck = new(
-        "NoSuchCheck", StatusCodes.Status404NotFound, "Nothing was checked since the nodes were started. POST heal starts a check.");
+        "NoSuchCheck", StatusCodes.Status404NotFound, "No check has run since the nodes started. POST heal starts one.");
 
     public static async Task<S3Error?> GetAsync(AdminCall call) =>
         JobReports.OfCheck(await call.Services.Jobs.AskAsync(call.Cancellation)) is { } report
@@ -34,7 +34,7 @@ internal static class HealOperations
         {
             if (!string.IsNullOrEmpty(request.Prefix))
             {
-                throw new S3Exception(S3Error.InvalidRequest.Because("A prefix needs the bucket that it belongs to."));
+                throw new S3Exception(S3Error.InvalidRequest.Because("A prefix requires a bucket."));
             }
         }
         else if (await FindAsync(call, request.Bucket) is { } problem)

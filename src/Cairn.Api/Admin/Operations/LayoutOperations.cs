@@ -12,7 +12,7 @@ internal static class LayoutOperations
     private static readonly S3Error Refused = new("LayoutRefused", StatusCodes.Status400BadRequest, "");
     private static readonly S3Error Outdated = new("LayoutChanged", StatusCodes.Status409Conflict, "");
     private static readonly S3Error NotAgreed = new(
-        "LayoutNotAgreed", StatusCodes.Status503ServiceUnavailable, "Too few of the nodes that vote on the layout answer.");
+        "LayoutNotAgreed", StatusCodes.Status503ServiceUnavailable, "Too few of the nodes that vote on the layout are responding.");
 
     public static async Task<S3Error?> GetAsync(AdminCall call) =>
         await LayoutOf(call).GetAsync(call.Cancellation) is { } state
@@ -62,7 +62,7 @@ internal static class LayoutOperations
     };
 
     private static LayoutAdministration LayoutOf(AdminCall call) => call.Services.Layout
-        ?? throw new S3Exception(S3Error.NotImplemented.Because("The layout of this store is given and cannot be changed."));
+        ?? throw new S3Exception(S3Error.NotImplemented.Because("The layout of this store is fixed and cannot be changed."));
 
     private static LayoutWish WishOf(LayoutChangeRequest request) => new()
     {

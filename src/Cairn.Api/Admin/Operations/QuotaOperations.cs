@@ -18,7 +18,7 @@ internal static class QuotaOperations
         QuotaSetting quota = await call.ReadAsync(AdminJson.Default.QuotaSetting);
         call.AnswerNothing();
         return quota.Size < 0
-            ? S3Error.InvalidArgument.Because("size: accepted: a number of bytes, or 0 for no quota.")
+            ? S3Error.InvalidArgument.Because("The size must be a number of bytes, or 0 for no quota.")
             : await WriteAsync(call, quota.Size);
     }
 

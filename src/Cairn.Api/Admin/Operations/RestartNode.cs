@@ -45,7 +45,8 @@ internal static class RestartNode
         NodeAnswers<NoFields> told =
             await Topics.Restart.AskAsync(call.Services.Questions, new NoFields(), LiveLimits.AnswerTime, node, call.Cancellation);
         return told.Missing.Count > 0
-            ? S3Error.ServiceUnavailable.Because($"{node} did not confirm the restart. Look whether it is leaving before you try again.")
+            ? S3Error.ServiceUnavailable.Because(
+                $"{node} did not confirm the restart. Check whether it is shutting down before you try again.")
             : await call.AnswerAsync(new RestartReceipt(instance), AdminJson.Default.RestartReceipt, StatusCodes.Status202Accepted);
     }
 
@@ -63,7 +64,7 @@ internal static class RestartNode
         string[] waitsFor = services.Serving.RestartRequested.IsCompleted || !readiness.IsReady
             ? [$"{status.AnsweredBy} is not in service."]
             : unfit.Length > 0 || status.IsWhole ? unfit
-            : ["A drive is away, or has yet to get what it missed."];
+            : ["A drive is offline or is still catching up on writes that it missed."];
         return new TurnAnswer(status.Instance, waitsFor);
     }
 

@@ -36,19 +36,19 @@ internal static class ShareOperations
         ShareRequest request = await call.ReadAsync(AdminJson.Default.ShareRequest);
         if (call.Services.PublicAddress is not { } address)
         {
-            return S3Error.NotImplemented.Because("This server does not know its public address, with which links begin.");
+            return S3Error.NotImplemented.Because("This server cannot create links because it does not know its public address.");
         }
 
         if (request is not { Bucket.Length: > 0, Key.Length: > 0, Seconds: > 0 and <= MostSeconds })
         {
             return S3Error.InvalidRequest.Because(string.Create(
-                CultureInfo.InvariantCulture, $"Name bucket and key, and give 1 to {MostSeconds} seconds (7 days)."));
+                CultureInfo.InvariantCulture, $"Specify a bucket, a key and a lifetime of 1 to {MostSeconds} seconds (7 days)."));
         }
 
         if (call.Author.Identity.IsFederated)
         {
             return S3Error.NotImplemented.Because(
-                "Links belong to users of this store. You are one of a provider: ask somebody who has a key.");
+                "Users from an identity provider cannot create share links. Ask a user of this store who has an access key.");
         }
 
         SharePolicy policy = new(request.Bucket, request.Key, request.Version);
@@ -97,7 +97,7 @@ internal static class ShareOperations
     {
         if (call.Query("bucket") is not { } bucket || call.Query("key") is not { } key)
         {
-            return S3Error.InvalidRequest.Because("Name the object: ?bucket= and &key=");
+            return S3Error.InvalidRequest.Because("Specify the object with ?bucket= and &key=.");
         }
 
         await call.DemandAsync(bucket, key, version: null, Action);
@@ -120,7 +120,7 @@ internal static class ShareOperations
     {
         if (call.Query("id") is not { } id)
         {
-            return S3Error.InvalidRequest.Because("Say which link with ?id=.");
+            return S3Error.InvalidRequest.Because("Specify the link with ?id=.");
         }
 
         IdentityDirectory directory = await call.ReadIdentitiesAsync();
@@ -147,7 +147,9 @@ internal static class ShareOperations
         return shares.Length - ended.Length >= MostShares
             ? new IdentityProblem(
                 IdentityError.TooMany,
-                string.Create(CultureInfo.InvariantCulture, $"There are {MostShares:N0} links, which is the most. End some, or wait."))
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The limit of {MostShares:N0} links has been reached. Revoke some, or wait until they expire."))
             : KeyChanges.Add(edit, name, secret, key);
     }
 

@@ -24,7 +24,7 @@ internal static class TryLifecycle
     {
         if (call.Query("bucket") is not { } bucket)
         {
-            return S3Error.InvalidRequest.Because("Name the bucket: ?bucket=");
+            return S3Error.InvalidRequest.Because("Specify the bucket with ?bucket=.");
         }
 
         BucketRef allowed = await call.DemandAsync(bucket, "s3:GetLifecycleConfiguration", "s3:ListBucketVersions");
@@ -35,7 +35,7 @@ internal static class TryLifecycle
         }
         catch (FormatException)
         {
-            return S3Error.InvalidRequest.Because("from must be the next of an earlier answer about the bucket.");
+            return S3Error.InvalidRequest.Because("The parameter 'from' must be the 'next' value of an earlier response for this bucket.");
         }
 
         return result.IsOk ? await call.AnswerAsync(Describe(result.Value), AdminJson.Default.LifecycleForecast) : result.Error.ToS3();

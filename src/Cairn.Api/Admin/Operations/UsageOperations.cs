@@ -44,7 +44,7 @@ internal static class UsageOperations
         if (call.Request.Query.Has("delimiter") || call.Request.Query.Has("max-keys"))
         {
             // A policy would take them for limits of a listing, and the answer has no such limits.
-            return S3Error.InvalidArgument.Because("Usage is that of all keys with the prefix: leave out delimiter and max-keys.");
+            return S3Error.InvalidArgument.Because("Usage covers all keys with the prefix. Omit delimiter and max-keys.");
         }
 
         await call.DemandAsync(call.Query("bucket") ?? "", ListAction);
@@ -69,14 +69,14 @@ internal static class UsageOperations
     {
         if (await call.Services.Store.Usage.KeepAsync(call.Cancellation) is { } problem)
         {
-            throw new S3Exception(S3Error.ServiceUnavailable.Because($"The store cannot keep sizes yet. {problem}"));
+            throw new S3Exception(S3Error.ServiceUnavailable.Because($"The store cannot track usage yet. {problem}"));
         }
     }
 
     /// <exception cref="S3Exception">The request names no bucket that exists.</exception>
     public static async Task<BucketDescription> FindBucketAsync(AdminCall call) => call.Query("bucket") switch
     {
-        null => throw new S3Exception(S3Error.InvalidArgument.Because("bucket: accepted: the name of a bucket.")),
+        null => throw new S3Exception(S3Error.InvalidArgument.Because("The parameter 'bucket' must be the name of a bucket.")),
         var name when !BucketName.IsPossible(name) => throw new S3Exception(S3Error.NoSuchBucket),
         var name => (await call.Services.Store.GetBucketAsync(name, call.Cancellation)).OrThrow(),
     };
@@ -125,5 +125,6 @@ internal static class UsageOperations
     public static string ReadPrefix(AdminCall call, string parameter) =>
         (call.Query(parameter) ?? "") is var text && Encoding.UTF8.GetByteCount(text) <= LongestPrefixBytes
             ? text
-            : throw new S3Exception(S3Error.InvalidArgument.Because($"{parameter}: accepted: {LongestPrefixBytes} bytes at most."));
+            : throw new S3Exception(S3Error.InvalidArgument.Because(
+                $"The parameter '{parameter}' must be at most {LongestPrefixBytes} bytes long."));
 }

@@ -28,7 +28,7 @@ internal sealed class AmqpLink(BrokerOptions options) : IBrokerLink
 
         if (!factory.Ssl.Enabled && (tls.CertificateChainPolicy is not null || tls.ClientCertificates is not null))
         {
-            throw new IOException("a certificate is named, so the address must begin with amqps://");
+            throw new IOException("a certificate is configured, so the address must begin with amqps://");
         }
 
         _connection = await factory.CreateConnectionAsync("cairn", cancellationToken);

@@ -12,7 +12,7 @@ public sealed class BrokerKind
     internal BrokerKind(string variable, string name, Func<BrokerOptions, IBrokerLink> create, BrokerSetting[] settings)
     {
         (Variable, Name, _create) = (variable, name, create);
-        Settings = [.. settings, new(Enable, "on|off", "Whether this target is used; by default if it has an address.")];
+        Settings = [.. settings, new(Enable, "on|off", "Enables this target. On by default if the target has an address.")];
     }
 
     /// <summary>As it stands in the names of variables.</summary>
@@ -46,7 +46,7 @@ public sealed class BrokerKind
         string id = ending.Length == 0 ? "_" : ending[1..];
         if (!EventWebhook.IsId(id))
         {
-            refuse(Settings[0], $"a target's name has up to {EventWebhook.LongestId} letters, digits, _ and -");
+            refuse(Settings[0], $"a target name can have at most {EventWebhook.LongestId} characters: letters, digits, _ and -");
         }
 
         // Who names a certificate expects encryption, and must not get a connection in clear.
@@ -55,11 +55,11 @@ public sealed class BrokerKind
         {
             if (options[setting.Name] is not { } value ? setting.IsRequired : !setting.Accepts(value))
             {
-                refuse(setting, "it is missing or cannot be used");
+                refuse(setting, "the value is missing or invalid");
             }
             else if (lacksTls && setting.Name == "TLS" && values.Keys.Any(name => name.Contains("CERT", StringComparison.Ordinal)))
             {
-                refuse(setting, "a certificate is named, so it must be on");
+                refuse(setting, "TLS must be on because a certificate is configured");
             }
         }
 

@@ -35,7 +35,7 @@ internal sealed class BrokerTarget(string name, Func<IBrokerLink> create, string
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
             // Each library has exceptions of its own, and all mean the same: the event is not confirmed.
-            return new DeliveryFailure(failure is OperationCanceledException ? "it did not answer in time" : Describe(failure));
+            return new DeliveryFailure(failure is OperationCanceledException ? "it did not respond in time" : Describe(failure));
         }
         finally
         {

@@ -67,7 +67,7 @@ internal sealed class NatsLink(BrokerOptions options) : IBrokerLink
         await connection.PingAsync(cancellationToken);
         if (Observe() != before)
         {
-            throw new IOException($"the event was refused, or the connection lost: {_errors.Last}");
+            throw new IOException($"the event was rejected, or the connection was lost: {_errors.Last}");
         }
 
         (int, string?, ulong?) Observe() => (_errors.Count, connection.ServerInfo?.Id, connection.ServerInfo?.ClientId);

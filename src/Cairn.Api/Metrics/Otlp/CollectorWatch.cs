@@ -16,12 +16,12 @@ internal sealed class CollectorWatch(string signal, ILogger logger) : Delegating
         try
         {
             HttpResponseMessage response = await base.SendAsync(request, cancellationToken);
-            Note(response.IsSuccessStatusCode ? null : $"it answered {(int)response.StatusCode}");
+            Note(response.IsSuccessStatusCode ? null : $"it returned {(int)response.StatusCode}");
             return response;
         }
         catch (Exception failure) when (failure is HttpRequestException or OperationCanceledException)
         {
-            Note(failure is HttpRequestException ? failure.Message : "it did not answer in time");
+            Note(failure is HttpRequestException ? failure.Message : "it did not respond in time");
             throw;
         }
     }
