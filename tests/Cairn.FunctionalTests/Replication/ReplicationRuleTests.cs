@@ -38,12 +38,12 @@ public sealed class ReplicationRuleTests(S3Server server) : IClassFixture<S3Serv
     }
 
     [Theory]
-    [InlineData(Start, "no target of this bucket")]
+    [InlineData(Start, "not a target of this bucket")]
     [InlineData("<Status>Enabled</Status>", "needs a Destination")]
-    [InlineData(Start + "<Priority>high</Priority>", "whole number")]
+    [InlineData(Start + "<Priority>high</Priority>", "must be an integer")]
     [InlineData(Start + "<DeleteReplication><Status>On</Status></DeleteReplication>", "Enabled or Disabled")]
     [InlineData(Start + "<Transformation><RenamePrefix><From>a</From></RenamePrefix></Transformation>", "must begin with")]
-    [InlineData(Start + "<Transformation><SetMetadata><Key>x-amz-acl</Key></SetMetadata></Transformation>", "Metadata is named")]
+    [InlineData(Start + "<Transformation><SetMetadata><Key>x-amz-acl</Key></SetMetadata></Transformation>", "A metadata name must be")]
     [InlineData(
         Start + "<Transformation><SetMetadata><Key>expires</Key><Value>a&#10;b</Value></SetMetadata></Transformation>", "control")]
     public async Task A_rule_that_cannot_be_followed_is_refused(string rule, string reason)

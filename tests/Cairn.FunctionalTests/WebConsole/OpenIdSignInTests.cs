@@ -21,8 +21,8 @@ public sealed class OpenIdSignInTests(S3Server server)
 
     [Theory]
     [InlineData("nothing", "idp/carol")]
-    [InlineData("browser", "not begun in this browser")]
-    [InlineData("state", "not begun in this browser")]
+    [InlineData("browser", "not started in this browser")]
+    [InlineData("state", "not started in this browser")]
     [InlineData("issuer", "a different identity provider")]
     [InlineData("code", "already used")]
     [InlineData("nonce", "not for this sign-in")]

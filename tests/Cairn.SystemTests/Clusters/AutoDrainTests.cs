@@ -24,7 +24,7 @@ public sealed class AutoDrainTests
         Assert.Equal([nodes[0].Endpoint.Authority], await ListAsync("left"));
 
         await nodes[2].KillAsync();
-        await Eventually.HoldsAsync(() => nodes[1].CountInLog($"{nodes[2].Endpoint.Authority} is not drained") > 0);
+        await Eventually.HoldsAsync(() => nodes[1].CountInLog($"{nodes[2].Endpoint.Authority} cannot be drained") > 0);
         Assert.Equal(4, (await ListAsync("active")).Length);
         await objects.VerifyAsync();
 

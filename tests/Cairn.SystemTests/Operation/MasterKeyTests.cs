@@ -73,7 +73,7 @@ public sealed class MasterKeyTests
         Assert.Equal("sealed", await ReadAsync(client, "sealed"));
         (int code, string output) = await AskAsync(node, "rotate", "--from", "other");
         Assert.NotEqual(0, code);
-        Assert.Contains("New objects still take the master key other", output, StringComparison.Ordinal);
+        Assert.Contains("New objects are still encrypted with the master key other", output, StringComparison.Ordinal);
         (code, output) = await AskAsync(node, "rotate");
         Assert.True(code == 0, output);
         Assert.Contains("Nothing needs cairn-", output, StringComparison.Ordinal);

@@ -52,7 +52,7 @@ public sealed class TelemetryTests
                 ["OTEL_EXPORTER_OTLP_HEADERS"] = "X-Tenant=ours",
             },
         });
-        await Eventually.HoldsAsync(() => node.CountInLog("collector takes no metrics") > 0);
+        await Eventually.HoldsAsync(() => node.CountInLog("collector is not accepting metrics") > 0);
 
         using HttpListener collector = new() { Prefixes = { address } };
         collector.Start();

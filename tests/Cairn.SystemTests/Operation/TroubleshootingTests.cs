@@ -44,7 +44,7 @@ public sealed class TroubleshootingTests
         await ZipFile.ExtractToDirectoryAsync(Path.Combine(asked.HomeFolder, "bundle.zip"), folder, limit.Token);
         string bundle = string.Concat(Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Select(File.ReadAllText));
         Assert.All(
-            ["Audit records wait", "CAIRN_MASTER_KEY", "settingDiffers", "settingIgnored", "mountShared"],
+            ["Audit records cannot be delivered", "CAIRN_MASTER_KEY", "settingDiffers", "settingIgnored", "mountShared"],
             (string part) => Assert.Contains(part, bundle, StringComparison.Ordinal));
         Assert.All(
             [Hidden, asked.SecretKey[..6], "a secret of system tests"],
@@ -56,7 +56,7 @@ public sealed class TroubleshootingTests
         await ReadUntilAsync(trace, report => report.Missing.Contains(name));
         ProgramResult doctor = await RunAsync(asked, "doctor");
         Assert.Equal(4, doctor.ExitCode);
-        Assert.Matches($@"bad +nodes\s+{name}\s+It does not answer", doctor.Output);
+        Assert.Matches($@"bad +nodes\s+{name}\s+The node is not responding", doctor.Output);
         Assert.Contains($"{name} is not in service.", (await RunAsync(asked, "restart --check")).Output, StringComparison.Ordinal);
         AdminException early = await Assert.ThrowsAsync<AdminException>(
             () => client.RestartInTurnAsync(asked.Endpoint.Authority, limit.Token));
