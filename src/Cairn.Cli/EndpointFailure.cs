@@ -24,17 +24,17 @@ internal static class EndpointFailure
             && refused.Message.Contains("certificate", StringComparison.Ordinal))
         {
             return refused.Message.Contains("NameMismatch", StringComparison.Ordinal)
-                ? "the server's certificate is for another name; use a name that it holds in --endpoint, or accept any with --insecure"
-                : $"the server's certificate is not trusted ({cause}); name the file of its authority in SSL_CERT_FILE, "
+                ? "the server's certificate is for another name; use one of its names in --endpoint, or skip the check with --insecure"
+                : $"the server's certificate is not trusted ({cause}); set SSL_CERT_FILE to the file with its CA certificate, "
                     + "or accept any certificate with --insecure";
         }
 
         return isSecure switch
         {
             true when failure is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-                $"the server does not speak TLS here ({cause}); try --endpoint {With(target.Endpoint, Uri.UriSchemeHttp)}",
+                $"the server does not use TLS on this port ({cause}); try --endpoint {With(target.Endpoint, Uri.UriSchemeHttp)}",
             false when IsUnexplained(failure) && SpeaksTls(target) =>
-                $"the server speaks TLS here; use --endpoint {With(target.Endpoint, Uri.UriSchemeHttps)}",
+                $"the server uses TLS on this port; use --endpoint {With(target.Endpoint, Uri.UriSchemeHttps)}",
             _ => cause,
         };
     }

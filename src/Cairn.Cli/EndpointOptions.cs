@@ -31,7 +31,7 @@ internal sealed class EndpointOptions(string endpoint, string withoutKey = "")
         if (!Uri.TryCreate(parsed.GetValue(_endpoint), UriKind.Absolute, out Uri? address)
             || (address.Scheme != Uri.UriSchemeHttp && address.Scheme != Uri.UriSchemeHttps))
         {
-            problems.Add($"{_endpoint.Name}: accepted: a URL such as http://127.0.0.1:9000");
+            problems.Add($"{_endpoint.Name}: expected a URL such as http://127.0.0.1:9000");
             address = new Uri("http://invalid");
         }
 

@@ -20,7 +20,7 @@ internal static class BackupCheck
                     }
                     catch (BackupException damage)
                     {
-                        progress.Fail($"{history.Key} of {BackupTime.Format(version.Modified)}", damage.Message);
+                        progress.Fail($"{history.Key} from {BackupTime.Format(version.Modified)}", damage.Message);
                     }
                 }
 
@@ -31,7 +31,7 @@ internal static class BackupCheck
     public static IAsyncEnumerable<byte[]> ReadAsync(
         BucketArchive archive, SavedVersion version, BackupProgress progress, CancellationToken cancellationToken) =>
         version.Problem is not null
-            ? throw new BackupException($"It was never saved: {version.Problem}") { IsContentLost = true }
+            ? throw new BackupException($"This version was never saved: {version.Problem}") { IsContentLost = true }
             : version.Blocks.ToAsyncEnumerable().Select(async (BlockAddress block, CancellationToken _) =>
             {
                 byte[] content = await archive.ReadBlockAsync(block, cancellationToken);

@@ -38,7 +38,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
         DateTimeOffset created = await bucket.ReadCreationAsync(cancellationToken);
         if (!mustList && (_run.BucketCreated ?? created) != created)
         {
-            throw new BackupException("The bucket was made anew since the last run, so all that it lacks now would count as removed. "
+            throw new BackupException("The bucket was recreated since the last run, so missing objects would be recorded as deleted. "
                 + "If you are restoring it, finish that first. Then run once with --list.");
         }
 
@@ -50,7 +50,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
                 return _run;
             }
 
-            progress.Tell("The change log does not reach back to the last run. This run lists the bucket instead.");
+            progress.Tell("The change log does not go back to the last run. Listing the bucket instead.");
         }
 
         // A new name for each listing: an old name that the store has taken in anew would hide the gap before it.

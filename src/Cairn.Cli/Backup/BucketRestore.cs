@@ -42,18 +42,18 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             || run.Settings.FirstOrDefault(saved => saved.From > options.Time)?.Documents.ContainsKey(RestoredSettings.Versioning) == true);
         if (needsVersioning && !setsUp && !RestoredSettings.HasVersioning(present))
         {
-            throw new BackupException($"{target.Name} keeps no versions. Enable its versioning, add --settings, or leave out --versions.");
+            throw new BackupException($"{target.Name} is not versioned. Enable versioning, add --settings, or omit --versions.");
         }
 
         _hasLocks = present.ContainsKey(RestoredSettings.ObjectLock) || (setsUp && settings.ContainsKey(RestoredSettings.ObjectLock));
         if (!_hasLocks && settings.ContainsKey(RestoredSettings.ObjectLock))
         {
-            progress.Tell($"{target.Name} has no object lock, so retention and legal holds are not restored. --settings enables it.");
+            progress.Tell($"{target.Name} has no object lock, so retention and legal holds are skipped. Add --settings to enable it.");
         }
 
         if (setsUp && present.Keys.Except(settings.Keys).ToArray() is [_, ..] newer)
         {
-            progress.Tell($"These settings did not exist at that time, and stay in force: {string.Join(", ", newer)}.");
+            progress.Tell($"These settings did not exist at the restore time and remain in effect: {string.Join(", ", newer)}.");
         }
 
         if (!exists)
@@ -65,8 +65,8 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         await SetAsync(setsUp ? RestoredSettings.BeforeObjects : [], first, cancellationToken);
         if (progress.FailureCount > 0)
         {
-            throw new BackupException("No object was restored, because the bucket lacks a setting. Mend that, or restore without it: "
-                + "the bucket exists now, so the same command without --settings leaves its settings alone.");
+            throw new BackupException("No objects were restored because a bucket setting could not be applied. Fix the cause, or "
+                + "run the same command without --settings: the bucket now exists, so its settings will be left unchanged.");
         }
 
         IAsyncEnumerable<KeyPair> pairs = KeyPair.JoinAsync(
@@ -84,7 +84,7 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         }
         else if (setsUp && RestoredSettings.AfterObjects.Where(settings.ContainsKey).ToArray() is [_, ..] left)
         {
-            progress.Tell($"A bucket of another name does not get these settings: {string.Join(", ", left)}.");
+            progress.Tell($"These settings are not restored to a bucket with a different name: {string.Join(", ", left)}.");
         }
     }
 
@@ -93,22 +93,22 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
     {
         if (run.Time is null)
         {
-            throw new BackupException("The first run of this bucket has not finished. 'cairn backup run' goes on with it.");
+            throw new BackupException("The first backup run of this bucket has not finished. Resume it with 'cairn backup run'.");
         }
 
         Dictionary<string, string> settings = (run.Settings.LastOrDefault(saved => !(saved.From > options.Time)) ?? run.Settings[0])
             .Documents;
-        string? problem = options.Time > run.Time ? $"ends at {BackupTime.Format(run.Time)}. Leave out --at to get its last state."
+        string? problem = options.Time > run.Time ? $"ends at {BackupTime.Format(run.Time)}. Omit --at to restore the latest state."
             : options.Time < run.PrunedUntil ? $"was pruned up to {BackupTime.Format(run.PrunedUntil)}. Choose a later time."
             : options.Time < run.FirstTime && !RestoredSettings.HasVersioning(settings)
                 ? $"begins at {BackupTime.Format(run.FirstTime)}. Choose a later time."
             : options.Prefix.Length > 0
                 && !await new Catalogue(archive, run.Layers).ReadAsync(options.Prefix, cancellationToken).AnyAsync(cancellationToken)
-                ? $"has no key that begins with {options.Prefix}. Check the name of the folder."
+                ? $"has no key that begins with {options.Prefix}. Check the prefix."
             : null;
         if (problem is null && options.Time < run.FirstTime)
         {
-            progress.Tell("That time is before the first run: versions that were purged before that run are missing.");
+            progress.Tell("The restore time is before the first backup run. Versions permanently deleted before that run are missing.");
         }
 
         return problem is null ? settings : throw new BackupException($"The backup of this bucket {problem}");
@@ -196,13 +196,13 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             }
             catch (BackupException lost) when (lost.IsContentLost && progress.FailureCount < MostFailures)
             {
-                progress.Fail($"{pair.Key} of {BackupTime.Format(version.Modified)}", lost.Message);
+                progress.Fail($"{pair.Key} from {BackupTime.Format(version.Modified)}", lost.Message);
             }
         }
 
         if (matched < pair.Listed.Length)
         {
-            throw new RefusedException("The bucket has other versions of this key. Restore into a new bucket, or leave out --versions.");
+            throw new RefusedException("The bucket has other versions of this key. Restore into a new bucket, or omit --versions.");
         }
 
         Interlocked.Add(ref _equalCount, matched == wanted.Length ? 1 : 0);
@@ -235,7 +235,7 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         string act = pair.Listed is [.., { IsDeleteMarker: false }] && !options.WithVersions ? "replace" : "restore";
         await DoAsync(
             $"{act}  {key} ({(version.IsDeleteMarker ? "delete marker" : ByteSize.Format(version.Size))} "
-            + $"of {BackupTime.Format(version.Modified)})",
+            + $"from {BackupTime.Format(version.Modified)})",
             () => version.IsDeleteMarker
                 ? target.DeleteAsync(key, cancellationToken)
                 : target.PutAsync(key, HeadersOf(version), version.Size, blocks, cancellationToken));

@@ -97,7 +97,7 @@ internal sealed class BenchClient(BenchPlan plan, BenchPayload payload) : IDispo
         string id = MultipartXml.ReadUploadId(_reader.Kept);
         if (id.Length == 0)
         {
-            return Fail("the answer to CreateMultipartUpload has no UploadId");
+            return Fail("the CreateMultipartUpload response has no UploadId");
         }
 
         var tags = new List<string>();

@@ -166,7 +166,7 @@ internal sealed class BenchPlanReader
             return TimeSpan.FromSeconds(number * unit);
         }
 
-        Refuse(option, "a time such as 500ms, 10s or 2m");
+        Refuse(option, "a duration such as 500ms, 10s or 2m");
         return TimeSpan.Zero;
     }
 
@@ -181,5 +181,5 @@ internal sealed class BenchPlanReader
         return null;
     }
 
-    private void Refuse(Option option, string accepted) => _problems.Add($"{option.Name}: accepted: {accepted}");
+    private void Refuse(Option option, string accepted) => _problems.Add($"{option.Name}: expected {accepted}");
 }

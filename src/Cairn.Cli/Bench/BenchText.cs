@@ -20,7 +20,7 @@ internal static class BenchText
         {
             long[] rates = [.. report.PerSecond.Select(second => second.Operations).Order()];
             output.WriteLine(Line(
-                $"by second: slowest {rates[0]:N0}, median {rates[rates.Length / 2]:N0}, fastest {rates[^1]:N0} op/s"));
+                $"per second: slowest {rates[0]:N0}, median {rates[rates.Length / 2]:N0}, fastest {rates[^1]:N0} op/s"));
         }
 
         output.WriteLine(Line($"this client used {report.ClientCores:F2} cores"));

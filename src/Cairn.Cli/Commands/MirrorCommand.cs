@@ -50,13 +50,13 @@ internal sealed class MirrorCommand
         if (!Uri.TryCreate(parsed.GetValue(_target), UriKind.Absolute, out Uri? url)
             || url is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" })
         {
-            return await FailAsync(ExitCodes.Usage, "TARGET: accepted: a URL such as https://backup:9000/photos, without a password");
+            return await FailAsync(ExitCodes.Usage, "TARGET: expected a URL such as https://backup:9000/photos, without a password");
         }
 
         if (_far.Read(parsed, url, home.Region) is not { } far)
         {
             return await FailAsync(
-                ExitCodes.Usage, $"set {TargetOptions.KeyVariable} and {TargetOptions.SecretVariable} to a credential of the target");
+                ExitCodes.Usage, $"set {TargetOptions.KeyVariable} and {TargetOptions.SecretVariable} to credentials for the target");
         }
 
         using S3Client sourceClient = new(home);
@@ -79,7 +79,7 @@ internal sealed class MirrorCommand
             if ((Contains(source, target) || Contains(target, source))
                 && (home.Endpoint.Authority == url.Authority || await source.IsAlsoAtAsync(targetClient, cancellationToken)))
             {
-                return await FailAsync(ExitCodes.Usage, "SOURCE and TARGET overlap in one store; choose another bucket or folder");
+                return await FailAsync(ExitCodes.Usage, "SOURCE and TARGET overlap in the same store; choose another bucket or prefix");
             }
 
             BucketMirror mirror = new(source, target, parsed.GetValue(_remove), Console.Out);

@@ -78,7 +78,7 @@ internal sealed class SqlCommand
                 // The server names its options as the API has them.
                 string message = ImportFlags.All.Aggregate(refusal.Message, (text, option) => text.Replace(
                     $"the option {ImportFlags.ToParameter(option.Name)}", $"--{option.Name}", StringComparison.OrdinalIgnoreCase));
-                throw new TablesException($"{path}: {message}{(path == files[^1] ? "" : " The files behind it were not tried.")}");
+                throw new TablesException($"{path}: {message}{(path == files[^1] ? "" : " The remaining files were skipped.")}");
             }
         }
 
@@ -119,7 +119,7 @@ internal sealed class SqlCommand
         string address = parsed.GetValue(_endpoint) ?? Environment.GetEnvironmentVariable(EndpointVariable) ?? DefaultEndpoint;
         if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? endpoint) || endpoint is not { Scheme: "http" or "https", UserInfo: "" })
         {
-            await Console.Error.WriteLineAsync($"cairn sql: --endpoint: accepted: a URL such as {DefaultEndpoint}");
+            await Console.Error.WriteLineAsync($"cairn sql: --endpoint: expected a URL such as {DefaultEndpoint}");
             return ExitCodes.Usage;
         }
 
@@ -130,13 +130,13 @@ internal sealed class SqlCommand
         }
         catch (TablesException refusal)
         {
-            string hint = refusal.NeedsKey ? $" Set {KeyVariable}; cairn tables key prints the key of a node that names none." : "";
+            string hint = refusal.NeedsKey ? $" Set {KeyVariable}. If the node has no key configured, use 'cairn tables key'." : "";
             await Console.Error.WriteLineAsync($"cairn sql: {refusal.Describe()}{hint}");
             return ExitCodes.Failure;
         }
         catch (HttpRequestException failure)
         {
-            await Console.Error.WriteLineAsync($"cairn sql: {endpoint} does not answer: {failure.GetBaseException().Message}");
+            await Console.Error.WriteLineAsync($"cairn sql: {endpoint} is not responding: {failure.GetBaseException().Message}");
             return ExitCodes.Unavailable;
         }
     }

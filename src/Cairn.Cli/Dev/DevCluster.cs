@@ -17,7 +17,7 @@ internal sealed class DevCluster(DevPlan plan, TextWriter output)
         DevNode[] nodes = [.. Enumerable.Range(1, plan.Nodes).Select(
             number => new DevNode(plan, number, secrets, TextWriter.Synchronized(output)))];
         await output.WriteLineAsync(
-            $"Starting {plan.Nodes} nodes with {plan.DrivesPerNode} drives each in {plan.Folder}; Ctrl+C ends them");
+            $"Starting {plan.Nodes} nodes with {plan.DrivesPerNode} drives each in {plan.Folder}; press Ctrl+C to stop");
         Task all = Task.WhenAll(nodes.Select(node => node.RunAsync(stop))); // (2), (4)
         try
         {

@@ -33,7 +33,7 @@ internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, Text
             }
 
             pause = Stopwatch.GetElapsedTime(began) > GoodRun ? FirstPause : pause;
-            await output.WriteLineAsync($"{Name} {end}; it is started again");
+            await output.WriteLineAsync($"{Name} {end}; restarting it");
             await Task.Delay(pause, CancellationToken.None);
             pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
         }
@@ -58,8 +58,8 @@ internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, Text
         return process.ExitCode switch
         {
             ExitCodes.Success => "has stopped",
-            ExitCodes.Restart => "has left for a restart",
-            int code => $"ended with {code} (see {LogFile})",
+            ExitCodes.Restart => "exited for a restart",
+            int code => $"exited with code {code} (see {LogFile})",
         };
     }
 

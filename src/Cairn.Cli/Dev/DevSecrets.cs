@@ -32,7 +32,7 @@ internal sealed record DevSecrets(IReadOnlyDictionary<string, string> Variables,
             .ToDictionary(parts => parts[0], parts => parts[1]);
         return ((string[])[User, Password, Cluster]).All(variables.ContainsKey)
             ? new DevSecrets(variables, isNew)
-            : throw new InvalidDataException($"{path} does not hold the secrets of a cluster; restore it, or remove the folder.");
+            : throw new InvalidDataException($"{path} does not contain the cluster's secrets; restore it or remove the directory.");
     }
 
     private static void Write(string path)

@@ -19,10 +19,10 @@ public sealed partial record UnknownVariables(IReadOnlyList<string> Refused, IRe
 
     private static readonly (Regex Names, string Reason)[] Protections =
     [
-        (Encryption(), "asks for encryption with keys of a service; this version has CAIRN_MASTER_KEY_FILE and CAIRN_AUTO_ENCRYPTION"),
-        (Audit(), "asks for an audit log where this version writes none; it has CAIRN_AUDIT_FILE and one CAIRN_AUDIT_WEBHOOK"),
-        (Identity(), "asks for users or policies of another service; this version knows only OpenID Connect and LDAP"),
-        (Immutability(), "asks for objects that nobody can change in all buckets; give each bucket an object lock instead"),
+        (Encryption(), "encryption with an external key service is not supported; use CAIRN_MASTER_KEY_FILE and CAIRN_AUTO_ENCRYPTION"),
+        (Audit(), "this audit log target is not supported; use CAIRN_AUDIT_FILE or a single CAIRN_AUDIT_WEBHOOK"),
+        (Identity(), "this external source of users or policies is not supported; use OpenID Connect or LDAP"),
+        (Immutability(), "store-wide immutability is not supported; enable object lock on each bucket instead"),
     ];
 
     /// <param name="environment">All variables of the process.</param>
@@ -46,11 +46,11 @@ public sealed partial record UnknownVariables(IReadOnlyList<string> Refused, IRe
                 name, known.Keys.Where(other => other.StartsWith(family, StringComparison.Ordinal)));
             if (reason is not null && !Off.Contains(value.ToLowerInvariant()))
             {
-                refused.Add($"{name}: {reason}; unset it to start without");
+                refused.Add($"{name}: {reason}; unset this variable to start without it");
             }
             else if (reason is null && meant is not null && known[meant])
             {
-                refused.Add($"{name}: is not known, and {meant} decides how data is protected; correct the name, or unset it");
+                refused.Add($"{name}: unknown variable similar to {meant}, which affects data protection; correct or unset it");
             }
             else if (reason is null)
             {

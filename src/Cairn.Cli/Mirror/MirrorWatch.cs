@@ -72,7 +72,7 @@ internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string b
             {
                 _isFallbackTold = true;
                 await messages.WriteLineAsync(
-                    SafeText.Of($"cairn mirror: the source offers no change log ({refused.Message}). Comparing every minute instead."));
+                    SafeText.Of($"cairn mirror: the source has no usable change log ({refused.Message}). Comparing every minute instead."));
             }
 
             return null;

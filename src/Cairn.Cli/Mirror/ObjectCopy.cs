@@ -60,7 +60,7 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target, Action<st
         await original.Content.ReadExactlyAsync(content, limit.Token);
         if (await original.Content.ReadAsync(new byte[1], limit.Token) > 0)
         {
-            throw new IOException("The source sent an object without Content-Length. Reach it without a proxy that rewrites answers.");
+            throw new IOException("The source sent an object without Content-Length. Bypass any proxy that rewrites responses.");
         }
 
         await target.Client.PutObjectAsync(target.Bucket, target.Prefix + name, content, headers, limit.Token);

@@ -7,7 +7,7 @@ namespace Cairn.Cli.Mirror;
 internal sealed class TagReader(S3Client client, string bucket, Action<string> warn)
 {
     private readonly PermissionProbe _probe = new(key => warn(
-        $"Tags are left out where this access key may not read them, such as those of {bucket}/{SafeText.Of(key)}. "
+        $"Tags are skipped where this access key cannot read them, for example on {bucket}/{SafeText.Of(key)}. "
         + "Allow s3:GetObjectTagging and s3:GetObjectVersionTagging."));
 
     /// <param name="key">The key of the object.</param>

@@ -31,6 +31,6 @@ internal static class DoctorText
         }
 
         int count = report.Checks.Sum(check => check.Findings.Count);
-        output.WriteLine(count switch { 0 => "Nothing was found.", 1 => "1 finding.", _ => $"{count} findings." });
+        output.WriteLine(count switch { 0 => "No problems found.", 1 => "1 finding.", _ => $"{count} findings." });
     }
 }

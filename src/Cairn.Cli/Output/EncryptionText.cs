@@ -19,10 +19,10 @@ internal static class EncryptionText
                 key.Nodes.Count == 0 ? "none" : string.Join(", ", key.Nodes));
         }
 
-        var nodes = new TextTable("NODE", "NEW OBJECTS TAKE", "KEYS FROM");
+        var nodes = new TextTable("NODE", "KEY FOR NEW OBJECTS", "KEY SOURCE");
         foreach (EncryptionNode node in status.Nodes)
         {
-            nodes.Add(node.Name, node.IsKnown ? node.Current ?? "none" : "does not tell", node.Source ?? "-");
+            nodes.Add(node.Name, node.IsKnown ? node.Current ?? "none" : "unknown", node.Source ?? "-");
         }
 
         keys.Write(output);
@@ -31,7 +31,7 @@ internal static class EncryptionText
         if (status.Rotation is { } rotation)
         {
             output.WriteLine();
-            output.WriteLine($"Rotation to {rotation.Target}, begun {Time(rotation.Started)}: {ProgressOf(rotation)}");
+            output.WriteLine($"Rotation to {rotation.Target}, started {Time(rotation.Started)}: {ProgressOf(rotation)}");
         }
 
         string[] problems = [.. FindProblems(status)];
@@ -52,10 +52,10 @@ internal static class EncryptionText
     [
         .. status.Nodes.Where(node => node.Problem is not null).Select(node => $"{node.Name}: {node.Problem}."),
         .. status.Keys.Where(key => key.MissingOn.Count > 0).Select(key =>
-            $"{string.Join(", ", key.MissingOn)}: objects that are encrypted with {key.Name} ({key.Fingerprint}) cannot be read. Put its "
-            + "line back into the file."),
+            $"{string.Join(", ", key.MissingOn)}: objects that are encrypted with {key.Name} ({key.Fingerprint}) cannot be read. Restore "
+            + "that key's line in the key file."),
         .. status.Nodes.Select(node => node.Current).OfType<string>().Distinct().Skip(1).Take(1).Select(_ =>
-            "New objects take another key on some nodes. Give all nodes the same file."),
+            "The nodes use different keys for new objects. Use the same key file on all nodes."),
     ];
 
     private static string Time(DateTimeOffset? time) =>

@@ -35,8 +35,8 @@ internal static class EntryText
     private static string Of(RequestSpan span) =>
         string.Create(CultureInfo.InvariantCulture, $"at {span.StartMs,8:F1} for {span.DurationMs,8:F1} ms  {span.Step}")
         + (span.Node is null ? "" : $" {span.Node} drive {span.DriveId}")
-        + (span.Calls > 1 ? string.Create(CultureInfo.InvariantCulture, $", {span.Calls} calls of {span.CallMs:F1} ms") : "")
-        + (span.IsSubstitute ? ", instead of another" : "")
+        + (span.Calls > 1 ? string.Create(CultureInfo.InvariantCulture, $", {span.Calls} calls averaging {span.CallMs:F1} ms") : "")
+        + (span.IsSubstitute ? ", substitute for a slow or failed drive" : "")
         + (span.IsUnanswered ? ", not waited for" : "")
         + (span.Fault is null ? "" : $", failed: {span.Fault}");
 

@@ -9,12 +9,12 @@ internal static class HealText
     public static string Describe(HealReport report) => string.Create(
         CultureInfo.InvariantCulture,
         $"{report.Bucket ?? "all buckets"}{(report.Prefix is { } prefix ? $"/{prefix}" : "")}, "
-        + $"{(report.Verify ? "with" : "without")} reading the data, since {report.Started.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
+        + $"{(report.Verify ? "with" : "without")} reading the data, started {report.Started.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC");
 
     public static string ProgressOf(HealReport report)
     {
         double[] known = [.. report.Nodes.Select(node => node.Progress).OfType<double>()];
-        return known.Length == 0 ? "Counting what there is to check" : string.Create(
+        return known.Length == 0 ? "Counting the items to check" : string.Create(
             CultureInfo.InvariantCulture,
             $"{known.Average():P0}: {report.Nodes.Sum(node => node.Checked)} checked, "
             + $"{report.Nodes.Sum(node => node.Repaired)} repaired, {report.Nodes.Sum(node => node.Unrepaired)} not repaired");
@@ -31,7 +31,7 @@ internal static class HealText
                 node.Node,
                 node.State switch
                 {
-                    "absent" => "not checked: does not answer, or was restarted",
+                    "absent" => "not checked: unreachable or restarted",
                     "other" => "checked by another node",
                     _ => node.State,
                 },
@@ -47,7 +47,7 @@ internal static class HealText
         {
             foreach (string drive in node.AbsentDrives)
             {
-                output.WriteLine($"Drive {drive} of {node.Node} could not be checked");
+                output.WriteLine($"Drive {drive} on {node.Node} could not be checked");
             }
         }
 
@@ -63,15 +63,15 @@ internal static class HealText
         }
         else if (report.Verify)
         {
-            output.WriteLine("Contents were not compared with their ETags, because a node runs an older version. Ask an upgraded node.");
+            output.WriteLine("Contents were not compared with their ETags because a node runs an older version. Use an upgraded node.");
         }
 
         output.WriteLine(report switch
         {
             { IsWhole: true, Verify: true, Contents: null } => "Nothing is missing, but the verification is incomplete.",
-            { IsWhole: true } => string.Create(CultureInfo.InvariantCulture, $"Whole, after {report.Seconds:F1} s"),
-            { Contents.Damaged: > 0 } => "Not whole. Upload the damaged objects again, delete their damaged versions, and call this again.",
-            _ => "Not whole. Bring back nodes and drives that are missing, and call this again.",
+            { IsWhole: true } => string.Create(CultureInfo.InvariantCulture, $"Healthy (checked in {report.Seconds:F1} s)"),
+            { Contents.Damaged: > 0 } => "Not healthy. Upload the damaged objects again, delete their damaged versions, and check again.",
+            _ => "Not healthy. Bring the missing nodes and drives back online, and check again.",
         });
     }
 
@@ -86,17 +86,17 @@ internal static class HealText
         if (contents.Damaged > contents.DamagedObjects.Count)
         {
             long unnamed = contents.Damaged - contents.DamagedObjects.Count;
-            output.WriteLine($"The logs of the nodes name the other damaged versions ({Text(unnamed)}).");
+            output.WriteLine($"The node logs list the other damaged versions ({Text(unnamed)}).");
         }
 
         (long Count, string Reason)[] skipped =
         [
             (contents.CustomerKey, "encrypted with a client's key (SSE-C)"),
             (contents.MissingMasterKey, "encrypted with a master key that the node lacks"),
-            (contents.ForeignEtag, "with an ETag from another store that is not their MD5; the logs name them"),
-            (contents.Unreadable, "that could not be read; the logs name them"),
+            (contents.ForeignEtag, "with an ETag from another store that is not their MD5; the logs list them"),
+            (contents.Unreadable, "that could not be read; the logs list them"),
         ];
-        output.WriteLine($"Contents of versions: {Text(contents.Intact)} intact, {Text(contents.Damaged)} damaged, "
+        output.WriteLine($"Version contents: {Text(contents.Intact)} intact, {Text(contents.Damaged)} damaged, "
             + $"{Text(skipped.Sum(each => each.Count))} not compared");
         foreach ((long count, string reason) in skipped.Where(each => each.Count > 0))
         {

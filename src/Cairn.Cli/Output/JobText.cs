@@ -9,7 +9,7 @@ internal static class JobText
     /// <summary>Of each node that tells; jobs of one kind that are at rest and well share a line.</summary>
     public static void Write(IReadOnlyList<NodeStatus> nodes, TextWriter output)
     {
-        var table = new TextTable("NODE", "JOB", "DRIVE", "STATE", "PROGRESS", "LEFT", "LAST END", "LAST ERROR");
+        var table = new TextTable("NODE", "JOB", "DRIVE", "STATE", "PROGRESS", "LEFT", "LAST FINISHED", "LAST ERROR");
         int rows = 0;
         foreach (NodeStatus node in nodes)
         {
@@ -29,7 +29,7 @@ internal static class JobText
         foreach (string record in nodes.SelectMany(node => node.Jobs ?? []).SelectMany(job => job.SetAsideRecords).Distinct())
         {
             output.WriteLine();
-            output.WriteLine($"Left out by background work: {record}");
+            output.WriteLine($"Skipped by a background job: {record}");
         }
     }
 

@@ -9,12 +9,12 @@ internal static class LayoutText
     public static void Write(LayoutReport report, TextWriter output)
     {
         output.WriteLine($"Layout {report.Epoch}, {report.State}");
-        output.WriteLine($"Voted on by {string.Join(", ", report.Voters)}");
+        output.WriteLine($"Voters: {string.Join(", ", report.Voters)}");
         if (report.Waiting + report.UnderWay + report.ToDrop > 0)
         {
             output.WriteLine(
-                $"{report.Waiting} shards of partitions wait to be moved, {report.UnderWay} are under way, "
-                + $"{report.ToDrop} are to be dropped");
+                $"{report.Waiting} partition shards are waiting to move, {report.UnderWay} are moving, "
+                + $"{report.ToDrop} are waiting to be dropped");
         }
 
         if (report.Moved.Shards > 0)
@@ -32,17 +32,17 @@ internal static class LayoutText
             output.WriteLine();
             foreach (LayoutCandidate candidate in report.Candidates)
             {
-                output.WriteLine($"{candidate.Node} with {candidate.Drives.Count} drives waits to be taken in: cairn admin layout plan");
+                output.WriteLine($"{candidate.Node} with {candidate.Drives.Count} drives is waiting to join; see cairn admin layout plan");
             }
         }
     }
 
     public static void Write(LayoutPlanReport plan, TextWriter output)
     {
-        output.WriteLine($"From layout {plan.Epoch}: {plan.Moves} shards of partitions move");
+        output.WriteLine($"From layout {plan.Epoch}: {plan.Moves} partition shards to move");
         if (plan is { Moves: > 0, Estimate: { } estimate })
         {
-            string pace = estimate.IsPaceMeasured ? "at the pace of the last move" : "if a drive copies 50 MB/s";
+            string pace = estimate.IsPaceMeasured ? "at the speed of the last move" : "if a drive copies 50 MB/s";
             output.WriteLine(string.Create(
                 CultureInfo.InvariantCulture, $"About {ByteSize.Format(estimate.Bytes)} in {estimate.Seconds:F0} s, {pace}"));
         }
@@ -50,8 +50,8 @@ internal static class LayoutText
         if (plan.MayFail is { } unit)
         {
             output.WriteLine(unit == "nothing"
-                ? "Writes stop if any drive fails meanwhile"
-                : $"Reads and writes go on if one {SafeText.Of(unit)} fails meanwhile");
+                ? "Writes stop if any drive fails during the move"
+                : $"Reads and writes continue if one {SafeText.Of(unit)} fails during the move");
         }
 
         output.WriteLine();
@@ -71,7 +71,7 @@ internal static class LayoutText
 
     private static void Write(IReadOnlyList<LayoutDriveReport> drives, bool hasFair, TextWriter output)
     {
-        var table = new TextTable("DRIVE", "NODE", "ZONE", "WEIGHT", "DUTY", "HOLDS", "WILL HOLD", hasFair ? "FAIR" : "");
+        var table = new TextTable("DRIVE", "NODE", "ZONE", "WEIGHT", "STATE", "HOLDS", "WILL HOLD", hasFair ? "FAIR SHARE" : "");
         foreach (LayoutDriveReport drive in drives)
         {
             table.Add(

@@ -34,14 +34,14 @@ internal sealed class LifecycleTally(TextWriter? list)
     {
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"At {_at.UtcDateTime:yyyy-MM-dd HH:mm} UTC {_sums.Values.Sum(sum => sum.Count)} of {_seen} versions and uploads will go"));
+            $"By {_at.UtcDateTime:yyyy-MM-dd HH:mm} UTC, {_sums.Values.Sum(sum => sum.Count)} of {_seen} versions and uploads expire"));
         if (_sums.Count == 0)
         {
             return;
         }
 
         output.WriteLine();
-        var table = new TextTable("RULE", "WHAT", "COUNT", "SIZE", "SUCH AS");
+        var table = new TextTable("RULE", "TYPE", "COUNT", "SIZE", "EXAMPLE");
         foreach (((string rule, string kind), Sum sum) in _sums)
         {
             table.Add(SafeText.Of(rule), NameOf(kind), Text(sum.Count), ByteSize.Format(sum.Bytes), string.Join(", ", sum.Keys));

@@ -7,7 +7,7 @@ internal static class MissingText
     {
         if (nodes.Count > 0)
         {
-            output.WriteLine($"Without {SafeText.Of(string.Join(", ", nodes))}: no answer, or an older release.");
+            output.WriteLine($"Not included: {SafeText.Of(string.Join(", ", nodes))} (unreachable or on an older release).");
         }
     }
 }

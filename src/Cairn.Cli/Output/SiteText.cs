@@ -12,7 +12,7 @@ internal static class SiteText
             $"{SafeText.Of(status.NodeId)} is {status.State}; the federation is {status.Status}. "
             + $"Mode {status.ReplicationMode}: a write needs {status.WriteQuorum} of {status.TotalNodes} sites.");
         output.WriteLine();
-        TextTable table = new("SITE", "STATE", "REGION", "ADDRESS", "WAITING", "BEHIND", "LAG P95", "SENT", "COMPARED", "ID");
+        TextTable table = new("SITE", "STATE", "REGION", "ADDRESS", "WAITING", "BEHIND", "LAG P95", "SENT", "LAST RESYNC", "ID");
         foreach ((SiteReport site, DestinationReport? to) in sites.Nodes.Zip(replication.Destinations.Prepend(null)))
         {
             table.Add(
@@ -25,7 +25,7 @@ internal static class SiteText
                 Seconds(to?.Lag.P95Ms),
                 to is null ? "-" : ByteSize.Format(to.BytesSent),
                 to?.ComparedSoFar is { } seen
-                    ? string.Create(CultureInfo.InvariantCulture, $"now, {seen:N0} so far")
+                    ? string.Create(CultureInfo.InvariantCulture, $"running, {seen:N0} so far")
                     : Time(to?.LastCompared),
                 site.Id);
         }

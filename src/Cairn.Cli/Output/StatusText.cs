@@ -9,11 +9,11 @@ internal static class StatusText
     public static void Write(ClusterStatus status, TextWriter output)
     {
         LayoutStatus layout = status.Layout;
-        output.WriteLine($"Deployment {status.Deployment}, as {status.AnsweredBy} sees it");
+        output.WriteLine($"Deployment {status.Deployment}, as seen by {status.AnsweredBy}");
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"Layout {layout.Epoch}: {layout.Width - layout.StandardParity}+{layout.StandardParity}, reduced "
-            + $"{layout.Width - layout.ReducedParity}+{layout.ReducedParity}; {(status.IsWhole ? "whole" : "not whole")}"
+            + $"{layout.Width - layout.ReducedParity}+{layout.ReducedParity}; {(status.IsWhole ? "healthy" : "not healthy")}"
             + $"{(status.CanWrite == false ? "; writes are refused" : "")}"));
         foreach (ReadinessReason reason in status.Reasons ?? [])
         {
@@ -42,7 +42,7 @@ internal static class StatusText
 
     private static void WriteDrives(ClusterStatus status, TextWriter output)
     {
-        var drives = new TextTable("DRIVE", "NODE", "PATH", "STATE", "USED", "FREE", "ASIDE", "HEALING", "LEFT");
+        var drives = new TextTable("DRIVE", "NODE", "PATH", "STATE", "USED", "FREE", "QUARANTINED", "HEALING", "LEFT");
         foreach (NodeStatus node in status.Nodes)
         {
             foreach (DriveStatus drive in node.Drives)
@@ -71,20 +71,20 @@ internal static class StatusText
         foreach (DriveStatus drive in status.Nodes.SelectMany(node => node.Drives).Where(drive => drive.HealWaitsFor is not null))
         {
             output.WriteLine();
-            output.WriteLine($"Drive {drive.Id} waits {Seconds(drive.HealRemainingSeconds)} for {drive.HealWaitsFor}");
+            output.WriteLine($"Drive {drive.Id} is waiting {Seconds(drive.HealRemainingSeconds)} for {drive.HealWaitsFor}");
         }
 
         foreach (DriveStatus drive in status.Nodes.SelectMany(node => node.Drives).Where(drive => drive.Unhealed is not null))
         {
             output.WriteLine();
-            output.WriteLine($"Drive {drive.Id} lacks {drive.HealFailures} values that cannot be restored now, such as {drive.Unhealed}.");
-            output.WriteLine("Bring back the drives that hold them; if these are lost for good, delete the objects.");
+            output.WriteLine($"Drive {drive.Id} lacks {drive.HealFailures} items that cannot be rebuilt now, such as {drive.Unhealed}.");
+            output.WriteLine("Bring the drives that hold them back online. If those drives are permanently lost, delete the objects.");
         }
 
         if (status.QueuedRepairs > 0)
         {
             output.WriteLine();
-            output.WriteLine($"{status.QueuedRepairs} damaged shards wait for their repair");
+            output.WriteLine($"{status.QueuedRepairs} damaged shards are queued for repair");
         }
     }
 
@@ -96,7 +96,7 @@ internal static class StatusText
     private static string Bytes(long? bytes) => bytes is { } value ? ByteSize.Format(value) : "-";
 
     private static string StateOf(NodeStatus node) =>
-        node.IsSuspect ? $"{node.State}, silent" : node.IsUnreachable ? $"{node.State}, not reached from here" : node.State;
+        node.IsSuspect ? $"{node.State}, silent" : node.IsUnreachable ? $"{node.State}, unreachable from this node" : node.State;
 
     private static string Seconds(double? seconds) =>
         seconds is { } value ? string.Create(CultureInfo.InvariantCulture, $"{value:F1} s") : "-";

@@ -11,25 +11,25 @@ internal static class VerdictText
         output.WriteLine(verdict.Code switch
         {
             "well" => "All is well.",
-            "serviceFailing" => "Objects can be read and written, but tables, replication or events fail.",
-            "writesAtRisk" => $"If one more drive fails, writes to {Count(verdict.PartitionsAtRisk, verdict)} stop.",
-            "writesFail" => $"Writes to {Count(verdict.PartitionsWithoutWrites, verdict)} are refused. All reads go on.",
+            "serviceFailing" => "Objects can be read and written, but tables, replication or events are failing.",
+            "writesAtRisk" => $"If one more drive fails, writes to {Count(verdict.PartitionsAtRisk, verdict)} will stop.",
+            "writesFail" => $"Writes to {Count(verdict.PartitionsWithoutWrites, verdict)} are refused. All reads still work.",
             "siteQuorumLost" => "Writes are refused, because too few of the other sites are connected.",
-            "readsFail" => $"Nothing can be read of {Count(verdict.PartitionsWithoutReads, verdict)}: too few drives answer.",
-            "dataLost" => "Something cannot be rebuilt.",
-            _ => $"Not well: {verdict.Code}.",
+            "readsFail" => $"{Count(verdict.PartitionsWithoutReads, verdict)} cannot be read: too few drives are responding.",
+            "dataLost" => "Some data cannot be rebuilt.",
+            _ => $"Not healthy: {verdict.Code}.",
         });
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{verdict.SpareShards} of {verdict.ParityShards} spare shards are there for the weakest data."));
+            $"{verdict.SpareShards} of {verdict.ParityShards} redundant shards are available for the least protected data."));
         if (verdict.DrivesOnOneDevice is { } shared)
         {
-            output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{shared} drives share one disk, and fail together."));
+            output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{shared} drives share one disk and would fail together."));
         }
 
         if (verdict.Missing.Count > 0)
         {
-            output.WriteLine($"Without what {string.Join(", ", verdict.Missing)} would say.");
+            output.WriteLine($"Not included: {string.Join(", ", verdict.Missing)} (unreachable).");
         }
 
         foreach (Advice advice in verdict.Advice)

@@ -15,10 +15,10 @@ internal sealed class SqlSession(TablesClient client, string format)
     private const int PageRows = 10_000;
 
     private const string Help = """
-        End a statement with a semicolon. Ctrl C stops it.
-        Tab takes a suggestion, and the arrows go through the history.
+        End a statement with a semicolon. Ctrl+C cancels it.
+        Tab accepts a suggestion, and the arrow keys browse the history.
           .tables        list the tables; DESCRIBE t; shows the columns of one
-          .quit          leave; so does Ctrl D
+          .quit          exit (or press Ctrl+D)
         """;
 
     public static bool IsCommand(string text) => text.TrimStart().StartsWith('.') || text.Trim() is "exit" or "quit" or "help" or "\\q";
@@ -27,7 +27,7 @@ internal sealed class SqlSession(TablesClient client, string format)
     {
         if (format == "parquet" && !Console.IsOutputRedirected)
         {
-            await Console.Error.WriteLineAsync("cairn sql: Parquet is not for a terminal. Add: > FILE");
+            await Console.Error.WriteLineAsync("cairn sql: cannot write Parquet to a terminal. Redirect the output with > FILE");
             return ExitCodes.Usage;
         }
 
@@ -127,7 +127,7 @@ internal sealed class SqlSession(TablesClient client, string format)
         int width = Console.IsOutputRedirected || Console.WindowWidth <= 0 ? int.MaxValue : Console.WindowWidth;
         int hidden = ResultTable.Write(Console.Out, NamesOf(page), rows, width);
         string count = page.GetProperty("has_more").GetBoolean()
-            ? $"The first {rows.Length} rows; --format csv has all"
+            ? $"First {rows.Length} rows shown; use --format csv to get all rows"
             : $"{rows.Length} {(rows.Length == 1 ? "row" : "rows")}";
         string seconds = Stopwatch.GetElapsedTime(began).TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture);
         await Console.Error.WriteLineAsync($"{count}{(hidden > 0 ? $"; {hidden} more columns do not fit" : "")} ({seconds} s)");

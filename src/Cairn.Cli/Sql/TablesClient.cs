@@ -63,7 +63,7 @@ internal sealed class TablesClient : IDisposable
             catch (JsonException)
             {
                 throw new TablesException(
-                    $"The answer ({(int)answer.StatusCode}) is not one of tables. Name their REST port, by default 8081.");
+                    $"The response ({(int)answer.StatusCode}) is not from the tables API. Use its REST port (default: 8081).");
             }
         }
     }
@@ -78,7 +78,7 @@ internal sealed class TablesClient : IDisposable
 
         JsonElement failure = await ReadAsync(answer);
         bool isOurs = failure.ValueKind == JsonValueKind.Object && failure.TryGetProperty("error", out _);
-        throw new TablesException(isOurs ? failure.GetProperty("error").ToString() : $"The server answered {(int)answer.StatusCode}.")
+        throw new TablesException(isOurs ? failure.GetProperty("error").ToString() : $"The server returned {(int)answer.StatusCode}.")
         {
             NeedsKey = answer.StatusCode == HttpStatusCode.Unauthorized,
             Place = isOurs && failure.TryGetProperty("position", out JsonElement given) && given.TryGetInt32(out int place)

@@ -126,11 +126,11 @@ public sealed partial class AdminClient(S3ClientOptions options) : IDisposable
         try
         {
             return await JsonSerializer.DeserializeAsync(body, type, cancellationToken)
-                ?? throw new HttpRequestException("The answer is empty.");
+                ?? throw new HttpRequestException("The response is empty.");
         }
         catch (JsonException failure)
         {
-            throw new HttpRequestException("The answer is not one of the admin API.", failure);
+            throw new HttpRequestException("The response is not from the admin API.", failure);
         }
     }
 

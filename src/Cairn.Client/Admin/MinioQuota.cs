@@ -15,7 +15,7 @@ public static class MinioQuota
             JsonElement root = parsed.RootElement;
             bool isHard = !root.TryGetProperty("quotatype", out JsonElement type) || type.GetString() is "hard" or "";
             return !isHard || Number(root, "rate") > 0 || Number(root, "requests") > 0
-                ? throw new FormatException("Only hard quotas on size exist here: leave out rate, requests and other types.")
+                ? throw new FormatException("Only hard size quotas are supported. Omit rate, requests and other quota types.")
                 : Number(root, "size") is > 0 and long size ? size : Number(root, "quota");
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException)
@@ -26,5 +26,5 @@ public static class MinioQuota
 
     private static long Number(JsonElement root, string name) => !root.TryGetProperty(name, out JsonElement value) ? 0
         : value.TryGetInt64(out long number) && number >= 0 ? number
-        : throw new FormatException($"{name}: accepted: a whole number from 0 to {long.MaxValue}.");
+        : throw new FormatException($"{name} must be an integer from 0 to {long.MaxValue}.");
 }

@@ -32,7 +32,7 @@ public sealed partial class S3Client
             // Any other document would pass for an empty bucket.
             if (page.Name.LocalName != "ListVersionsResult")
             {
-                throw new HttpRequestException(HttpRequestError.InvalidResponse, "The answer is not a listing of versions.");
+                throw new HttpRequestException(HttpRequestError.InvalidResponse, "The response is not a version listing.");
             }
 
             foreach (XElement entry in page.Elements().Where(element => element.Name.LocalName is "Version" or "DeleteMarker"))

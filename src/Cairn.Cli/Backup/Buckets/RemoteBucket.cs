@@ -42,7 +42,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     public async Task<DateTimeOffset> ReadCreationAsync(CancellationToken cancellationToken) =>
         (await client.ListBucketsAsync(cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken))
             .FirstOrDefault(listed => listed.Name == bucket)?.CreatedAt
-        ?? throw new BackupException("The store lists no bucket of this name for this access key.");
+        ?? throw new BackupException("The bucket does not exist, or this access key cannot see it.");
 
     public async Task<Dictionary<string, string>> ReadSettingsAsync(CancellationToken cancellationToken)
     {
@@ -96,7 +96,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
             using S3Object opened = await client.GetVersionAsync(bucket, version, takeBlock is not null, limit.Token);
             if (opened.Description.Length != version.Size)
             {
-                throw new RefusedException($"The store lists {version.Size} bytes and sends {opened.Description.Length}.");
+                throw new RefusedException($"The store listed a size of {version.Size} bytes but sent {opened.Description.Length}.");
             }
 
             for (long left = version.Size; left > 0 && takeBlock is not null; left -= BlockBytes)
@@ -117,7 +117,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         catch (Exception refused) when (refused is S3Exception or HttpIOException)
         {
             throw new RefusedException(refused is S3Exception { Code: "InvalidRequest" }
-                ? $"Objects under a customer's key (SSE-C) cannot be saved; their owners have to copy them. ({refused.Message})"
+                ? $"Objects encrypted with SSE-C cannot be backed up; their owners must copy them. ({refused.Message})"
                 : refused.Message);
         }
     }
@@ -153,7 +153,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         }
         catch (AdminException refused)
         {
-            tell($"The store offers no change log ({refused.Message}). The next run lists the bucket, too.");
+            tell($"The store's change log is not available ({refused.Message}). The next run will also list the bucket.");
             return null;
         }
     }
@@ -190,7 +190,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     }
 
     private static PermissionProbe CreateProbe(string bucket, string what, string action, Action<string> warn) => new(key => warn(
-        $"{what} are left out where this access key may not read them, such as for {bucket}/{SafeText.Of(key)}. Allow {action}."));
+        $"{what} are skipped where this access key cannot read them, for example on {bucket}/{SafeText.Of(key)}. Allow {action}."));
 
     private static byte[] Join(byte[][] blocks)
     {

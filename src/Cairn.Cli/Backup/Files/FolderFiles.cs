@@ -30,7 +30,7 @@ internal sealed class FolderFiles(string root) : IBackupFiles
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new BackupException($"The backup cannot be written: {failure.Message.TrimEnd('.')}. Earlier runs are unharmed.");
+            throw new BackupException($"The backup cannot be written: {failure.Message.TrimEnd('.')}. Earlier runs are intact.");
         }
         finally
         {
@@ -109,7 +109,7 @@ internal sealed class FolderFiles(string root) : IBackupFiles
             int descriptor = Open(Encoding.UTF8.GetBytes(folder + "\0"), flags: 0);
             using SafeFileHandle handle = descriptor >= 0
                 ? new(descriptor, ownsHandle: true)
-                : throw new IOException($"{folder} cannot be opened to make it durable");
+                : throw new IOException($"Cannot open the directory {folder} to sync it to disk");
             RandomAccess.FlushToDisk(handle);
         }
     }

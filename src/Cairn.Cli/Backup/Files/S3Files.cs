@@ -25,7 +25,7 @@ internal sealed class S3Files(MirrorSide side, Action<string> warn) : IBackupFil
             _isProbed = true;
             if (await TryPutAsync(name, content, cancellationToken))
             {
-                warn("The server that keeps the backup ignores If-None-Match, so two runs at once can overwrite each other. "
+                warn("The backup server ignores If-None-Match, so concurrent runs can overwrite each other. "
                     + "Make sure that only one command writes to this backup at a time.");
             }
         }
@@ -95,7 +95,7 @@ internal sealed class S3Files(MirrorSide side, Action<string> warn) : IBackupFil
         }
         catch (Exception failure) when (BucketMirror.IsOfServer(failure) && !cancellationToken.IsCancellationRequested)
         {
-            throw new BackupException($"The server that keeps the backup in {side} failed: {failure.Message}");
+            throw new BackupException($"A request to the backup server for {side} failed: {failure.Message}");
         }
     }
 }

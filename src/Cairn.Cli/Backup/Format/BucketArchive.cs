@@ -26,7 +26,7 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
 
     public string Bucket { get; } = BucketName().IsMatch(bucket)
         ? bucket
-        : throw new BackupException($"'{bucket}' is not the name of a bucket. Accepted: letters, digits, dots, hyphens and underscores.");
+        : throw new BackupException($"'{bucket}' is not a valid bucket name. Use only letters, digits, dots, hyphens and underscores.");
 
     public string RunFolder => $"{Runs}{Bucket}/";
 
@@ -61,7 +61,7 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
     {
         string name = RunFolder + FormatNumber(number);
         byte[] file = await files.ReadAsync(name, 0, MostRunBytes, cancellationToken)
-            ?? throw new BackupException($"The backup has no file {name}. 'cairn backup list' shows the runs that it has.");
+            ?? throw new BackupException($"The backup has no file {name}. Use 'cairn backup list' to see the available runs.");
         if (file.Length >= HeaderBytes && file.AsSpan().StartsWith(Magic[..^1]))
         {
             if (!file.AsSpan().StartsWith(Magic))
@@ -76,7 +76,7 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
             }
         }
 
-        throw new BackupException($"{name} is damaged, cut short or not the file that was written. An earlier run may be whole: --run.");
+        throw new BackupException($"{name} is damaged, truncated or has been replaced. Try an earlier run with --run.");
     }
 
     /// <summary>Fails if the newest run was written with another key. Damage is not looked for.</summary>
@@ -98,12 +98,12 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
         if (!await files.TryCreateAsync(name, file, cancellationToken)
             || (await ListRunsAsync(cancellationToken)).LastOrDefault() > run.Number)
         {
-            throw new BackupException("Another command has written to this backup meanwhile. No harm is done; run one at a time.");
+            throw new BackupException("Another command wrote to this backup concurrently. The backup is intact; run one at a time.");
         }
 
         if (await files.ReadAsync(name, 0, MostRunBytes, cancellationToken) is not { } stored || !stored.AsSpan().SequenceEqual(file))
         {
-            throw new BackupException($"The target accepted {name} and does not return it. Check the target, and delete that file.");
+            throw new BackupException($"The target accepted {name} but does not return it. Check the target and delete that file.");
         }
     }
 
@@ -113,9 +113,9 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
         byte[] bytes = await files.ReadAsync(name, block.Offset, block.Length, cancellationToken)
             ?? throw (await files.ListAsync(RunFolder, cancellationToken).AnyAsync(cancellationToken)
                 ? Lost("is missing from the backup.")
-                : new BackupException($"{name} is missing, and so is the rest of the backup. Bring its disk back, and try again."));
+                : new BackupException($"{name} is missing, and so is the rest of the backup. Reconnect its disk and try again."));
         return key.TryOpen(name, block.Offset, bytes)
-            ?? throw Lost($"is damaged, cut short or not the file that was written (at byte {block.Offset}).");
+            ?? throw Lost($"is damaged, truncated or has been replaced (at byte {block.Offset}).");
 
         BackupException Lost(string problem) => new($"{name} {problem}") { IsContentLost = true };
     }
@@ -127,7 +127,7 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
     {
         if (file.Length >= HeaderBytes && file.StartsWith(Magic) && !file[Magic.Length..].StartsWith(key.Id))
         {
-            throw new BackupException($"The key is wrong: {name} was written with another one. Give the key of this backup.");
+            throw new BackupException($"The key is wrong: {name} was written with a different key. Provide this backup's key.");
         }
     }
 

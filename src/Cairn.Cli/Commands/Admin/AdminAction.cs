@@ -28,7 +28,7 @@ internal static class AdminAction
             if (target.AccessKey.Length == 0 || target.SecretKey.Length == 0)
             {
                 problems.Add(
-                    "--access-key, --secret-key: accepted: the credential of root, or of a user who may do this, best in the environment");
+                    "--access-key, --secret-key: provide the credentials of root or an authorized user, preferably in the environment");
             }
 
             foreach (string problem in problems)

@@ -37,7 +37,7 @@ internal static class CapacityCommand
         table.Write(output);
         if (report.Missing.Count > 0)
         {
-            output.WriteLine($"Without drives of {string.Join(", ", report.Missing)}, whose size is not known.");
+            output.WriteLine($"The totals exclude drives of unknown size on {string.Join(", ", report.Missing)}.");
         }
     }
 }

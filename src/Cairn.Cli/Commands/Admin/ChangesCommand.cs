@@ -60,8 +60,8 @@ internal static class ChangesCommand
             if (taken.IsNew)
             {
                 await Console.Error.WriteLineAsync(
-                    $"{follower} follows the store from now on: earlier changes are not printed, also if it followed once and was "
-                    + "given up after 7 days or since it was too far behind.");
+                    $"{follower} is a new follower, so earlier changes are not printed. This also happens when a follower was "
+                    + "dropped after 7 days or because it fell too far behind.");
             }
 
             await PrintAsync(client, taken, followed, parsed.GetValue(follow), cancellationToken);

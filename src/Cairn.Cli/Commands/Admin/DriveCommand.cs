@@ -32,9 +32,9 @@ internal static class DriveCommand
     private static void Write(DriveReport report, TextWriter output)
     {
         DriveStatus drive = report.Drive;
-        output.WriteLine(SafeText.Of($"{drive.Path ?? drive.Id} of {report.Node} is {drive.State}. {drive.Problem}".TrimEnd()));
-        output.WriteLine($"It holds shards of {report.Holds} of {report.Partitions} partitions. Since each node started:");
-        TextTable table = new("SEEN BY", "ERRORS", "MEAN CALL");
+        output.WriteLine(SafeText.Of($"{drive.Path ?? drive.Id} on {report.Node} is {drive.State}. {drive.Problem}".TrimEnd()));
+        output.WriteLine($"It holds shards for {report.Holds} of {report.Partitions} partitions. Statistics since each node started:");
+        TextTable table = new("SEEN BY", "ERRORS", "MEAN LATENCY");
         foreach (DriveSighting seen in report.SeenBy)
         {
             table.Add(

@@ -69,7 +69,7 @@ internal static class EncryptionCommand
             string wanted = parsed.GetRequiredValue(name);
             if (wanted.Length is 0 or > 128 || wanted.Any(c => !char.IsAsciiLetterOrDigit(c) && !"._-/".Contains(c)))
             {
-                Console.Error.WriteLine("cairn admin encryption create-key: NAME: accepted: up to 128 letters, digits and ._-/");
+                Console.Error.WriteLine("cairn admin encryption create-key: NAME: expected up to 128 letters, digits and ._-/");
                 return ExitCodes.Usage;
             }
 

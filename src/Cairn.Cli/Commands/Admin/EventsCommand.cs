@@ -34,7 +34,7 @@ internal static class EventsCommand
     {
         if (targets.Length == 0)
         {
-            output.WriteLine("There is no target. Set one on all nodes, such as by CAIRN_NOTIFY_WEBHOOK_ENDPOINT_NAME.");
+            output.WriteLine("No targets are configured. Set one on all nodes, for example with CAIRN_NOTIFY_WEBHOOK_ENDPOINT_NAME.");
             return;
         }
 
@@ -55,7 +55,7 @@ internal static class EventsCommand
         {
             foreach (string refused in target.Quarantined ?? [])
             {
-                output.WriteLine($"{target.Arn} refuses the event for {SafeText.Of(refused)}. It is tried again every minute.");
+                output.WriteLine($"{target.Arn} rejects the event for {SafeText.Of(refused)}. Delivery is retried every minute.");
             }
         }
 

@@ -52,13 +52,13 @@ internal static class HealCommand
             if (await TryStartAsync(client, request, cancellationToken) is not { } report)
             {
                 await Console.Error.WriteLineAsync(
-                    $"cairn admin heal: {endpoint.Endpoint} runs an older release, which cannot start a check: ask a newer node");
+                    $"cairn admin heal: {endpoint.Endpoint} runs an older release that cannot start a check; use an upgraded node");
                 return ExitCodes.Unavailable;
             }
 
             if (!report.IsNew)
             {
-                await Console.Error.WriteLineAsync($"A check goes on already; this is the one: {HealText.Describe(report)}");
+                await Console.Error.WriteLineAsync($"A check is already running: {HealText.Describe(report)}");
             }
 
             report = await FollowAsync(client, report, cancellationToken);

@@ -56,7 +56,7 @@ internal sealed class LayoutChangeOptions
             (string name, string value) = Split(token.Value);
             if (name.Length == 0 || !isValid(value))
             {
-                option.AddError($"{option.Option.Name}: '{token.Value}'; accepted: {option.Option.HelpName}");
+                option.AddError($"{option.Option.Name}: invalid value '{token.Value}'; expected {option.Option.HelpName}");
             }
         }
     }

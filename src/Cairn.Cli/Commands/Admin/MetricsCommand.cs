@@ -54,7 +54,7 @@ internal static class MetricsCommand
 
         if (history.Missing.Count > 0)
         {
-            output.WriteLine($"Without {string.Join(", ", history.Missing)}: no answer.");
+            output.WriteLine($"Not included: {string.Join(", ", history.Missing)} (unreachable).");
         }
     }
 

@@ -25,27 +25,27 @@ internal sealed class NodeRestart(NodeAccess nodes, TimeSpan patience, TextWrite
     {
         if (Before is not null && await RunCommandAsync(Before, node, endpoint, cancellationToken) is not 0 and var code) // (1)
         {
-            return $"--before ended with {code} for {node}, which was not restarted.";
+            return $"The --before command exited with code {code}, so {node} was not restarted.";
         }
 
         RestartReceipt receipt = await nodes.At(endpoint).RestartAsync(cancellationToken); // (2)
-        await output.WriteLineAsync($"{node} leaves");
+        await output.WriteLineAsync($"{node} is restarting");
         if (await TryWaitAsync(IsBackAsync, cancellationToken)) // (3)
         {
             return null;
         }
 
         string problem = string.Create(
-            CultureInfo.InvariantCulture, $"{node} left and is not back after {patience.TotalSeconds:F0} s.");
+            CultureInfo.InvariantCulture, $"{node} stopped and did not come back within {patience.TotalSeconds:F0} s.");
         if (OnFailure is null)
         {
-            return $"{problem} See its log and its supervisor's; put the former release back if this one does not start.";
+            return $"{problem} Check its log and its supervisor's log. If this release does not start, roll back to the previous one.";
         }
 
         await RunCommandAsync(OnFailure, node, endpoint, cancellationToken);
         return await TryWaitAsync(IsBackAsync, cancellationToken)
-            ? $"{problem} --on-failure brought it back; the other nodes were left alone."
-            : $"{problem} --on-failure did not bring it back: see its log and its supervisor's.";
+            ? $"{problem} The --on-failure command brought it back; the other nodes were left unchanged."
+            : $"{problem} The --on-failure command did not bring it back. Check the node's log and its supervisor's log.";
 
         async Task<bool> IsBackAsync(CancellationToken limit) =>
             await nodes.At(endpoint).GetClusterAsync(limit) is { } status

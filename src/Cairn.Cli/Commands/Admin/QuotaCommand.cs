@@ -40,13 +40,13 @@ internal static class QuotaCommand
         {
             if (!ByteSize.TryParse(parsed.GetRequiredValue(size), out long bytes) || bytes <= 0)
             {
-                await Console.Error.WriteLineAsync("cairn admin quota set: SIZE: accepted: a size above 0, such as 500GiB");
+                await Console.Error.WriteLineAsync("cairn admin quota set: SIZE: expected a size above 0, such as 500GiB");
                 return ExitCodes.Usage;
             }
 
             using var client = new AdminClient(endpoint);
             await client.SetQuotaAsync(parsed.GetRequiredValue(bucket), bytes, cancellationToken);
-            Console.WriteLine($"{parsed.GetValue(bucket)} may hold {ByteSize.Format(bytes)}");
+            Console.WriteLine($"Set the quota of {parsed.GetValue(bucket)} to {ByteSize.Format(bytes)}");
             return ExitCodes.Success;
         });
         return command;

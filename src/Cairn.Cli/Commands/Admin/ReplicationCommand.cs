@@ -22,7 +22,7 @@ internal static class ReplicationCommand
             "replication resync",
             "Compares all objects that match the rules with a target, and sends those that differ.",
             Arn,
-            "Began to compare with",
+            "Started a resync with",
             static (client, arn, token) => client.ResyncRemoteTargetAsync(arn, token),
             "ARN"),
         NamedCommand.Build(
@@ -57,7 +57,7 @@ internal static class ReplicationCommand
             long limit = 0;
             if (parsed.GetValue(bandwidth) is { } text && !ByteSize.TryParse(text, out limit))
             {
-                await Console.Error.WriteLineAsync("cairn admin replication add: --bandwidth: accepted: a size, such as 20MiB");
+                await Console.Error.WriteLineAsync("cairn admin replication add: --bandwidth: expected a size such as 20MiB");
                 return ExitCodes.Usage;
             }
 
@@ -153,7 +153,7 @@ internal static class ReplicationCommand
 
             foreach ((string key, string reason) in target.Refused)
             {
-                output.WriteLine($"{target.Address} lacks {SafeText.Of(key)}: {SafeText.Of(reason)}");
+                output.WriteLine($"{target.Address} is missing {SafeText.Of(key)}: {SafeText.Of(reason)}");
             }
         }
     }

@@ -72,7 +72,7 @@ internal static class RestartCommand
     private static async Task<int> CheckAsync(AdminClient client, CancellationToken cancellationToken)
     {
         RestartReport report = await client.GetRestartTurnAsync(cancellationToken);
-        Console.WriteLine(report.WaitsFor.Count == 0 ? "The next node may go." : SafeText.Of(string.Join(' ', report.WaitsFor)));
+        Console.WriteLine(report.WaitsFor.Count == 0 ? "The next node can be restarted." : SafeText.Of(string.Join(' ', report.WaitsFor)));
         return report.WaitsFor.Count == 0 ? ExitCodes.Success : ExitCodes.Findings;
     }
 

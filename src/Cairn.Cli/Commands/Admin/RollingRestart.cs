@@ -16,13 +16,13 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
     {
         foreach (NodeStatus left in status.Nodes.Where(node => !HasDrives(node)))
         {
-            await output.WriteLineAsync($"{left.Name} has no drives in the store any more and is passed over");
+            await output.WriteLineAsync($"Skipping {left.Name}, which no longer has drives in the store");
         }
 
         string[] unfit = [.. status.Nodes.Where(node => HasDrives(node) && !IsFit(node)).Select(node => $"{node.Name} is {node.State}")];
         if (unfit.Length > 0)
         {
-            await errors.WriteLineAsync($"{Name}: {string.Join(", ", unfit)}: nothing was restarted; bring it back first.");
+            await errors.WriteLineAsync($"{Name}: {string.Join(", ", unfit)}. Nothing was restarted; bring all nodes online first.");
             return ExitCodes.Findings;
         }
 
@@ -32,13 +32,13 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
             if (!await WaitWholeAsync(all, cancellationToken))
             {
                 await errors.WriteLineAsync(
-                    $"{Name}: something is missing on a drive and not healed in time; {Rest(all, turn)}. See cairn admin status.");
+                    $"{Name}: timed out waiting for a drive to heal; {Rest(all, turn)}. See cairn admin status.");
                 return ExitCodes.Findings;
             }
 
             if (await restart.RunAsync(all[turn].Name, all[turn].Endpoint, cancellationToken) is { } problem)
             {
-                await errors.WriteLineAsync($"{Name}: {problem} Stopped here: {Rest(all, turn + 1)}.");
+                await errors.WriteLineAsync($"{Name}: {problem} The rolling restart has stopped: {Rest(all, turn + 1)}.");
                 return ExitCodes.Failure;
             }
 
@@ -46,7 +46,7 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
         }
 
         await output.WriteLineAsync(
-            await WaitWholeAsync(all, cancellationToken) ? "All nodes were restarted and everything is whole" : "All nodes were restarted");
+            await WaitWholeAsync(all, cancellationToken) ? "All nodes were restarted and are healthy" : "All nodes were restarted");
         return ExitCodes.Success;
     }
 
@@ -74,6 +74,6 @@ internal sealed class RollingRestart(NodeAccess nodes, NodeRestart restart, Text
             cancellationToken);
 
     private static string Rest((string Name, Uri Endpoint)[] all, int from) => from >= all.Length
-        ? "all others were restarted before"
-        : $"{string.Join(", ", all.Skip(from).Select(node => node.Name))} still run as they did";
+        ? "all other nodes were already restarted"
+        : $"did not restart {string.Join(", ", all.Skip(from).Select(node => node.Name))}";
 }

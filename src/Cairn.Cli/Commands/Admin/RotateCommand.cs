@@ -53,17 +53,17 @@ internal static class RotateCommand
             foreach (MasterKeyStatus key in defaults)
             {
                 string buckets = string.Join(", ", key.DefaultOf!);
-                Console.WriteLine($"The default encryption of {buckets} names {key.Name}. Change it, and rotate again.");
+                Console.WriteLine($"The default encryption of {buckets} uses {key.Name}. Change it and rotate again.");
             }
 
             if (free.Length > 0)
             {
-                Console.WriteLine($"Nothing needs {string.Join(", ", free)} any more.");
+                Console.WriteLine($"No longer needed: {string.Join(", ", free)}.");
             }
 
             Console.WriteLine(needed.Length == 0
                 ? $"Keep {rotation.Target}: objects need it."
-                : $"Still needed: {string.Join(", ", needed)}. Keep them in the file; see 'cairn admin encryption status', and the logs.");
+                : $"Still needed: {string.Join(", ", needed)}. Keep them in the file; see 'cairn admin encryption status' and the logs.");
             return needed.Length == 0 ? ExitCodes.Success : ExitCodes.Findings;
         });
         return command;

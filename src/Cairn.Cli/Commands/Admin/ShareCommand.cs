@@ -61,7 +61,7 @@ internal static class ShareCommand
             IdentityOutput.Write(receipt, AdminJson.Default.ShareReceipt, parsed.GetValue(json), static (made, output) =>
             {
                 output.WriteLine(made.Url);
-                output.WriteLine($"Until {Format(made.End)}. To end it before: cairn admin share end {made.Id}");
+                output.WriteLine($"Valid until {Format(made.End)}. To revoke it earlier: cairn admin share end {made.Id}");
             });
             return ExitCodes.Success;
         });

@@ -23,9 +23,9 @@ internal static class SiteCommand
             "repair", "Makes this site and the others compare all their data and fetch what they lack.", "", async (_, client, token) =>
         {
             RepairReceipt receipt = await client.RepairSitesAsync(token);
-            Console.WriteLine("Comparing; 'cairn admin site status' shows how far it is.");
+            Console.WriteLine("Resync started. 'cairn admin site status' shows its progress.");
             receipt.Unreached.ToList()
-                .ForEach(site => Console.WriteLine($"{SafeText.Of(site)} did not answer: repeat this when it is back."));
+                .ForEach(site => Console.WriteLine($"{SafeText.Of(site)} did not respond. Retry when it is back online."));
             return receipt.Unreached.Count == 0 ? ExitCodes.Success : ExitCodes.Failure;
         }),
         NamedCommand.Build(
@@ -39,7 +39,7 @@ internal static class SiteCommand
             async (_, client, token) =>
         {
             await client.LeaveFederationAsync(token);
-            Console.WriteLine("This site has left, and serves alone.");
+            Console.WriteLine("This site has left the federation and now runs standalone.");
             return ExitCodes.Success;
         }),
     };
@@ -137,7 +137,7 @@ internal static class SiteCommand
         {
             if (parsed.GetRequiredValue(path).Split('/', 2) is not [string bucket, { Length: > 0 } key])
             {
-                await Console.Error.WriteLineAsync($"cairn admin site {name}: BUCKET/KEY: accepted: a bucket, a slash and a key");
+                await Console.Error.WriteLineAsync($"cairn admin site {name}: BUCKET/KEY: expected a bucket, a slash and a key");
                 return ExitCodes.Usage;
             }
 

@@ -68,11 +68,11 @@ internal static class UsageCommand
         table.Write(output);
         if (!report.IsKept)
         {
-            output.WriteLine("For growth, and for the size of large buckets, run 'cairn admin usage --keep' once.");
+            output.WriteLine("To track growth and the size of large buckets, run 'cairn admin usage --keep' once.");
         }
         else if (report.Buckets.Any(bucket => bucket.Usage is null))
         {
-            output.WriteLine("Buckets without a size are still being counted, or you may not list them.");
+            output.WriteLine("Buckets without a size are still being counted, or you lack permission to list them.");
         }
     }
 
@@ -84,7 +84,7 @@ internal static class UsageCommand
         table.Write(output);
         if (!report.IsComplete)
         {
-            output.WriteLine("There is more than one request can count. If you have not yet, run 'cairn admin usage --keep'.");
+            output.WriteLine("There is too much to count in one request. If you have not already, run 'cairn admin usage --keep'.");
         }
     }
 

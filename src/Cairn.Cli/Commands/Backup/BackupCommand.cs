@@ -35,7 +35,7 @@ internal static class BackupCommand
             TimeSpan? duration = BackupTime.TryParseDuration(result.Tokens[0].Value);
             if (duration is null)
             {
-                result.AddError($"{name}: accepted: a duration such as 30s, 5m, 12h or 30d");
+                result.AddError($"{name}: expected a duration such as 30s, 5m, 12h or 30d");
             }
 
             return duration;
@@ -78,7 +78,7 @@ internal static class BackupCommand
         {
             BackupRun run = await backup.ReadRunAsync(archive, parsed.GetValue(number), token);
             await BackupCheck.RunAsync(archive, run, progress, token);
-            return $"run {run.Number} of {BackupTime.Format(run.Time)}: {progress} are whole"
+            return $"run {run.Number} at {BackupTime.Format(run.Time)}: {progress} are intact"
                 + (progress.FailureCount > 0 ? $"; {progress.FailureCount} versions CANNOT be restored" : "");
         }));
         command.Add(number);
@@ -107,7 +107,7 @@ internal static class BackupCommand
     {
         if (withRuns && await archive.ListRunsAsync(cancellationToken) is [_, ..] numbers)
         {
-            TextTable table = new("RUN", "TIME", "WHAT");
+            TextTable table = new("RUN", "TIME", "SUMMARY");
             foreach (long number in numbers.TakeLast(ShownRuns))
             {
                 try

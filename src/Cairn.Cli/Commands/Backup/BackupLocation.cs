@@ -41,7 +41,7 @@ internal sealed class BackupLocation(string name)
         byte[] secret = new byte[BackupKey.SecretBytes];
         if (!Convert.TryFromBase64String(text ?? "", secret, out int length) || length != secret.Length)
         {
-            return Refuse($"--key-file or {KeyVariable}: accepted: 32 bytes in base64, as 'openssl rand -base64 32' makes them");
+            return Refuse($"--key-file or {KeyVariable}: expected 32 bytes in base64; generate them with 'openssl rand -base64 32'");
         }
 
         string place = parsed.GetRequiredValue(_place);
@@ -54,12 +54,12 @@ internal sealed class BackupLocation(string name)
         if (!Uri.TryCreate(place, UriKind.Absolute, out Uri? url)
             || url is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" } || url.AbsolutePath.Trim('/').Length == 0)
         {
-            return Refuse("BACKUP: accepted: a folder, or a URL such as https://backup:9000/bucket/folder, without a password");
+            return Refuse("BACKUP: expected a directory, or a URL such as https://backup:9000/bucket/folder, without a password");
         }
 
         if (_far.Read(parsed, url, "us-east-1") is not { } far)
         {
-            return Refuse($"set {TargetOptions.KeyVariable} and {TargetOptions.SecretVariable} to a credential of {url.Authority}");
+            return Refuse($"set {TargetOptions.KeyVariable} and {TargetOptions.SecretVariable} to credentials for {url.Authority}");
         }
 
         using S3Client client = new(far);

@@ -12,7 +12,7 @@ namespace Cairn.Cli.Commands.Backup;
 /// <summary><c>cairn backup restore</c>: shows, or writes, a bucket as it was at a point in time.</summary>
 internal sealed class BackupRestoreCommand
 {
-    private const string Times = "a time with its zone, such as 2030-12-31T18:05Z or 2030-12-31T19:05:30+01:00";
+    private const string Times = "a time with a time zone, such as 2030-12-31T18:05Z or 2030-12-31T19:05:30+01:00";
 
     private readonly BackupLocation _location = new("backup restore");
     private readonly Argument<string> _source = new("SOURCE") { Description = "The BUCKET or BUCKET/FOLDER to restore." };
@@ -71,12 +71,12 @@ internal sealed class BackupRestoreCommand
         };
         if (options.Time is null && parsed.GetValue(_at) is not null)
         {
-            return _location.Refuse($"--at: accepted: {Times}");
+            return _location.Refuse($"--at: expected {Times}");
         }
 
         if (!BucketArchive.IsBucketName(source.Bucket) || !BucketArchive.IsBucketName(target.Bucket))
         {
-            return _location.Refuse("SOURCE and --to: accepted: BUCKET or BUCKET/FOLDER; --endpoint names the store");
+            return _location.Refuse("SOURCE and --to: expected BUCKET or BUCKET/FOLDER; use --endpoint to specify the store");
         }
 
         return await _location.UseAsync(parsed, backup => backup.ForEachAsync([source.Bucket], async (archive, progress) =>
@@ -85,11 +85,11 @@ internal sealed class BackupRestoreCommand
             BucketRestore restore = new(archive, new RemoteBucket(client, admin, target.Bucket, progress.Tell), options, progress);
             await restore.RunAsync(run, cancellationToken);
             return $"{(options.IsApplied ? "restored" : "would restore")} {progress} as of {BackupTime.Format(options.Time ?? run.Time)} "
-                + $"to {target}; {restore.EqualCount} keys are right already"
+                + $"to {target}; {restore.EqualCount} keys already match"
                 + (restore.ExtraCount == 0 ? ""
-                    : $"; {restore.ExtraCount} objects did not exist then and {(options.MayRemove ? "go" : "stay without --remove")}")
+                    : $"; {restore.ExtraCount} objects did not exist then and are {(options.MayRemove ? "removed" : "kept (no --remove)")}")
                 + (progress.FailureCount > 0 ? $"; {progress.FailureCount} FAILED" : "")
-                + (options.IsApplied ? "" : ". This was a dry run: --apply does it.");
+                + (options.IsApplied ? "" : ". This was a dry run; add --apply to restore.");
         }));
     }
 }

@@ -45,7 +45,7 @@ internal sealed class BackupRunCommand
         command.Add(run._list);
         AdminAction.Set(command, "backup run", async (parsed, store, token) => parsed.GetValue(run._every) is { } every
             && (every == TimeSpan.Zero || every > TimeSpan.FromDays(30))
-                ? run._location.Refuse("--every: accepted: 1s to 30d")
+                ? run._location.Refuse("--every: expected 1s to 30d")
                 : await run._location.UseAsync(parsed, backup => run.RepeatAsync(parsed, store, backup, token)));
         return command;
     }
@@ -76,7 +76,7 @@ internal sealed class BackupRunCommand
                 BackupRun run = await new BucketBackup(bucket, archive, backup.Owner, start, progress)
                     .RunAsync(parsed.GetValue(_list), cancellationToken);
                 saved.Add(archive.Bucket);
-                return $"run {run.Number} of {BackupTime.Format(run.Time)} {run.Summary}";
+                return $"run {run.Number} at {BackupTime.Format(run.Time)} {run.Summary}";
             });
             if (parsed.GetValue(_keep) is { } keep && !(sincePruning?.Elapsed < PrunePeriod))
             {
@@ -115,9 +115,9 @@ internal sealed class BackupRunCommand
         {
             buckets = named.Length == 0
                 ? [.. buckets.Where(bucket => bucket != side.Bucket)]
-                : throw new BackupException($"The bucket {side.Bucket} holds the backup, so it cannot be saved there.");
+                : throw new BackupException($"The bucket {side.Bucket} holds the backup, so it cannot be backed up into itself.");
         }
 
-        return buckets.Length > 0 ? buckets : throw new BackupException("The store lists no bucket to save for this access key.");
+        return buckets.Length > 0 ? buckets : throw new BackupException("This access key sees no buckets to back up.");
     }
 }

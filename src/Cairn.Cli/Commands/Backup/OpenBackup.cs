@@ -33,7 +33,7 @@ internal sealed class OpenBackup(string command, string place, IBackupFiles file
         number is not null
             ? await archive.ReadRunAsync(number.Value, cancellationToken)
             : await archive.FindNewestRunAsync(cancellationToken)
-                ?? throw new BackupException($"There is no backup of this bucket in {place}. 'cairn backup list' shows what is there.");
+                ?? throw new BackupException($"There is no backup of this bucket in {place}. 'cairn backup list' shows its buckets.");
 
     /// <summary>Does a piece of work for each bucket, with a line of progress. A bucket that fails does not stop the others.</summary>
     /// <param name="buckets">Their names.</param>
@@ -52,7 +52,7 @@ internal sealed class OpenBackup(string command, string place, IBackupFiles file
                 {
                     while (await Task.WhenAny(summary, Task.Delay(ProgressPeriod)) != summary)
                     {
-                        line.Show($"{bucket}: {progress.KeyCount} keys looked at; {progress} so far");
+                        line.Show($"{bucket}: {progress.KeyCount} keys scanned; {progress} so far");
                     }
                 }
 
@@ -71,7 +71,7 @@ internal sealed class OpenBackup(string command, string place, IBackupFiles file
     public int Fail(string subject, Exception failure)
     {
         bool isSilent = failure is HttpRequestException or TimeoutException or OperationCanceledException;
-        string cause = isSilent ? $"The store at --endpoint does not answer: {failure.Message}" : failure.Message;
+        string cause = isSilent ? $"The store at --endpoint is not responding: {failure.Message}" : failure.Message;
         Console.Error.WriteLine(SafeText.Of($"cairn {command}: {subject}{cause}"));
         return isSilent ? ExitCodes.Unavailable : ExitCodes.Failure;
     }

@@ -92,7 +92,7 @@ public sealed class ResponseReader
         {
             if (_end - _start > MaxHeaderBytes)
             {
-                throw new InvalidDataException("The answer's headers do not end.");
+                throw new InvalidDataException("The response headers are not terminated.");
             }
 
             Fill();
@@ -102,7 +102,7 @@ public sealed class ResponseReader
         _start += length + 4;
         if (!head.StartsWith("HTTP/1."u8) || !Utf8Parser.TryParse(head[9..], out int status, out _))
         {
-            throw new InvalidDataException("The answer is not HTTP/1.1.");
+            throw new InvalidDataException("The response is not HTTP/1.1.");
         }
 
         Status = status;
@@ -130,7 +130,7 @@ public sealed class ResponseReader
         {
             if (!Utf8Parser.TryParse(value, out _contentLength, out int consumed) || consumed != value.Length)
             {
-                throw new InvalidDataException("The answer's length is not a number.");
+                throw new InvalidDataException("The response's content length is not a number.");
             }
         }
         else if (Ascii.EqualsIgnoreCase(name, "transfer-encoding"u8))
@@ -159,7 +159,7 @@ public sealed class ResponseReader
 
             if (!Utf8Parser.TryParse(_buffer.AsSpan(_start, end), out long size, out int digits, 'x') || digits == 0)
             {
-                throw new InvalidDataException("The answer's chunks are not framed.");
+                throw new InvalidDataException("The response has invalid chunked encoding.");
             }
 
             _start += end + 2;
@@ -212,7 +212,7 @@ public sealed class ResponseReader
         int received = _connection!.Receive(_buffer.AsSpan(_end));
         if (received == 0)
         {
-            throw new EndOfStreamException("The server closed the connection within an answer.");
+            throw new EndOfStreamException("The server closed the connection in the middle of a response.");
         }
 
         _end += received;

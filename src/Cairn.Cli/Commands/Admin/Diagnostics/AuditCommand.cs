@@ -49,7 +49,7 @@ internal static class AuditCommand
             output.NoteMissing(page.Missing);
             if (page.Lost > 0)
             {
-                EntryOutput.Note($"Records of this time that were lost or are damaged: {page.Lost}.");
+                EntryOutput.Note($"Lost or damaged records in this time range: {page.Lost}.");
             }
 
             isWhole &= page is { Lost: 0, Missing.Count: 0, Unrecorded.Count: 0 };
@@ -59,7 +59,7 @@ internal static class AuditCommand
 
         if (page.Unrecorded.Count > 0)
         {
-            EntryOutput.Note($"There is no audit file on {string.Join(", ", page.Unrecorded)}. Start nodes with --audit-file to record.");
+            EntryOutput.Note($"There is no audit file on {string.Join(", ", page.Unrecorded)}. Start nodes with --audit-file to keep one.");
         }
 
         return isWhole ? ExitCodes.Success : ExitCodes.Findings;

@@ -37,7 +37,7 @@ internal sealed class EntryOutput(Stream output, bool isJson)
         string missing = string.Join(", ", nodes);
         if (missing != _missing)
         {
-            Note(nodes.Count == 0 ? "All nodes answer again." : $"Without {missing}: no answer, or an older release.");
+            Note(nodes.Count == 0 ? "All nodes are responding again." : $"Not included: {missing} (unreachable or on an older release).");
             _missing = missing;
         }
     }

@@ -46,7 +46,7 @@ internal static class LogsCommand
     {
         if (report.Omitted > 0)
         {
-            EntryOutput.Note($"Earlier entries that are left out: {report.Omitted}.");
+            EntryOutput.Note($"Earlier entries not shown: {report.Omitted}.");
         }
 
         output.Write(report.Lines);

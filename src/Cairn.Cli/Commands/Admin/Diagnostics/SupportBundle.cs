@@ -79,7 +79,7 @@ internal sealed class SupportBundle
             }
             else
             {
-                Gaps.Add($"{name} is missing: the node does not answer, or runs an older release.");
+                Gaps.Add($"{name} is missing: the node is unreachable or runs an older release.");
             }
         }
         catch (Exception failure) when (failure is AdminException or HttpRequestException or TimeoutException)

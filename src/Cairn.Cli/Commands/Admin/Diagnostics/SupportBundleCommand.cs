@@ -29,7 +29,7 @@ internal static class SupportBundleCommand
             string file = parsed.GetRequiredValue(path).FullName;
             bundle.Write(file);
             bundle.Gaps.ForEach(EntryOutput.Note);
-            Console.WriteLine($"Wrote {SafeText.Of(file)}. Look through it before you pass it on.");
+            Console.WriteLine($"Wrote {SafeText.Of(file)}. Review its contents before you share it.");
             return bundle.Gaps.Count == 0 ? ExitCodes.Success : ExitCodes.Findings;
         });
         return command;

@@ -29,7 +29,7 @@ internal static class TraceCommand
             {
                 if (isFirst)
                 {
-                    EntryOutput.Note("Tracing. Ctrl+C ends it.");
+                    EntryOutput.Note("Tracing. Press Ctrl+C to stop.");
                     isFirst = false;
                 }
 
@@ -37,7 +37,7 @@ internal static class TraceCommand
                 output.Write(report.Requests);
                 if (report.Matched > report.Requests.Count)
                 {
-                    EntryOutput.Note($"{report.Requests.Count} of {report.Matched} requests are shown. Filter, or raise --rate.");
+                    EntryOutput.Note($"{report.Requests.Count} of {report.Matched} requests are shown. Add a filter or raise --rate.");
                 }
             }
 

@@ -19,7 +19,7 @@ internal static class ExpiryOption
                 return end;
             }
 
-            result.AddError($"--expires: accepted: {Accepted}");
+            result.AddError($"--expires: expected {Accepted}");
             return null;
         },
     };

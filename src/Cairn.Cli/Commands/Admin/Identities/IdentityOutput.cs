@@ -82,7 +82,7 @@ internal static class IdentityOutput
         output.WriteLine($"Access key: {receipt.AccessKey}");
         output.WriteLine(receipt.SecretKey is null
             ? "Secret key: as given"
-            : $"Secret key: {receipt.SecretKey}\nKeep it now: it is not shown again.");
+            : $"Secret key: {receipt.SecretKey}\nSave it now: it will not be shown again.");
     }
 
     private static string Join(IReadOnlyList<string> names) => names.Count == 0 ? "-" : string.Join(", ", names);

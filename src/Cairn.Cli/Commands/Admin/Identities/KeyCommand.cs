@@ -59,14 +59,14 @@ internal static class KeyCommand
         {
             if ((result.GetValue(user) is null) == !result.GetValue(all))
             {
-                result.AddError("Give either --user or --all.");
+                result.AddError("Specify either --user or --all.");
             }
         });
         AdminAction.Set(command, "admin key revoke-sessions", async (parsed, target, cancellationToken) =>
         {
             using var client = new AdminClient(target);
             await client.RevokeSessionsAsync(parsed.GetValue(user), cancellationToken);
-            Console.WriteLine($"Ended the sessions of {parsed.GetValue(user) ?? "everybody"}");
+            Console.WriteLine($"Revoked the sessions of {parsed.GetValue(user) ?? "all users"}");
             return ExitCodes.Success;
         });
         return command;

@@ -27,7 +27,7 @@ internal static class KeyUsageCommand
 
     private static void Write(KeyUsageReport report, TextWriter output)
     {
-        TextTable table = new("ACCESS KEY", "LAST USE");
+        TextTable table = new("ACCESS KEY", "LAST USED");
         foreach ((string key, DateTimeOffset time) in report.LastUsed.OrderByDescending(use => use.Value))
         {
             table.Add(SafeText.Of(key), $"{time:u}");
@@ -35,8 +35,8 @@ internal static class KeyUsageCommand
 
         table.Write(output);
         output.WriteLine(report.IsComplete
-            ? $"No other key was used since {report.Since:u}. Earlier uses may be forgotten."
-            : "Not all nodes answered, so other keys may be in use, too.");
+            ? $"No other key has been used since {report.Since:u}. Earlier use may not be on record."
+            : "Some nodes did not respond, so other keys may also be in use.");
         MissingText.Write(report.Missing, output);
     }
 }

@@ -68,16 +68,16 @@ internal sealed class BucketImport(S3Client client, AdminClient admin, ImportRep
             {
                 report.Refuse(
                     $"lifecycle of bucket {bucket}",
-                    "Set it when all versions have come: rules judge a key by the versions that are there.");
+                    "Set it after all versions have been copied, because the rules act on the versions that are present.");
             }
 
             foreach (string file in documents.Keys.Order(StringComparer.Ordinal))
             {
-                report.Refuse($"{file} of bucket {bucket}", "There is no such setting here.");
+                report.Refuse($"{file} of bucket {bucket}", "Cairn does not support this setting.");
             }
         }
 
-        report.Note("MinIO answers CORS requests from every origin by default, and Cairn from none. If browser applications use these "
+        report.Note("By default, MinIO allows CORS requests from any origin and Cairn allows none. If browser applications use these "
             + "buckets, start the nodes with --cors-allow-origin (or MINIO_API_CORS_ALLOW_ORIGIN), or give each bucket CORS rules.");
     }
 

@@ -56,12 +56,12 @@ internal sealed class ExportedFiles
         }
         catch (InvalidDataException failure)
         {
-            throw new IOException($"{path} is no archive that 'mc admin cluster' has written: {failure.Message}", failure);
+            throw new IOException($"{path} is not an archive exported by 'mc admin cluster': {failure.Message}", failure);
         }
 
         return files.Keys.All(name => name.Contains('/', StringComparison.Ordinal)) && files.Count > 0
             ? new ExportedFiles(path, files)
-            : throw new IOException($"{path} holds neither users nor settings of buckets.");
+            : throw new IOException($"{path} contains neither users nor bucket settings.");
     }
 
     /// <summary>The entries of one of the files with users and policies, by name; none where the file is missing.</summary>

@@ -42,7 +42,7 @@ internal sealed class IdentityImport(AdminClient client, ImportReport report)
         {
             report.Refuse(
                 $"policies of {user.Name}",
-                "The user belongs to an identity provider. Its groups or claims name the policies: see the manual on signing in.");
+                "The user comes from an identity provider, so its groups or claims determine its policies. See the sign-in manual.");
         }
     }
 

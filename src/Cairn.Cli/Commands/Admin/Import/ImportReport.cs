@@ -28,7 +28,7 @@ internal sealed class ImportReport(TextWriter output)
 
             await act();
             _taken++;
-            output.WriteLine($"taken    {SafeText.Of(name)}");
+            output.WriteLine($"imported {SafeText.Of(name)}");
             foreach (string note in notes ?? [])
             {
                 Note($"{name}: {note}");
@@ -59,7 +59,7 @@ internal sealed class ImportReport(TextWriter output)
     /// <returns>The exit code.</returns>
     public int End()
     {
-        output.WriteLine($"{_taken} taken over, {_refused} refused");
+        output.WriteLine($"{_taken} imported, {_refused} refused");
         return _refused == 0 ? ExitCodes.Success : ExitCodes.Findings;
     }
 

@@ -81,7 +81,7 @@ internal sealed class MinioPolicy
         List<string> actions = Read(statement, element);
         if (isDenial && Has(actions, "s3:ListBucket") != Has(actions, ListVersions))
         {
-            _differences.Add("A Deny stops listings of versions here. MinIO allows them to whoever still has either action for listing.");
+            _differences.Add("In Cairn, a Deny blocks version listings. MinIO allows them if either list action is still permitted.");
         }
 
         AddImplied(actions);
@@ -91,8 +91,8 @@ internal sealed class MinioPolicy
             {
                 actions.RemoveAll(action => action.Equals(onVersion, StringComparison.OrdinalIgnoreCase));
                 _notes.Add(Has(actions, onVersion)
-                    ? $"A wildcard {(isGrant ? "allows" : "denies")} {onVersion} here; at MinIO it had no effect without {plain}."
-                    : $"Removed {onVersion}, because it has no effect at MinIO without {plain}.");
+                    ? $"A wildcard {(isGrant ? "allows" : "denies")} {onVersion} in Cairn; in MinIO it had no effect without {plain}."
+                    : $"Removed {onVersion}, because it has no effect in MinIO without {plain}.");
             }
         }
 
@@ -101,7 +101,7 @@ internal sealed class MinioPolicy
             bool hasAction = Has(actions, action);
             if (hasAction != Has(actions, further) && (hasAction ? isGrant : isDenial))
             {
-                _differences.Add($"Here {request} also needs {further}. Check that it is allowed for the same objects.");
+                _differences.Add($"In Cairn, {request} also needs {further}. Check that it is allowed for the same objects.");
             }
         }
 
@@ -114,7 +114,7 @@ internal sealed class MinioPolicy
         {
             if (Has(actions, given) && !Has(actions, implied))
             {
-                Add(actions, implied, $"{given} includes it at MinIO");
+                Add(actions, implied, $"{given} includes it in MinIO");
             }
         }
     }
@@ -141,11 +141,11 @@ internal sealed class MinioPolicy
             // A wildcard in the middle of the name would also match the keys of other buckets.
             if (bucket.TrimEnd('*').AsSpan().ContainsAny('*', '?'))
             {
-                _notes.Add($"{resource} includes the buckets themselves at MinIO, but not here. Name them in {element}.");
+                _notes.Add($"{resource} includes the buckets themselves in MinIO, but not in Cairn. Add them to {element}.");
             }
             else
             {
-                Add(resources, bucket, $"{resource} includes the bucket at MinIO");
+                Add(resources, bucket, $"{resource} includes the bucket in MinIO");
             }
         }
 
