@@ -94,7 +94,7 @@ public sealed class BackupTests
 
         Task<ProgramResult> full = cairn.RunAsync(["backup", "run", $"{node.Endpoint}full", "photos", .. endpoint]);
         await cairn.CallAsync(["backup", "run", vault, "photos", "--keep", "1d", .. endpoint]);
-        AssertFails(await full, 1, "The server that keeps the backup");
+        AssertFails(await full, 1, "A request to the backup server");
         AssertFails(await cairn.RunAsync(["backup", "run", vault, "vault", .. endpoint]), 1, "holds the backup");
         ForeignProgram stranger = ProgramFor(node, new() { ["BACKUP_KEY"] = Convert.ToBase64String(SHA256.HashData([])) });
         AssertFails(await stranger.RunAsync(["backup", "run", vault, "full", .. endpoint]), 1, "The key is wrong");

@@ -76,7 +76,7 @@ public sealed class MasterKeyTests
         Assert.Contains("New objects are still encrypted with the master key other", output, StringComparison.Ordinal);
         (code, output) = await AskAsync(node, "rotate");
         Assert.True(code == 0, output);
-        Assert.Contains("Nothing needs cairn-", output, StringComparison.Ordinal);
+        Assert.Contains("No longer needed: cairn-", output, StringComparison.Ordinal);
         await File.WriteAllTextAsync(file, Other);
         Assert.Equal(0, await node.StopAsync());
         await node.StartAsync();
@@ -110,8 +110,8 @@ public sealed class MasterKeyTests
 
         (int code, string output) = await AskAsync(node, "rotate");
 
-        Assert.Contains("The default encryption of bucket names other.", output, StringComparison.Ordinal);
-        Assert.DoesNotContain("Nothing needs other", output, StringComparison.Ordinal);
+        Assert.Contains("The default encryption of bucket uses other.", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("No longer needed: other", output, StringComparison.Ordinal);
         Assert.NotEqual(0, code);
     }
 

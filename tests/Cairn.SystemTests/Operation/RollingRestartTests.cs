@@ -22,7 +22,7 @@ public sealed class RollingRestartTests
         using var home = new ScratchFolder();
         var shell = new ForeignProgram("/bin/sh", home.Location, new Dictionary<string, string>());
         ProgramResult status = await shell.CallAsync("-c", printed.Replace("  Status ", "", StringComparison.Ordinal));
-        Assert.Contains("whole", status.Output, StringComparison.Ordinal);
+        Assert.Contains("; healthy", status.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -58,12 +58,12 @@ public sealed class RollingRestartTests
 
         ProgramResult stopped = await dev.AdminAsync("restart", "--rolling", "--patience", "5");
         Assert.True(stopped.ExitCode == 1, $"{stopped.ExitCode}: {stopped.Output}{stopped.Errors}");
-        Assert.Contains("is not back after 5 s", stopped.Errors, StringComparison.Ordinal);
-        Assert.Contains("still run as they did", stopped.Errors, StringComparison.Ordinal);
+        Assert.Contains("did not come back within 5 s", stopped.Errors, StringComparison.Ordinal);
+        Assert.Contains("did not restart ", stopped.Errors, StringComparison.Ordinal);
         // The one that was asked is the first by name, and the one that is away.
         Assert.Contains(dev.Endpoints[0].Address.Authority, stopped.Errors, StringComparison.Ordinal);
-        Assert.Contains("node1 ended with 3", dev.Output, StringComparison.Ordinal);
-        Assert.DoesNotContain("node2 has left", dev.Output, StringComparison.Ordinal);
+        Assert.Contains("node1 exited with code 3", dev.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("node2 exited for a restart", dev.Output, StringComparison.Ordinal);
 
         // While it is away nothing else is restarted, and then the old release comes back by itself.
         dev.InstallProgram(string.Join('\n', good.Split('\n').Skip(1)));
@@ -79,8 +79,8 @@ public sealed class RollingRestartTests
             "--before", $"cp {dev.Program} {dev.Program}.good; printf '#!/bin/sh\\nexit 3\\n' > {dev.Program}",
             "--on-failure", $"cp {dev.Program}.good {dev.Program}");
         Assert.True(rolledBack.ExitCode == 1, $"{rolledBack.ExitCode}: {rolledBack.Output}{rolledBack.Errors}");
-        Assert.Contains("--on-failure brought it back", rolledBack.Errors, StringComparison.Ordinal);
-        Assert.DoesNotContain("node2 has left", dev.Output, StringComparison.Ordinal);
+        Assert.Contains("--on-failure command brought it back", rolledBack.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("node2 exited for a restart", dev.Output, StringComparison.Ordinal);
     }
 
     // A node answers before it counts as active again, and a restart is refused until all of them do.

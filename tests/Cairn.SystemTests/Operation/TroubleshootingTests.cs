@@ -71,7 +71,7 @@ public sealed class TroubleshootingTests
         Assert.Empty(NodesWithChanges(await client.ChangeSettingAsync("CAIRN_LOG_LEVEL", value: null, node: null, limit)));
 
         string id = (await client.GetClusterAsync(limit)).Nodes.Single(node => node.Name == name).Drives[0].Id;
-        Assert.Matches($@"(?s)^/.* of {name} is online.*1024 of 1024.*{name} +\d", (await RunAsync(asked, $"drive {id}")).Output);
+        Assert.Matches($@"(?s)^/.* on {name} is online.*1024 of 1024.*{name} +\d", (await RunAsync(asked, $"drive {id}")).Output);
 
         static IEnumerable<string> NodesWithChanges(SettingsReport report) =>
             report.Nodes.Where(node => node.Settings.Any(setting => setting.Origin == "changed")).Select(node => node.Node);

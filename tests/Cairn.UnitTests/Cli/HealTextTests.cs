@@ -28,10 +28,10 @@ public sealed class HealTextTests
             """
 
             Damaged: photos/a.jpg (version v1): its shards contradict each other
-            The logs of the nodes name the other damaged versions (1).
-            Contents of versions: 6 intact, 2 damaged, 2 not compared
+            The node logs list the other damaged versions (1).
+            Version contents: 6 intact, 2 damaged, 2 not compared
               2 encrypted with a client's key (SSE-C)
-            Not whole. Upload the damaged objects again, delete their damaged versions, and call this again.
+            Not healthy. Upload the damaged objects again, delete their damaged versions, and check again.
 
             """.Insert(0, "\n"),
             Render(healthy, damaged, Ended),

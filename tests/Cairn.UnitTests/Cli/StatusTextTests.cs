@@ -21,7 +21,7 @@ public sealed class StatusTextTests
         Assert.Contains("node1 heal 2 drives idle - - 2030-01-02 12:00:00 -", lines);
         Assert.Contains("node1 heal d3 running 25 % 90 s - -", lines.Select(line => line.Replace("25%", "25 %", StringComparison.Ordinal)));
         Assert.Contains("node1 settle - failing - - - 2030-01-02 12:00:00 no room", lines);
-        Assert.Contains("Left out by background work: b/k: strange", lines);
+        Assert.Contains("Skipped by a background job: b/k: strange", lines);
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class StatusTextTests
         };
         string text = Write([drive]);
         Assert.Contains(
-            "Drive d1 waits 42.0 s for operations that may have begun with its predecessor", text, StringComparison.Ordinal);
+            "Drive d1 is waiting 42.0 s for operations that may have begun with its predecessor", text, StringComparison.Ordinal);
         Assert.DoesNotContain("rebuilding", text, StringComparison.Ordinal);
     }
 
@@ -61,7 +61,7 @@ public sealed class StatusTextTests
     public void Refused_writes_are_said_beside_whole_with_their_reason()
     {
         string[] lines = LinesOf(Write([], canWrite: false));
-        Assert.Contains("Layout 1: 2+2, reduced 3+1; whole; writes are refused", lines);
+        Assert.Contains("Layout 1: 2+2, reduced 3+1; healthy; writes are refused", lines);
         Assert.Contains("Full drives: 4 of 4.", lines);
     }
 

@@ -13,9 +13,9 @@ public sealed class UnknownVariablesTests
     [InlineData("RUSTFS_KMS_ENABLE", "true", "encryption")]
     [InlineData("CAIRN_KMS_SECRET_KEY", Secret, "encryption")]
     [InlineData("MINIO_AUDIT_WEBHOOK_ENDPOINT_ONE", "http://log", "audit log")]
-    [InlineData("MINIO_IDENTITY_OPENID_CLAIM_USERINFO", "on", "of another service")]
-    [InlineData("MINIO_POLICY_PLUGIN_URL", "http://opa", "of another service")]
-    [InlineData("MINIO_WORM", "on", "nobody can change")]
+    [InlineData("MINIO_IDENTITY_OPENID_CLAIM_USERINFO", "on", "external source of users or policies")]
+    [InlineData("MINIO_POLICY_PLUGIN_URL", "http://opa", "external source of users or policies")]
+    [InlineData("MINIO_WORM", "on", "store-wide immutability")]
     [InlineData("CAIRN_STORAGE_CLASS_STANDRAD", "EC:4", "CAIRN_STORAGE_CLASS_STANDARD")]
     [InlineData("MINIO_CERT_DIR", "/certs", "MINIO_CERTS_DIR")]
     public void What_would_leave_data_less_safe_than_asked_is_refused(string name, string value, string part)

@@ -69,7 +69,7 @@ REQUESTS: dict[str, Callable[[S3Client, Target], object]] = {
     "put with tags": lambda s3, to: s3.put_object(**at(to), Body=b"x", Tagging="a=1"),
 }
 # The words by which the import reports that it denies such a request. A quarter of the histories have one.
-REPORTS = {"put with tags": "an upload with tags also needs", "list versions": "A Deny stops listings of versions"}
+REPORTS = {"put with tags": "an upload with tags also needs", "list versions": "a Deny blocks version listings"}
 
 
 @dataclass(frozen=True)
