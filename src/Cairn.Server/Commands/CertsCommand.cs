@@ -53,7 +53,7 @@ internal static class CertsCommand
         string[][] hosts = [.. nodes.Select(node => node.Split(',', StringSplitOptions.TrimEntries))];
         if (days is < 1 or > 3650)
         {
-            Console.Error.WriteLine("cairn certs: --days must be 1 to 3650");
+            Console.Error.WriteLine("cairn certs: --days must be between 1 and 3650");
             return ExitCodes.Usage;
         }
 
@@ -69,10 +69,10 @@ internal static class CertsCommand
         try
         {
             using CertificateStore store = CertificateStore.Open(folder, out bool isNew);
-            Console.WriteLine(isNew ? $"Made an authority: {folder}/ca.crt, ca.key" : $"Used the authority in {folder}");
+            Console.WriteLine(isNew ? $"Created a CA: {folder}/ca.crt, ca.key" : $"Used the existing CA in {folder}");
             foreach (string[] names in hosts)
             {
-                Console.WriteLine($"Made {store.Issue(names, TimeSpan.FromDays(days))}, for {string.Join(", ", names)}");
+                Console.WriteLine($"Created {store.Issue(names, TimeSpan.FromDays(days))} for {string.Join(", ", names)}");
             }
 
             return ExitCodes.Success;

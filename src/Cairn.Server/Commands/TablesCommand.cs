@@ -59,8 +59,8 @@ internal static class TablesCommand
                 ?? Path.Combine(server.ServiceFolder ?? ".", ".cairn-credentials");
             string? key = problems.Count > 0 ? throw new InvalidOperationException(problems[0]) : model.FindDerivedKey(() =>
                 server[ServerSettings.RootPassword] ?? (File.Exists(path) ? CredentialsFile.Read(path).Password : null)
-                ?? throw new InvalidOperationException("Set CAIRN_ROOT_PASSWORD as the node has it, or name its --credentials-file."));
-            Console.WriteLine(key ?? throw new InvalidOperationException("This configuration names its own keys, or asks for none."));
+                ?? throw new InvalidOperationException("Set CAIRN_ROOT_PASSWORD to the node's password, or pass --credentials-file."));
+            Console.WriteLine(key ?? throw new InvalidOperationException("No generated key: keys are configured or not required."));
         });
         return command;
     }

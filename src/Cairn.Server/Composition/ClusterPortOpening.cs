@@ -79,7 +79,7 @@ internal static class ClusterPortOpening
         }
         catch (SocketException e)
         {
-            throw new NodeStartException($"{ServerSettings.ClusterAddress.Key}: {address} cannot be listened on: {e.Message}");
+            throw new NodeStartException($"{ServerSettings.ClusterAddress.Key}: cannot listen on {address}: {e.Message}");
         }
     }
 }

@@ -66,7 +66,7 @@ internal static class RootPasswordRenewal
         }
         catch (Exception failure)
         {
-            Log.RootPasswordUnreadable(logger, $"{failure.Message} Restart the node to give it another one.");
+            Log.RootPasswordUnreadable(logger, $"{failure.Message} Restart the node to change it.");
         }
     }
 
@@ -76,9 +76,9 @@ internal static class RootPasswordRenewal
             ? CredentialsFile.Read(file)
             : new RootCredential(root.User, ServerOptions.ReadSecret(file));
         return read.User != root.User
-            ? throw new InvalidDataException($"{file} names another access key, which a node takes only when it starts")
+            ? throw new InvalidDataException($"{file} contains a different access key; restart the node to change the access key")
             : !RootCredential.IsValidPassword(read.Password)
-                ? throw new InvalidDataException($"the password in {file} is not usable; accepted: {RootCredential.AcceptedPassword}")
+                ? throw new InvalidDataException($"the password in {file} is not valid; accepted: {RootCredential.AcceptedPassword}")
                 : read.Password;
     }
 }

@@ -85,5 +85,5 @@ internal sealed class DriveLog(ILogger logger, IReadOnlyList<DriveBay> bays)
 
     private string NameOf(DriveId drive, StoreLayout layout) =>
         bays.FirstOrDefault(bay => bay.Id == drive)?.Name
-        ?? $"{drive} of {layout.Drives.FirstOrDefault(known => known.Id == drive)?.Node ?? "another node"}";
+        ?? $"{drive} on {layout.Drives.FirstOrDefault(known => known.Id == drive)?.Node ?? "another node"}";
 }

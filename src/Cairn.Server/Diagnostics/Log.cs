@@ -17,17 +17,17 @@ internal static partial class Log
     [LoggerMessage(9002, LogLevel.Warning, "Drive {Name} is {State}: {Problem}")]
     public static partial void DriveLeft(ILogger logger, string name, DriveState state, string problem);
 
-    [LoggerMessage(9003, LogLevel.Information, "Stopping: requests in flight have {Seconds} s")]
+    [LoggerMessage(9003, LogLevel.Information, "Stopping: waiting up to {Seconds} s for requests in flight")]
     public static partial void Draining(ILogger logger, double seconds);
 
-    [LoggerMessage(9012, LogLevel.Information, "Leaving: serves for {Seconds} s more, while others are told")]
+    [LoggerMessage(9012, LogLevel.Information, "Leaving: serving for another {Seconds} s while others are notified")]
     public static partial void Leaving(ILogger logger, double seconds);
 
     [LoggerMessage(
         9071,
         LogLevel.Warning,
-        "The drive at {Name} hangs and could not be closed. The others are closed and can be used; this process ends when the "
-            + "drive's device answers")]
+        "The drive at {Name} is unresponsive and could not be closed. The other drives are closed and can be used. This process "
+            + "exits when the device responds")]
     public static partial void DriveHangs(ILogger logger, string name);
 
     [LoggerMessage(9004, LogLevel.Information, "Stopped: the drives are closed")]
@@ -45,25 +45,25 @@ internal static partial class Log
     [LoggerMessage(
         9016,
         LogLevel.Information,
-        "Drive {Name}: rebuilt with {Objects} values. It counts in {Seconds:F0} s, after {Reason}")]
+        "Drive {Name}: rebuilt with {Objects} values. It counts toward quorums in {Seconds:F0} s, after {Reason}")]
     public static partial void HealingWaits(ILogger logger, string name, long objects, double seconds, string reason);
 
-    [LoggerMessage(9017, LogLevel.Warning, "Drive {Name}: what was damaged or missing of {Object} was replaced")]
+    [LoggerMessage(9017, LogLevel.Warning, "Drive {Name}: repaired damaged or missing data of {Object}")]
     public static partial void Repaired(ILogger logger, string name, string @object);
 
     [LoggerMessage(
         9008,
         LogLevel.Warning,
-        "Drive {Name}: its index is damaged. It is begun anew and rebuilt as soon as all other drives are well and healed")]
+        "Drive {Name}: its index is damaged. It will be reset and rebuilt as soon as all other drives are healthy and fully healed")]
     public static partial void IndexDamaged(ILogger logger, string name);
 
-    [LoggerMessage(9013, LogLevel.Warning, "Drive {Name} is full: what takes room is refused, what is on it is served")]
+    [LoggerMessage(9013, LogLevel.Warning, "Drive {Name} is full: it rejects writes that need space, but still serves reads")]
     public static partial void DriveFull(ILogger logger, string name);
 
-    [LoggerMessage(9014, LogLevel.Warning, "Drive {Name} is set aside ({Reason}): it is asked only where others are too few")]
+    [LoggerMessage(9014, LogLevel.Warning, "Drive {Name} is skipped ({Reason}): it is used only when a quorum needs it")]
     public static partial void DriveAside(ILogger logger, string name, AsideReason reason);
 
-    [LoggerMessage(9015, LogLevel.Information, "Drive {Name} answers in time again and is asked like the others")]
+    [LoggerMessage(9015, LogLevel.Information, "Drive {Name} is responsive again and back in normal use")]
     public static partial void DriveTakenBack(ILogger logger, string name);
 
     [LoggerMessage(9020, LogLevel.Warning, "{Sentence}")]
@@ -72,15 +72,15 @@ internal static partial class Log
     [LoggerMessage(EventId = 9030, Message = "{Sentence}")]
     public static partial void Identities(ILogger logger, LogLevel level, string sentence);
 
-    [LoggerMessage(9033, LogLevel.Information, "Root has the new password that is in {File}")]
+    [LoggerMessage(9033, LogLevel.Information, "Loaded the new root password from {File}")]
     public static partial void RootPasswordRead(ILogger logger, string file);
 
-    [LoggerMessage(9034, LogLevel.Error, "Root keeps its password: {Reason}")]
+    [LoggerMessage(9034, LogLevel.Error, "The root password was not changed: {Reason}")]
     public static partial void RootPasswordUnreadable(ILogger logger, string reason);
 
-    [LoggerMessage(9035, LogLevel.Warning, "There is no web console here. {Reason}")]
+    [LoggerMessage(9035, LogLevel.Warning, "The web console is not available on this node. {Reason}")]
     public static partial void NoConsole(ILogger logger, string reason);
 
-    [LoggerMessage(9010, LogLevel.Information, "Cannot tell yet which node this is: {Reason}")]
+    [LoggerMessage(9010, LogLevel.Information, "Cannot determine yet which node this is: {Reason}")]
     public static partial void NodeUnknown(ILogger logger, string reason);
 }

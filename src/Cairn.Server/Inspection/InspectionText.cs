@@ -15,13 +15,13 @@ internal static class InspectionText
             return;
         }
 
-        output.WriteLine($"{drive.Path}  {(report.IsWhole ? "whole" : "DAMAGED")}");
-        string end = report.WasClosed ? "closed in order" : "not closed in order: the next start sweeps it";
-        string standing = report.IsRecovering ? "; is being rebuilt and does not vote" : "";
-        output.WriteLine($"  drive {drive.Drive}, place {drive.Place} of {drive.Places}; {end}{standing}");
+        output.WriteLine($"{drive.Path}  {(report.IsWhole ? "intact" : "DAMAGED")}");
+        string end = report.WasClosed ? "closed cleanly" : "not closed cleanly: the next start cleans it up";
+        string standing = report.IsRecovering ? "; being rebuilt, does not count toward quorums" : "";
+        output.WriteLine($"  drive {drive.Drive}, number {drive.Place} of {drive.Places}; {end}{standing}");
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"  {report.Registers:N0} registers, {report.Entries:N0} entries, of them {report.Tombstones:N0} tombstones "
+            $"  {report.Registers:N0} registers, {report.Entries:N0} entries, including {report.Tombstones:N0} tombstones "
             + $"and {report.PendingEntries:N0} pending"));
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
@@ -29,7 +29,7 @@ internal static class InspectionText
             + $"{report.ShardFiles:N0} files with {report.ShardBytes:N0} bytes, {report.OrphanFiles:N0} orphan files"));
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"  journal: {report.JournalLines:N0} repairs to do; damaged: {report.DamagedRegisters:N0} registers, "
+            $"  journal: {report.JournalLines:N0} pending repairs; damaged: {report.DamagedRegisters:N0} registers, "
             + $"{report.DefectCount:N0} defects"));
         foreach (DriveDefect defect in report.Defects)
         {

@@ -20,12 +20,13 @@ internal static class ReviewText
         if (unseen > 0)
         {
             output.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"{unseen} more drives of this node were not compared. Name all of them."));
+                CultureInfo.InvariantCulture, $"{unseen} more drives of this node were not compared. Specify all of its drives."));
         }
 
         if (drives.Any(drive => drive is { IsDoubted: true, IsAccepted: false, Problem: null }))
         {
-            output.WriteLine("Writes that every drive has lost cannot be seen. Nothing was changed on drives in doubt; to let them vote: "
+            output.WriteLine("This check cannot detect writes that every drive has lost. "
+                + "The drives in doubt were not changed. To use them again, run: "
                 + (unseen == 0 && drives.All(drive => drive.IsWhole) ? "cairn drive accept --yes" : "cairn drive accept --accept-losses"));
         }
     }
@@ -37,11 +38,11 @@ internal static class ReviewText
             return $"NOT CHECKED: {problem}";
         }
 
-        string standing = drive.IsAccepted ? "declared good" : drive.IsDoubted ? "in doubt" : "good";
+        string standing = drive.IsAccepted ? "accepted" : drive.IsDoubted ? "in doubt" : "good";
         List<string> findings = [];
         if (!drive.HasLog)
         {
-            findings.Add("its log is gone, with the last writes");
+            findings.Add("its write-ahead log is missing, and with it the latest writes");
         }
 
         if (drive.Report is { IsWhole: false } report)
@@ -53,7 +54,7 @@ internal static class ReviewText
         if (drive.Losses is { Count: > 0 } losses)
         {
             findings.Add(string.Create(
-                CultureInfo.InvariantCulture, $"{losses.Count:N0} values are lost here that other drives have"));
+                CultureInfo.InvariantCulture, $"{losses.Count:N0} values that other drives have are missing"));
         }
 
         return $"{standing}; {(findings.Count == 0 ? "nothing is lost" : string.Join("; ", findings))}";

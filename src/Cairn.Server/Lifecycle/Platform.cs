@@ -8,6 +8,6 @@ internal static class Platform
     /// <returns>What is wrong, and the way out; null where the program runs.</returns>
     public static string? FindProblem(bool isLinux, Architecture processor) =>
         !isLinux ? "Cairn needs Linux; on another system run it in a Linux container or a virtual machine"
-        : processor is not (Architecture.X64 or Architecture.Arm64) ? $"Cairn needs an x64 or arm64 processor, this one is {processor}"
+        : processor is not (Architecture.X64 or Architecture.Arm64) ? $"Cairn needs an x64 or arm64 processor, but this is {processor}"
         : null;
 }

@@ -27,7 +27,7 @@ internal static class StartSummary
         output.WriteLine($"  Console       {(node.ConsoleAddresses.Count == 0 ? "none" : Join(node.ConsoleAddresses))}");
         if (node.Site?.GetStatus().Own.Member is { } site)
         {
-            string moved = model.Site!.Listen.Port == SiteSettings.DefaultPort ? "; sites have port 9001, so the console is elsewhere" : "";
+            string moved = model.Site!.Listen.Port == SiteSettings.DefaultPort ? "; sites use port 9001, so the console uses another" : "";
             output.WriteLine($"  Site          {site.Name} at {string.Join(", ", site.Addresses)}{moved}");
         }
 
@@ -38,7 +38,7 @@ internal static class StartSummary
         output.WriteLine($"  Memory        {node.Memory}");
         output.WriteLine($"  Access key    {root.Credential.User}");
         output.WriteLine(root.IsNew
-            ? $"  Secret key    {root.Credential.Password}  (generated now, shown once, kept in {model.CredentialsFile})"
+            ? $"  Secret key    {root.Credential.Password}  (newly generated, shown once, saved in {model.CredentialsFile})"
             : $"  Secret key    {(model.RootCredential is null ? $"in {model.CredentialsFile}" : "as configured")}");
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"Ready{Describe(quorum)} after {elapsed.TotalSeconds:F2} s"));
         output.Flush();
@@ -61,9 +61,9 @@ internal static class StartSummary
         string reduced = $"{layout.Width - layout.ReducedParity}+{layout.ReducedParity}";
         string loss = shared ?? layout.StandardParity switch
         {
-            0 => "no drive may be lost",
-            1 => "1 drive may be lost without losing data",
-            _ => $"any {layout.StandardParity} drives may be lost without losing data",
+            0 => "tolerates no drive failure",
+            1 => "data survives the loss of 1 drive",
+            _ => $"data survives the loss of any {layout.StandardParity} drives",
         };
         return $"{standard} ({loss}); REDUCED_REDUNDANCY {reduced}";
     }

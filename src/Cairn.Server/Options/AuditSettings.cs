@@ -46,7 +46,7 @@ internal static class AuditSettings
         "directory",
         "The directory that queues records for the audit webhook. The default is .cairn-audit next to the credentials file, or in "
             + "the working directory for cairn tables.",
-        "a directory for this node alone, outside the drives")
+        "a directory that only this node uses, outside the drives")
     {
         Aliases = ["MINIO_AUDIT_WEBHOOK_QUEUE_DIR", "RUSTFS_AUDIT_WEBHOOK_QUEUE_DIR"],
     };
@@ -69,16 +69,16 @@ internal static class AuditSettings
         AuditRotation? rotation = null;
         string? file = options[File] is { } given ? Path.GetFullPath(given) : null, wish = options[Enable]?.ToUpperInvariant();
         string pace = options[Rotation]!;
-        Demand(Rotation, pace == "off" || AuditRotation.TryParse(pace, out rotation), $"'{pace}' is not understood");
-        Demand(File, file is null || !isOnDrive(file), $"{file} lies on a drive");
-        Demand(Enable, wish is null or "ON" or "OFF" or "TRUE" or "FALSE", $"'{options[Enable]}' is not a choice");
-        Demand(Webhook, options[Webhook] is not null || wish is not ("ON" or "TRUE"), "is missing while the webhook is on");
+        Demand(Rotation, pace == "off" || AuditRotation.TryParse(pace, out rotation), $"'{pace}' is not valid");
+        Demand(File, file is null || !isOnDrive(file), $"{file} is on a data drive");
+        Demand(Enable, wish is null or "ON" or "OFF" or "TRUE" or "FALSE", $"'{options[Enable]}' is not a valid choice");
+        Demand(Webhook, options[Webhook] is not null || wish is not ("ON" or "TRUE"), "is required when the webhook is on");
         AuditWebhookOptions? webhook = options[Webhook] is { } address && wish is not ("OFF" or "FALSE") ? ReadWebhook(address) : null;
         return file is null && webhook is null ? null : new AuditOptions { File = file, Rotation = rotation, Webhook = webhook };
 
         AuditWebhookOptions ReadWebhook(string text)
         {
-            Demand(Webhook, AuditWebhookOptions.TryParseAddress(text, out Uri? uri), "the address cannot be used");
+            Demand(Webhook, AuditWebhookOptions.TryParseAddress(text, out Uri? uri), "the address is not valid");
             Demand(Token, options[Token]?.Any(c => c is < ' ' or > '~') != true, "the token cannot be sent in a header");
             bool isNumber = int.TryParse(options[Batch], NumberStyles.None, CultureInfo.InvariantCulture, out int batch);
             Demand(Batch, isNumber && batch is >= 1 and <= AuditWebhookOptions.MaxBatchSize, $"'{options[Batch]}' is out of range");

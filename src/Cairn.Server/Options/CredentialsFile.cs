@@ -42,7 +42,7 @@ internal static class CredentialsFile
         if ((mode & ~StateFile.OwnerOnly & ~UnixFileMode.UserExecute) != 0)
         {
             throw new InvalidDataException(
-                $"{path} holds the root credential and others may read it; change the credential, then: chmod 600 {path}");
+                $"{path} holds the root credential, but other users can access it; change the credential, then run: chmod 600 {path}");
         }
 
         // As for a shell, the last line with a name counts.

@@ -19,7 +19,7 @@ internal static class LdapSettings
         Make("STARTTLS", "on|off", "Uses StartTLS on the LDAP server's plain port, 389 by default.", "on, off", "SERVER_STARTTLS"),
         Make("INSECURE", "on|off", "Connects to LDAP without TLS, which exposes passwords in transit.", "on, off", "SERVER_INSECURE"),
         Make("TLS_SKIP_VERIFY", "on|off", "Accepts any certificate, so the LDAP server can be impersonated.", "on, off", "TLS_SKIP_VERIFY"),
-        Make("CA_FILE", "file", "The CAs to trust for LDAP; by default those that the system trusts.", "a file with certificates in PEM"),
+        Make("CA_FILE", "file", "The CAs to trust for LDAP; by default those that the system trusts.", "a PEM file with certificates"),
         Make("LOOKUP_BIND_DN", "dn", "The account used for LDAP searches; by default they are anonymous.", Entry, "LOOKUP_BIND_DN"),
         Make(
             "LOOKUP_BIND_PASSWORD",
@@ -39,7 +39,7 @@ internal static class LdapSettings
             "GROUP_FILTER",
             "filter",
             "The filter that finds groups; %d is the user's DN.",
-            "a filter like (member=%d)",
+            "a filter such as (member=%d)",
             "GROUP_SEARCH_FILTER"),
     ];
 

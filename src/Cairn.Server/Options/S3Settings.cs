@@ -20,7 +20,7 @@ internal static class S3Settings
         "CORS_ALLOW_ORIGIN",
         "origins",
         "The origins allowed to access buckets that have no CORS rules of their own. By default no origin is allowed.",
-        "origins separated by commas, each with one * at most, such as https://*.example.com")
+        "origins separated by commas, each with at most one *, such as https://*.example.com")
     {
         Aliases = ["MINIO_API_CORS_ALLOW_ORIGIN"],
     };
@@ -51,7 +51,7 @@ internal static class S3Settings
         {
             if (options[setting] is { } text && !isValid(text))
             {
-                validator.Refuse(setting, $"'{text}' cannot be used", null);
+                validator.Refuse(setting, $"'{text}' is not valid", null);
                 return null;
             }
 

@@ -115,7 +115,7 @@ internal sealed class ServerOptionsValidator
         };
         IReadOnlyList<string> problems = ClusterTopology.Parse(_options.DrivePatterns, options, out ClusterTopology? topology);
         _problems.AddRange(problems
-            .Concat(_options.DrivePatterns.Where(IsLikeAnOption).Select(path => $"'{path}' is like an option; write ./{path}"))
+            .Concat(_options.DrivePatterns.Where(IsLikeAnOption).Select(path => $"'{path}' looks like an option; write ./{path}"))
             .Select(problem => $"{ServerSettings.Drives.Key}: {problem}"));
         return topology;
     }
@@ -138,12 +138,12 @@ internal sealed class ServerOptionsValidator
         };
         if (membership.HeartbeatPeriod < membership.GossipPeriod)
         {
-            Refuse(ServerSettings.HeartbeatSeconds, "more often than gossip", null);
+            Refuse(ServerSettings.HeartbeatSeconds, "is shorter than the gossip interval", null);
         }
 
         if (membership.FailedAfter < membership.HeartbeatPeriod)
         {
-            Refuse(ServerSettings.FailedAfterSeconds, "sooner than the heartbeat", null);
+            Refuse(ServerSettings.FailedAfterSeconds, "is shorter than the heartbeat interval", null);
         }
 
         return membership;
@@ -160,7 +160,7 @@ internal sealed class ServerOptionsValidator
         {
             Refuse(
                 ServerSettings.ClusterSecret,
-                "nodes do not talk to each other without proof",
+                "is missing, and the nodes of a cluster must authenticate each other",
                 $"{ServerSettings.ClusterSecret.Accepted}; or {ServerSettings.ClusterCertificates.Key}");
         }
 
@@ -168,7 +168,7 @@ internal sealed class ServerOptionsValidator
         {
             Refuse(
                 ServerSettings.RootUser,
-                "all nodes need the same root credential, so none can be generated here",
+                "all nodes need the same root credential, so it cannot be generated",
                 ServerSettings.RootUser.Accepted);
         }
     }
@@ -181,7 +181,7 @@ internal sealed class ServerOptionsValidator
     {
         if (!ListenAddress.TryParse(_options[setting]!, out ListenAddress address))
         {
-            Refuse(setting, $"'{_options[setting]}' is not an address", setting.Accepted);
+            Refuse(setting, $"'{_options[setting]}' is not a valid address", setting.Accepted);
         }
 
         return address;
@@ -202,7 +202,7 @@ internal sealed class ServerOptionsValidator
 
         if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? url) || url.Scheme is not ("http" or "https") || url.PathAndQuery != "/")
         {
-            Refuse(ServerSettings.ServerUrl, $"'{text}' is not an address", ServerSettings.ServerUrl.Accepted);
+            Refuse(ServerSettings.ServerUrl, $"'{text}' is not a valid address", ServerSettings.ServerUrl.Accepted);
         }
 
         return url;
@@ -220,18 +220,18 @@ internal sealed class ServerOptionsValidator
         if (user is null || password is null)
         {
             Setting missing = user is null ? ServerSettings.RootUser : ServerSettings.RootPassword;
-            Refuse(missing, "is missing while its counterpart is set", missing.Accepted);
+            Refuse(missing, "is missing; set the root user and the root password together", missing.Accepted);
             return null;
         }
 
         if (!RootCredential.IsValidUser(user))
         {
-            Refuse(ServerSettings.RootUser, $"'{user}' is not an access key", ServerSettings.RootUser.Accepted);
+            Refuse(ServerSettings.RootUser, $"'{user}' is not a valid access key", ServerSettings.RootUser.Accepted);
         }
 
         if (!RootCredential.IsValidPassword(password))
         {
-            Refuse(ServerSettings.RootPassword, "the secret key is not usable", ServerSettings.RootPassword.Accepted);
+            Refuse(ServerSettings.RootPassword, "the secret key is not valid", ServerSettings.RootPassword.Accepted);
         }
 
         return new RootCredential(user, password);
@@ -259,14 +259,14 @@ internal sealed class ServerOptionsValidator
 
         if (_options[ServerSettings.MasterKeyFile] is not null)
         {
-            Refuse(ServerSettings.MasterKey, "is set beside a file with master keys; put the key into the file", "one of the two");
+            Refuse(ServerSettings.MasterKey, "is set together with a master key file; move the key into the file", "one of the two");
             return null;
         }
 
         try
         {
             IReadOnlyList<MasterKey> keys = MasterKeyText.Parse(text);
-            return keys.Count == 1 ? keys[0] : throw new InvalidDataException("it holds several keys, which only a file can");
+            return keys.Count == 1 ? keys[0] : throw new InvalidDataException("it contains several keys; use a master key file");
         }
         catch (InvalidDataException problem)
         {
@@ -286,7 +286,7 @@ internal sealed class ServerOptionsValidator
         string path = Path.GetFullPath(given);
         if (drives.Any(drive => IsInside(path, drive)))
         {
-            Refuse(ServerSettings.MasterKeyFile, $"{path} lies on a drive: whoever takes the drive away would have the key", null);
+            Refuse(ServerSettings.MasterKeyFile, $"{path} is on a data drive, so anyone who takes the drive also gets the key", null);
         }
 
         return path;
@@ -301,7 +301,7 @@ internal sealed class ServerOptionsValidator
 
         if (!Guid.TryParseExact(given, "N", out Guid store))
         {
-            Refuse(ServerSettings.ForgetStore, $"'{given}' is not the id of a store", ServerSettings.ForgetStore.Accepted);
+            Refuse(ServerSettings.ForgetStore, $"'{given}' is not a valid store ID", ServerSettings.ForgetStore.Accepted);
         }
 
         return new DeploymentId(store);
@@ -317,7 +317,7 @@ internal sealed class ServerOptionsValidator
         string path = Path.TrimEndingDirectorySeparator(Path.GetFullPath(given));
         if (drives.Any(drive => drive == path || IsInside(path, drive)))
         {
-            Refuse(ServerSettings.WalDirectory, $"{path} lies on a drive", ServerSettings.WalDirectory.Accepted);
+            Refuse(ServerSettings.WalDirectory, $"{path} is on a data drive", ServerSettings.WalDirectory.Accepted);
         }
 
         return path;
@@ -332,7 +332,7 @@ internal sealed class ServerOptionsValidator
 
         if (!StorageClassParity.TryParse(text, out int parity))
         {
-            Refuse(setting, $"'{text}' is not a parity", setting.Accepted);
+            Refuse(setting, $"'{text}' is not a valid parity", setting.Accepted);
         }
         else if (parity > driveCount / 2)
         {
@@ -358,7 +358,7 @@ internal sealed class ServerOptionsValidator
             return null;
         }
 
-        Array.ForEach(missing, path => Refuse(ServerSettings.CertificateDirectory, $"{path} is not there", null));
+        Array.ForEach(missing, path => Refuse(ServerSettings.CertificateDirectory, $"{path} does not exist", null));
         return files;
     }
 
@@ -385,8 +385,8 @@ internal sealed class ServerOptionsValidator
         {
             Refuse(
                 ServerSettings.ReducedClass,
-                $"EC:{reduced} protects more than STANDARD's EC:{standard}",
-                "a parity not above that of STANDARD");
+                $"EC:{reduced} is higher than STANDARD's EC:{standard}",
+                "at most the parity of STANDARD");
         }
 
         return (standard, reduced);
@@ -400,7 +400,7 @@ internal sealed class ServerOptionsValidator
     {
         if (!AuditWebhookOptions.TryParseAddress(_options[setting]!, out Uri? uri))
         {
-            Refuse(setting, "the address cannot be used", null);
+            Refuse(setting, "the address is not valid", null);
         }
 
         return uri!;
@@ -430,7 +430,7 @@ internal sealed class ServerOptionsValidator
             return chosen;
         }
 
-        Refuse(setting, $"'{text}' is not a choice", setting.Accepted);
+        Refuse(setting, $"'{text}' is not a valid choice", setting.Accepted);
         return choices[0];
     }
 

@@ -97,7 +97,7 @@ internal static class ServerSettings
         "CLUSTER_SECRET",
         "secret",
         "The secret shared by all nodes of a cluster. Nodes use it to authenticate each other and to protect their traffic.",
-        "at least 16 characters, the same on all nodes; take random ones")
+        "at least 16 random characters, the same on all nodes")
     {
         IsSecret = true,
     };
@@ -115,7 +115,7 @@ internal static class ServerSettings
         "NODE",
         "host[:port]",
         "Identifies this node among the cluster's nodes, if its host name and addresses are not enough.",
-        "a host, or host and port, of the drives' addresses");
+        "a host or host:port that appears in the drive URLs");
 
     public static readonly Setting GossipSeconds = new(
         "GOSSIP_SECONDS",
@@ -131,7 +131,8 @@ internal static class ServerSettings
         "seconds",
         "How often a node exchanges its full view of the cluster's nodes with one other node.",
         string.Create(
-            CultureInfo.InvariantCulture, $"1 to {ServerLimits.MaxHeartbeatSeconds}, not below the gossip's, the same on all nodes"))
+            CultureInfo.InvariantCulture,
+            $"1 to {ServerLimits.MaxHeartbeatSeconds}, at least the gossip interval, the same on all nodes"))
     {
         Default = "5",
     };
@@ -141,7 +142,8 @@ internal static class ServerSettings
         "seconds",
         "How long an unresponsive node stays suspected before it is marked as failed. Once it is suspected, requests try it last.",
         string.Create(
-            CultureInfo.InvariantCulture, $"2 to {ServerLimits.MaxFailedSeconds}, not below the heartbeat's, the same on all nodes"))
+            CultureInfo.InvariantCulture,
+            $"2 to {ServerLimits.MaxFailedSeconds}, at least the heartbeat interval, the same on all nodes"))
     {
         Default = "15",
     };
@@ -229,7 +231,7 @@ internal static class ServerSettings
         "id",
         "Abandons the store that this node belonged to, and starts a new one on empty drives. Without it, a node whose drives all "
             + "look empty waits for them, because they are probably not mounted.",
-        "the id that the node names while it waits");
+        "the store ID that the node reports while it waits");
 
     public static readonly Setting StoreName = new(
         "STORE_NAME", "text", "The name that the console shows for this store, including on the sign-in page.", "any text")
@@ -424,7 +426,7 @@ internal static class ServerSettings
             OpenIdSettings.RolePolicy,
             "policies",
             "The policies for all users of the provider. If this is set, claims grant no permissions.",
-            "names of policies separated by commas"),
+            "policy names separated by commas"),
         OfProvider(OpenIdSettings.Enable, "on|off", "Whether the provider is used. By default it is used if it has an address.", "on, off"),
     ];
 

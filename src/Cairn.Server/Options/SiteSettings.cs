@@ -14,7 +14,7 @@ internal static class SiteSettings
     public const int DefaultPort = 9001;
 
     private const string Names = "1 to 64 letters, digits, dots, dashes and underscores";
-    private const string Addresses = "host:port, with commas between several";
+    private const string Addresses = "one or more host:port, separated by commas";
     private const int LeastSecret = 16;
 
     private static readonly Setting Enable = new(
@@ -74,7 +74,7 @@ internal static class SiteSettings
         "SITE_SECRET",
         "secret",
         "The secret shared by all sites. Without a secret or certificates, all sites need the same root credential.",
-        $"at least {LeastSecret} characters, the same on all sites; take random ones")
+        $"at least {LeastSecret} random characters, the same on all sites")
     {
         IsSecret = true,
     };
@@ -109,7 +109,7 @@ internal static class SiteSettings
         "SITE_HEARTBEAT_SECONDS",
         "seconds",
         "How often this site sends a heartbeat to each other site.",
-        "1 to 10; above 5, raise the time to failure too")
+        "1 to 10; above 5, also raise --site-failed-after-seconds")
     {
         Default = "1",
     };
@@ -165,7 +165,7 @@ internal static class SiteSettings
         {
             if (!holds)
             {
-                refuse(setting, setting.IsSecret ? "it is too short" : $"'{options[setting]}' is not usable", setting.Accepted);
+                refuse(setting, setting.IsSecret ? "it is too short" : $"'{options[setting]}' is not valid", setting.Accepted);
             }
         }
 
@@ -197,7 +197,7 @@ internal static class SiteSettings
             ? [$"No other site will trust this one: its root credential was generated. Give all sites the same {Secret.EnvironmentName}"]
             : (string[])[],
         .. site.IsStatusOpen
-            ? [$"Everybody can read /api/cluster/status, nodes and replication. Write {Enable.EnvironmentName}=on to ask for a signature"]
+            ? [$"Anyone can read /api/cluster/status, nodes and replication. Set {Enable.EnvironmentName}=on to require signed requests"]
             : (string[])[],
     ];
 

@@ -35,7 +35,8 @@ internal sealed class Gate
         if (_isOpen && operation is not (Operation.HealthCheck or Operation.GetOpenApi) && IsFromWebPage(request.Headers))
         {
             throw new TableException(
-                TableError.Forbidden, "These tables ask for no key, so they refuse browsers. Name keys in server.api_keys to use one.");
+                TableError.Forbidden,
+                "These tables require no API key, so requests from browsers are rejected. To use a browser, set server.api_keys.");
         }
 
         if (Rights.Of(operation) is not { } right)
@@ -45,8 +46,8 @@ internal sealed class Gate
 
         Caller caller = _isOpen ? Caller.Anybody : await AuthenticateAsync(request);
         return caller.May(right) ? caller : throw new TableException(TableError.Forbidden, right == TableRight.Write
-            ? "This key may only read. Use a key that may write."
-            : "This key may not manage tables. Use one of server.api_keys.");
+            ? "This API key is read-only. Use a key with write permission."
+            : "This API key may not manage tables. Use a key from server.api_keys.");
     }
 
     /// <summary>Finds who asks for a token: a pair, or a key in either field.</summary>
@@ -70,7 +71,7 @@ internal sealed class Gate
             ?? (isBearer ? authorization![Bearer.Length..] : authorization)
             ?? (string?)request.Query["api_key"]
             ?? throw new NotSignedInException("Send an API key in the header X-API-Key. The command cairn tables key prints one. "
-                + "To serve tables without keys, write auth_enabled: false under server in their configuration file.");
+                + "To serve tables without keys, set auth_enabled: false under server in the configuration file.");
         return Find(proof) is { } caller ? ValueTask.FromResult(caller)
             : proof.AsSpan().Count('.') == 2 ? Tokens.VerifyAsync(proof, request.HttpContext.RequestAborted)
             : throw new NotSignedInException("The API key is wrong.");

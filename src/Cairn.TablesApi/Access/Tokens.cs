@@ -56,7 +56,7 @@ internal sealed class Tokens(IEnumerable<(ApiKey Key, Caller Caller)> keys, Node
         JsonWebToken read = await ReadLiveAsync(token, Refresh, cancellationToken);
         return await marks.TryUseAsync(read.Id, cancellationToken)
             ? Issue(read.Subject, SessionOf(read))
-            : throw new NotSignedInException("This refresh token was used before. Use the one that replaced it, or sign in again.");
+            : throw new NotSignedInException("This refresh token was already used. Use the one that replaced it, or sign in again.");
     }
 
     /// <summary>Gives new tokens of the same session for an access token that still counts.</summary>
@@ -71,7 +71,7 @@ internal sealed class Tokens(IEnumerable<(ApiKey Key, Caller Caller)> keys, Node
     {
         await marks.RevokeAsync(SessionOf(await ReadAsync(token)), cancellationToken);
         await Task.Delay(Trust * 1.1, time, cancellationToken);
-        return new("The token is revoked, and with it all tokens of the same sign-in.");
+        return new("Revoked the token and all other tokens from the same sign-in.");
     }
 
     private static string NewId() => RandomNumberGenerator.GetHexString(32, lowercase: true);

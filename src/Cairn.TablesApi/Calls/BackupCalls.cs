@@ -12,7 +12,7 @@ internal sealed class BackupCalls(TableService service, TableOptions options)
     public async Task<Answers.BackedUp> BackUpAsync(CancellationToken cancellationToken)
     {
         BackupDescription backup = await service.Backups.BackUpAsync(cancellationToken);
-        return new(true, $"The backup is {backup.Name}.", backup.Name, backup.Time);
+        return new(true, $"Created the backup {backup.Name}.", backup.Name, backup.Time);
     }
 
     /// <summary>Lists the backups of some days; 0 means 30.</summary>
@@ -67,12 +67,12 @@ internal sealed class BackupCalls(TableService service, TableOptions options)
         string? file = string.IsNullOrEmpty(request.BackupFile) ? null : request.BackupFile;
         if (request.FromLatest == (file is not null))
         {
-            throw TableException.Invalid("Either name a backup_file, or set from_latest to true.");
+            throw TableException.Invalid("Either specify a backup_file or set from_latest to true.");
         }
 
         if (request.Filters?.Any(filter => filter.Key != "table" || filter.Value is null) == true)
         {
-            throw TableException.Invalid("The only filter is table: a name, with * and ?.");
+            throw TableException.Invalid("The only supported filter is table: a name that may contain the wildcards * and ?.");
         }
 
         return new RestoreRequest

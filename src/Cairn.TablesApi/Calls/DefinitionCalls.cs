@@ -14,11 +14,11 @@ internal sealed class DefinitionCalls(TableService service)
         IReadOnlyList<ColumnDeclaration> columns = Given.List(request.Columns, "columns");
         if (columns.Any(column => column.Name is null || column.Type is null))
         {
-            throw TableException.Invalid("Each column has a name and a type.");
+            throw TableException.Invalid("Each column must have a name and a type.");
         }
 
         bool isMade = await service.Definitions.CreateAsync(name, settings, columns, request.IfNotExists, cancellationToken);
-        return new(isMade ? $"The table {name} is made." : $"The table {name} exists already and stays as it is.");
+        return new(isMade ? $"The table {name} was created." : $"The table {name} already exists and was not changed.");
     }
 
     public async Task<Answers.TableList> ListAsync(string? pattern, CancellationToken cancellationToken)
@@ -38,7 +38,7 @@ internal sealed class DefinitionCalls(TableService service)
         try
         {
             int files = await service.Definitions.DropAsync(Given.Text(name, "table_name"), cascade, cancellationToken);
-            return new(true, $"The table {name} is dropped.", files);
+            return new(true, $"The table {name} was dropped.", files);
         }
         catch (TableException failure) when (ifExists && failure.Error == TableError.NotFound)
         {
@@ -51,26 +51,26 @@ internal sealed class DefinitionCalls(TableService service)
         IReadOnlyList<SchemaChange> changes = Given.List(request.Changes, "changes");
         if (changes.Count == 0 || changes.Any(change => change.Action is null || change.Column is null))
         {
-            throw TableException.Invalid("Send changes: a list in which each item has an action and a column.");
+            throw TableException.Invalid("The field changes must be a list in which each item has an action and a column.");
         }
 
         await service.Definitions.AlterAsync(name, changes, cancellationToken);
-        return new($"The columns of {name} are changed.");
+        return new($"The columns of {name} were changed.");
     }
 
     public async Task<Answers.Done> ConfigureAsync(string name, TableConfig config, CancellationToken cancellationToken)
     {
         await service.Definitions.ConfigureAsync(name, config.ApplyTo, cancellationToken);
-        return new($"The settings of {name} are changed.");
+        return new($"The settings of {name} were changed.");
     }
 
     public async Task<Answers.Done> CompactAsync(string name, CancellationToken cancellationToken) =>
-        new($"Files that were replaced: {await service.CompactAsync(name, cancellationToken)}.");
+        new($"Files replaced by compaction: {await service.CompactAsync(name, cancellationToken)}.");
 
     public async Task<Answers.Done> FoldAsync(string name, CancellationToken cancellationToken)
     {
         await service.FoldAsync(name, cancellationToken);
-        return new($"The log of {name} is folded.");
+        return new($"The log of {name} was flushed.");
     }
 
     private static Answers.Table Render(TableDescription table)

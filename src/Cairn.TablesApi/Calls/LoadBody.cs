@@ -29,14 +29,14 @@ internal sealed class LoadBody(HttpRequest request) : Stream
         if (Math.Max(request.ContentLength ?? 0, _count) > MaxBytes)
         {
             throw new BadHttpRequestException(
-                $"A file has at most {MaxBytes >> 30} GiB. Split it.", StatusCodes.Status413PayloadTooLarge);
+                $"The file is larger than {MaxBytes >> 30} GiB. Split it.", StatusCodes.Status413PayloadTooLarge);
         }
 
         int count = await request.Body.ReadAsync(buffer, cancellationToken);
         _count += count;
         return Stopwatch.GetElapsedTime(_began) < MaxTime
             ? count
-            : throw new BadHttpRequestException("A file must arrive within a day. Split it.", StatusCodes.Status408RequestTimeout);
+            : throw new BadHttpRequestException("The upload took over a day. Split the file.", StatusCodes.Status408RequestTimeout);
     }
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();

@@ -27,7 +27,7 @@ internal sealed class LoadCalls(FileImport import, SqlEngine engine, TableMetric
         if (request.ContentType?.StartsWith("multipart/", StringComparison.OrdinalIgnoreCase) == true)
         {
             throw TableException.Invalid(
-                "Send the file itself as the body, and no form: curl --data-binary @FILE, or curl -T FILE -X POST.");
+                "Send the file itself as the request body, not as a form: curl --data-binary @FILE, or curl -T FILE -X POST.");
         }
 
         (long start, ImportReport? report) = (Stopwatch.GetTimestamp(), null);
@@ -36,7 +36,7 @@ internal sealed class LoadCalls(FileImport import, SqlEngine engine, TableMetric
         {
             if (Interlocked.Increment(ref _loads) > MaxLoads)
             {
-                throw new TableException(TableError.Busy, $"This node is loading {MaxLoads} files already. Try again when one has ended.");
+                throw new TableException(TableError.Busy, $"This node is already loading {MaxLoads} files. Try again when one finishes.");
             }
 
             report = await ImportAsync(table, body, options, cancellationToken);
@@ -86,7 +86,7 @@ internal sealed class LoadCalls(FileImport import, SqlEngine engine, TableMetric
             }
             catch (IOException failure)
             {
-                throw new TableException(TableError.Unavailable, "The folder of this node's cache has no room for the file.", failure);
+                throw new TableException(TableError.Unavailable, "This node's cache directory has no space for the file.", failure);
             }
         }
     }

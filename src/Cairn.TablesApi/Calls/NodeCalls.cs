@@ -11,8 +11,8 @@ internal sealed class NodeCalls(TableService service, ServiceModel model, NodeHe
 {
     public const string Healthy = "healthy";
 
-    public const string OpenWarning = "No API key is asked for: whoever reaches this node can read, change and drop all tables. "
-        + "To close it, add MINIODB_SERVER_API_KEYS=<a long random key> to the environment, or server.api_keys to the YAML file.";
+    public const string OpenWarning = "No API key is required: anyone who can reach this node can read, change and drop all tables. "
+        + "To require one, add MINIODB_SERVER_API_KEYS=<a long random key> to the environment, or server.api_keys to the YAML file.";
 
     public static string Version { get; } = typeof(NodeCalls).Assembly.GetName().Version!.ToString(3);
 

@@ -38,7 +38,7 @@ internal sealed class NodeHealth(TableService service)
     {
         if (!_isStarted && operation is not (Operation.HealthCheck or Operation.GetOpenApi))
         {
-            throw new TableException(TableError.Unavailable, Obstacle ?? "This node waits for its store. Try again; its log tells why.");
+            throw new TableException(TableError.Unavailable, Obstacle ?? "This node is waiting for its store. Try again, or see its log.");
         }
     }
 

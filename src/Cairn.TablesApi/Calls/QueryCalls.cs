@@ -42,7 +42,7 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
     {
         QueryRequest request = query.Limit is null && string.IsNullOrEmpty(query.Cursor)
             ? Read(query, caller)
-            : throw TableException.Invalid("This format gives the whole result. Leave out limit and cursor, and write LIMIT in the SQL.");
+            : throw TableException.Invalid("This format does not support paging. Omit limit and cursor, and use LIMIT in the SQL.");
         long start = Stopwatch.GetTimestamp();
         bool? isCached = null;
         try
@@ -52,7 +52,7 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
             if (output.IsCut)
             {
                 output.Dispose();
-                throw new TableException(TableError.Stopped, "The result is too large for one answer. Ask for it in parts, with WHERE.");
+                throw new TableException(TableError.Stopped, "The result is too large for one response. Use WHERE to query it in parts.");
             }
 
             isCached = false;
@@ -80,10 +80,10 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
             {
                 null or 0 => 100,
                 > 0 and <= RowCalls.MaxRows => query.Limit.Value,
-                _ => throw TableException.Invalid($"The limit is 1 to {RowCalls.MaxRows}. Follow next_cursor for more rows."),
+                _ => throw TableException.Invalid($"The limit must be between 1 and {RowCalls.MaxRows}. Follow next_cursor for more rows."),
             },
             Parameters = query.Params?.Any(value => value.ValueKind is JsonValueKind.Object or JsonValueKind.Array) == true
-                ? throw TableException.Invalid("Each item of params is text, a number, true, false or null.")
+                ? throw TableException.Invalid("Each item of params must be a string, a number, true, false or null.")
                 : query.Params ?? [],
             MaxAge = query.MaxAgeSeconds is >= 0 and <= MaxAgeSeconds
                 ? TimeSpan.FromSeconds(query.MaxAgeSeconds)

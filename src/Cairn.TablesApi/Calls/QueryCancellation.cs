@@ -41,11 +41,11 @@ internal sealed class QueryCancellation(ITableStore store)
         }
 
         await store.DeleteAsync(key, CancellationToken.None);
-        throw new TableException(TableError.NotFound, $"No statement of yours with the query_id {id} is running.");
+        throw new TableException(TableError.NotFound, $"You have no running statement with the query_id {id}.");
     }
 
     private static string KeyOf(Caller caller, string id) => id.Length > MaxIdLength
-        ? throw TableException.Invalid($"A query_id has at most {MaxIdLength} characters.")
+        ? throw TableException.Invalid($"A query_id can have at most {MaxIdLength} characters.")
         : Marks + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{caller.Name}\n{id}")));
 
     private async Task<T> RunWatchedAsync<T>(string key, Func<CancellationToken, Task<T>> run, CancellationToken cancellationToken)
@@ -74,7 +74,7 @@ internal sealed class QueryCancellation(ITableStore store)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TableException(TableError.Stopped, "The statement was cancelled.");
+            throw new TableException(TableError.Stopped, "The statement was canceled.");
         }
     }
 }

@@ -21,8 +21,8 @@ internal sealed record Refusal(int Status, string Message, int? Position = null)
             NotSignedInException => new(StatusCodes.Status401Unauthorized, failure.Message),
             BadHttpRequestException bad => new(bad.StatusCode, bad.Message),
             OutOfMemoryException => new(
-                StatusCodes.Status503ServiceUnavailable, "The node ran out of memory. Send less at once, or give the node more memory."),
-            _ => new(StatusCodes.Status500InternalServerError, "The request failed unexpectedly. The node's log has the cause."),
+                StatusCodes.Status503ServiceUnavailable, "The node ran out of memory. Send less data at a time, or give it more memory."),
+            _ => new(StatusCodes.Status500InternalServerError, "The request failed unexpectedly. See the node's log for the cause."),
         };
         if (refusal.Status == StatusCodes.Status500InternalServerError || failure is OutOfMemoryException)
         {

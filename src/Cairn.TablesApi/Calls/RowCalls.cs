@@ -14,7 +14,7 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
     public const string ProducerHeader = "Cairn-Producer";
     public const string SequenceHeader = "Cairn-Sequence";
 
-    private const string Repeat = "This batch was written before; nothing was added.";
+    private const string Repeat = "This batch was already written; nothing was added.";
 
     public static ProducerBatch? ReadProducer(IHeaderDictionary headers)
     {
@@ -22,7 +22,7 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
         return producer is null && sequence is null ? null
             : !string.IsNullOrEmpty(producer) && long.TryParse(sequence, NumberStyles.None, CultureInfo.InvariantCulture, out long number)
                 ? new ProducerBatch(producer, number)
-                : throw TableException.Invalid($"Send both {ProducerHeader} (a name) and {SequenceHeader} (a number that counts from 1).");
+                : throw TableException.Invalid($"Send both {ProducerHeader} (a name) and {SequenceHeader} (a counter that starts at 1).");
     }
 
     public async Task<Answers.Written> WriteAsync(string? table, RowInput row, ProducerBatch? producer, CancellationToken cancellationToken)
@@ -30,7 +30,7 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
         WriteReceipt receipt = await CountAsync(Given.Table(table), [row], producer, cancellationToken);
         return receipt.Refused is [var refused, ..]
             ? throw TableException.Invalid(refused.Message)
-            : new(true, receipt.IsRepeat ? Repeat : "The row is written.", nodeId, receipt.Ids is [{ } id] ? id : "",
+            : new(true, receipt.IsRepeat ? Repeat : "The row was written.", nodeId, receipt.Ids is [{ } id] ? id : "",
                 receipt.Misfits.Count == 0 ? null : [.. receipt.Misfits.Select(misfit => misfit.Message)]);
     }
 
@@ -47,7 +47,7 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
     {
         if (records.Count is 0 or > MaxRows)
         {
-            throw TableException.Invalid($"A batch has 1 to {MaxRows} records, and this one has {records.Count}.");
+            throw TableException.Invalid($"A batch must have 1 to {MaxRows} records, but this one has {records.Count}.");
         }
 
         (List<RowInput> rows, List<int> places, List<RowProblem> problems) = (new(records.Count), new(records.Count), []);
@@ -79,7 +79,7 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
 
         problems.AddRange(receipt.Refused.Select(Place));
         int written = records.Count - problems.Count;
-        string message = receipt.IsRepeat ? Repeat : $"{written} of {records.Count} records are written.";
+        string message = receipt.IsRepeat ? Repeat : $"{written} of {records.Count} records were written.";
         return new(problems.Count == 0, message, nodeId, written, [.. problems.OrderBy(problem => problem.Index).Select(Describe)], ids)
         {
             Warnings = receipt.Misfits.Count == 0 ? null : [.. receipt.Misfits.Select(Place).Select(Describe)],
@@ -93,14 +93,14 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
     {
         Given.Text(row.Id, "id");
         await service.Changes.UpdateAsync(Given.Table(table), row, isPartial, cancellationToken);
-        return new("The row is updated.", nodeId);
+        return new("The row was updated.", nodeId);
     }
 
     public async Task<Answers.Deleted> DeleteAsync(string? table, IReadOnlyList<string>? ids, CancellationToken cancellationToken)
     {
         if (ids is not { Count: > 0 and <= MaxRows } || ids.Any(string.IsNullOrEmpty))
         {
-            throw TableException.Invalid($"Name 1 to {MaxRows} ids, none of them empty.");
+            throw TableException.Invalid($"Specify 1 to {MaxRows} non-empty ids.");
         }
 
         long count = await service.Changes.DeleteAsync(Given.Table(table), ids, cancellationToken);

@@ -43,7 +43,7 @@ internal sealed record TableConfig
         RetentionDays = RetentionDays ?? settings.RetentionDays,
         IsBackupEnabled = BackupEnabled ?? settings.IsBackupEnabled,
         Properties = Properties?.Values.Contains(null) == true
-            ? throw TableException.Invalid("The values of properties are text, not null.")
+            ? throw TableException.Invalid("The values in properties must be strings, not null.")
             : Properties ?? settings.Properties,
         IdStrategy = string.IsNullOrEmpty(IdStrategy) ? settings.IdStrategy : IdStrategy,
         IdPrefix = IdPrefix ?? settings.IdPrefix,

@@ -47,7 +47,7 @@ internal sealed partial class ServiceOptions
                 is not (null or "" or "DISABLED" or "OFF" or "FALSE" or "NO" or "0");
         if (foreign.Concat(keys).Any(name => Needless().IsMatch(name)))
         {
-            Notes.Add("The settings for Redis and the coordinator are not needed: nodes on one bucket agree through the store.");
+            Notes.Add("The settings for Redis and the coordinator are not needed: nodes that share a bucket coordinate through the store.");
         }
     }
 
@@ -148,7 +148,7 @@ internal sealed partial class ServiceOptions
                 ?? (name.EndsWith("_ENABLE_TLS", StringComparison.Ordinal) ? ServiceSettings.Tls.ForeignVariable : null);
             if (meant is not null && known[meant])
             {
-                Problems.Add($"{name}: is not known, and {meant} decides how tables are protected; correct the name, or remove it");
+                Problems.Add($"{name}: is not known, but resembles the security setting {meant}; correct the name, or remove it");
             }
             else
             {

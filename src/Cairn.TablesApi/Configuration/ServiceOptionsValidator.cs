@@ -31,7 +31,7 @@ internal sealed class ServiceOptionsValidator(ServiceOptions options)
         bool isOpen = options.IsOfMinIODB && keys.Count == 0 && !options.MentionsKeys && mayBeOpen;
         if (asksForKeys == false && !isOpen)
         {
-            options.Ignored.Add($"{options.OriginOf(ServiceSettings.Authentication)} has no effect: tables ask for a key");
+            options.Ignored.Add($"{options.OriginOf(ServiceSettings.Authentication)} has no effect: tables require an API key");
         }
 
         bool? isTls = ReadSwitch(ServiceSettings.Tls);
@@ -95,7 +95,7 @@ internal sealed class ServiceOptionsValidator(ServiceOptions options)
         {
             if (options.IsOwnProcess)
             {
-                Refuse(ServiceSettings.Endpoint, "is missing, and only cairn server keeps tables on drives of its own");
+                Refuse(ServiceSettings.Endpoint, "is missing; only cairn server can store tables on its own drives");
             }
 
             return null;
@@ -105,11 +105,11 @@ internal sealed class ServiceOptionsValidator(ServiceOptions options)
         if (!Uri.TryCreate(hasScheme ? text : $"{scheme}://{text}", UriKind.Absolute, out Uri? endpoint)
             || endpoint is not { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "" })
         {
-            Refuse(ServiceSettings.Endpoint, "is not an address");
+            Refuse(ServiceSettings.Endpoint, "is not a valid address");
         }
         else if (scheme == "https" && endpoint.Scheme == "http")
         {
-            Refuse(ServiceSettings.Endpoint, $"begins with http://, but {options.OriginOf(ServiceSettings.StoreTls)} asks for TLS");
+            Refuse(ServiceSettings.Endpoint, $"begins with http://, but {options.OriginOf(ServiceSettings.StoreTls)} requires TLS");
         }
 
         return new S3ClientOptions
@@ -136,7 +136,7 @@ internal sealed class ServiceOptionsValidator(ServiceOptions options)
             keys.AddRange(given.Select(key => new ApiKey(key, right)));
             if (!given.All(IsKey))
             {
-                Refuse(setting, "has a key that cannot be used");
+                Refuse(setting, "contains an invalid key");
             }
         }
 
@@ -153,14 +153,14 @@ internal sealed class ServiceOptionsValidator(ServiceOptions options)
             keys.Add(new ApiKey($"{name}:{secret}", right ?? TableRight.Read));
             if (right is null || name.Length == 0 || !IsKey(secret) || pair.Keys.Except(["key", "secret", "role", "display_name"]).Any())
             {
-                options.Problems.Add($"{ServiceOptions.Pairs}: an item cannot be used; accepted: key, secret (at least {MinKeyLength} "
+                options.Problems.Add($"{ServiceOptions.Pairs}: an item is not valid; accepted: key, secret (at least {MinKeyLength} "
                     + "visible ASCII characters), role (admin, writer or viewer) and display_name");
             }
         }
 
         if (keys.DistinctBy(key => key.Name).Count() < keys.Count)
         {
-            options.Problems.Add("An API key for tables is named twice; give each key one role");
+            options.Problems.Add("An API key for tables is listed twice; give each key one role");
         }
 
         return keys;
@@ -239,7 +239,7 @@ internal sealed class ServiceOptionsValidator(ServiceOptions options)
     {
         if (options[setting] is { } text && !isValid(text))
         {
-            Refuse(setting, setting.IsSecret ? "cannot be used" : $"'{text}' cannot be used");
+            Refuse(setting, setting.IsSecret ? "is not valid" : $"'{text}' is not valid");
         }
 
         return options[setting];

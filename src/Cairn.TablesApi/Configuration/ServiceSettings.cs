@@ -7,7 +7,7 @@ internal static class ServiceSettings
     private const string Switch = "on, off, true, false";
     private const string Duration = "seconds, or a number with s, m, h or d";
     private const string Size = "MiB, or a number with MB or GB";
-    private const string Keys = "keys of at least 8 visible ASCII characters, separated by commas; in YAML a list";
+    private const string Keys = "keys of at least 8 visible ASCII characters, separated by commas, or a list in YAML";
 
     public static readonly ServiceSetting Enable = new(
         "TABLES", "on|off", "Whether cairn server serves SQL tables. By default a single node does, and a node of a cluster does not.",
@@ -76,7 +76,7 @@ internal static class ServiceSettings
     };
 
     public static readonly ServiceSetting Bucket = new(
-        "TABLES_BUCKET", "name", "The bucket that holds all tables. The first write creates it.", "a name that S3 allows for a bucket")
+        "TABLES_BUCKET", "name", "The bucket that holds all tables. The first write creates it.", "a valid S3 bucket name")
     {
         Default = "cairn-tables", YamlKeys = ["storage.minio.bucket", "network.pools.minio.bucket"], PlainVariable = "MINIO_BUCKET",
     };

@@ -22,11 +22,11 @@ internal static class YamlFile
         catch (YamlException failure)
         {
             throw new InvalidDataException(
-                $"it is not valid YAML near line {failure.Start.Line} (look for a tab, a key that stands twice, or an open quote)");
+                $"it is not valid YAML near line {failure.Start.Line} (look for a tab, a duplicate key, or an unclosed quote)");
         }
         catch (Exception failure) when (failure is InvalidOperationException or ArgumentException)
         {
-            throw new InvalidDataException("it is not valid YAML (look for a tab, an open bracket, or a key that stands twice)");
+            throw new InvalidDataException("it is not valid YAML (look for a tab, an unclosed bracket, or a duplicate key)");
         }
 
         foreach (YamlDocument document in stream.Documents.Where(document => document.RootNode is not YamlScalarNode { Value: "" }))

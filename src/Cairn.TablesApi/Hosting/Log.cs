@@ -13,18 +13,18 @@ internal static partial class Log
     [LoggerMessage(7003, LogLevel.Warning, "Tables are not served on this port: {Reason}")]
     public static partial void PortTaken(ILogger logger, string reason);
 
-    [LoggerMessage(7004, LogLevel.Warning, "Tables wait for their store: {Reason}")]
+    [LoggerMessage(7004, LogLevel.Warning, "Tables are waiting for their store: {Reason}")]
     public static partial void Waiting(ILogger logger, string reason);
 
     [LoggerMessage(7005, LogLevel.Error, "Tables are not served: {Reason}")]
     public static partial void StoreRefused(ILogger logger, string reason);
 
-    [LoggerMessage(7006, LogLevel.Warning, "{Step} failed and will be tried again: {Reason}")]
+    [LoggerMessage(7006, LogLevel.Warning, "{Step} failed and will be retried: {Reason}")]
     public static partial void StepFailed(ILogger logger, Exception? surprise, string step, string reason);
 
     [LoggerMessage(7007, LogLevel.Error, "A request for tables ({Operation}) failed")]
     public static partial void RequestFailed(ILogger logger, Exception failure, string? operation);
 
-    [LoggerMessage(7008, LogLevel.Information, "Leaving: unhealthy from now on, and serving for {Seconds} s more")]
+    [LoggerMessage(7008, LogLevel.Information, "Leaving: reporting unhealthy and serving for another {Seconds} s")]
     public static partial void Leaving(ILogger logger, double seconds);
 }

@@ -87,7 +87,7 @@ public sealed class TableHost : IAsyncDisposable
         audit => _calls.Audit = audit)
     {
         FindProblemAsync = async () => await _calls.Health.FindProblemAsync() == "unreachable"
-            ? "Their bucket cannot be read, so all requests for tables fail. The log of this node says why."
+            ? "The tables bucket cannot be read, so all requests for tables fail. See this node's log for the cause."
             : null,
     };
 
@@ -158,7 +158,7 @@ public sealed class TableHost : IAsyncDisposable
 
     private static string? FindObstacle(MemoryLimit limit) => limit.Bytes >= MemoryBudget.MinBytesWithTables
         ? null
-        : $"Tables need at least {MemoryBudget.MinBytesWithTables >> 20} MiB of memory, and this node has {limit}. Give it more memory.";
+        : $"Tables need at least {MemoryBudget.MinBytesWithTables >> 20} MiB of memory, but this node has {limit}. Give it more memory.";
 
     private static TableOptions Name(TableHostParts parts)
     {

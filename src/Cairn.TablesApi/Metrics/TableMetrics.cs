@@ -27,25 +27,25 @@ internal sealed class TableMetrics
     public TableMetrics()
     {
         _http = Counter("http_requests", "REST requests.", "method", "endpoint", "status_code");
-        _httpTime = Histogram("http_request", "The time of REST requests.", "method", "endpoint");
+        _httpTime = Histogram("http_request", "Duration of REST requests.", "method", "endpoint");
         _grpc = Counter("grpc_requests", "gRPC calls.", "method", "status");
-        _grpcTime = Histogram("grpc_request", "The time of gRPC calls.", "method");
+        _grpcTime = Histogram("grpc_request", "Duration of gRPC calls.", "method");
         _store = Counter("minio_operations", "Calls to the store.", "operation", "status");
-        _storeTime = Histogram("minio_operation", "The time of calls to the store.", "operation");
-        _queries = Counter("queries", "Statements.", "type", "status");
-        _queryTime = Histogram("query", "The time of statements, by their first table.", "query_type", "table");
+        _storeTime = Histogram("minio_operation", "Duration of calls to the store.", "operation");
+        _queries = Counter("queries", "SQL statements.", "type", "status");
+        _queryTime = Histogram("query", "Duration of SQL statements, by their first table.", "query_type", "table");
         _slowQueries = Counter("slow_queries", "Statements that took more than a second.", "table");
-        _hits = Counter("cache_hits", "Statements that were answered from the cache of results.");
-        _misses = Counter("cache_misses", "Statements that had to be run.");
+        _hits = Counter("cache_hits", "Statements served from the result cache.");
+        _misses = Counter("cache_misses", "Statements that missed the result cache and were executed.");
         _writes = Counter("writes", "Requests that write rows.", "table", "status");
-        _writeTime = Histogram("write", "The time until the rows of a request were durable.", "table");
-        _writeBytes = Counter("write_bytes", "The size of the payloads that were written.", "table");
-        _writeRows = Counter("write_records", "Rows that were written.", "table");
-        _folds = Counter("flushes", "Folds of a log into Parquet.", "table", "trigger", "status");
-        _foldTime = Histogram("flush", "The time of folds.", "table");
-        _foldRows = Counter("flush_records", "Rows that folds moved into Parquet.", "table");
-        _foldBytes = Counter("flush_bytes", "The size of the files that folds wrote.", "table");
-        _failures = Counter("background_failures", "Steps of background work that failed and are tried again.");
+        _writeTime = Histogram("write", "Time until the rows of a write request are durable.", "table");
+        _writeBytes = Counter("write_bytes", "Bytes of payload written.", "table");
+        _writeRows = Counter("write_records", "Rows written.", "table");
+        _folds = Counter("flushes", "Flushes of a table's log to Parquet.", "table", "trigger", "status");
+        _foldTime = Histogram("flush", "Duration of flushes.", "table");
+        _foldRows = Counter("flush_records", "Rows flushed to Parquet.", "table");
+        _foldBytes = Counter("flush_bytes", "Bytes in the files written by flushes.", "table");
+        _failures = Counter("background_failures", "Failed steps of background work. They are retried.");
     }
 
     public IReadOnlyList<Series> All => _all;
@@ -125,15 +125,15 @@ internal sealed class TableMetrics
     public IEnumerable<(MetricFamily Family, double? Value)> ReadGauges(
         LogBacklog backlog, bool isHealthy, (int All, int Running)? nodes) =>
     [
-        Gauge("cache_hit_rate", "The share of statements since the start that the cache answered.", HitRate),
-        Gauge("pending_writes", "Rows that wait for their acknowledgement.", PendingRows),
-        Gauge("buffer_size", "Rows in the logs that this node folds. They are durable.", backlog.Rows),
-        Gauge("buffer_size_bytes", "The size of the logs of all tables.", backlog.SizeBytes),
+        Gauge("cache_hit_rate", "Fraction of statements served from the result cache since startup.", HitRate),
+        Gauge("pending_writes", "Rows waiting to be acknowledged.", PendingRows),
+        Gauge("buffer_size", "Rows in the logs that this node flushes. They are already durable.", backlog.Rows),
+        Gauge("buffer_size_bytes", "Total size of the logs of all tables.", backlog.SizeBytes),
         Gauge("health_check_status", "1 if this node reports itself healthy, otherwise 0.", isHealthy ? 1 : 0),
-        Gauge("cluster_nodes_total", "Nodes that have served these tables lately.", nodes?.All),
-        Gauge("cluster_nodes_healthy", "Nodes that serve these tables now.", nodes?.Running),
-        Gauge("system_uptime_seconds", "The time since this node started.", Uptime.TotalSeconds),
-        Gauge("memory_usage_bytes", "Resident memory of this process, without its SQL workers.", Environment.WorkingSet),
+        Gauge("cluster_nodes_total", "Nodes that have served these tables recently.", nodes?.All),
+        Gauge("cluster_nodes_healthy", "Nodes currently serving these tables.", nodes?.Running),
+        Gauge("system_uptime_seconds", "Time since this node started.", Uptime.TotalSeconds),
+        Gauge("memory_usage_bytes", "Resident memory of this process, excluding its SQL workers.", Environment.WorkingSet),
     ];
 
     private static (MetricFamily, double?) Gauge(string name, string help, double? value) =>

@@ -34,7 +34,7 @@ internal static class CatalogRoutes
             };
             await (token is null
                 ? call.AnswerAsync(
-                    new Answers.OAuthFailure("unsupported_grant_type", "Ask for client_credentials."), StatusCodes.Status400BadRequest)
+                    new Answers.OAuthFailure("unsupported_grant_type", "Use client_credentials."), StatusCodes.Status400BadRequest)
                 : call.AnswerAsync(
                     new Answers.OAuthToken(token.AccessToken, token.ExpiresIn, "bearer", "urn:ietf:params:oauth:token-type:access_token")));
         }

@@ -42,7 +42,7 @@ internal static class OpenApiDocument
         return new JsonObject
         {
             ["openapi"] = "3.1.0",
-            ["info"] = new JsonObject { ["title"] = "Tables of Cairn", ["version"] = NodeCalls.Version },
+            ["info"] = new JsonObject { ["title"] = "Cairn Tables API", ["version"] = NodeCalls.Version },
             ["servers"] = new JsonArray(new JsonObject { ["url"] = "/api/v1" }, new JsonObject { ["url"] = "/v1" }),
             ["paths"] = paths,
             ["security"] = JsonNode.Parse("""[{"key": []}, {"token": []}]"""),
@@ -65,7 +65,7 @@ internal static class OpenApiDocument
         {
             ["operationId"] = name,
             ["summary"] = route.Summary,
-            ["description"] = Rights.Of(route.Operation) is { } right ? $"Needs the right: {right}." : "Needs no key.",
+            ["description"] = Rights.Of(route.Operation) is { } right ? $"Required permission: {right}." : "Requires no API key.",
             ["parameters"] = new JsonArray(
             [
                 .. route.Path.Split('/').Where(step => step[0] == '{').Select(step => Parameter(step[1..^1], "path")),
@@ -75,8 +75,8 @@ internal static class OpenApiDocument
             ]),
             ["responses"] = new JsonObject
             {
-                ["200"] = new JsonObject { ["description"] = "Done.", ["content"] = content },
-                ["default"] = new JsonObject { ["description"] = "Not done.", ["content"] = ContentOf(typeof(Answers.Failure)) },
+                ["200"] = new JsonObject { ["description"] = "Success.", ["content"] = content },
+                ["default"] = new JsonObject { ["description"] = "Error.", ["content"] = ContentOf(typeof(Answers.Failure)) },
             },
         };
         if (route.Takes is not null)

@@ -42,7 +42,7 @@ internal static class QueryRoutes
     public static async Task<Answers.Done> CancelAsync(RestCall call)
     {
         await call.Tables.Queries.Cancellation.CancelAsync(call.Caller, call.Values[0]);
-        return new("The statement is stopped.");
+        return new("The statement was canceled.");
     }
 
     /// <returns>An index into Formats, or -1 for a page of JSON.</returns>
@@ -53,7 +53,7 @@ internal static class QueryRoutes
             int named = Array.FindIndex(Formats, format => format.Names.Contains(name, StringComparer.OrdinalIgnoreCase));
             return named >= 0 || name.Equals("json", StringComparison.OrdinalIgnoreCase)
                 ? named
-                : throw TableException.Invalid("The format is one of json, jsonl, csv and parquet.");
+                : throw TableException.Invalid("The format must be json, jsonl, csv or parquet.");
         }
 
         IList<MediaTypeHeaderValue> accepted = request.GetTypedHeaders().Accept;
@@ -67,6 +67,7 @@ internal static class QueryRoutes
         }
 
         return accepted.Count == 0 ? -1 : throw new BadHttpRequestException(
-            "Accept names no format that is there. Ask for JSON, JSON lines, CSV or Parquet.", StatusCodes.Status406NotAcceptable);
+            "The Accept header lists no supported format. Request JSON, JSON lines, CSV or Parquet.",
+                StatusCodes.Status406NotAcceptable);
     }
 }

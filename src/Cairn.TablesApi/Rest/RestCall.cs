@@ -37,7 +37,7 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
     {
         null or "FALSE" or "0" => false,
         "" or "TRUE" or "1" => true,
-        _ => throw TableException.Invalid($"The parameter {name} is true or false."),
+        _ => throw TableException.Invalid($"The parameter {name} must be true or false."),
     };
 
     public async ValueTask<ReadOnlyMemory<byte>> ReadBodyAsync()
@@ -85,7 +85,7 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
         {
             return body.IsEmpty ? new T()
                 : body.Length > UncountedBytes && CountItems(body.Span) > 2 * TableLimits.BatchRows
-                    ? throw TableException.Invalid($"A list in a request has at most {TableLimits.BatchRows} items.")
+                    ? throw TableException.Invalid($"A list in a request can have at most {TableLimits.BatchRows} items.")
                 : !Utf8.IsValid(body.Span) ? throw TableException.Invalid("The body is not UTF-8. Save or send it in that encoding.")
                 : JsonSerializer.Deserialize<T>(body.Span, RestJson.Options) ?? throw TableException.Invalid("The body is null.");
         }

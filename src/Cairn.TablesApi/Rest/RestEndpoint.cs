@@ -68,11 +68,11 @@ internal sealed class RestEndpoint(TableCalls tables)
             ", ", routes.Select(route => route.Method).Distinct().Where(each => Find(routes, each, path).Route is not null));
         if (methods.Length == 0)
         {
-            return new("There is no such route. /openapi/v1.json lists those below /api/v1 and /v1.", StatusCodes.Status404NotFound);
+            return new("There is no such route. /openapi/v1.json lists the routes under /api/v1 and /v1.", StatusCodes.Status404NotFound);
         }
 
         context.Response.Headers.Allow = methods;
-        return new($"This path takes {methods}.", StatusCodes.Status405MethodNotAllowed);
+        return new($"This path supports only {methods}.", StatusCodes.Status405MethodNotAllowed);
     }
 
     private async Task ServeAsync(HttpContext context, Route[] routes, string path, TableRequest? user)

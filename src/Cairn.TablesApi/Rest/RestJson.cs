@@ -27,7 +27,7 @@ internal static class RestJson
         string fields = string.Join(", ", Options.GetTypeInfo(typeof(T)).Properties.Select(property => property.Name));
         return failure.InnerException is JsonException syntax
             ? $"The body is not valid JSON at {place}: {syntax.Message.Split(" LineNumber:")[0]}"
-            : $"{failure.Path} at {place} is no field of this request, or its value has the wrong type. "
-                + $"The body is an object with: {fields}.";
+            : $"{failure.Path} at {place} is not a field of this request, or its value has the wrong type. "
+                + $"The body must be an object with these fields: {fields}.";
     }
 }

@@ -15,7 +15,7 @@ internal static class RowRoutes
     {
         if (request.Data is not null && (IsGiven(request.Id) || IsGiven(request.Timestamp) || IsGiven(request.Payload)))
         {
-            throw TableException.Invalid("Put id, timestamp and payload either into data or beside table, not both.");
+            throw TableException.Invalid("Put id, timestamp and payload either inside data or at the top level, not both.");
         }
 
         ProducerBatch? producer = RowCalls.ReadProducer(call.Http.Request.Headers);
@@ -47,7 +47,7 @@ internal static class RowRoutes
         {
             (request.Table, row) = (request.Table ?? table) == table && (row.Id ?? id) == id
                 ? (table, row with { Id = id })
-                : throw TableException.Invalid("The body names another table or id than the path.");
+                : throw TableException.Invalid("The table or id in the body does not match the path.");
         }
 
         return call.Tables.Rows.UpdateAsync(request.Table, row, request.Partial, call.Cancellation);
@@ -64,7 +64,7 @@ internal static class RowRoutes
 
         DateTimeOffset? timestamp = ReadText(row.Timestamp, "timestamp") is not { Length: > 0 } text ? null
             : TimeText.TryParse(text, out DateTimeOffset time) ? time
-            : throw TableException.Invalid("The timestamp cannot be read. Write it like 2024-01-18T10:30:00Z.");
+            : throw TableException.Invalid("The timestamp is not valid. Use a format like 2024-01-18T10:30:00Z.");
         return new RowInput(ReadText(row.Id, "id"), timestamp, JsonMarshal.GetRawUtf8Value(row.Payload).ToArray());
     }
 
@@ -76,7 +76,7 @@ internal static class RowRoutes
         }
         catch (InvalidOperationException)
         {
-            throw TableException.Invalid($"The {field} must be text in quotes.");
+            throw TableException.Invalid($"The {field} must be a JSON string.");
         }
     }
 }

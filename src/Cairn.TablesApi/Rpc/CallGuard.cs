@@ -156,7 +156,7 @@ internal sealed class CallGuard(TableCalls calls) : Interceptor
     private Status Refuse(CallState call, Exception failure, bool isCancelled)
     {
         Refusal refusal = isCancelled || failure is IOException
-            ? new(StatusCodes.Status499ClientClosedRequest, "The call was broken off.")
+            ? new(StatusCodes.Status499ClientClosedRequest, "The call was aborted.")
             : Refusal.Of(failure, call.Operation, calls.Logger);
         (call.Code, call.Status) = (CodeOf(failure, refusal.Status), refusal.Status);
         return new Status(call.Code, refusal.Message[..Math.Min(refusal.Message.Length, MaxMessageLength)]);

@@ -83,7 +83,7 @@ internal sealed class IncomingStream(RowCalls rows, Metadata trailers, Cancellat
         }
 
         long untold = _handled - _answer.RecordsCount - _answer.Errors.Count;
-        _answer.Errors.AddRange(untold > 0 ? [$"{untold} more records were refused."] : []);
+        _answer.Errors.AddRange(untold > 0 ? [$"{untold} more records were rejected."] : []);
         _answer.Success = _answer.Errors.Count == 0;
         return _answer;
 
@@ -97,13 +97,14 @@ internal sealed class IncomingStream(RowCalls rows, Metadata trailers, Cancellat
     /// <returns>Null for a surprise, whose text is not for clients.</returns>
     private Exception? Explain(Exception failure)
     {
-        string progress = $"The first {_handled} records of the stream were handled"
-            + (_uncertain > 0 ? $", and the next {_uncertain} may be written. Then:" : ". Then:");
+        string progress = $"The first {_handled} records of the stream were processed"
+            + (_uncertain > 0 ? $", and the next {_uncertain} may have been written. Then it failed:" : ". Then it failed:");
         return failure switch
         {
             TableException known => new TableException(known.Error, $"{progress} {known.Message}", known),
             RpcException refused => new RpcException(new Status(refused.StatusCode, $"{progress} {refused.Status.Detail}")),
-            InvalidProtocolBufferException => TableException.Invalid($"{progress} A message is no StreamWriteRequest. {failure.Message}"),
+            InvalidProtocolBufferException =>
+                TableException.Invalid($"{progress} A message is not a valid StreamWriteRequest. {failure.Message}"),
             _ => null,
         };
     }

@@ -23,12 +23,12 @@ internal static class OutgoingStream
         {
             0 => 100,
             > 0 and <= RowCalls.MaxRows => request.BatchSize,
-            _ => throw TableException.Invalid($"The batch_size is 1 to {RowCalls.MaxRows}."),
+            _ => throw TableException.Invalid($"The batch_size must be between 1 and {RowCalls.MaxRows}."),
         };
         long skipped = 0;
         if (request.Cursor.Length > 0 && !long.TryParse(request.Cursor, NumberStyles.None, CultureInfo.InvariantCulture, out skipped))
         {
-            throw TableException.Invalid("The cursor is not one of StreamQuery.");
+            throw TableException.Invalid("The cursor was not returned by StreamQuery.");
         }
 
         CancellationToken cancellation = context.CancellationToken;

@@ -99,7 +99,7 @@ internal static class RecordCodec
             case Value.KindOneofCase.NumberValue:
                 json.WriteNumberValue(double.IsFinite(value.NumberValue)
                     ? value.NumberValue
-                    : throw TableException.Invalid("The payload has NaN or an infinity. Send null in its place."));
+                    : throw TableException.Invalid("The payload contains NaN or infinity. Send null instead."));
                 break;
             case Value.KindOneofCase.BoolValue:
                 json.WriteBooleanValue(value.BoolValue);

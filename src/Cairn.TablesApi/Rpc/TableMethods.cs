@@ -43,7 +43,7 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
         IAsyncStreamReader<StreamWriteRequest> requestStream, ServerCallContext context) =>
         RowCalls.ReadProducer(context.GetHttpContext().Request.Headers) is null
             ? new IncomingStream(calls.Rows, context.ResponseTrailers, context.CancellationToken).WriteAsync(requestStream)
-            : throw TableException.Invalid("A stream has no numbered batches. Use WriteData, or the batch route of REST.");
+            : throw TableException.Invalid("Streams do not support numbered batches. Use WriteData or the REST batch route.");
 
     public override Task StreamQuery(
         StreamQueryRequest request, IServerStreamWriter<StreamQueryResponse> responseStream, ServerCallContext context) =>

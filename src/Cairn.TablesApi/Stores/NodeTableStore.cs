@@ -106,7 +106,7 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
     {
         if (range.End > reader.Description.Size)
         {
-            throw new TableException(TableError.Damaged, $"The object {key} is shorter than its table says.");
+            throw new TableException(TableError.Damaged, $"The object {key} is shorter than the table's metadata says.");
         }
 
         int bufferBytes = (int)Math.Clamp(range.Length, 1, MaxBufferBytes);
@@ -123,9 +123,9 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
 
     private static TableException Failed(ObjectError error) => new(TableError.Unavailable, error switch
     {
-        ObjectError.QuotaExceeded => "The bucket of the tables has reached its quota. Raise the quota, or drop rows.",
+        ObjectError.QuotaExceeded => "The tables bucket has reached its quota. Raise the quota, or delete rows.",
         ObjectError.StorageFull => "The drives of the store are full. Free some space, or add drives.",
-        _ => $"The store answered {error}. Try again; cairn admin status tells what is wrong.",
+        _ => $"The store returned {error}. Try again, or run cairn admin status to find the cause.",
     });
 
     private async Task<string?> PutAsync(string key, Stream content, PutCondition condition, CancellationToken cancellationToken)
@@ -184,6 +184,6 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
         return !found.IsOk ? (found.Error == ObjectError.NoSuchBucket ? null : throw Failed(found.Error))
             : found.Value.Owner.Length == 0 ? found.Value
             : throw new TableException(
-                TableError.Unavailable, $"The bucket {bucket} belongs to another account. Name another one with --tables-bucket.");
+                TableError.Unavailable, $"The bucket {bucket} belongs to another account. Choose another bucket with --tables-bucket.");
     }
 }

@@ -59,7 +59,7 @@ internal sealed class WatchedStore(ITableStore store, TableMetrics metrics) : IT
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new TableException(TableError.Unavailable, "The store did not answer in time. Try again.");
+            throw new TableException(TableError.Unavailable, "The store did not respond in time. Try again.");
         }
         catch (Exception failure) when (failure is S3Exception or HttpRequestException or IOException or XmlException
             or DataUnavailableException or InvalidDataException)

@@ -23,16 +23,16 @@ public sealed class ReferencePageTests
     public void The_configuration_page_shows_every_setting()
     {
         var page = new StringBuilder();
-        page.Append("# Configuration of a node\n\n");
-        page.Append("Made from `src/Cairn.Server/Options/ServerSettings.cs`; do not edit.\n\n");
-        page.Append("A flag wins over the environment. In the environment the first name that is set counts; an empty\n");
-        page.Append("variable is as good as none. All problems of a configuration are reported at once, and the node does\n");
+        page.Append("# Node configuration\n\n");
+        page.Append("Generated from `src/Cairn.Server/Options/ServerSettings.cs`; do not edit.\n\n");
+        page.Append("A flag overrides the environment. If a setting has several variables, the first one that is set applies. An empty\n");
+        page.Append("variable is treated as unset. If the configuration is invalid, the node reports all problems at once and does\n");
         page.Append("not start.\n\n");
-        page.Append("Other variables that begin with `CAIRN_`, `MINIO_` or `RUSTFS_` have no effect, and the log names them. Those\n");
-        page.Append("that ask for keys of a service or a lock in all buckets (`MINIO_KMS_KES_ENDPOINT`, `MINIO_WORM`),\n");
-        page.Append("sign-in by other means than OpenID Connect and LDAP, or further places for the audit log stop the start: this\n");
-        page.Append("version has none of it, and data would be less safe than was asked. So do names that are almost those of a\n");
-        page.Append("storage class or of certificates.\n\nThe settings of tables have [a page of their own](tables.md).\n");
+        page.Append("Other variables that begin with `CAIRN_`, `MINIO_` or `RUSTFS_` are logged and ignored, unless one\n");
+        page.Append("requests an unsupported security feature: an external key service (`MINIO_KMS_KES_ENDPOINT`), a lock on all\n");
+        page.Append("buckets (`MINIO_WORM`), sign-in other than OpenID Connect and LDAP, or additional audit log destinations. The node\n");
+        page.Append("then refuses to start, since data would be less protected than intended. It also rejects what looks like\n");
+        page.Append("a misspelled storage class or certificate setting.\n\nTable settings are on [a separate page](tables.md).\n");
         foreach (Setting setting in ServerSettings.All.Where(setting => !setting.IsHidden))
         {
             string title = setting.IsPositional || setting.IsSecret ? setting.EnvironmentName : setting.Flag;
@@ -42,15 +42,15 @@ public sealed class ReferencePageTests
             {
                 if (!setting.HasFileSetting)
                 {
-                    page.Append("- In a file: each name with `_FILE` behind it names a file that holds the value\n");
+                    page.Append("- From a file: append `_FILE` to a variable name and set it to the path of a file with the value\n");
                 }
 
-                page.Append("- No flag: every process on the machine can read a command line\n");
+                page.Append("- No flag, because every process on the machine can read a command line\n");
             }
 
             if (setting.IsRepeatable)
             {
-                page.Append("- Of a further provider: the same names with an ending, such as `_KEYCLOAK`\n");
+                page.Append("- For an additional provider or target: the same names with a suffix, such as `_KEYCLOAK`\n");
             }
 
             page.Append(null, $"- Accepted: {setting.Accepted}\n");
@@ -64,10 +64,10 @@ public sealed class ReferencePageTests
     public void The_page_of_tables_shows_every_setting_and_metric()
     {
         static string Code(IEnumerable<string?> names) => string.Join(", ", names.OfType<string>().Select(name => $"`{name}`"));
-        var page = new StringBuilder("# Settings and metrics of tables\n\nMade from `src/Cairn.TablesApi`; do not edit. ");
-        page.Append("How to use them: [operation](../tables/operation.md).\n\n## Settings\n\n");
-        page.Append("Of the names of a setting, the first one that is set counts. Only `cairn tables` reads variables without a prefix.\n");
-        page.Append("A secret has no flag; its prefixed variables with `_FILE` behind them name a file that holds it.\n\n");
+        var page = new StringBuilder("# Table settings and metrics\n\nGenerated from `src/Cairn.TablesApi`; do not edit. ");
+        page.Append("For how to use them, see [operation](../tables/operation.md).\n\n## Settings\n\n");
+        page.Append("If a setting has several names, the first one that is set applies. Only `cairn tables` reads unprefixed variables.\n");
+        page.Append("Secrets have no flag. To read one from a file, append `_FILE` to a prefixed variable and set it to the path.\n\n");
         page.Append("| flag and variables | YAML | meaning | accepted | default |\n|---|---|---|---|---|\n");
         foreach (ServiceSetting setting in ServiceSettings.All)
         {
@@ -76,7 +76,7 @@ public sealed class ReferencePageTests
             page.Append(null, $"{Code([setting.Default])} |\n");
         }
 
-        page.Append("\n## Metrics\n\n| name | kind | labels | what it says |\n|---|---|---|---|\n");
+        page.Append("\n## Metrics\n\n| name | kind | labels | description |\n|---|---|---|---|\n");
         TableMetrics metrics = new();
         foreach ((MetricFamily family, IReadOnlyList<string> labels) in metrics.All.Select(series => (series.Family, series.Labels))
             .Concat(metrics.ReadGauges(new LogBacklog(0, 0, 0, 0), true, null).Select(gauge => (gauge.Family, (IReadOnlyList<string>)[]))))
@@ -92,7 +92,7 @@ public sealed class ReferencePageTests
     {
         RootCommand root = CairnCommandLine.BuildRoot(
             [ServerCommand.Build(), TablesCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build()]);
-        var page = new StringBuilder("# Command line\n\nMade from the commands' own help; do not edit.\n");
+        var page = new StringBuilder("# Command line\n\nGenerated from the commands' own help; do not edit.\n");
         AppendHelp(page, root, root, []);
 
         page.Append("\n## Exit codes\n\n");
@@ -113,7 +113,7 @@ public sealed class ReferencePageTests
         string page = Repository.Read(Path);
         int start = page.IndexOf(Start, StringComparison.Ordinal) + Start.Length;
         int end = page.IndexOf(End, StringComparison.Ordinal);
-        var table = new StringBuilder("\n| Operation | Request | Action | There |\n|---|---|---|---|\n");
+        var table = new StringBuilder("\n| Operation | Request | Action | Supported |\n|---|---|---|---|\n");
         foreach (OperationRow row in OperationTable.Rows
             .OrderBy(row => row.Handler is null)
             .ThenBy(row => row.Name, StringComparer.Ordinal))
@@ -128,15 +128,15 @@ public sealed class ReferencePageTests
     [Fact]
     public void The_page_of_metrics_shows_every_metric()
     {
-        var page = new StringBuilder("# Metrics\n\nMade from `src/Cairn.Api/Metrics`; do not edit. How to read them: ");
-        page.Append("[metrics](../operating/metrics.md).\n\n## `/cairn/metrics`\n\n| name | kind | what it says |\n|---|---|---|\n");
+        var page = new StringBuilder("# Metrics\n\nGenerated from `src/Cairn.Api/Metrics`; do not edit. For how to use them, see ");
+        page.Append("[metrics](../operating/metrics.md).\n\n## `/cairn/metrics`\n\n| name | kind | description |\n|---|---|---|\n");
         foreach (MetricFamily family in CairnMetrics.All)
         {
             page.Append(null, $"| `{family.Name}` | {family.Kind} | {family.Help} |\n");
         }
 
-        page.Append("\n## Names of MinIO\n\nWhat is not in this list is left out of the answers.\n\n");
-        page.Append("| `/minio/v2/metrics/` | `/minio/metrics/v3/` | what it says |\n|---|---|---|\n");
+        page.Append("\n## MinIO metric names\n\nThe MinIO-compatible endpoints return only the metrics listed here.\n\n");
+        page.Append("| `/minio/v2/metrics/` | `/minio/metrics/v3/` | description |\n|---|---|---|\n");
         foreach (MinioMetric metric in MinioMetrics.All)
         {
             page.Append(null, $"| {Describe(metric.Second)} | {Describe(metric.Third)} | {metric.Help} |\n");
