@@ -51,7 +51,7 @@ public sealed class RestContractTests(S3Server server)
             (400, "POST /v1/data", "{'table': '\\ud800', 'payload': {}}", "table"),
             (400, "POST /v1/data", "null", "null"),
             (400, "POST /v1/data", "{'payload': [1]}", "payload"),
-            (400, "POST /v1/data", "{'id': 1, 'payload': {}}", "id must be text"),
+            (400, "POST /v1/data", "{'id': 1, 'payload': {}}", "id must be a JSON string"),
             (400, "POST /v1/data", "{'timestamp': 'yesterday', 'payload': {}}", "timestamp"),
             (400, "POST /v1/data", "{'table': '../x', 'payload': {}}", "name"),
             (400, "POST /v1/data/batch", "{'records': []}", "1 to 10000"),
@@ -157,7 +157,7 @@ public sealed class RestContractTests(S3Server server)
             (await other.SendAsync("DELETE /v1/queries/q", null, Key)).Dispose();
         }
 
-        Assert.Contains("cancelled", (string?)(await endless)["error"]);
+        Assert.Contains("canceled", (string?)(await endless)["error"]);
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class TableMemoryTests(S3Server server)
         await using TestTables node = await TestTables.StartAsync(server, waits: false, memory: budget);
         Assert.False(await node.Host.Started);
         JsonNode refusal = await node.ExpectAsync(503, "POST /v1/query", "{'sql': 'select 1'}");
-        Assert.Contains("at least 512 MiB of memory, and this node has 256 MiB", (string)refusal["error"]!, StringComparison.Ordinal);
+        Assert.Contains("at least 512 MiB of memory, but this node has 256 MiB", (string)refusal["error"]!, StringComparison.Ordinal);
     }
 
     private static Task<WriteDataResponse> WriteByGrpcAsync(TestTables node)

@@ -106,7 +106,7 @@ public sealed class SilenceTests
         ClusterStatus status = await admin.GetClusterAsync(CancellationToken.None);
         DriveStatus drive = Assert.Single(status.Nodes.Single(node => node.Name == name).Drives);
         Assert.Contains(drive.Aside, (string[])["lagging", "silent"]);
-        Assert.Equal(1, asked.CountInLog($"Drive {drive.Id} of {name} is set aside"));
+        Assert.Equal(1, asked.CountInLog($"Drive {drive.Id} on {name} is skipped"));
     }
 
     private static double Ratio(LoadSummary before, LoadSummary during, bool isWrite) =>

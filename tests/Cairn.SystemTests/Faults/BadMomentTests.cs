@@ -124,7 +124,7 @@ public sealed class BadMomentTests
         Assert.Contains("\"isDoubted\": true", check.EnsureSuccess().Output, StringComparison.Ordinal);
 
         ProgramResult accept = await node.RunOnDrivesAsync("drive", "accept", "--yes");
-        Assert.Contains("declared good; nothing is lost", accept.EnsureSuccess().Output, StringComparison.Ordinal);
+        Assert.Contains("accepted; nothing is lost", accept.EnsureSuccess().Output, StringComparison.Ordinal);
         await OwnAsync(node.HomeFolder, Nobody);
         await node.StartAsync();
         await objects.VerifyAsync();
@@ -168,11 +168,11 @@ public sealed class BadMomentTests
         }
 
         await node.StartAsync();
-        await AwaitLogAsync(node, "generated now, shown once");
+        await AwaitLogAsync(node, "newly generated, shown once");
         await node.StopAsync();
         await node.StartAsync();
         await node.StopAsync();
-        Assert.Equal(1, node.CountInLog("generated now, shown once"));
+        Assert.Equal(1, node.CountInLog("newly generated, shown once"));
     }
 
     [Fact]

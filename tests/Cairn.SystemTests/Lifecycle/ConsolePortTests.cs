@@ -13,7 +13,7 @@ public sealed class ConsolePortTests
             $"exec {CairnExecutable.FilePath} server --address $CAIRN_ADDRESS --console-address $CAIRN_ADDRESS 'drive{{1...4}}'";
         await using ProcessNode node = await ProcessNode.StartNewAsync(
             new ProcessNodeOptions { Command = ["sh", "-c", command], DriveCount = 0 });
-        Assert.Equal(1, node.CountInLog("There is no web console here."));
+        Assert.Equal(1, node.CountInLog("The web console is not available on this node."));
         Assert.Equal(0, await node.StopAsync());
     }
 }

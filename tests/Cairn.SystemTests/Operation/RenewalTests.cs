@@ -53,7 +53,7 @@ public sealed class RenewalTests
 
         // A typing error on the way: what is stored under the first password is opened all the same.
         await File.WriteAllTextAsync(file, "short");
-        await WaitAsync(() => Task.FromResult(node.CountInLog("Root keeps its password") > 0));
+        await WaitAsync(() => Task.FromResult(node.CountInLog("The root password was not changed") > 0));
         await File.WriteAllTextAsync(file, "the wrong password");
         await WaitAsync(() => IsAcceptedAsync(node, node.AccessKey, "the wrong password"));
         await WaitAsync(() => Task.FromResult(node.CountInLog("The new root password decrypts the users' secret keys") == 1));

@@ -24,7 +24,7 @@ public sealed class TableAuditTests
     }
 
     [Theory]
-    [InlineData("--audit-rotation", "daily", "--audit-rotation (CAIRN_AUDIT_ROTATION): 'daily' is not understood")]
+    [InlineData("--audit-rotation", "daily", "--audit-rotation (CAIRN_AUDIT_ROTATION): 'daily' is not valid")]
     [InlineData("--audit-file", "missing/audit.jsonl", "The audit log cannot be written to")]
     public async Task It_does_not_start_without_the_audit_log_that_was_asked_for(string flag, string value, string message)
     {

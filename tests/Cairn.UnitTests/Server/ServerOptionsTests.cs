@@ -181,7 +181,7 @@ public sealed class ServerOptionsTests
         _flags["--audit-file"] = "/d2/audit";
         _flags["--audit-rotation"] = "daily";
         Assert.Equal(
-            ["--audit-rotation (CAIRN_AUDIT_ROTATION): 'daily'", "--audit-file (CAIRN_AUDIT_FILE): /d2/audit lies on a drive"],
+            ["--audit-rotation (CAIRN_AUDIT_ROTATION): 'daily'", "--audit-file (CAIRN_AUDIT_FILE): /d2/audit is on a data drive"],
             Refuse().Select(problem => problem.Split(" is not")[0].Split(";")[0]));
     }
 
@@ -189,7 +189,7 @@ public sealed class ServerOptionsTests
     public void The_audit_webhook_is_known_by_the_names_of_other_stores()
     {
         _environment["MINIO_AUDIT_WEBHOOK_ENABLE"] = "on";
-        Assert.Contains(Refuse(), problem => problem.Contains("is missing while the webhook is on", StringComparison.Ordinal));
+        Assert.Contains(Refuse(), problem => problem.Contains("is required when the webhook is on", StringComparison.Ordinal));
         _environment["MINIO_AUDIT_WEBHOOK_ENDPOINT"] = "https://log.test/in";
         _environment["MINIO_AUDIT_WEBHOOK_AUTH_TOKEN"] = "token";
         AuditOptions audit = Accept().Audit!;
@@ -222,12 +222,12 @@ public sealed class ServerOptionsTests
         _environment["MINIO_KMS_SECRET_KEY"] = "main:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
         Assert.Equal("main", Accept().MasterKey?.Description.Name);
         _environment["MINIO_KMS_SECRET_KEY_FILE"] = "/run/secrets/keys";
-        Assert.Contains("put the key into the file", Assert.Single(Refuse()), StringComparison.Ordinal);
+        Assert.Contains("move the key into the file", Assert.Single(Refuse()), StringComparison.Ordinal);
         _environment["MINIO_KMS_SECRET_KEY"] = "";
         model = Accept();
         Assert.Equal(("/run/secrets/keys", true, null), (model.MasterKeyFile, model.IsMasterKeyFileGiven, model.MasterKey));
         _flags["--master-key-file"] = "/d2/keys";
-        Assert.Contains("lies on a drive", Assert.Single(Refuse()), StringComparison.Ordinal);
+        Assert.Contains("is on a data drive", Assert.Single(Refuse()), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -429,7 +429,7 @@ public sealed class ServerOptionsTests
     {
         _flags["--storage-class-standard"] = "EC:1";
         _flags["--storage-class-rrs"] = "EC:2";
-        Assert.Contains("EC:2 protects more than STANDARD's EC:1", Assert.Single(Refuse()), StringComparison.Ordinal);
+        Assert.Contains("EC:2 is higher than STANDARD's EC:1", Assert.Single(Refuse()), StringComparison.Ordinal);
     }
 
     [Fact]
