@@ -275,7 +275,7 @@ public sealed class LocalDrive : IDrive
     {
         if (await _space.IsFullAsync(ShardLayout.FileSize(sizeHint)))
         {
-            throw new DriveIoException(DriveFault.Full, "Too little room for a shard.");
+            throw new DriveIoException(DriveFault.Full, "There is not enough free space for a shard.");
         }
 
         (IDriveFile file, ShardClaim claim) = await _files.CreateAsync(data, sizeHint, cancellationToken);

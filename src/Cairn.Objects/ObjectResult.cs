@@ -12,7 +12,7 @@ public readonly record struct ObjectResult<T>(ObjectError Error, T? Value)
 
     /// <summary>The value, for a job whose step is tried again when it throws.</summary>
     /// <exception cref="IOException">There is none.</exception>
-    public T Demand() => IsOk ? Value : throw new IOException($"The store answered {Error}.");
+    public T Demand() => IsOk ? Value : throw new IOException($"The store returned {Error}.");
 
     public static implicit operator ObjectResult<T>(T value) => new(ObjectError.None, value);
 

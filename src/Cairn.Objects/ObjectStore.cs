@@ -635,7 +635,7 @@ public sealed class ObjectStore : IAsyncDisposable
     public ValueTask<ObjectResult<LifecycleForecast>> ForecastLifecycleAsync(
         BucketRef bucket, string from, LifecycleRules? draft, CancellationToken cancellationToken) => _lifecycle is { } lifecycle
             ? lifecycle.ForecastAsync(bucket, from, draft, cancellationToken)
-            : throw new InvalidOperationException("The lifecycle of objects was not started.");
+            : throw new InvalidOperationException("Lifecycle processing was not started.");
 
     /// <summary>Takes part in rotations of master keys, also in one that goes on, until the store is closed.</summary>
     /// <param name="clockDeviation">As LifecycleParts.ClockDeviation.</param>
@@ -657,7 +657,7 @@ public sealed class ObjectStore : IAsyncDisposable
     public ValueTask<ObjectResult<PassStatus>> ReadRotationAsync(CancellationToken cancellationToken) =>
         VersionPass.ReadStatusAsync(Documents, RotationVisitor.PassName, cancellationToken);
 
-    private VersionPass Rotations => _rotations ?? throw new InvalidOperationException("This node takes part in no rotations.");
+    private VersionPass Rotations => _rotations ?? throw new InvalidOperationException("This node does not take part in key rotations.");
 
     /// <summary>Lets this node take part in the passes of a kind, also in one that goes on. Called while the store is composed.</summary>
     internal VersionPass AddPass(IPassVisitor visitor)

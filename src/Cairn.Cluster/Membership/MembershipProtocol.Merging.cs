@@ -102,7 +102,7 @@ internal sealed partial class MembershipProtocol
                 isFailed ? MembershipChangeKind.Failed : MembershipChangeKind.Suspected,
                 member.Id,
                 member.Address,
-                "others say so");
+                "reported by other nodes");
             AddAccusers(member, update);
             SpreadNews(member.Id, now);
         }
@@ -186,7 +186,7 @@ internal sealed partial class MembershipProtocol
                 MembershipChangeKind.DuplicateNode,
                 node,
                 address,
-                $"the node at {other} has the same id: one of them runs on a copy of the other's drives");
+                $"the node at {other} has the same ID: one of them runs on a copy of the other's drives");
         }
 
         _doubles[node] = known with { Signs = Math.Min(signs, SignsOfDouble) };
@@ -231,7 +231,7 @@ internal sealed partial class MembershipProtocol
                     record.Address,
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"its clock is {deviation.TotalSeconds:+0.0;-0.0} s from the median of {measured.Length + 1} clocks"));
+                        $"its clock differs by {deviation.TotalSeconds:+0.0;-0.0} s from the median of {measured.Length + 1} clocks"));
             }
         }
     }

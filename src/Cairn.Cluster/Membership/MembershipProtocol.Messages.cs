@@ -72,7 +72,7 @@ internal sealed partial class MembershipProtocol
                     MembershipChangeKind.ForeignCluster,
                     message.Sender,
                     message.SenderAddress,
-                    $"it belongs to {message.Cluster:N}, this node to {_cluster:N}");
+                    $"it belongs to cluster {message.Cluster:N}, but this node belongs to {_cluster:N}");
             }
 
             return MessageRefusal.ForeignCluster;

@@ -157,7 +157,7 @@ internal sealed partial class MembershipProtocol
             target.Liveness = Liveness.Suspect;
             target.Since = now.Elapsed;
             target.Accusers.Add(_self.Id);
-            Note(MembershipChangeKind.Suspected, target.Id, target.Address, "it does not answer this node");
+            Note(MembershipChangeKind.Suspected, target.Id, target.Address, "it does not respond to this node");
             SpreadNews(target.Id, now);
         }
         else if (target.Accusers.Count < MembershipLimits.MaxAccusers && !target.Accusers.Contains(_self.Id))
@@ -176,7 +176,7 @@ internal sealed partial class MembershipProtocol
             {
                 member.Liveness = Liveness.Failed;
                 member.Since = now.Elapsed;
-                Note(MembershipChangeKind.Failed, member.Id, member.Address, "it kept silent");
+                Note(MembershipChangeKind.Failed, member.Id, member.Address, "it did not respond in time");
                 SpreadNews(member.Id, now);
             }
         }

@@ -120,7 +120,7 @@ internal sealed partial class DriveSession
             body, static (ref MessageReader reader) => (reader.Number(), reader.Size(), reader.Number32()));
         if (length > MaxReadBytes)
         {
-            throw new MessageFormatException($"{length} bytes of a shard are asked for at once.");
+            throw new MessageFormatException($"A shard read has an invalid length of {length} bytes.");
         }
 
         if (Find(_readers, handle) is not { } reader)

@@ -108,7 +108,7 @@ internal sealed partial class DriveSession : IServiceSession
                 _ = ReleaseAsync(handle);
                 break;
             default:
-                throw new MessageFormatException("There is no such message to a drive.");
+                throw new MessageFormatException("The drive message is of an unknown kind.");
         }
     }
 
@@ -127,7 +127,7 @@ internal sealed partial class DriveSession : IServiceSession
         DriveCallKind.Accept or DriveCallKind.Prepare or DriveCallKind.Read or DriveCallKind.List
             or DriveCallKind.ListSome or DriveCallKind.Evict =>
             (DriveCallKind)kind,
-        _ => throw new MessageFormatException("Such a call is not made in the name of an epoch."),
+        _ => throw new MessageFormatException("This kind of call cannot carry an epoch."),
     };
 
     private static int ReplyCostOf(DriveCallKind kind, ReadOnlyMemory<byte> body) => kind switch
@@ -222,7 +222,7 @@ internal sealed partial class DriveSession : IServiceSession
     {
         if (request.Limit is < 1 or > 10_000)
         {
-            throw new MessageFormatException($"A listing is limited to {request.Limit} entries.");
+            throw new MessageFormatException($"A list request has an invalid limit of {request.Limit} entries.");
         }
 
         DriveResult<ListReply> result = await drive.ListAsync(request, token);

@@ -38,7 +38,7 @@ internal sealed class CertificateFolder
         {
             if (!File.Exists(Path.Combine(_folder, name)))
             {
-                throw new CertificateException($"There is no {name} in {_folder}; it needs {string.Join(", ", Names)}.");
+                throw new CertificateException($"There is no {name} in {_folder}; the folder must contain {string.Join(", ", Names)}.");
             }
         }
 

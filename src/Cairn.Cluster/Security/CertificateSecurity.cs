@@ -35,7 +35,7 @@ internal sealed class CertificateSecurity(CertificateFolder folder) : ClusterSec
         catch (Exception e) when (e is AuthenticationException or IOException)
         {
             throw new TransportException(
-                TransportFault.Unauthenticated, $"{address} {problem ?? "does not complete the TLS handshake: " + e.Message}", e);
+                TransportFault.Unauthenticated, $"{address} {problem ?? "did not complete the TLS handshake: " + e.Message}", e);
         }
 
         return new SecuredStream(tls, null, null);
@@ -63,7 +63,7 @@ internal sealed class CertificateSecurity(CertificateFolder folder) : ClusterSec
         {
             throw new TransportException(
                 problem is null ? TransportFault.Malformed : TransportFault.Unauthenticated,
-                $"who connected {problem ?? "does not complete the TLS handshake: " + e.Message}",
+                $"the peer {problem ?? "did not complete the TLS handshake: " + e.Message}",
                 e);
         }
 
@@ -74,9 +74,9 @@ internal sealed class CertificateSecurity(CertificateFolder folder) : ClusterSec
     private static string? Describe(SslPolicyErrors errors) => errors switch
     {
         SslPolicyErrors.None => null,
-        _ when errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable) => "shows no certificate",
+        _ when errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable) => "presented no certificate",
         _ when errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) =>
-            "shows a certificate that ca.crt did not sign, or that is not valid now",
-        _ => "shows the certificate of another host",
+            "presented a certificate that is not signed by ca.crt or is not currently valid",
+        _ => "presented a certificate for a different host",
     };
 }

@@ -20,7 +20,7 @@ internal sealed class ClusterSecret
         string text = secret.Trim();
         return text.Length >= MinLength
             ? new ClusterSecret(HKDF.Extract(HashAlgorithmName.SHA256, Encoding.UTF8.GetBytes(text), "cairn cluster 1"u8.ToArray()))
-            : throw new ArgumentException($"The cluster secret must have at least {MinLength} characters; take random ones.");
+            : throw new ArgumentException($"The cluster secret must have at least {MinLength} characters; use a random value.");
     }
 
     /// <summary>Proves, in one role, knowledge of the secret for a transcript.</summary>

@@ -29,7 +29,7 @@ public abstract class ClusterSecurity
         !string.IsNullOrEmpty(certificateFolder) ? WithCertificates(certificateFolder, time, logger)
         : !string.IsNullOrEmpty(secret) ? WithSecret(secret)
         : throw new ArgumentException(
-            "Nodes do not talk to each other without proof. Set a cluster secret (the same on all nodes), or a folder with "
+            "Nodes must authenticate each other. Set a cluster secret (the same on all nodes), or specify a folder with "
             + "ca.crt, node.crt and node.key.");
 
     /// <summary>When the certificate ends that this node shows to the others; null: it has none.</summary>

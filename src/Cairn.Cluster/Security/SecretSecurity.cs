@@ -56,7 +56,7 @@ internal sealed class SecretSecurity(ClusterSecret secret) : ClusterSecurity
         {
             throw new TransportException(
                 TransportFault.Unauthenticated,
-                $"{address} hung up instead of proving that it belongs to the cluster: do both nodes have the same cluster secret?",
+                $"{address} closed the connection without authenticating. Check that both nodes have the same cluster secret.",
                 e);
         }
     }
@@ -77,12 +77,12 @@ internal sealed class SecretSecurity(ClusterSecret secret) : ClusterSecurity
                 await stream.WriteAsync(transcript.AsMemory(GreetingSize), cancellationToken);
             }
 
-            CheckGreeting(greeting.Span, "who connected");
+            CheckGreeting(greeting.Span, "the peer");
 
             // (3)
             if (!await IsProvedAsync(stream, "client"u8.ToArray(), transcript, cancellationToken))
             {
-                throw new TransportException(TransportFault.Unauthenticated, "who connected does not know the cluster secret");
+                throw new TransportException(TransportFault.Unauthenticated, "the peer does not know the cluster secret");
             }
 
             // (4)
@@ -91,7 +91,7 @@ internal sealed class SecretSecurity(ClusterSecret secret) : ClusterSecurity
         }
         catch (EndOfStreamException e)
         {
-            throw new TransportException(TransportFault.Malformed, "who connected hung up in the middle of the handshake", e);
+            throw new TransportException(TransportFault.Malformed, "the peer closed the connection during the handshake", e);
         }
     }
 
@@ -128,15 +128,15 @@ internal sealed class SecretSecurity(ClusterSecret secret) : ClusterSecurity
             throw new TransportException(
                 TransportFault.Malformed,
                 greeting[0] == Tls
-                    ? $"{who} uses certificates, this node a cluster secret"
-                    : $"{who} does not speak the protocol of the cluster port");
+                    ? $"{who} uses certificates, but this node uses a cluster secret"
+                    : $"{who} does not use the cluster protocol");
         }
 
         if (greeting[Magic.Length] != Version)
         {
             throw new TransportException(
                 TransportFault.Incompatible,
-                $"{who} uses version {greeting[Magic.Length]} of the handshake, this node version {Version}: update the older one");
+                $"{who} uses handshake version {greeting[Magic.Length]}, but this node uses version {Version}: update the older node");
         }
     }
 }

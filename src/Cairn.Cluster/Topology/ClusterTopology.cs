@@ -93,22 +93,22 @@ public sealed class ClusterTopology
 
         if (nodes.Count > TopologyLimits.MaxNodes)
         {
-            yield return $"{nodes.Count} nodes; accepted: at most {TopologyLimits.MaxNodes} nodes";
+            yield return $"{nodes.Count} nodes are given; accepted: at most {TopologyLimits.MaxNodes} nodes";
         }
 
         foreach (TopologyNode node in nodes)
         {
             if (node.Endpoints.Count > TopologyLimits.MaxDrivesPerNode)
             {
-                yield return $"{node.Endpoints.Count} drives of {node.Name}; "
-                    + $"accepted: at most {TopologyLimits.MaxDrivesPerNode} drives of a node";
+                yield return $"{node.Endpoints.Count} drives are given for {node.Name}; "
+                    + $"accepted: at most {TopologyLimits.MaxDrivesPerNode} drives per node";
             }
 
             if (node.ClusterPort > IPEndPoint.MaxPort)
             {
-                yield return $"{node.Name} leaves no room for its cluster port {node.ClusterPort}; "
+                yield return $"the cluster port {node.ClusterPort} of {node.Name} is out of range; "
                     + $"accepted: an API port up to {IPEndPoint.MaxPort - TopologyLimits.ClusterPortOffset}, "
-                    + "or a cluster port of its own";
+                    + "or an explicit cluster port";
             }
         }
 
@@ -121,14 +121,14 @@ public sealed class ClusterTopology
 
             if (host.GroupBy(node => node.ClusterPort).FirstOrDefault(same => same.Count() > 1) is { } clash)
             {
-                yield return $"{string.Join(" and ", clash.Select(node => node.Name))} have the cluster port {clash.Key}; "
-                    + "accepted: no fixed cluster port where a host has several nodes";
+                yield return $"{string.Join(" and ", clash.Select(node => node.Name))} share the cluster port {clash.Key}; "
+                    + "accepted: no fixed cluster port if a host has several nodes";
             }
 
             if (host.FirstOrDefault(node => host.Any(other => other.Port == node.ClusterPort)) is { Port: > 0 } taken)
             {
-                yield return $"the cluster port {taken.ClusterPort} of {taken.Name} is the API port of another node there; "
-                    + "accepted: API ports of one host that are further apart, or other cluster ports";
+                yield return $"the cluster port {taken.ClusterPort} of {taken.Name} is the API port of another node on that host; "
+                    + "accepted: API ports that are further apart on that host, or different cluster ports";
             }
         }
     }
@@ -144,7 +144,7 @@ public sealed class ClusterTopology
             {
                 yield return same == endpoint
                     ? $"{endpoint} is given twice; accepted: each drive once"
-                    : $"{same} and {endpoint} are one directory of one host; accepted: a directory for each drive";
+                    : $"{same} and {endpoint} are the same directory on the same host; accepted: a separate directory for each drive";
             }
             else
             {
@@ -158,7 +158,7 @@ public sealed class ClusterTopology
             {
                 if (paths.TryGetValue(endpoint.Path[..slash], out Endpoint? outer))
                 {
-                    yield return $"{endpoint} lies inside another drive, {outer}; accepted: directories beside each other";
+                    yield return $"{endpoint} is inside another drive, {outer}; accepted: directories that are not nested";
                     break;
                 }
             }

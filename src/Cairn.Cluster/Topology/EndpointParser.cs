@@ -57,7 +57,7 @@ internal static class EndpointParser
 
         if (rest.AsSpan(slash).ContainsAny("?#%"))
         {
-            problem = "has one of ? # % behind the node; accepted: the path as it is on the node's file system";
+            problem = "contains ?, # or % after the host; accepted: the path as it is on the node's file system";
             return false;
         }
 

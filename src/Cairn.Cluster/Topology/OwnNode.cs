@@ -61,7 +61,7 @@ public static class OwnNode
         if (matches.Length > 1)
         {
             return Refused(
-                $"{Join(matches)} are all this node; accepted: each node once, or an option that says which one this is");
+                $"{Join(matches)} all refer to this node; accepted: each node once, or --node to identify this node");
         }
 
         if (unknown.Length > 0)
@@ -69,15 +69,15 @@ public static class OwnNode
             return new OwnNodeVerdict(
                 OwnNodeOutcome.NotYet,
                 null,
-                $"no endpoint is this node so far, and {string.Join(", ", unknown)} cannot be resolved yet");
+                $"no endpoint matches this node so far, and {string.Join(", ", unknown)} cannot be resolved yet");
         }
 
         string port = apiPort.ToString(CultureInfo.InvariantCulture);
         return here.Length > 0
             ? Refused($"{Join(here)} is this machine, but this node listens on port {port}; "
-                + "accepted: the port of the endpoint as the node's address")
-            : Refused($"none of {Join(topology.Nodes)} is this machine by its name or its addresses; "
-                + "accepted: endpoints that name this node, or an option that says which one it is");
+                + "accepted: a listen address with the same port as the endpoint")
+            : Refused($"none of {Join(topology.Nodes)} is this machine, judging by its name and its addresses; "
+                + "accepted: endpoints that name this node, or --node to identify it");
     }
 
     private static OwnNodeVerdict FindTold(ClusterTopology topology, int apiPort, string told)
@@ -88,7 +88,7 @@ public static class OwnNode
         TopologyNode[] matches = named.Length > 1 ? [.. named.Where(node => node.Port == apiPort)] : named;
         return matches.Length == 1
             ? Found(matches[0])
-            : Refused($"this node is told to be '{told}'; accepted: one of {Join(topology.Nodes)}");
+            : Refused($"the name given for this node is '{told}'; accepted: one of {Join(topology.Nodes)}");
     }
 
     // The same address in its two forms, and without the interface it was found at, is one address.

@@ -30,7 +30,7 @@ public static class RangePattern
             total *= range.Count;
             if (total > limit)
             {
-                problem = $"stands for more than {limit} drives";
+                problem = $"expands to more than {limit} drives";
                 return false;
             }
         }
@@ -115,7 +115,7 @@ public static class RangePattern
 
         if (first >= last)
         {
-            problem = $"has {{{text}}}, whose first number is not below its last";
+            problem = $"has {{{text}}}, whose first number is not less than its last";
             return false;
         }
 

@@ -4,7 +4,7 @@ namespace Cairn.Cluster.Topology;
 internal sealed class TopologyReading(TopologyOptions options)
 {
     public const string Accepted =
-        "accepted: directories, or addresses of nodes with directories, with ranges such as /mnt/drive{1...4}, {01...0f} or "
+        "accepted: directories, or node addresses with directories, with ranges such as /mnt/drive{1...4}, {01...0f} or "
         + "http://node{1...4}:9000/mnt/drive{1...4}";
 
     private readonly List<string> _problems = [];
@@ -51,9 +51,9 @@ internal sealed class TopologyReading(TopologyOptions options)
         }
 
         return endpoint.IsLocalPath || first.Scheme.Length == 0
-            ? $"'{argument}' and '{first.Argument}' mix a path on this node with an address, and a path would mean another "
+            ? $"'{argument}' and '{first.Argument}' mix a local path with an address, and a path would refer to a different "
                 + "drive on every node; accepted: only paths (one node) or only addresses (the same on every node)"
-            : $"'{argument}' has the scheme {endpoint.Scheme}, '{first.Argument}' has {first.Scheme}; "
+            : $"'{argument}' has the scheme {endpoint.Scheme}, but '{first.Argument}' has {first.Scheme}; "
                 + "accepted: one scheme for all nodes";
     }
 }

@@ -74,7 +74,7 @@ internal sealed record Hello(NodeIdentity Sender, LinkLane Lane, ulong Number)
 
     private static MessageReader Expect(Frame frame, FrameKind kind) => frame.Kind == kind
         ? new MessageReader(frame.Payload)
-        : throw new MessageFormatException($"A frame of kind {(byte)frame.Kind} came instead of {kind}.");
+        : throw new MessageFormatException($"Received a frame of kind {(byte)frame.Kind} instead of {kind}.");
 
     private static void WriteSender(MessageWriter writer, NodeIdentity sender)
     {

@@ -75,7 +75,7 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
         }
         catch (OperationCanceledException)
         {
-            return $"no answer within {parts.Options.ConnectTimeout.TotalSeconds:0.#} s";
+            return $"no response within {parts.Options.ConnectTimeout.TotalSeconds:0.#} s";
         }
         catch (OutOfMemoryException)
         {

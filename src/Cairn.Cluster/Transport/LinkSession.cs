@@ -61,7 +61,7 @@ internal sealed class LinkSession : IAsyncDisposable
             if (version < hello.Sender.Versions.Oldest || version > hello.Sender.Versions.Newest)
             {
                 throw new TransportException(
-                    TransportFault.Incompatible, $"Node {peer.Name} answers with version {version} of the messages between nodes.");
+                    TransportFault.Incompatible, $"Node {peer.Name} responded with cluster protocol version {version}.");
             }
 
             connection.Speak(version);
@@ -70,7 +70,7 @@ internal sealed class LinkSession : IAsyncDisposable
         catch (MessageFormatException e)
         {
             await connection.DisposeAsync();
-            throw new TransportException(TransportFault.Malformed, $"{connection.Peer} does not answer like a node: {e.Message}", e);
+            throw new TransportException(TransportFault.Malformed, $"{connection.Peer} did not respond like a Cairn node: {e.Message}", e);
         }
         catch
         {
@@ -175,7 +175,7 @@ internal sealed class LinkSession : IAsyncDisposable
     }
 
     private static TransportException Gone(IFrameConnection connection) =>
-        new(TransportFault.Unreachable, $"{connection.Peer} hung up.");
+        new(TransportFault.Unreachable, $"{connection.Peer} closed the connection.");
 
     private void Take(Frame frame)
     {

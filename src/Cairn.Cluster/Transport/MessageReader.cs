@@ -19,7 +19,7 @@ public ref struct MessageReader(ReadOnlyMemory<byte> payload)
     {
         0 => false,
         1 => true,
-        byte other => throw new MessageFormatException($"A flag is {other}."),
+        byte other => throw new MessageFormatException($"A flag has the invalid value {other}."),
     };
 
     public ulong Number()
@@ -47,13 +47,13 @@ public ref struct MessageReader(ReadOnlyMemory<byte> payload)
     public long Size()
     {
         ulong value = Number();
-        return value <= long.MaxValue ? (long)value : throw new MessageFormatException($"A size is {value}.");
+        return value <= long.MaxValue ? (long)value : throw new MessageFormatException($"The size {value} is too large.");
     }
 
     public int Number32()
     {
         ulong value = Number();
-        return value <= int.MaxValue ? (int)value : throw new MessageFormatException($"A number is {value}.");
+        return value <= int.MaxValue ? (int)value : throw new MessageFormatException($"The number {value} is too large.");
     }
 
     /// <summary>How many elements follow, each of at least so many bytes: what cannot be there is not allocated.</summary>
@@ -62,7 +62,7 @@ public ref struct MessageReader(ReadOnlyMemory<byte> payload)
         ulong count = Number();
         return count <= (ulong)(Remaining / elementSize)
             ? (int)count
-            : throw new MessageFormatException($"{count} elements are announced in {Remaining} bytes.");
+            : throw new MessageFormatException($"A message declares {count} elements but has only {Remaining} bytes left.");
     }
 
     public ulong Fixed64() => BinaryPrimitives.ReadUInt64LittleEndian(Raw(sizeof(ulong)).Span);
@@ -91,7 +91,7 @@ public ref struct MessageReader(ReadOnlyMemory<byte> payload)
         ReadOnlyMemory<byte> bytes = Bytes();
         return bytes.Length <= maxBytes
             ? Encoding.UTF8.GetString(bytes.Span)
-            : throw new MessageFormatException($"A text has {bytes.Length} bytes; at most {maxBytes}.");
+            : throw new MessageFormatException($"A string has {bytes.Length} bytes; the maximum is {maxBytes}.");
     }
 
     /// <summary>Nothing may follow: what this release does not know, an older version's message does not hold.</summary>

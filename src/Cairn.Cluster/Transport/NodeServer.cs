@@ -116,7 +116,7 @@ public sealed class NodeServer : IAsyncDisposable
         {
             if (!_closing.IsCancellationRequested)
             {
-                _refusals.Note(connection.Peer, TransportFault.Slow, "connected and did not say who it is");
+                _refusals.Note(connection.Peer, TransportFault.Slow, "the peer connected but did not identify itself");
             }
         }
         catch (Exception e)
@@ -166,7 +166,7 @@ public sealed class NodeServer : IAsyncDisposable
         ServedSession session = new(connection, _parts, hello, version, _services);
         if (!await EnterAsync(session))
         {
-            await connection.SendAsync(Hello.EncodeRefusal("a newer connection has taken the place of this one"), either.Token);
+            await connection.SendAsync(Hello.EncodeRefusal("a newer connection has replaced this one"), either.Token);
             return null;
         }
 
@@ -180,15 +180,15 @@ public sealed class NodeServer : IAsyncDisposable
     }
 
     private string Mistake(NodeIdentity other, string wanted) =>
-        $"Node {other.Name} wants node {wanted} and has reached node {_parts.Identity.Name}. Start all nodes with the same "
-        + $"endpoints and each under its own name, or correct what {wanted} is resolved to on {other.Name}.";
+        $"Node {other.Name} tried to connect to node {wanted} but reached node {_parts.Identity.Name}. Start all nodes with the same "
+        + $"endpoints and each under its own name, or correct the address that {wanted} resolves to on {other.Name}.";
 
     private string Disagreement(NodeIdentity other)
     {
         bool isOther = other.Versions.Newest < _parts.Identity.Versions.Oldest;
         string older = isOther ? other.Name : _parts.Identity.Name;
-        return $"Node {_parts.Identity.Name} speaks {_parts.Identity.Versions} of the messages between nodes, node "
-            + $"{other.Name} {other.Versions}. Update {older} to a newer release; nodes may be one version apart.";
+        return $"Node {_parts.Identity.Name} supports cluster protocol {_parts.Identity.Versions}, but node "
+            + $"{other.Name} supports {other.Versions}. Update {older} to a newer release; nodes may be one version apart.";
     }
 
     private async ValueTask<bool> EnterAsync(ServedSession session)

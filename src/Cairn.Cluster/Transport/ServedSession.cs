@@ -130,7 +130,7 @@ internal sealed class ServedSession : IServicePeer
             default:
                 string kind = frame.Kind.ToString();
                 frame.Dispose();
-                throw new TransportException(TransportFault.Malformed, $"A frame of kind {kind} came in the middle of a session.");
+                throw new TransportException(TransportFault.Malformed, $"Received an unexpected frame of kind {kind} during a session.");
         }
 
         frame.Dispose();

@@ -67,7 +67,7 @@ public sealed class DriveBay : IDrive
         ArgumentNullException.ThrowIfNull(parts);
         DriveBay bay = new(parts)
         {
-            Problem = $"The drive at {parts.Name} does not answer. It is taken in when it does.",
+            Problem = $"The drive at {parts.Name} is not responding. It will be used as soon as it responds.",
         };
         Task mounting = bay.TryMountAsync().AsTask();
         await mounting.EndsWithinAsync(parts.OpenLimit, parts.Time);
@@ -181,7 +181,7 @@ public sealed class DriveBay : IDrive
     private async Task CloseAsync()
     {
         await _stopped.Task;
-        await UnmountAsync("The node is closing.");
+        await UnmountAsync("The node is shutting down.");
         _closing.Dispose();
     }
 
@@ -216,7 +216,7 @@ public sealed class DriveBay : IDrive
         if (_mounted is { } mounted && !await IsPresentAsync(mounted))
         {
             _retryPause = TimeSpan.Zero;
-            await UnmountAsync($"The drive at {Name} is gone. Put it back; it will be taken in again.");
+            await UnmountAsync($"The drive at {Name} is missing. It will be used again when you put it back.");
         }
 
         if (_isIndexDamaged && await _parts.MayRenewIndexAsync(_closing.Token))
@@ -237,7 +237,7 @@ public sealed class DriveBay : IDrive
         }
 
         // A drive that is there and does not open, or fails again at once, is tried less and less often.
-        await UnmountAsync($"The drive at {Name} {(wasFull ? "has room again" : "failed a write")} and is being opened again.");
+        await UnmountAsync($"The drive at {Name} {(wasFull ? "has free space again" : "failed a write")} and is being reopened.");
         await TryMountAsync();
         TimeSpan pause = _retryPause == TimeSpan.Zero ? _parts.ProbePeriod : _retryPause * 2;
         _retryPause = pause < _parts.MaxRetryPause ? pause : _parts.MaxRetryPause;
@@ -282,8 +282,8 @@ public sealed class DriveBay : IDrive
         {
             _isIndexDamaged |= e.IsOfIndex;
             Problem = e.IsOfIndex
-                ? e.Message + " It is rebuilt once all other drives are well and healed; "
-                    + "if they cannot be, empty its folder and restart the node."
+                ? e.Message + " The drive will be rebuilt once all other drives are healthy and healed; "
+                    + "if that is not possible, empty its folder and restart the node."
                 : e.Message;
         }
     }
@@ -291,7 +291,7 @@ public sealed class DriveBay : IDrive
     // (4)
     private async ValueTask RenewIndexAsync()
     {
-        await UnmountAsync($"The index of the drive at {Name} is damaged and is begun anew.");
+        await UnmountAsync($"The index of the drive at {Name} is damaged and is being recreated.");
         try
         {
             await _parts.RenewIndexAsync();

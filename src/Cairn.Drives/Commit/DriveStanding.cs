@@ -70,7 +70,7 @@ internal sealed class DriveStanding
         if (owner != id)
         {
             throw new DriveIoException(
-                DriveFault.Corrupt, $"The index belongs to drive {owner}, not to {id}: the two were mixed up. Put it back where it was.");
+                DriveFault.Corrupt, $"The index belongs to drive {owner}, not to {id}: the two were mixed up. Move it back to its drive.");
         }
 
         byte[]? floor = await index.GetAsync(IndexFamily.System, SystemRow.FloorKey);

@@ -25,7 +25,7 @@ public static class DriveDocuments
         await using IDriveFile file = await files.OpenAsync(name, cancellationToken);
         if (file.Length > MaxBytes)
         {
-            throw new DriveIoException(DriveFault.Corrupt, $"{name} is larger than any document.");
+            throw new DriveIoException(DriveFault.Corrupt, $"{name} exceeds the maximum size of a document.");
         }
 
         byte[] content = new byte[file.Length];

@@ -16,5 +16,5 @@ internal static class DriveFolders
     public static string DocumentPath(string name) =>
         name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.') && name[0] != '.'
             ? Documents + "/" + name
-            : throw new ArgumentException($"{name} is no name of a document.", nameof(name));
+            : throw new ArgumentException($"{name} is not a valid document name.", nameof(name));
 }

@@ -28,7 +28,7 @@ internal static class DriveFormatCodec
         {
             throw new DriveIoException(
                 DriveFault.NewerFormat,
-                $"it has format {document.Version} and this program reads up to {DriveFormat.CurrentVersion}; "
+                $"it has format {document.Version}, but this release reads formats up to {DriveFormat.CurrentVersion}; "
                 + "start the release of Cairn that wrote it, or a newer one");
         }
 
@@ -66,6 +66,6 @@ internal static class DriveFormatCodec
 
     private static DriveIoException Unreadable(Exception? inner) => new(
         DriveFault.Corrupt,
-        "its format.json is damaged; restore the file from a backup, or replace the drive by an empty one",
+        "its format.json is damaged; restore the file from a backup, or replace the drive with an empty one",
         inner);
 }

@@ -82,7 +82,7 @@ public sealed record DriveSetPlan
     private static DriveProbe AsUnmounted(DriveProbe probe) => probe with
     {
         Finding = DriveFinding.Unusable,
-        Problem = "no file system is mounted there, while the other drives are file systems of their own; mount the drive",
+        Problem = "no file system is mounted there, although the other drives are mount points; mount the drive",
     };
 
     private static DriveFormat? FindKnown(IReadOnlyList<DriveProbe> probes) => probes
@@ -139,8 +139,8 @@ public sealed record DriveSetPlan
         {
             throw new DriveIoException(
                 DriveFault.Offline,
-                $"This node was made of {before} drives and is started with {probes.Count}. "
-                + "No store has taken them yet: name the same drives, or empty their folders to begin anew.");
+                $"This node was created with {before} drives but was started with {probes.Count}. "
+                + "They are not part of a store yet: specify the same drives, or empty their folders to start over.");
         }
 
         // What the node has voted for is on more than half of its drives, and has to be found among twice as many.
@@ -148,7 +148,7 @@ public sealed record DriveSetPlan
         {
             throw new DriveIoException(
                 DriveFault.Offline,
-                $"This node has {before} drives and is started with {probes.Count}. "
+                $"This node has {before} drives but was started with {probes.Count}. "
                 + $"Add at most {before} at a time; start it with {2 * before} first.");
         }
 
@@ -160,12 +160,12 @@ public sealed record DriveSetPlan
             if (!isFit)
             {
                 string why = added.Problem ?? (added.Finding == DriveFinding.Missing
-                    ? "there is nothing"
-                    : "it belongs to another deployment, or to another place");
+                    ? "it does not exist"
+                    : "it belongs to another deployment, or in another position");
                 throw new DriveIoException(
                     DriveFault.Offline,
                     $"The drive at {added.Path} cannot be added: {why}. "
-                    + "A new drive is an empty folder, or the mount point of an empty file system.");
+                    + "A new drive must be an empty folder or the mount point of an empty file system.");
             }
         }
     }

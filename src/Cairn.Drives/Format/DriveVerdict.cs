@@ -8,13 +8,13 @@ internal static class DriveVerdict
     {
         if (found is null)
         {
-            return "it is empty, so it is not the drive that was here; mount or put back that one, or restart the node to "
-                + "have this one take its place";
+            return "it is empty, so it is not the drive that was here; mount or put back the original drive, or restart the node to "
+                + "use this one as its replacement";
         }
 
         if (found.Deployment != expected.Deployment)
         {
-            return $"it belongs to another deployment ({found.Deployment}, this one is {expected.Deployment}); "
+            return $"it belongs to another deployment ({found.Deployment}, expected {expected.Deployment}); "
                 + "put the right drive here, or empty this one if its data is not needed";
         }
 
@@ -26,8 +26,8 @@ internal static class DriveVerdict
         int right = IndexOf(expected, found.Drive);
         return right < 0
             ? "it was replaced by another drive and no longer belongs to this node; empty it to use it again"
-            : $"it belongs in place {right + 1}, not in place {expected.Position + 1}; put the drives, or their paths on "
-                + "the command line, in their old order";
+            : $"it belongs in position {right + 1}, not in position {expected.Position + 1}; put the drives, or their paths on "
+                + "the command line, in their original order";
     }
 
     private static int IndexOf(DriveFormat format, Primitives.Ids.DriveId drive)

@@ -39,9 +39,9 @@ public sealed record RememberedDrives(IReadOnlyDictionary<string, RememberedDriv
         string? problem = before.MountPoint != probe.MountPoint
             ? before.MountPoint is { } mountPoint
                 ? $"nothing is mounted at {mountPoint}, where its drive was"
-                : $"its drive was in a folder that the file system mounted at {probe.MountPoint} hides"
+                : $"its drive was in a folder that is now hidden by the file system mounted at {probe.MountPoint}"
             : before.Deployment != known && !(HasOtherNodes && probe.Finding == DriveFinding.Empty)
-                ? "it is empty, and had a drive before"
+                ? "it is empty, but it held a drive before"
                 : null;
         return problem is null ? probe : probe with { Finding = DriveFinding.Unusable, Problem = problem };
     }
@@ -56,7 +56,7 @@ public sealed record RememberedDrives(IReadOnlyDictionary<string, RememberedDriv
 
         if (Problem is not null)
         {
-            return $"its drives: there is none, and whether there were any is not known: {Problem}";
+            return $"its drives: none was found, and it is unknown whether the node had any: {Problem}";
         }
 
         DriveProbe[] judged = [.. probes.Select(probe => Judge(probe, null))];
@@ -66,9 +66,9 @@ public sealed record RememberedDrives(IReadOnlyDictionary<string, RememberedDriv
             .FirstOrDefault(drive => drive is not null && drive.Deployment != Forgotten);
         return awaited is null
             ? null
-            : "its drives, of which none is there: "
+            : "its drives, which are all missing: "
                 + string.Join("; ", judged.Select(probe => $"{probe.Path}: {probe.Problem ?? "it is empty"}"))
-                + ". They are taken in as soon as they are back. To give their store up and begin a new one: "
+                + ". They will be used as soon as they are back. To abandon their store and create a new one, use "
                 + $"{ForgetOption} {awaited.Deployment}";
     }
 }

@@ -103,7 +103,7 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
         List<(byte[] Key, byte[] Row)> versions = await VersionsAsync(register);
         if (versions.Count != head.VersionCount)
         {
-            Add(DriveDefectKind.BadRow, $"Register {Show(register)} has {versions.Count} versions and counts {head.VersionCount}.");
+            Add(DriveDefectKind.BadRow, $"Register {Show(register)} has {versions.Count} versions; its head counts {head.VersionCount}.");
         }
     }
 
@@ -138,7 +138,7 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
             else if (RowSeal.IsIntact(IndexFamily.Shards, key, row)
                 && !ShardRow.Decode(key, row).IsReferredBy(new ShardReferrer(register, entry.Slot)))
             {
-                Add(DriveDefectKind.BadRow, $"Shard {data} does not know that {Show(register)} ({entry.Slot}) refers to it.");
+                Add(DriveDefectKind.BadRow, $"Shard {data} does not record the reference from {Show(register)} ({entry.Slot}).");
             }
         }
     }
@@ -158,7 +158,7 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
         {
             if (!await IsNamedAsync(referrer, data))
             {
-                Add(DriveDefectKind.UnreferredShard, $"Shard {data} is not named by {Show(referrer.Key)} ({referrer.Slot}).");
+                Add(DriveDefectKind.UnreferredShard, $"Shard {data} is not referenced by {Show(referrer.Key)} ({referrer.Slot}).");
             }
         }
 
@@ -227,7 +227,7 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
         }
         catch (DriveIoException e) when (e.Fault == DriveFault.NotFound)
         {
-            Add(DriveDefectKind.MissingShard, $"The file of shard {data} is gone.");
+            Add(DriveDefectKind.MissingShard, $"The file of shard {data} is missing.");
         }
         catch (DriveIoException e) when (e.Fault is DriveFault.Corrupt or DriveFault.NewerFormat)
         {

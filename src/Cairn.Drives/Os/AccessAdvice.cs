@@ -21,7 +21,7 @@ internal static class AccessAdvice
 
             if (!LinuxCalls.MayUse(above, LinuxCalls.Enter))
             {
-                return $"{me} may not enter {above}; run chmod o+x {above}";
+                return $"{me} has no permission to enter {above}; run chmod o+x {above}";
             }
         }
 
@@ -29,7 +29,7 @@ internal static class AccessAdvice
         {
             return LinuxCalls.MayUse(Path.GetDirectoryName(folder)!, LinuxCalls.Write)
                 ? null
-                : $"{me} may not make it; run mkdir {folder} && chown {me}: {folder}";
+                : $"{me} has no permission to create it; run mkdir {folder} && chown {me}: {folder}";
         }
 
         if (Denied(folder) is not null)

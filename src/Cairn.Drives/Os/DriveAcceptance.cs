@@ -31,7 +31,7 @@ public static class DriveAcceptance
             DriveFault fault = await mounted.Drive.EndRecoveryAsync(CancellationToken.None);
             if (fault != DriveFault.None)
             {
-                throw new DriveIoException(fault, $"The drive at {path} could not note that it is good ({fault}).");
+                throw new DriveIoException(fault, $"The drive at {path} could not be marked as healthy ({fault}).");
             }
         }
         finally

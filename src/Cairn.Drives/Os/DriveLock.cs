@@ -51,7 +51,7 @@ internal sealed class DriveLock : IDisposable
         catch (IOException e) when ((e.HResult & 0xffff) == WouldBlock)
         {
             throw new DriveIoException(
-                DriveFault.Busy, $"The drive at {folder} is in use by another process; stop that one first.");
+                DriveFault.Busy, $"The drive at {folder} is in use by another process; stop that process first.");
         }
     });
 
@@ -98,5 +98,5 @@ internal sealed class DriveLock : IDisposable
     }
 
     private static DriveIoException InUse() => new(
-        DriveFault.Busy, "it is in use by another process; stop that one first, or use other drives");
+        DriveFault.Busy, "it is in use by another process; stop that process first, or use other drives");
 }

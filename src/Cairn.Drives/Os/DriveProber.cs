@@ -13,7 +13,7 @@ public static class DriveProber
 
     /// <summary>What is there; a path whose device hangs is unusable. Never throws for what it finds.</summary>
     public static Task<DriveProbe> ProbeAsync(string path, TimeProvider time) => DriveThreads.RunOnceAsync(
-        () => Probe(path), Unusable(path, "its device does not answer; look at the system's log"), AnswerLimit, time);
+        () => Probe(path), Unusable(path, "its device is not responding; check the system log"), AnswerLimit, time);
 
     /// <summary>What is there. Never throws for what it finds.</summary>
     public static DriveProbe Probe(string path)
@@ -23,13 +23,13 @@ public static class DriveProber
             if (PathStatus.Find(path) is not { } status)
             {
                 return PathStatus.IsEntry(path)
-                    ? Unusable(path, "it is a link to something that is not there; mount or make what it leads to")
+                    ? Unusable(path, "it is a symbolic link whose target does not exist; mount or create the target")
                     : new DriveProbe(path, DriveFinding.Missing) { MountPoint = MountPoints.Over(path) };
             }
 
             if (!status.IsDirectory)
             {
-                return Unusable(path, "it is a file; name a folder");
+                return Unusable(path, "it is a file; specify a folder");
             }
 
             string format = Path.Combine(path, DriveFormat.FileName);
@@ -65,10 +65,10 @@ public static class DriveProber
 
     private static string DescribeFiles(string[] names) =>
         OtherStores.FirstOrDefault(store => names.Contains(store.Folder)).Product is { } product
-            ? $"it is a drive of {product}, which Cairn neither reads nor changes; name an empty folder, and copy the objects "
+            ? $"it is a {product} drive, which Cairn neither reads nor changes; specify an empty folder, and copy the objects "
                 + "over S3 (docs/operating/migrate.md)"
-            : "it is neither empty nor a drive of Cairn, and the files in it may be somebody's; "
-                + "name an empty folder, or move the files away";
+            : "it is neither empty nor a Cairn drive, and its files may still be needed; "
+                + "specify an empty folder, or move the files elsewhere";
 
     private static DriveProbe Unusable(string path, string problem) =>
         new(path, DriveFinding.Unusable, Problem: problem);

@@ -144,7 +144,7 @@ internal static unsafe partial class LinuxCalls
 
         return descriptor >= 0
             ? new SafeFileHandle(descriptor, ownsHandle: true)
-            : throw OsFault.FromErrno(Marshal.GetLastSystemError(), "opening the folder");
+            : throw OsFault.FromErrno(Marshal.GetLastSystemError(), "Opening the folder");
     }
 
     /// <summary>access(2): whether this process has all of the given permissions.</summary>
@@ -165,7 +165,7 @@ internal static unsafe partial class LinuxCalls
         {
             return RealPath(name, resolved) != null
                 ? Marshal.PtrToStringUTF8((nint)resolved)!
-                : throw OsFault.FromErrno(Marshal.GetLastSystemError(), "Following " + path);
+                : throw OsFault.FromErrno(Marshal.GetLastSystemError(), "Resolving " + path);
         }
     }
 

@@ -104,7 +104,7 @@ public sealed class LocalDriveSet : IAsyncDisposable
             () => DriveLock.IsTaken(bay.Name), otherwise: true, DriveProber.AnswerLimit, _options.Time)));
         return taken.All(isTaken => isTaken)
             ? $"The drives of this node ({Bays[0].Name}{(Bays.Count > 1 ? " and others" : "")}) are in use by another process; "
-                + "stop that one first, or use other drives."
+                + "stop that process first, or use other drives."
             : null;
     }
 
@@ -167,10 +167,10 @@ public sealed class LocalDriveSet : IAsyncDisposable
         }
         catch (DriveIoException e)
         {
-            string why = $"The drive at {path} cannot be made: {OsDriveMount.Explain(e, path, options)}.";
+            string why = $"The drive at {path} cannot be created: {OsDriveMount.Explain(e, path, options)}.";
             return plan.Replaced[position] is null
                 ? throw new DriveIoException(e.Fault, why, e)
-                : new DriveIoException(e.Fault, why + " Put another one there, and restart the node.", e);
+                : new DriveIoException(e.Fault, why + " Replace it and restart the node.", e);
         }
     }
 

@@ -223,7 +223,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
     {
         if (!PathStatus.IsFile(Path.Combine(IndexFolder, Current)))
         {
-            throw new DriveIoException(DriveFault.Corrupt, "its index is gone") { IsOfIndex = true };
+            throw new DriveIoException(DriveFault.Corrupt, "its index is missing") { IsOfIndex = true };
         }
     }
 

@@ -50,7 +50,7 @@ public readonly unsafe partial record struct PathStatus(bool IsDirectory, uint O
         }
 
         int error = Marshal.GetLastSystemError();
-        return error is NoSuchEntry or NotADirectory ? null : throw OsFault.FromErrno(error, "Looking at " + path);
+        return error is NoSuchEntry or NotADirectory ? null : throw OsFault.FromErrno(error, "Reading the status of " + path);
     }
 
     [LibraryImport("libc", EntryPoint = "statx")]

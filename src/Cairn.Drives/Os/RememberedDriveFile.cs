@@ -46,7 +46,7 @@ public sealed class RememberedDriveFile(string folder)
         {
             return RememberedDrives.None with
             {
-                Problem = $"{FilePath} cannot be read ({e.Message.TrimEnd('.')}); repair it, or remove it if there were none",
+                Problem = $"{FilePath} cannot be read ({e.Message.TrimEnd('.')}); repair it, or remove it if the node had no drives",
             };
         }
     }

@@ -17,8 +17,8 @@ public static class SecretFolder
         bool isOfContainer = kind.StartsWith("overlay", StringComparison.Ordinal)
             || (isOnRoot && (PathStatus.IsFile("/.dockerenv") || PathStatus.IsFile("/run/.containerenv")));
         return (isOfContainer || kind is "tmpfs" or "ramfs") && !isOnDrive
-                ? $"{folder} goes away with this container, or at a restart of the machine, and the drives do not"
-            : isOnDrive && !isOnRoot ? $"{folder} is on the device of a drive: whoever takes the drive away would have the secret"
+                ? $"{folder} is lost when this container is removed or the machine restarts, but the drives are not"
+            : isOnDrive && !isOnRoot ? $"{folder} is on the same device as a drive, so anyone who takes the drive would have the secret"
             : null;
     }
 

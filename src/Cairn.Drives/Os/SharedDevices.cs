@@ -14,7 +14,7 @@ public static class SharedDevices
         ];
         return shared.Length == 0 ? null
             : shared[0].Length == paths.Count
-                ? "all drives are on one device; if it fails, everything is lost. Give each drive a device of its own"
+                ? "all drives are on one device; if it fails, everything is lost. Put each drive on its own device"
                 : $"{string.Join("; ", shared.Select(group => string.Join(", ", group)))} are on one device and fail together";
     }
 

@@ -91,19 +91,19 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
 
     private static void DemandDevice(WalPlace old)
     {
-        string itsLog = $"its log is in {old.Folder}, and ";
+        string itsLog = $"its write-ahead log is in {old.Folder}, and ";
         if (old.MountPoint is { } mountPoint && !(PathStatus.IsFolder(mountPoint) && MountPoints.Contains(mountPoint)))
         {
             throw new DriveIoException(
                 DriveFault.Offline,
-                $"{itsLog}nothing is mounted at {mountPoint}; mount that device, or, if it is lost, an empty one in its place");
+                $"{itsLog}nothing is mounted at {mountPoint}; mount that device, or an empty replacement if it is lost");
         }
 
         if (old is { MountPoint: null, Token: not null } && MountPoints.Over(old.Folder) is { } cover)
         {
             throw new DriveIoException(
                 DriveFault.Offline,
-                $"{itsLog}the file system at {cover} was not mounted when it was written and hides it now; "
+                $"{itsLog}the file system at {cover} was mounted after the log was written and now hides it; "
                 + $"unmount {cover} and start the node once without --wal-dir");
         }
 
@@ -111,7 +111,7 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         {
             throw new DriveIoException(
                 DriveFault.Offline,
-                $"{itsLog}there is no such folder; mount that device, or start with --wal-dir "
+                $"{itsLog}that folder does not exist; mount that device, or start with --wal-dir "
                 + $"{Path.GetDirectoryName(old.Folder)} once more");
         }
     }

@@ -65,7 +65,7 @@ internal ref struct RowReader(ReadOnlyMemory<byte> row)
         {
             throw new DriveIoException(
                 DriveFault.NewerFormat,
-                $"A row has layout {version}; this program reads up to {supported}. Start a newer release of Cairn on this drive.");
+                $"A row has format {version}, but this release reads up to {supported}. Start a newer release of Cairn on this drive.");
         }
     }
 

@@ -50,7 +50,7 @@ public readonly struct RegisterKey : IEquatable<RegisterKey>, IComparable<Regist
     {
         ArgumentNullException.ThrowIfNull(encoded);
         return encoded.Length < HeaderSize
-            ? throw new ArgumentException("A register key has at least a space and a bucket.", nameof(encoded))
+            ? throw new ArgumentException("A register key must have at least a space and a bucket.", nameof(encoded))
             : new RegisterKey(encoded);
     }
 

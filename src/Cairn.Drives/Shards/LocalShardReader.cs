@@ -89,7 +89,7 @@ internal sealed class LocalShardReader : IShardReader
         int read = await _file.ReadAsync(position, buffer[..framesLength], cancellationToken);
         if (read != framesLength)
         {
-            throw new DriveIoException(DriveFault.Corrupt, $"The file of shard {_data} became shorter.");
+            throw new DriveIoException(DriveFault.Corrupt, $"The file of shard {_data} was truncated.");
         }
 
         return Verify(first, offset, buffer.Span[..framesLength], destination.Span);

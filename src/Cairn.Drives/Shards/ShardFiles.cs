@@ -100,8 +100,8 @@ internal sealed class ShardFiles(IDriveFiles files, IWorkScheduler scheduler)
             if (isUnderWay || !_unnamed.TryAdd(data, claim))
             {
                 throw isUnderWay
-                    ? new DriveIoException(DriveFault.Busy, $"Shard {data} is being written or removed by somebody else.")
-                    : new DriveIoException(DriveFault.Io, $"Shard {data} is there already, and nothing names it.");
+                    ? new DriveIoException(DriveFault.Busy, $"Shard {data} is being written or removed by another operation.")
+                    : new DriveIoException(DriveFault.Io, $"Shard {data} already exists, but nothing references it.");
             }
         }
 

@@ -53,7 +53,7 @@ internal static class ShardLayout
         if (header[8] != Layout)
         {
             throw new DriveIoException(
-                DriveFault.NewerFormat, $"Shard {data} has layout {header[8]}; this program reads up to {Layout}.");
+                DriveFault.NewerFormat, $"Shard {data} has format {header[8]}, but this release reads formats up to {Layout}.");
         }
 
         if (DataId.Read(header[16..]) != data)

@@ -37,7 +37,7 @@ internal sealed class ShardReplacement(IDriveIndex index, ShardFiles files, Spac
         _isLent = await space.TryLendAsync(ShardLayout.FileSize(size));
         return _isLent
             ? await files.CreateReplacementAsync(data, size, cancellationToken)
-            : throw new DriveIoException(DriveFault.Full, "Too little room to write a shard beside the damaged one.");
+            : throw new DriveIoException(DriveFault.Full, "There is not enough free space to write a replacement for the damaged shard.");
     }
 
     /// <summary>Puts the file in its place once its bytes are durable.</summary>

@@ -34,7 +34,7 @@ internal sealed class ChangeListener(ChangeLog log, TimeProvider time)
         // Listeners that each stay for less than the lag must move the follower too. Four segments are written in a second.
         return end.IsOk && await KeepAsync(_position - (long)(4 * Lag.TotalSeconds), cancellationToken)
             ? null
-            : "Too few drives answer: try again.";
+            : "Too few drives are responding. Try again.";
     }
 
     /// <summary>The next changes; none at the end of the log.</summary>

@@ -98,8 +98,8 @@ public sealed class ChangeLog
             ?? (await FollowAsync(follower, cancellationToken)).Error switch
             {
                 ObjectError.None => null,
-                ObjectError.Conflict => $"The change log is busy, or has its {MostFollowers} followers: end one, and try again.",
-                _ => "Too few drives answer: try again.",
+                ObjectError.Conflict => $"The change log is busy or has its limit of {MostFollowers} followers. Remove one and try again.",
+                _ => "Too few drives are responding. Try again.",
             };
     }
 

@@ -22,11 +22,11 @@ internal sealed record ChangeLogState(int Format, long Trimmed, long Removed, IR
             ChangeLogState? state = JsonSerializer.Deserialize(content.Span, ChangeLogJson.Default.ChangeLogState);
             return state is { Format: Known, Followers: not null }
                 ? state
-                : throw new InvalidDataException("The document about the change log was written by a newer release.");
+                : throw new InvalidDataException("The change log's state document was written by a newer release.");
         }
         catch (JsonException malformed)
         {
-            throw new InvalidDataException("The document about the change log is malformed.", malformed);
+            throw new InvalidDataException("The change log's state document is malformed.", malformed);
         }
     }
 

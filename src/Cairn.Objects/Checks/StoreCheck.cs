@@ -134,7 +134,7 @@ internal sealed class StoreCheck
             stopping);
         if (!page.IsOk)
         {
-            throw new IOException("Too few drives answer to list what there is to check.");
+            throw new IOException("Cannot list the records to check: too few drives are responding.");
         }
 
         await CheckAsync(range, page.Value.Rows, request.Verifies, stopping);
@@ -168,7 +168,7 @@ internal sealed class StoreCheck
     private async ValueTask<Queue<CheckRange>> PlanAsync(CheckRequest request, CancellationToken stopping)
     {
         IReadOnlyList<BucketEntry> buckets = await _buckets.TryListAsync(stopping)
-            ?? throw new IOException("Too few drives answer to list the buckets.");
+            ?? throw new IOException("Cannot list the buckets: too few drives are responding.");
         Queue<CheckRange> ranges = [];
         foreach (RegisterSpaceModel space in request.Bucket is null ? RegisterSpaces.WithoutBucket : [])
         {

@@ -4,4 +4,4 @@ namespace Cairn.Objects.Data;
 /// <remarks>It is not an IOException, because callers retry those without logging them.</remarks>
 /// <param name="step">Where the change was noticed.</param>
 public sealed class BufferCorruptedException(string step) : Exception(
-    $"Data changed in memory {step}, so it was not stored. The cause is a bug in Cairn or faulty RAM. Please report this.");
+    $"Data was corrupted in memory {step}, so it was not stored. The cause is a bug in Cairn or faulty RAM. Please report this.");

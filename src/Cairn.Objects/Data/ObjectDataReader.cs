@@ -186,7 +186,7 @@ internal sealed class ObjectDataReader(
             using StripeRun run = await reading
                 ?? await ReadAgainAsync(index, range, cancellationToken)
                 ?? throw new DataUnavailableException(
-                    $"Data {piece.Id} cannot be read: fewer than {piece.Code.DataShards} of its shards answer.");
+                    $"Data {piece.Id} cannot be read: fewer than {piece.Code.DataShards} of its shards are available.");
             StripeRange current = range;
             range = current.Next(StripeBatch.StripesFor(piece.Code));
             reading = range.IsEmpty ? Task.FromResult<StripeRun?>(null) : ReadAsync(index, range, cancellationToken);

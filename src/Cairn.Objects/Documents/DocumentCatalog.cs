@@ -224,7 +224,7 @@ public sealed class DocumentCatalog
         byte[] encoded = Encoding.UTF8.GetBytes(name);
         return encoded.Length is > 0 and <= MostNameBytes && !encoded.Contains(RegisterNames.KeyEnd)
             ? RegisterKey.Of(RegisterSpace.Documents, default, encoded)
-            : throw new ArgumentException($"A document's name has 1 to {MostNameBytes} bytes, none of them NUL.", nameof(name));
+            : throw new ArgumentException($"A document name must have 1 to {MostNameBytes} bytes, none of them NUL.", nameof(name));
     }
 
     private static Document Describe(string name, RegisterValue value)
@@ -237,7 +237,7 @@ public sealed class DocumentCatalog
     {
         if (content.Length > MostContentBytes)
         {
-            throw new ArgumentException($"A document has {MostContentBytes} bytes at most.", nameof(content));
+            throw new ArgumentException($"A document must not exceed {MostContentBytes} bytes.", nameof(content));
         }
 
         DocumentRecord record = new(new VersionId(_engine.Clock.Next()), content);

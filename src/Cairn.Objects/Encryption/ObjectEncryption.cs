@@ -33,7 +33,7 @@ public sealed class ObjectEncryption
     internal SealedKey Sealed { get; }
 
     /// <exception cref="InvalidOperationException">It was not opened.</exception>
-    internal DataKey Key => _key ?? throw new InvalidOperationException("Encrypted data is used before its key was opened.");
+    internal DataKey Key => _key ?? throw new InvalidOperationException("Encrypted data was used before its key was decrypted.");
 
     /// <summary>For answers that say how something is encrypted, and read nothing.</summary>
     internal static ObjectEncryption Describe(SealedKey key) => new(masterKeys: null, place: "", key);

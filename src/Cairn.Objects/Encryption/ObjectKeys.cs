@@ -92,9 +92,9 @@ internal sealed class ObjectKeys(IMasterKeys? masterKeys, IEntropy entropy, Vers
     {
         string place = present.PlaceIn(register);
         byte[] dataKey = masterKeys?.Unwrap(present.Wrapped, place)
-            ?? throw new IOException($"The master key {present.Wrapped.MasterKey} is missing on this node, or is another one.");
+            ?? throw new IOException($"The master key {present.Wrapped.MasterKey} is missing on this node or has a different value.");
         WrappedKey wrapped = masterKeys.Wrap(masterKey, place, dataKey)
-            ?? throw new IOException($"The master key {masterKey} is missing on this node, or is another one.");
+            ?? throw new IOException($"The master key {masterKey} is missing on this node or has a different value.");
         return present with { Wrapped = wrapped };
     }
 

@@ -20,7 +20,7 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
         EncryptionKind kind = (EncryptionKind)reader.Byte();
         if (kind is not (EncryptionKind.SseS3 or EncryptionKind.SseKms or EncryptionKind.SseC))
         {
-            throw RecordFormatException.Malformed($"there is no encryption of kind {(int)kind}");
+            throw RecordFormatException.Malformed($"encryption kind {(int)kind} is unknown");
         }
 
         string masterKey = reader.Text();

@@ -26,6 +26,6 @@ internal static class SealedSizes
         long last = size % Block;
         return last >= Tag
             ? size - (Tag * ((size / Block) + 1))
-            : throw RecordFormatException.Malformed($"{size} bytes cannot be encrypted data");
+            : throw RecordFormatException.Malformed($"{size} bytes is not a valid size for encrypted data");
     }
 }

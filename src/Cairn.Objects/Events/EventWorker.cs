@@ -68,7 +68,7 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
             _savedAt = _time.GetTimestamp();
         }
 
-        return error is not null ? throw new IOException($"Events wait for {target}: {error}")
+        return error is not null ? throw new IOException($"Events are waiting for {target}: {error}")
             : !isEnd ? TimeSpan.Zero
             : isSaved && _delivery.Quarantined is null ? null
             : Pause;
@@ -167,6 +167,6 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
             : null;
         return told is null ? (false, null)
             : events.FindTarget(name) is { } target ? (true, await target.SendAsync(told, stopping))
-            : (true, new("the node that sends has no such target; set it on all nodes, or remove the rules that name it"));
+            : (true, new("the sending node has no such target; configure it on all nodes, or remove the rules that use it"));
     }
 }

@@ -32,5 +32,7 @@ public sealed record QuarantinedEvent(ulong Bucket, string Key, string Version, 
     };
 
     private static VersionId Parse(string text) =>
-        VersionId.TryParse(text, out VersionId id) ? id : throw new InvalidDataException($"A quarantined event has the id '{text}'.");
+        VersionId.TryParse(text, out VersionId id)
+            ? id
+            : throw new InvalidDataException($"A quarantined event has the invalid ID '{text}'.");
 }

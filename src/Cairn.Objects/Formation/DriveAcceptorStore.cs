@@ -99,7 +99,7 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
             if (set.Count > 0 && reached < MajorityOf(set))
             {
                 throw new IOException(
-                    $"Only {reached} of {set.Count} drives of this node can be written; {MajorityOf(set)} are needed to agree on "
+                    $"Only {reached} of {set.Count} drives of this node are writable; {MajorityOf(set)} are needed to agree on "
                     + "a layout.");
             }
         }
@@ -139,8 +139,8 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
         string reasons = string.Join(
             " ", bays.Where(bay => !answers.ContainsKey(bay.Id)).Select(bay => bay.Problem ?? $"The drive at {bay.Name} cannot be read."));
         return new MissingDrivesException(areLeftOut
-            ? $"The store has {voting} drives on this node, which was started with {bays.Count}. Start it with all of them."
-            : $"more drives of this node: {holders} of {voting} can tell the layout, and {needed} are needed. {reasons}")
+            ? $"The store has {voting} drives on this node, but the node was started with {bays.Count}. Start it with all of them."
+            : $"more drives of this node: {holders} of {voting} can report the layout, and {needed} are needed. {reasons}")
         {
             AreLeftOut = areLeftOut,
         };

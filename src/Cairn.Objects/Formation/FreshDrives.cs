@@ -17,7 +17,7 @@ public static class FreshDrives
             DriveFault fault = await drive.EndRecoveryAsync(CancellationToken.None);
             if (fault != DriveFault.None)
             {
-                throw new FormationException($"Drive {drive.Id} was made and cannot be used now ({fault}). Start the node again.");
+                throw new FormationException($"Drive {drive.Id} was created but cannot be used ({fault}). Restart the node.");
             }
         }
     }

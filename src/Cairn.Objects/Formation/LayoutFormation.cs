@@ -26,8 +26,8 @@ public sealed class LayoutFormation
 
     // A first layout in its place would put another partition table over drives that are full of data.
     private const string Forgotten =
-        "nodes that know the layout of this store, which none of those here does: start them with the drives they had, "
-        + "and this one with their endpoints,";
+        "nodes that know the layout of this store (no connected node does; start them with their original drives, "
+        + "and this node with their endpoints)";
 
     private readonly IFormationNodes _nodes;
     private readonly AgreementAcceptor _acceptor;
@@ -120,13 +120,13 @@ public sealed class LayoutFormation
         if (_voters.Contains(_nodes.Names[_nodes.Self]) && !await _entry!.TryEnterAsync(isFormed, cancellationToken))
         {
             _turn++;
-            return isFormed ? Wait(known, "to learn what was agreed", Forgotten) : Wait(known, "to learn what was agreed");
+            return isFormed ? Wait(known, "to learn the agreed layout", Forgotten) : Wait(known, "to learn the agreed layout");
         }
 
         if (await _agreement!.ReadAsync(cancellationToken) is not { } agreed) // (2)
         {
             _turn++;
-            return Wait(known, "to be a majority");
+            return Wait(known, "to reach a majority");
         }
 
         if (agreed.Version == 0)
@@ -166,7 +166,7 @@ public sealed class LayoutFormation
 
         if (known.Any(node => node is null))
         {
-            return Wait(known, "to form the store, which takes all nodes");
+            return Wait(known, "to form the store, which requires all nodes");
         }
 
         StoreLayout layout;
@@ -232,7 +232,7 @@ public sealed class LayoutFormation
     private async ValueTask IntroduceAsync(CancellationToken cancellationToken)
     {
         await DriveProposal.TellAsync(_nodes, cancellationToken);
-        _waiting("an administrator to take this node into the store, which was formed without it: see cairn admin layout plan");
+        _waiting("an administrator to add this node to the store, which was formed without it: see cairn admin layout plan");
     }
 
     // A store that is formed knows its nodes by its layout. More endpoints than others were given propose something, and
@@ -251,9 +251,9 @@ public sealed class LayoutFormation
         {
             throw new FormationException(
                 own.Node.Contains(':', StringComparison.Ordinal)
-                ? $"These drives belong to node {own.Node} of the store, and this node is {self.Name}. Start it under that name "
+                ? $"These drives belong to node {own.Node} of the store, but this node is {self.Name}. Start it under the original name "
                     + "(--node, or the same endpoints as before)."
-                : "These drives belong to a store of one node, whose drives were given as paths alone. Start it with the same "
+                : "These drives belong to a single-node store whose drives were given as plain paths. Start it with the same "
                     + "paths as before, without http:// and a host.");
         }
     }
@@ -269,7 +269,8 @@ public sealed class LayoutFormation
             if (differences.Count > 0)
             {
                 throw new FormationException(
-                    $"{other.Name} was started with other arguments. {string.Join(" ", differences)} Start all nodes with the same.");
+                    $"{other.Name} was started with different arguments. {string.Join(" ", differences)} "
+                    + "Start all nodes with the same arguments.");
             }
         }
     }
@@ -285,7 +286,7 @@ public sealed class LayoutFormation
         if (fresh.Length < gone.Length)
         {
             throw new FormationException(
-                $"The store was formed with {own.Length} drives on {node}, and this "
+                $"The store was formed with {own.Length} drives on {node}, but this "
                 + $"node has {present.Count}. Start it with the drives it was formed with.");
         }
 
@@ -306,13 +307,13 @@ public sealed class LayoutFormation
             if (layout.Former.Any(former => former.Id == id))
             {
                 throw new FormationException(
-                    $"Drive {id} on {node} was replaced by another one and does not belong to the store any more. "
-                    + "Bring back the drive that took its place, or empty this one to use it as a new one.");
+                    $"Drive {id} on {node} was replaced by another drive and no longer belongs to the store. "
+                    + "Put the replacement drive back, or empty this one to use it as a new drive.");
             }
 
             if (layout.Drives.FirstOrDefault(drive => drive.Id == id) is { } known && known.Node != node)
             {
-                throw new FormationException($"Drive {id} on {node} belongs to {known.Node}. Put it back there.");
+                throw new FormationException($"Drive {id} on {node} belongs to {known.Node}. Move it back to that node.");
             }
         }
     }

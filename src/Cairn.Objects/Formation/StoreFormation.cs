@@ -217,8 +217,8 @@ public sealed class StoreFormation : IAsyncDisposable
         if (wish.Parity is { } wanted && wanted != stored)
         {
             throw new FormationException(
-                $"{wish.Key}: EC:{wanted} is wanted, but these drives were laid out with EC:{stored}; "
-                + $"accepted: EC:{stored}, or nothing");
+                $"{wish.Key}: EC:{wanted} was requested, but these drives were formatted with EC:{stored}; "
+                + $"accepted: EC:{stored}, or no value");
         }
     }
 }

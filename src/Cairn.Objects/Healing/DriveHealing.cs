@@ -93,7 +93,7 @@ internal sealed class DriveHealing
 
     private async ValueTask<bool> TryHealAsync(CancellationToken stopping)
     {
-        _obstacle = "too few drives answer to restore everything";
+        _obstacle = "too few drives are responding to restore everything";
         try
         {
             // (1)
@@ -152,7 +152,7 @@ internal sealed class DriveHealing
         TimeSpan rest = _engine.Options.OperationDeadline - _engine.Environment.Time.GetElapsedTime(_appeared!.Value);
         if (rest > TimeSpan.Zero)
         {
-            Progress.Wait("operations that may have begun with its predecessor", rest);
+            Progress.Wait("operations that may have started on the drive it replaced", rest);
             Changed?.Invoke(this);
             await Task.Delay(rest, _engine.Environment.Time, stopping);
             Progress.GoOn();

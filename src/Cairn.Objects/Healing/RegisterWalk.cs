@@ -44,7 +44,7 @@ internal sealed class RegisterWalk(StoreEngine engine)
         }
 
         IReadOnlyList<BucketEntry> entries = await _buckets.TryListAsync(cancellationToken)
-            ?? throw new HealInterruptedException("too few drives list the buckets");
+            ?? throw new HealInterruptedException("too few drives responded to list the buckets");
         Dictionary<BucketId, string> buckets = entries.Where(entry => entry.Record is not null)
             .ToDictionary(entry => entry.Record!.Id, entry => entry.Name);
         foreach (BucketId bucket in AreRemovedIncluded ? buckets.Keys.Union(await ListClosedAsync()) : buckets.Keys)
@@ -75,7 +75,7 @@ internal sealed class RegisterWalk(StoreEngine engine)
             DriveResult<ListReply> reply = await source.ListAsync(next, engine.EveryEpoch);
             if (!reply.IsOk)
             {
-                throw new HealInterruptedException($"drive {source.Id} does not list: {reply.Fault}");
+                throw new HealInterruptedException($"drive {source.Id} cannot be listed: {reply.Fault}");
             }
 
             IReadOnlyList<ListRow> rows = reply.Value.Rows;
@@ -104,7 +104,7 @@ internal sealed class RegisterWalk(StoreEngine engine)
             partition.Drives.Count(replica => heard.Contains(replica.Members[0].Drive)) >= partition.ReadQuorum)
             ? told.Where(gates => gates.IsOk).SelectMany(gates => gates.Value.Values)
                 .Where(gate => gate.IsClosed).Select(gate => gate.Bucket)
-            : throw new HealInterruptedException("too few drives tell which buckets were removed");
+            : throw new HealInterruptedException("too few drives reported which buckets were removed");
     }
 
     private static byte[] After(ReadOnlyMemory<byte> name)

@@ -14,7 +14,7 @@ internal sealed class RecordNames(BucketWalk buckets)
 
     public async ValueTask<string> DescribeAsync(RegisterKey key) => RegisterSpaces.Find(key.Space) is { } space
         ? space.Describe(space.IsOfBucket ? await FindAsync(key.Bucket) : "", key.Name)
-        : $"a record of a newer release ({(char)key.Space}/{Encoding.UTF8.GetString(key.Name.Span)})";
+        : $"a record written by a newer release ({(char)key.Space}/{Encoding.UTF8.GetString(key.Name.Span)})";
 
     public async ValueTask<string> FindAsync(BucketId bucket)
     {

@@ -23,7 +23,7 @@ public static class ChangePlanner
         if (drives.Count(drive => drive.Duty == LayoutDuty.Active) < layout.Width)
         {
             throw new ArgumentException(
-                $"Objects of this store are spread over {layout.Width} drives, and fewer would be left.");
+                $"Objects of this store are spread over {layout.Width} drives, but the change would leave fewer than that.");
         }
 
         ushort[] present = layout.TableAhead();
@@ -50,7 +50,7 @@ public static class ChangePlanner
                 ?? throw new ArgumentException($"Drive {named} is not part of this store.");
             if (known.Duty == LayoutDuty.Left)
             {
-                throw new ArgumentException($"Drive {named} has left this store. Format it anew to take it in again.");
+                throw new ArgumentException($"Drive {named} has left this store. Reformat it to add it again.");
             }
         }
 

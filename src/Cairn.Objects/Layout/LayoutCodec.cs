@@ -84,15 +84,15 @@ public static class LayoutCodec
             if (version is < FirstVersion or > FormatVersion)
             {
                 throw new InvalidDataException(
-                    $"The layout on this drive has format {version}; this program knows up to {FormatVersion}. Update it.");
+                    $"The layout on this drive has format {version}, but this release supports up to {FormatVersion}. Update Cairn.");
             }
 
             byte least = version > VersionWithProgress ? root.GetProperty("leastVersion").GetByte() : (byte)0;
             if (least > ProtocolRange.Current.Newest)
             {
                 throw new InvalidDataException(
-                    $"This store holds records that only newer programs know: it asks for version {least} of the messages between "
-                    + $"nodes, and this program speaks up to {ProtocolRange.Current.Newest}. Update it.");
+                    $"This store holds records that only newer releases can read: it requires cluster protocol version {least}, "
+                    + $"but this release supports versions up to {ProtocolRange.Current.Newest}. Update Cairn.");
             }
 
             return new StoreLayout(

@@ -77,7 +77,7 @@ internal static class LayoutSteps
         {
             if (!joints.TryGetValue(index, out JointPosition joint) || joint.Since > layout.Progress.Floor)
             {
-                throw new ArgumentException($"The position {index} may not move on in epoch {layout.Epoch}.");
+                throw new ArgumentException($"The move of position {index} cannot be completed in epoch {layout.Epoch}.");
             }
 
             leftovers.Add(new Leftover(table[index], index / layout.Width, layout.Epoch + 1));

@@ -65,7 +65,7 @@ internal sealed class ShareBalance
                 if (to < 0)
                 {
                     throw new ArgumentException(
-                        "No other drive can take what a drive that leaves holds; wait until the moves under way are done.");
+                        "No other drive can take the data of a drive that is being removed; wait until the current moves have finished.");
                 }
 
                 Move(index, to);

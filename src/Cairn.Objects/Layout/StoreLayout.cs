@@ -239,12 +239,12 @@ public sealed class StoreLayout
 
         if (Drives.Select(drive => drive.Id).Distinct().Count() != Drives.Count)
         {
-            throw new ArgumentException("A drive is named twice in the layout.");
+            throw new ArgumentException("A drive appears twice in the layout.");
         }
 
         if (Drives.Any(drive => drive.Weight < 1))
         {
-            throw new ArgumentException("The weight of a drive is at least 1.");
+            throw new ArgumentException("The weight of a drive must be at least 1.");
         }
 
         if (_table.Length != PartitionCount * Width || _table.Any(index => index >= Drives.Count))
@@ -258,7 +258,7 @@ public sealed class StoreLayout
         if (Former.Any(former => former.Index < 0 || former.Index >= Drives.Count
             || Drives.Any(drive => drive.Id == former.Id)))
         {
-            throw new ArgumentException("A drive cannot come back into the layout after another one took its place.");
+            throw new ArgumentException("A drive cannot return to the layout after it was replaced.");
         }
     }
 
@@ -287,7 +287,7 @@ public sealed class StoreLayout
 
         if (!isSound)
         {
-            throw new ArgumentException("What the layout says of partitions on their way is damaged.");
+            throw new ArgumentException("The layout's record of partition moves is damaged.");
         }
     }
 }

@@ -14,7 +14,7 @@ internal static class WidthTable
     /// <summary>Drives per partition for so many failure domains.</summary>
     public static int WidthFor(int domains) => domains switch
     {
-        < 1 => throw new ArgumentOutOfRangeException(nameof(domains), domains, "A store has at least one drive."),
+        < 1 => throw new ArgumentOutOfRangeException(nameof(domains), domains, "A store must have at least one drive."),
         < 4 => domains,
         > MaxWidth => MaxWidth,
         _ => domains - (domains % 2),

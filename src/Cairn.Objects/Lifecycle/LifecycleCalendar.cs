@@ -27,7 +27,7 @@ internal sealed class LifecycleCalendar
     /// <summary>Of a day: how often to look at the clock, and how far it may run from the machine's steady one.</summary>
     private const int Looks = 24;
 
-    private const string Doubt = "leaves out a night, since the last one that is known was not the one before: is the clock right?";
+    private const string Doubt = "skipping a nightly run because the last known run was not on the previous night: check the clock";
 
     /// <summary>Soon after its start a node knows how its clock stands.</summary>
     private static readonly TimeSpan ClockPause = TimeSpan.FromMinutes(1);
@@ -86,7 +86,7 @@ internal sealed class LifecycleCalendar
         ObjectResult<PassStatus> last = await _pass.ReadStatusAsync(stopping);
         if (last.Error is not (ObjectError.None or ObjectError.NoSuchDocument))
         {
-            throw new IOException("Too few drives answer to read when rules were followed last.");
+            throw new IOException("Cannot read when lifecycle rules last ran: too few drives are responding.");
         }
 
         if (last.Value is { Ended: null })
@@ -121,7 +121,7 @@ internal sealed class LifecycleCalendar
 
         _trusted = (now, _engine.Environment.Time.GetTimestamp());
         ObjectResult<PassStatus> started = await _pass.StartAsync(run, stopping);
-        _obstacle = started.Error == ObjectError.NodesOutdated ? "waits until all nodes are updated" : null;
+        _obstacle = started.Error == ObjectError.NodesOutdated ? "waiting until all nodes are updated" : null;
         return started.IsOk && started.Value.Run == run;
     }
 
@@ -133,7 +133,7 @@ internal sealed class LifecycleCalendar
     private async ValueTask<DatedRules?> FindRulesAsync(DateTimeOffset midnight, CancellationToken stopping)
     {
         IReadOnlyList<BucketEntry> buckets = await new BucketWalk(_engine.Quorum).TryListAsync(stopping)
-            ?? throw new IOException("Too few drives answer to list the buckets.");
+            ?? throw new IOException("Cannot list the buckets: too few drives are responding.");
         foreach (BucketEntry bucket in buckets.Where(bucket => bucket.Record is not null))
         {
             ObjectResult<DatedRules?> rules = default;
@@ -147,7 +147,7 @@ internal sealed class LifecycleCalendar
                 stopping);
             if (rules.Error is not (ObjectError.None or ObjectError.NoSuchBucket))
             {
-                throw new IOException("Too few drives answer to read the rules of the buckets.");
+                throw new IOException("Cannot read the lifecycle rules of the buckets: too few drives are responding.");
             }
 
             if (rules.Value is { } present)

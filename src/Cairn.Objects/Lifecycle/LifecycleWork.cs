@@ -50,7 +50,7 @@ internal sealed class LifecycleWork
         PassPosition? position = from.Length == 0 ? new PassPosition { Bucket = bucket.Name } : Read(from);
         if (position?.Bucket != bucket.Name)
         {
-            throw new FormatException("The position is not one of this bucket.");
+            throw new FormatException("The position does not belong to this bucket.");
         }
 
         ObjectResult<BucketDescription> found = await _catalog.FindAsync(bucket, cancellationToken);

@@ -31,8 +31,8 @@ internal sealed class ClockGuard(StoreEngine engine, Func<TimeSpan?>? deviation)
 
         TimeSpan? measured = deviation();
         return measured is null || (measured == TimeSpan.Zero && engine.Environment.Time.GetElapsedTime(_begun) < FirstLook)
-            ? "waits until the clock of this node was compared with the others"
-            : measured.Value.Duration() > MostDeviation ? "waits until the clock of this node is set right"
+            ? "waiting until this node's clock has been compared with those of the other nodes"
+            : measured.Value.Duration() > MostDeviation ? "waiting until this node's clock is corrected"
             : null;
     }
 }

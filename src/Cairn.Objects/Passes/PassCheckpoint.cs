@@ -62,7 +62,7 @@ internal sealed record PassCheckpoint
             return pass is null ? throw RecordFormatException.Malformed("a pass is null")
                 : pass.Format != Newest ? throw RecordFormatException.Newer("pass", pass.Format, Newest)
                 : pass.Shares.Count == 0 || !VersionId.TryParse(pass.Before, out _)
-                    ? throw RecordFormatException.Malformed("a pass without shares, or without a beginning")
+                    ? throw RecordFormatException.Malformed("a pass has no shares or no start time")
                 : pass;
         }
         catch (JsonException problem)

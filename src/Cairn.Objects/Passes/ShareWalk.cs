@@ -130,13 +130,13 @@ internal sealed class ShareWalk
             page = await _engine.Quorum.ListAsync(request, stopping);
             await pace.RestAsync(stopping);
         });
-        return page.IsOk ? page.Value : throw new IOException("Too few drives answer to list what is stored.");
+        return page.IsOk ? page.Value : throw new IOException("Cannot list the stored records: too few drives are responding.");
     }
 
     private async ValueTask<Queue<(BucketDescription Bucket, PassScope Scope)>> PlanAsync(CancellationToken stopping)
     {
         IReadOnlyList<BucketEntry> all = await new BucketWalk(_engine.Quorum).TryListAsync(stopping)
-            ?? throw new IOException("Too few drives answer to list the buckets.");
+            ?? throw new IOException("Cannot list the buckets: too few drives are responding.");
         Queue<(BucketDescription Bucket, PassScope Scope)> wanted = [];
         foreach (BucketEntry entry in all.Where(entry => string.CompareOrdinal(entry.Name, _share.Position.Bucket) >= 0))
         {
@@ -154,7 +154,7 @@ internal sealed class ShareWalk
                 stopping);
             if (isWanted.Error is not (ObjectError.None or ObjectError.NoSuchBucket) || !scope.IsOk)
             {
-                throw new IOException("Too few drives answer to read the buckets.");
+                throw new IOException("Cannot read the buckets: too few drives are responding.");
             }
 
             if (isWanted.Value)
@@ -266,7 +266,7 @@ internal sealed class ShareWalk
             (string key, string id) = RegisterNames.ParseUpload(row.Name.Span);
             RegisterValue value = row.Values[0];
             return !VersionId.TryParse(id, out VersionId start)
-                ? throw new RecordFormatException("The name of an upload has no id.")
+                ? throw new RecordFormatException("The name of an upload has no ID.")
                 : _visitor.VisitAsync(
                     _run, bucket, new HeldUpload(bucket.Id, key, id, start.Birth, value, UploadRecordCodec.Decode(value)), stopping);
         }

@@ -180,7 +180,7 @@ internal sealed class StoreEngine : IAsyncDisposable
             former = _placement;
             if (next.Drives.Count < former.Drives.Count || next.Width != former.Layout.Width)
             {
-                throw new ArgumentException("The layout was not made from the one of this store.", nameof(next));
+                throw new ArgumentException("The layout was not derived from this store's layout.", nameof(next));
             }
 
             List<DriveHandle> handles = [.. former.Drives];
@@ -238,7 +238,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         }
 
         IDrive given = arrived.FirstOrDefault(candidate => candidate.Id == drive.Id)
-            ?? throw new ArgumentException($"Drive {drive.Id} is not among those that arrived.", nameof(arrived));
+            ?? throw new ArgumentException($"Drive {drive.Id} is not among the new drives.", nameof(arrived));
         return place.Replace(given);
     }
 

@@ -18,7 +18,7 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
     private const int MostAttempts = 5;
 
     private static readonly LayoutAnswer NoMajority = new(
-        LayoutOutcome.NoMajority, Problem: "Too few of the nodes that vote on the layout answer.");
+        LayoutOutcome.NoMajority, Problem: "Too few of the nodes that vote on the layout are responding.");
 
     /// <returns>Null without a majority.</returns>
     public async ValueTask<LayoutState?> GetAsync(CancellationToken cancellationToken)
@@ -112,7 +112,7 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
     }
 
     private static LayoutAnswer Outdated(StoreLayout layout) => new(
-        LayoutOutcome.Outdated, Problem: $"The layout has changed meanwhile, to epoch {layout.Epoch}. Look again.");
+        LayoutOutcome.Outdated, Problem: $"The layout has since changed to epoch {layout.Epoch}. Review it and try again.");
 
     private async ValueTask<LayoutAnswer> ChangeAsync(
         StoreLayout present, StoreLayout next, LayoutAnswer done, CancellationToken cancellationToken)
@@ -150,7 +150,7 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
         IReadOnlyList<NodeDescription> waiting = WaitingFor(layout);
         IEnumerable<NodeDescription> added = wish.IsEmpty ? waiting : wish.Added.Select(
             name => waiting.FirstOrDefault(candidate => candidate.Name == name)
-                ?? throw new ArgumentException($"No node {name} waits to be taken in."));
+                ?? throw new ArgumentException($"No node named {name} is waiting to be added."));
         return new LayoutChange
         {
             Added =
@@ -176,6 +176,6 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
         ];
         return named.Length > 0
             ? named
-            : throw new ArgumentException($"The store has no node and no drive {name}.");
+            : throw new ArgumentException($"The store has no node or drive named {name}.");
     }
 }

@@ -22,7 +22,7 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
     /// <summary>Steps of movers may come in between.</summary>
     private const int MostAttempts = 10;
 
-    private const string NoMajority = "Too few of the nodes that vote on the layout answer.";
+    private const string NoMajority = "Too few of the nodes that vote on the layout are responding.";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
@@ -103,7 +103,7 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
 
             if (time.GetElapsedTime(started) > Patience)
             {
-                return $"{late} does not answer, or has not taken the newest layout yet: start it, and try again.";
+                return $"{late} is not responding or has not applied the latest layout yet: start it and try again.";
             }
 
             await Task.Delay(Pause, time, cancellationToken);
@@ -151,7 +151,7 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
             if (newest < version)
             {
                 return newest == 0
-                    ? $"{node} does not answer, and may run an older version: start it first."
+                    ? $"{node} is not responding and may be running an older version: start it first."
                     : $"{node} runs an older version: update it first.";
             }
         }

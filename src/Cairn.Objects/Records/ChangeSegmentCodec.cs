@@ -9,7 +9,7 @@ internal static class ChangeSegmentCodec
 {
     private const byte Format = 1;
     private const byte PackedFormat = 2;
-    private const string Name = "segment of the change log";
+    private const string Name = "change log segment";
 
     /// <summary>Bytes. A shorter segment is not worth packing.</summary>
     private const int LeastPacked = 1024;
@@ -81,7 +81,7 @@ internal static class ChangeSegmentCodec
             byte[] key = reader.Run().ToArray();
             changes[index] = key.Length >= RegisterKey.HeaderSize
                 ? new ChangeNote(RegisterKey.FromEncoded(key), slot, ballot, kind)
-                : throw RecordFormatException.Malformed("a key of a register is too short");
+                : throw RecordFormatException.Malformed("a register key is too short");
         }
 
         return changes;

@@ -29,7 +29,7 @@ internal static class PartRecordCodec
     {
         if (value.Data.Count != 1)
         {
-            throw RecordFormatException.Malformed($"a part has one piece of data, its entry names {value.Data.Count}");
+            throw RecordFormatException.Malformed($"a part must have one piece of data, but its entry lists {value.Data.Count}");
         }
 
         return Decode(value.Body.Span, value.Data[0]);

@@ -37,7 +37,7 @@ internal static class PieceCodec
         int count = reader.Count();
         if (data is not null && data.Count != count)
         {
-            throw RecordFormatException.Malformed($"it describes {count} pieces of data, its entry names {data.Count}");
+            throw RecordFormatException.Malformed($"it describes {count} pieces of data, but its entry lists {data.Count}");
         }
 
         DataPiece[] pieces = new DataPiece[count];

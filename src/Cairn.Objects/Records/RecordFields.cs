@@ -103,7 +103,7 @@ internal sealed class RecordFields
             int number = reader.Int32();
             if (number <= previous)
             {
-                throw RecordFormatException.Malformed($"field {number} comes behind field {previous}");
+                throw RecordFormatException.Malformed($"field {number} comes after field {previous}");
             }
 
             if (number % 2 != 0 && number is not (RetentionNumber or LegalHoldNumber or EncryptionNumber))
@@ -130,7 +130,7 @@ internal sealed class RecordFields
         ReadOnlySpan<byte> id = reader.Run();
         return id.Length == 16
             ? new Guid(id, bigEndian: true)
-            : throw RecordFormatException.Malformed("the id that another store gave the version has not 16 bytes");
+            : throw RecordFormatException.Malformed("the version ID assigned by another store is not 16 bytes long");
     }
 
     /// <summary>As Owner, for listings.</summary>

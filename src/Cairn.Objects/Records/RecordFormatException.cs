@@ -13,11 +13,11 @@ public sealed class RecordFormatException(string message) : IOException(message)
         + "A newer release wrote it: run that release, or a newer one.");
 
     internal static RecordFormatException UnknownField(int number) => new(
-        $"This release does not know field {number} of a record, without which the record must not be used. A newer release wrote it: "
+        $"This release does not support field {number} of a record, which is required to use the record. A newer release wrote it: "
         + "run that release, or a newer one.");
 
     internal static RecordFormatException NewerSpace(RegisterSpace space) => new(
-        $"This release does not know records of the kind '{(char)space}'. A newer release wrote them: run that release, or a newer one.");
+        $"This release does not support records of kind '{(char)space}'. A newer release wrote them: run that release, or a newer one.");
 
     internal static RecordFormatException Malformed(string reason) => new($"A stored record is malformed: {reason}.");
 }

@@ -45,7 +45,7 @@ internal ref struct RecordReader(ReadOnlySpan<byte> record)
             }
         }
 
-        throw RecordFormatException.Malformed("a number has no end");
+        throw RecordFormatException.Malformed("a number is not terminated");
     }
 
     /// <summary>A count of things that take at least a byte each, which bounds what a reader allocates for it.</summary>
@@ -54,7 +54,7 @@ internal ref struct RecordReader(ReadOnlySpan<byte> record)
         long count = Number();
         return count <= _record.Length - _position
             ? (int)count
-            : throw RecordFormatException.Malformed("a count exceeds the record");
+            : throw RecordFormatException.Malformed("a count exceeds the size of the record");
     }
 
     public int Int32()

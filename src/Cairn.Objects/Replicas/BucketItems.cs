@@ -45,7 +45,7 @@ internal sealed class BucketItems(
 
         // Asked afterwards: a bucket that is ending loses its settings first, which must not pass for a change of them.
         IReadOnlyList<BucketEntry> later = await new BucketWalk(engine.Quorum).TryListAsync(cancellationToken)
-            ?? throw new IOException("Too few drives answer to list the buckets.");
+            ?? throw new IOException("Cannot list the buckets: too few drives are responding.");
 
         // Other sites hear that such a bucket is gone. If its deletion was broken off, it would be listed here until the next start.
         foreach (BucketEntry ending in later.Where(entry => entry.Demand().State == BucketState.Ending))
@@ -78,7 +78,7 @@ internal sealed class BucketItems(
         string[] parts = name[Prefix.Length..].Split('/', 2);
         if (parts[0].Split('@') is not [string bucket, string owner] || string.CompareOrdinal(bucket, SiteRecords.BucketName) <= 0)
         {
-            throw new InvalidDataException($"Another site has named a bucket {name}.");
+            throw new InvalidDataException($"Another site sent an item with an invalid bucket name: {name}.");
         }
 
         ObjectResult<BucketDescription> found = await catalog.FindAsync(bucket, cancellationToken);
@@ -98,7 +98,7 @@ internal sealed class BucketItems(
             ObjectError.None => (ItemOutcome.Done, SharedItem.Of(content)?.Fingerprint),
             ObjectError.BucketNotEmpty or ObjectError.VersioningRequired => (ItemOutcome.Refused, null),
             ObjectError.NoSuchBucket or ObjectError.BucketAlreadyExists or ObjectError.Conflict => (ItemOutcome.Postponed, null),
-            _ => throw new IOException($"The store answered {error}."),
+            _ => throw new IOException($"The store returned {error}."),
         };
     }
 

@@ -43,7 +43,7 @@ internal sealed class PieceBody(SharedWrite write, int piece, Func<PieceRange, T
         {
             ReadOnlyMemory<byte>? bytes = await next.Bytes;
             IsGone = bytes is null;
-            _rest = bytes?.Length == next.Count ? bytes.Value : throw new IOException("The bytes of a version are not there any more.");
+            _rest = bytes?.Length == next.Count ? bytes.Value : throw new IOException("The version's data is no longer available.");
         }
 
         int length = Math.Min(_rest.Length, destination.Length);
@@ -64,7 +64,7 @@ internal sealed class PieceBody(SharedWrite write, int piece, Func<PieceRange, T
         _md5.WriteDigest(md5);
         return Expected is not { } expected || expected == ETag.Of(md5, partCount: 0)
             ? ValueTask.FromResult(new BodyDigest(md5, null))
-            : throw new IOException("The bytes that arrived do not have the MD5 of their version.");
+            : throw new IOException("The received data does not match the MD5 of its version.");
     }
 
     public async ValueTask DisposeAsync()

@@ -43,7 +43,7 @@ public static class SlotCodec
         try
         {
             RecordReader reader = new(bytes);
-            reader.Format("state of a version", Format);
+            reader.Format("version state", Format);
             SlotState state = new(new SlotName(reader.Text(), reader.Text(), new VersionId(reader.Ballot())))
             {
                 Owner = reader.Text(),
@@ -51,7 +51,7 @@ public static class SlotCodec
                 Vector = SiteVector.Read(ref reader),
                 Writes = ReadWrites(ref reader),
             };
-            return IsPossible(state) ? state : throw new InvalidDataException("Another site sent a state that no version can have.");
+            return IsPossible(state) ? state : throw new InvalidDataException("Another site sent an invalid version state.");
         }
         catch (RecordFormatException problem)
         {

@@ -61,7 +61,7 @@ internal sealed class CopyBody(
             && (record.ETag.PartCount > 0 || (encryption?.ETagOf(md5) ?? ETag.Of(md5, partCount: 0)) == record.ETag);
         return isWhole
             ? ValueTask.FromResult(new BodyDigest(md5, copied))
-            : throw new DataUnavailableException("The bytes of the source do not match its size and MD5.");
+            : throw new DataUnavailableException("The source's data does not match its size and MD5.");
     }
 
     public async ValueTask DisposeAsync()

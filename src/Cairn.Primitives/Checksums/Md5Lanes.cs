@@ -31,7 +31,7 @@ public static unsafe class Md5Lanes
     {
         if (messages.Length != pieces.Length)
         {
-            throw new ArgumentException($"{messages.Length} messages and {pieces.Length} pieces.", nameof(pieces));
+            throw new ArgumentException($"There are {messages.Length} messages but {pieces.Length} pieces.", nameof(pieces));
         }
 
         for (; messages.Length > GroupSize; messages = messages[GroupSize..], pieces = pieces[GroupSize..])
@@ -46,7 +46,7 @@ public static unsafe class Md5Lanes
     {
         if (digests.Length < messages.Length * Md5State.DigestSize)
         {
-            throw new ArgumentException("Every message needs room for 16 bytes.", nameof(digests));
+            throw new ArgumentException("The digest buffer needs 16 bytes for each message.", nameof(digests));
         }
 
         for (; messages.Length > GroupSize; messages = messages[GroupSize..])

@@ -155,7 +155,7 @@ public sealed class ReedSolomon
         if (stripe.Length != (long)shardSize * TotalShards)
         {
             throw new ArgumentException(
-                $"The stripe has {stripe.Length} bytes; {TotalShards} shards of {shardSize} were announced.", nameof(stripe));
+                $"The stripe has {stripe.Length} bytes; {TotalShards} shards of {shardSize} bytes were expected.", nameof(stripe));
         }
 
         if (plan.Targets.Length == 0 || shardSize == 0)
@@ -184,7 +184,7 @@ public sealed class ReedSolomon
     {
         if (actual != expected)
         {
-            throw new ArgumentException($"{actual} shards were given; this code has {expected} there.", name);
+            throw new ArgumentException($"{actual} shards were given; this erasure code requires {expected}.", name);
         }
     }
 }

@@ -10,7 +10,7 @@ public readonly record struct MemoryLimit(long Bytes, MemorySource Source)
     {
         MemorySource.Setting => $"{Bytes >> 20} MiB (set by --memory)",
         MemorySource.Cgroup => $"{Bytes >> 20} MiB (the cgroup limit)",
-        MemorySource.HeapLimit => $"{Bytes >> 20} MiB (derived from the heap limit of .NET)",
+        MemorySource.HeapLimit => $"{Bytes >> 20} MiB (derived from the .NET heap limit)",
         _ => $"{Bytes >> 20} MiB (the memory of the machine)",
     };
 }

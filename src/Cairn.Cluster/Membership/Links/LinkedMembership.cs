@@ -80,13 +80,13 @@ public sealed class LinkedMembership : IMembershipLink, INodeService
     {
         public ValueTask<CallReply> CallAsync(
             byte operation, ReadOnlyMemory<byte> request, CancellationToken cancellationToken) =>
-            throw new MessageFormatException("Membership takes one-way messages only.");
+            throw new MessageFormatException("The membership service accepts one-way messages only.");
 
         public void Receive(byte operation, ReadOnlyMemory<byte> message)
         {
             if (operation != Message)
             {
-                throw new MessageFormatException($"Membership has no operation {operation}.");
+                throw new MessageFormatException($"The membership service has no operation {operation}.");
             }
 
             if (sender is { Link.IsConnected: false })

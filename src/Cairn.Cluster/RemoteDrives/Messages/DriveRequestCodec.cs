@@ -37,7 +37,7 @@ internal static class DriveRequestCodec
 
         // The drive takes the inline shard for the first of the data, and would not look whether there is one.
         return hasInline && entry.Data.Count == 0
-            ? throw new MessageFormatException("An inline shard comes with a value that has no data.")
+            ? throw new MessageFormatException("An inline shard was sent with a value that has no data.")
             : new AcceptRequest(key, entry, hasInline ? ReadInlineShard(ref reader) : default, hasInline);
     }
 
@@ -57,7 +57,7 @@ internal static class DriveRequestCodec
     {
         ReadOnlyMemory<byte> shard = reader.Bytes();
         return ReadChecksum(ref reader) is { } expected && expected != Crc64Nvme.Compute(shard.Span)
-            ? throw new MessageFormatException("A shard changed in memory on its way to this node.")
+            ? throw new MessageFormatException("A shard was corrupted in memory on its way to this node.")
             : shard;
     }
 
@@ -351,6 +351,6 @@ internal static class DriveRequestCodec
         byte kind = reader.Byte();
         return kind <= (byte)ChangeKind.Amendment
             ? (ChangeKind)kind
-            : throw new MessageFormatException($"There is no change of kind {kind}.");
+            : throw new MessageFormatException($"A change has the unknown kind {kind}.");
     }
 }

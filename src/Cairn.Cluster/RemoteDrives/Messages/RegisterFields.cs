@@ -70,7 +70,7 @@ internal static class RegisterFields
         ReadOnlyMemory<byte> encoded = reader.Bytes();
         return encoded.Length >= RegisterKey.HeaderSize
             ? RegisterKey.FromEncoded(encoded.ToArray())
-            : throw new MessageFormatException("A register key is shorter than space and bucket.");
+            : throw new MessageFormatException("A register key is too short to hold a space and a bucket.");
     }
 
     public static void Entry(this MessageWriter writer, RegisterEntry entry)

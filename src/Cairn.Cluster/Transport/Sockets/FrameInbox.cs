@@ -38,7 +38,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
         {
             if (!await FillAsync(cancellationToken))
             {
-                return _end == _start ? null : throw Malformed("was cut in the middle of a frame");
+                return _end == _start ? null : throw Malformed("was closed in the middle of a frame");
             }
         }
 
@@ -88,7 +88,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
             || Frame.ReadPayloadLength(rest) > rest.Length - Frame.HeaderSize
             || Frame.ReadKind(rest) == FrameKind.Bundle)
         {
-            throw Malformed("sent a bundle that does not hold whole frames");
+            throw Malformed("sent a bundle that does not consist of complete frames");
         }
 
         Frame frame = Frame.RentReceived((int)Frame.ReadPayloadLength(rest));
@@ -103,7 +103,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
         {
             if (!await FillAsync(cancellationToken))
             {
-                throw Malformed("was cut in the middle of a frame");
+                throw Malformed("was closed in the middle of a frame");
             }
         }
     }
@@ -145,7 +145,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
         catch (Exception e)
         {
             frame?.Dispose();
-            throw e is EndOfStreamException ? Malformed("was cut in the middle of a frame") : e;
+            throw e is EndOfStreamException ? Malformed("was closed in the middle of a frame") : e;
         }
     }
 
@@ -168,7 +168,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
     {
         if (seal?.TryOpen(bytes[..Frame.HeaderSize], bytes[Frame.HeaderSize..], payload) == false)
         {
-            throw Malformed("sent a frame that was altered, repeated or moved");
+            throw Malformed("sent a frame that was altered, replayed or reordered");
         }
     }
 

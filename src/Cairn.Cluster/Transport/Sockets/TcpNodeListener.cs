@@ -110,7 +110,7 @@ public sealed class TcpNodeListener : INodeListener
             catch (SocketException e)
             {
                 // Too many open files, or a connection that was reset while it waited: others may still come.
-                _refusals.Note("the operating system", TransportFault.Refused, "no connection was accepted: " + e.Message);
+                _refusals.Note("the operating system", TransportFault.Refused, "a connection could not be accepted: " + e.Message);
                 await Task.Delay(TimeSpan.FromMilliseconds(50));
             }
         }
@@ -137,7 +137,7 @@ public sealed class TcpNodeListener : INodeListener
         }
 
         socket.Dispose();
-        _refusals.Note(peer.ToString(), TransportFault.Refused, "too many connections that have not proved anything");
+        _refusals.Note(peer.ToString(), TransportFault.Refused, "too many unauthenticated connections");
     }
 
     private async Task ShakeHandsAsync(Socket socket, IPAddress peer)
@@ -160,12 +160,12 @@ public sealed class TcpNodeListener : INodeListener
         }
         catch (OperationCanceledException)
         {
-            _refusals.Note(peer.ToString(), TransportFault.Slow, "who connected did not complete the handshake in time");
+            _refusals.Note(peer.ToString(), TransportFault.Slow, "the peer did not complete the handshake in time");
             socket.Dispose();
         }
         catch (Exception e) when (e is SocketException or IOException or ObjectDisposedException or ChannelClosedException)
         {
-            _refusals.Note(peer.ToString(), TransportFault.Malformed, "who connected broke the handshake off: " + e.Message);
+            _refusals.Note(peer.ToString(), TransportFault.Malformed, "the peer aborted the handshake: " + e.Message);
             socket.Dispose();
         }
         finally

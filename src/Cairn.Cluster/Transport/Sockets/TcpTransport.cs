@@ -21,7 +21,7 @@ public sealed class TcpTransport(ClusterSecurity security, TcpOptions options) :
         catch (Exception e) when (e is SocketException or IOException)
         {
             socket?.Dispose();
-            throw new TransportException(TransportFault.Unreachable, $"{address} is not reached: {e.Message}", e);
+            throw new TransportException(TransportFault.Unreachable, $"{address} cannot be reached: {e.Message}", e);
         }
         catch
         {

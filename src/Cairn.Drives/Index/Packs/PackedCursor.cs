@@ -19,7 +19,7 @@ internal sealed class PackedCursor(IIndexCursor rows, PackStore packs) : IIndexC
             if (_value is null && PackPlace.TryDecode(row, out PackPlace place))
             {
                 _value = packs.TryRead(place)
-                    ?? throw new DriveIoException(DriveFault.Corrupt, $"Pack {place.Pack} is gone.") { IsOfIndex = true };
+                    ?? throw new DriveIoException(DriveFault.Corrupt, $"Pack {place.Pack} is missing.") { IsOfIndex = true };
             }
 
             return _value ?? row;

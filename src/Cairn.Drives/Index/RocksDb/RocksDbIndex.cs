@@ -276,7 +276,7 @@ internal sealed class RocksDbIndex : IDriveIndex
             }
         }
 
-        throw new DriveIoException(DriveFault.Corrupt, $"Pack {place.Pack} is gone.") { IsOfIndex = true };
+        throw new DriveIoException(DriveFault.Corrupt, $"Pack {place.Pack} is missing.") { IsOfIndex = true };
     }
 
     private Task FillOnThreadAsync(

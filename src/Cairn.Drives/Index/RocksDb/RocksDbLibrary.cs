@@ -40,8 +40,8 @@ public static class RocksDbLibrary
         {
             throw new Os.DriveIoException(
                 DriveFault.Io,
-                $"RocksDB's library {_path ?? "of this build"} cannot be loaded. CAIRN_ROCKSDB_LIBRARY can name another one, "
-                + $"such as the system's librocksdb.so, of release 7.8 or later. ({e.Message.ReplaceLineEndings(" ").Trim()})",
+                $"The RocksDB library {_path ?? "of this build"} cannot be loaded. Set CAIRN_ROCKSDB_LIBRARY to use another one, "
+                + $"such as the system's librocksdb.so, version 7.8 or later. ({e.Message.ReplaceLineEndings(" ").Trim()})",
                 e);
         }
     }

@@ -35,7 +35,7 @@ internal static class BucketSettingsCodec
             throw RecordFormatException.Malformed("the settings of a bucket are not the expected JSON: " + exception.Message);
         }
 
-        return stored is not { Bucket: not null, Settings: not null } ? throw RecordFormatException.Malformed("settings without a bucket")
+        return stored is not { Bucket: not null, Settings: not null } ? throw RecordFormatException.Malformed("the settings name no bucket")
             : stored.Format != Format ? throw RecordFormatException.Newer("bucket settings", stored.Format, Format)
             : new BucketSettings(stored.Bucket, stored.Settings);
     }

@@ -41,7 +41,7 @@ public static class IntentCodec
             SlotState state = SlotCodec.Decode(reader.Run());
             if (state.Writes.Count > 1 || id == Ballot.Zero || id >= SlotCodec.Last || basis >= id)
             {
-                throw new InvalidDataException("Another site sent an intent that no write can have.");
+                throw new InvalidDataException("Another site sent an invalid write intent.");
             }
 
             if (state.Writes is [var write])
