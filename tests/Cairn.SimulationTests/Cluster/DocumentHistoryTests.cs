@@ -42,7 +42,7 @@ public sealed class DocumentHistoryTests
             older.Kill(losesPower: false);
             cluster.OlderNodes.Clear();
             refused = await CreateAsync(cluster.Nodes[0]);
-            Assert.Equal($"{older.Name} does not answer, and may run an older version: start it first.", refused.Problem);
+            Assert.Equal($"{older.Name} is not responding and may be running an older version: start it first.", refused.Problem);
 
             await cluster.StartAllAsync(Patience);
             Assert.True(await cluster.TryAwaitAsync(() => cluster.IsWhole, Patience), cluster.Condition());

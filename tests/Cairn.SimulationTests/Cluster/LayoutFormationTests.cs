@@ -262,7 +262,7 @@ public sealed class LayoutFormationTests
             Task<StoreLayout?> third = formation.StartAsync(2, CancellationToken.None);
             FormationException refused = await Assert.ThrowsAsync<FormationException>(
                 () => formation.StartAsync(0, CancellationToken.None));
-            Assert.Contains("node3:9000 was started with other arguments.", refused.Message, StringComparison.Ordinal);
+            Assert.Contains("node3:9000 was started with different arguments.", refused.Message, StringComparison.Ordinal);
             Assert.Contains(
                 "http://node2:9000/data is given on node1:9000 and not on node3:9000.", refused.Message, StringComparison.Ordinal);
             await Assert.ThrowsAsync<FormationException>(() => third);

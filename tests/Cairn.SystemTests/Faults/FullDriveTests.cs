@@ -133,12 +133,12 @@ public sealed class FullDriveTests
         await WaitForLogAsync(node, $"Drive {node.DriveFolders[0]} is full");
         await objects.WriteAsync("still full", 3);
         Assert.Equal(1, node.CountInLog("is full"));
-        Assert.Equal(0, node.CountInLog("opened again"));
+        Assert.Equal(0, node.CountInLog("being reopened"));
 
         drives[0].Empty();
         await WaitForLogAsync(node, $"Drive {node.DriveFolders[0]} is Online");
         await Healing.WaitAsync(node);
-        Assert.InRange(node.CountInLog("opened again"), 0, 1);
+        Assert.InRange(node.CountInLog("being reopened"), 0, 1);
         Assert.Equal(0, await node.StopAsync());
         await DriveInspection.AssertWholeAsync(node);
 

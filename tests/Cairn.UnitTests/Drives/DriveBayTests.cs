@@ -196,7 +196,7 @@ public sealed class DriveBayTests
             drive.Disk.Faults.Hang();
             await using DriveBay bay = await DriveBay.OpenAsync(drive.BayParts());
             Assert.Equal(DriveState.Offline, bay.State);
-            Assert.Contains("does not answer", bay.Problem, StringComparison.Ordinal);
+            Assert.Contains("is not responding", bay.Problem, StringComparison.Ordinal);
             await world.DelayAsync(TimeSpan.FromMinutes(1));
             Assert.Equal(DriveState.Offline, bay.State);
             drive.Disk.Faults.Release();

@@ -74,7 +74,7 @@ public sealed class DriveSetPlanTests
 
     [Theory]
     [InlineData(DriveFinding.Empty, false, "no file system is mounted there")]
-    [InlineData(DriveFinding.Missing, false, "there is nothing")]
+    [InlineData(DriveFinding.Missing, false, "it does not exist")]
     [InlineData(DriveFinding.Formatted, true, "belongs to another")]
     public void What_cannot_be_added_is_refused(DriveFinding finding, bool isMountPoint, string why)
     {

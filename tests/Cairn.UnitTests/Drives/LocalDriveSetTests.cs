@@ -77,7 +77,7 @@ public sealed class LocalDriveSetTests
         Assert.Equal(DriveState.Offline, drives.Bays[0].State);
         Assert.Equal(DriveState.Offline, drives.Bays[1].State);
         Assert.Equal(DriveState.Online, drives.Bays[2].State);
-        Assert.Contains("belongs in place 2, not in place 1", drives.Bays[0].Problem, StringComparison.Ordinal);
+        Assert.Contains("belongs in position 2, not in position 1", drives.Bays[0].Problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -128,7 +128,7 @@ public sealed class LocalDriveSetTests
         string precious = Path.Combine(scratch.Paths[0], "thesis.txt");
         await File.WriteAllTextAsync(precious, "years", Token);
         DriveIoException refused = await Assert.ThrowsAsync<DriveIoException>(scratch.OpenAsync);
-        Assert.Contains("neither empty nor a drive", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("neither empty nor a Cairn drive", refused.Message, StringComparison.Ordinal);
         Assert.Equal([precious], Directory.GetFileSystemEntries(scratch.Paths[0]));
         Assert.False(Directory.Exists(scratch.Paths[1]));
     }
@@ -238,7 +238,7 @@ public sealed class LocalDriveSetTests
         await using (LocalDriveSet drives = await scratch.OpenAsync())
         {
             Assert.Equal([DriveState.Online, DriveState.Offline, DriveState.Online], drives.Bays.Select(bay => bay.State));
-            Assert.Contains("cannot be made", drives.Bays[1].Problem, StringComparison.Ordinal);
+            Assert.Contains("cannot be created", drives.Bays[1].Problem, StringComparison.Ordinal);
         }
 
         Directory.Delete(obstacle);
@@ -364,7 +364,7 @@ public sealed class LocalDriveSetTests
         Directory.Move(scratch.Paths[0], scratch.Paths[0] + ".away");
         await StateAsync(bay, DriveState.Offline);
         await Expect.Fault(DriveFault.Offline, bay.ReadAsync(Key, null, false, Token));
-        Assert.Contains("gone", bay.Problem, StringComparison.Ordinal);
+        Assert.Contains("is missing", bay.Problem, StringComparison.Ordinal);
         Directory.Move(scratch.Paths[0] + ".away", scratch.Paths[0]);
         await StateAsync(bay, DriveState.Online);
         Assert.Equal("before", await GetAsync(bay));

@@ -33,7 +33,7 @@ public sealed class PathStatusTests : IDisposable
         File.CreateSymbolicLink(At("drive"), At("not-mounted/drive"));
         DriveProbe probe = DriveProber.Probe(At("drive"));
         Assert.Equal(DriveFinding.Unusable, probe.Finding);
-        Assert.Contains("a link", probe.Problem, StringComparison.Ordinal);
+        Assert.Contains("a symbolic link", probe.Problem, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -44,7 +44,7 @@ public sealed class PathStatusTests : IDisposable
         Directory.CreateDirectory(At(folder));
         DriveProbe probe = DriveProber.Probe(_root);
         Assert.Equal(DriveFinding.Unusable, probe.Finding);
-        Assert.Contains($"a drive of {product}", probe.Problem, StringComparison.Ordinal);
+        Assert.Contains($"a {product} drive", probe.Problem, StringComparison.Ordinal);
         Assert.Contains("migrate.md", probe.Problem, StringComparison.Ordinal);
     }
 

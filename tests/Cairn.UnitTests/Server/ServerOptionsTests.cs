@@ -354,7 +354,7 @@ public sealed class ServerOptionsTests
     [Theory]
     [InlineData("/d1 /d{1...2}", "given twice")]
     [InlineData("/d1 /d1/", "given twice")]
-    [InlineData("/d1 /d1/inner", "lies inside")]
+    [InlineData("/d1 /d1/inner", "is inside")]
     [InlineData("", "no drives")]
     [InlineData("/d1 --scrub-second 0", "write ./--scrub-second")]
     public void Drives_that_cannot_be_used_together_are_refused(string drives, string reason)

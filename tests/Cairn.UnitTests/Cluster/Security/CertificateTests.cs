@@ -54,7 +54,7 @@ public sealed class CertificateTests : IDisposable
         TransportException refused = await Assert.ThrowsAsync<TransportException>(async () =>
             await new TcpTransport(_ours.Security("client", "127.0.0.1"), new TcpOptions()).ConnectAsync(node.Address, Token));
         Assert.Equal(TransportFault.Unauthenticated, refused.Fault);
-        Assert.Contains("ca.crt did not sign", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("not signed by ca.crt", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class CertificateTests : IDisposable
         await using TcpEnds node = TcpEnds.Start(_ours.Security("server", "node7.example"), new ServedDrives([]));
         TransportException refused = await Assert.ThrowsAsync<TransportException>(async () =>
             await new TcpTransport(_ours.Security("client", "127.0.0.1"), new TcpOptions()).ConnectAsync(node.Address, Token));
-        Assert.Contains("another host", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("a different host", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

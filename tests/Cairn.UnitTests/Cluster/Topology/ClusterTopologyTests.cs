@@ -69,20 +69,20 @@ public sealed class ClusterTopologyTests
     [InlineData("http://fd00::1/d", "the host 'fd00:'")]
     [InlineData("http://[fd00::1/d", "in brackets")]
     [InlineData("http://[n1]/d", "the host '[n1]'")]
-    [InlineData("http://n1/d?x=1", "one of ? # %")]
-    [InlineData("http://n1/d%20x", "one of ? # %")]
-    [InlineData("http://n1/d /d", "mix a path on this node with an address")]
-    [InlineData("/d http://n1/d", "mix a path on this node with an address")]
+    [InlineData("http://n1/d?x=1", "contains ?, # or %")]
+    [InlineData("http://n1/d%20x", "contains ?, # or %")]
+    [InlineData("http://n1/d /d", "mix a local path with an address")]
+    [InlineData("/d http://n1/d", "mix a local path with an address")]
     [InlineData("http://n1/d https://n2/d", "accepted: one scheme for all nodes")]
     [InlineData("http://n1/d http://N1:9000/d/", "http://n1:9000/d is given twice")]
     [InlineData("/d /d", "/d is given twice")]
-    [InlineData("/d /d/e/f", "/d/e/f lies inside another drive, /d")]
-    [InlineData("/d /d-x /d/e", "/d/e lies inside another drive, /d")]
-    [InlineData("http://n1:9000/d http://n1:9100/d", "are one directory of one host")]
-    [InlineData("http://n1:65534/d", "no room for its cluster port 65536")]
-    [InlineData("http://n1:9000/a http://n1:9002/b", "is the API port of another node there")]
-    [InlineData("http://n1/d{1...257}", "257 drives of n1:9000; accepted: at most 256")]
-    [InlineData("http://n{1...1025}/d", "1025 nodes; accepted: at most 1024")]
+    [InlineData("/d /d/e/f", "/d/e/f is inside another drive, /d")]
+    [InlineData("/d /d-x /d/e", "/d/e is inside another drive, /d")]
+    [InlineData("http://n1:9000/d http://n1:9100/d", "are the same directory on the same host")]
+    [InlineData("http://n1:65534/d", "cluster port 65536 of n1:65534 is out of range")]
+    [InlineData("http://n1:9000/a http://n1:9002/b", "is the API port of another node on that host")]
+    [InlineData("http://n1/d{1...257}", "257 drives are given for n1:9000; accepted: at most 256")]
+    [InlineData("http://n{1...1025}/d", "1025 nodes are given; accepted: at most 1024")]
     [InlineData("http://n{1...1000}/d{1...17}", "more than 16384 drives")]
     public void What_cannot_be_is_refused_with_the_argument_and_what_is_accepted(string arguments, string reason)
     {
@@ -112,7 +112,7 @@ public sealed class ClusterTopologyTests
         Assert.Empty(ClusterTopology.Parse(["http://n{1...2}/d"], options, out ClusterTopology? topology));
         Assert.Equal(["n1:7000", "n2:7000"], topology!.Nodes.Select(node => node.ClusterAddress));
         Assert.Contains(
-            "have the cluster port 7000",
+            "share the cluster port 7000",
             Assert.Single(ClusterTopology.Parse(["http://n1:9001/a", "http://n1:9005/b"], options, out _)),
             StringComparison.Ordinal);
     }

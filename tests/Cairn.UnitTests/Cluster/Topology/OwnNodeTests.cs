@@ -77,7 +77,7 @@ public sealed class OwnNodeTests
         OwnNodeVerdict verdict = await FindAsync(["http://n{1...2}/d"], hosts);
 
         Assert.Equal(OwnNodeOutcome.Refused, verdict.Outcome);
-        Assert.Contains("n1:9000, n2:9000 are all this node", verdict.Reason, StringComparison.Ordinal);
+        Assert.Contains("n1:9000, n2:9000 all refer to this node", verdict.Reason, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -71,7 +71,7 @@ public sealed class HelloTests
             mistaken.Start();
             await world.DelayAsync(TimeSpan.FromSeconds(30));
             Assert.False(mistaken.IsConnected);
-            Assert.Contains("wants node node2:9000 and has reached node scenario", mistaken.Problem, StringComparison.Ordinal);
+            Assert.Contains("tried to connect to node node2:9000 but reached node scenario", mistaken.Problem, StringComparison.Ordinal);
             Assert.InRange(refusals.CountOf(TransportFault.Refused), 5, 100);
             Assert.Equal(0, losses);
         });
@@ -105,7 +105,7 @@ public sealed class HelloTests
             if (!isConnected)
             {
                 Assert.Equal(
-                    "Node scenario speaks versions 1 to 16 of the messages between nodes, node newcomer versions 17 to 18. "
+                    "Node scenario supports cluster protocol versions 1 to 16, but node newcomer supports versions 17 to 18. "
                     + "Update scenario to a newer release; nodes may be one version apart.",
                     link.Problem);
             }

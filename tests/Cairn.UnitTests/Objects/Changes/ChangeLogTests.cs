@@ -295,7 +295,7 @@ public sealed class ChangeLogTests
                 nodes.Versions = _ => ProtocolRange.WithChanges;
                 nodes.Lags = node => node == "node3" ? 1 : 0;
                 Assert.Equal(ObjectError.NodesOutdated, (await log.FollowAsync(Me, default)).Error);
-                Assert.StartsWith("node3 does not answer", await log.AllowAsync(default), StringComparison.Ordinal);
+                Assert.StartsWith("node3 is not responding", await log.AllowAsync(default), StringComparison.Ordinal);
 
                 nodes.Lags = _ => 0;
                 Assert.True((await log.FollowAsync(Me, default)).IsOk);

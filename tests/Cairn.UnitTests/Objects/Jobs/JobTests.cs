@@ -46,7 +46,7 @@ public sealed class JobTests
             _ => ++attempts <= 3 ? throw new IOException("no room") : ValueTask.FromResult<TimeSpan?>(null), default);
         string[] lines = [.. store.World.Trace.Window().Where(happened => happened.Source == "log").Select(happened => happened.What)];
         Assert.Equal(
-            ["Job test fails and is tried again until it works: no room", "Job test works again, after 3 failures"], lines);
+            ["Job test failed and will be retried until it succeeds: no room", "Job test recovered after 3 failures"], lines);
         Assert.NotNull(StatusOf(store, "test").Ended);
     });
 

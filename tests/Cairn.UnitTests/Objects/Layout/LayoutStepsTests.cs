@@ -186,7 +186,7 @@ public sealed class LayoutStepsTests
         byte newer = (byte)(ProtocolRange.Current.Newest + 1);
         byte[] document = LayoutCodec.Encode(LayoutPlanner.PlanFirst(Drives(0, 4)).Demand(newer));
         InvalidDataException refusal = Assert.Throws<InvalidDataException>(() => LayoutCodec.Decode(document));
-        Assert.Contains("Update it.", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("Update Cairn.", refusal.Message, StringComparison.Ordinal);
     }
 
     private static StoreLayout Again(StoreLayout layout) => LayoutCodec.Decode(LayoutCodec.Encode(layout));
