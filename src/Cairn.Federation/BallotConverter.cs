@@ -8,7 +8,7 @@ namespace Cairn.Federation;
 internal sealed class BallotConverter : JsonConverter<Ballot>
 {
     public override Ballot Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        VersionId.TryParse(reader.GetString(), out VersionId version) ? version.Birth : throw new JsonException("That is no ballot.");
+        VersionId.TryParse(reader.GetString(), out VersionId version) ? version.Birth : throw new JsonException("Invalid ballot.");
 
     public override void Write(Utf8JsonWriter writer, Ballot value, JsonSerializerOptions options) =>
         writer.WriteStringValue(new VersionId(value).ToString());

@@ -85,15 +85,15 @@ internal sealed class RunningSite : IAsyncDisposable
         RestoreSweep restore = new(Context, Members, Links, Rules, Intake, Comparisons);
         ConflictSweep conflicts = new(Context, Rules, Ledger);
         IntentSweep intents = new(Context, Members, Links, Rules, Writes);
-        Work.Loop("Watching the sites", async stopping => await WatchAsync(stopping) ? Pause / 4 : Pause);
-        Work.Loop("Noting changes of buckets and users", async stopping =>
+        Work.Loop("Monitoring the sites", async stopping => await WatchAsync(stopping) ? Pause / 4 : Pause);
+        Work.Loop("Recording changes to buckets and users", async stopping =>
         {
             await Ledger.RefreshAsync(stopping);
             return ItemPause;
         });
-        Work.Loop("Forgetting removals", async stopping => Context.IsWorker ? await _removals.StepAsync(stopping) : Pause);
-        Work.Loop("Sweeping the conflict log", async stopping => Context.IsWorker ? await conflicts.StepAsync(stopping) : Pause);
-        Work.Loop("Ending writes of other sites", async stopping => Context.IsWorker ? await intents.StepAsync(stopping) : Pause);
+        Work.Loop("Collecting tombstones", async stopping => Context.IsWorker ? await _removals.StepAsync(stopping) : Pause);
+        Work.Loop("Cleaning up the conflict log", async stopping => Context.IsWorker ? await conflicts.StepAsync(stopping) : Pause);
+        Work.Loop("Resolving other sites' writes", async stopping => Context.IsWorker ? await intents.StepAsync(stopping) : Pause);
         Work.Loop("Catching up after a restore", async stopping =>
         {
             await (Context.IsWorker ? restore.RunIfNeededAsync(stopping) : ValueTask.CompletedTask);
@@ -101,7 +101,7 @@ internal sealed class RunningSite : IAsyncDisposable
         });
         foreach (NodeAddress seed in Context.Options.Seeds.Except(Context.Options.Addresses))
         {
-            Work.Loop($"Greeting the seed {seed}", stopping => GreetSeedAsync(seed, stopping));
+            Work.Loop($"Contacting the seed {seed}", stopping => GreetSeedAsync(seed, stopping));
         }
     }
 
@@ -151,17 +151,17 @@ internal sealed class RunningSite : IAsyncDisposable
     private IEnumerable<string> FindProblems(SiteState state, MemberStatus[] others) =>
     [
         .. state == SiteState.Left
-            ? ["This site was removed from the federation, or replaced. It can join again with empty drives."]
+            ? ["This site was removed from the federation or replaced. It can rejoin with empty drives."]
             : (string[])[],
         .. others.Where(other => other.ClockLead?.Duration() > ReplicaCatalog.MostLead).Select(other =>
             $"The clock of site {other.Member.Name} differs by {other.ClockLead!.Value.TotalSeconds:0} s: "
-            + "writes wait at the site whose clock is behind. Set the clocks."),
+            + "writes are delayed at the site whose clock is behind. Synchronize the clocks."),
         .. others.Select(other => other.Member.Name).Append(Members.Own.Name).CountBy(name => name).Where(name => name.Value > 1)
             .Select(name =>
-            $"Two sites are called {name.Key}. Rename one, or remove the one that is gone by its id."),
+            $"Two sites are named {name.Key}. Rename one, or use its ID to remove the one that no longer exists."),
         .. Intake.OtherOwners.Select(bucket =>
-            $"The bucket {bucket} belongs to different accounts on two sites, so its objects are left out. "
-            + "Delete one of them, and repair."),
+            $"The bucket {bucket} belongs to different accounts on two sites, so its objects are not replicated. "
+            + "Delete one of the two buckets, then run 'cairn admin site repair'."),
     ];
 
     private SiteService CreateService()
@@ -193,7 +193,7 @@ internal sealed class RunningSite : IAsyncDisposable
         {
             if (await Comparisons.FindAsync(from.Id, token) is not { Cursor: null } || (await Items.FetchAsync(from, token)).Count > 0)
             {
-                throw new IOException("It has not taken in all that the site holds yet. Try again later.");
+                throw new IOException("It has not yet received all data from the site that is leaving. Try again later.");
             }
 
             await Members.ChangeAsync(roster => roster.With(Roster.RemovalOf(from.Id), "{}"), token);

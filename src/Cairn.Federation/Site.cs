@@ -133,7 +133,7 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         SiteMember heir = (await AwaitDrainedAsync(limit, heirs, cancellationToken))
             .FirstOrDefault(other => other.State == SiteState.Active)?.Member
             ?? throw new IOException(
-                "No other site has all that this one holds yet. Stop writing here, see that one is active, and try again.");
+                "No other site has all of this site's data yet. Stop writing here, make sure another site is active, and try again.");
         try
         {
             await running.Links.CallAsync(heir, SiteCalls.Leave, new SiteCalls.Nothing(), cancellationToken);
@@ -209,8 +209,8 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
                 heirs.RemoveAll(other => rules.Filter is not null || !rules.Reaches(other));
                 if (heirs.Count == 0)
                 {
-                    throw new IOException($"No other site has all that this one holds: the rules keep objects of the bucket {bucket} back. "
-                        + "Let one site have everything, run 'cairn admin site repair', and try again. To give those objects up, "
+                    throw new IOException($"No other site has all of this site's data: the rules exclude objects in the bucket {bucket}. "
+                        + "Replicate everything to one site, run 'cairn admin site repair', and try again. To abandon those objects, "
                         + "run 'cairn admin site remove' at another site.");
                 }
             }

@@ -72,7 +72,7 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
 
         if (StartsWith(file, [0x1F, 0x8B]))
         {
-            throw TableException.Invalid("The file is compressed with gzip. Unpack it first.");
+            throw TableException.Invalid("The file is compressed with gzip. Decompress it first.");
         }
 
         TextFile text = TextFile.Open(file, options.Encoding, notes);

@@ -50,7 +50,7 @@ public sealed record ImportOptions
             catch (Exception failure) when (failure is FormatException or ArgumentException or OverflowException or NotSupportedException
                 or TimeZoneNotFoundException or InvalidTimeZoneException or System.Security.SecurityException)
             {
-                throw TableException.Invalid($"The option {name} takes {accepted}.");
+                throw TableException.Invalid($"The option {name} must be {accepted}.");
             }
         }
 
@@ -61,9 +61,9 @@ public sealed record ImportOptions
             Separator = Read<char?>("separator", "one character, or tab", text => text == "tab" ? '\t' : char.Parse(text)),
             HasDecimalComma = Read<bool?>("decimal", "comma or point", text => text == "comma" ? true : text == "point" ? false : null),
             IsDayFirst = Read<bool?>("dates", "dmy or mdy", text => text == "dmy" ? true : text == "mdy" ? false : null),
-            TimeZone = Read("time_zone", "a zone that the node knows, such as Europe/Berlin", TimeZoneInfo.FindSystemTimeZoneById),
-            HeaderLine = Read("header_line", "the number of a line, or 0 for none", Line),
-            LastLine = Read("last_line", "the number of a line", Line),
+            TimeZone = Read("time_zone", "a time zone known to the node, such as Europe/Berlin", TimeZoneInfo.FindSystemTimeZoneById),
+            HeaderLine = Read("header_line", "a line number, or 0 for none", Line),
+            LastLine = Read("last_line", "a line number", Line),
             Sheet = find("sheet"),
             IdColumn = ColumnName.Clean(find("id_column") ?? FixedColumns.Id.Name),
             TimestampColumn = ColumnName.Clean(find("timestamp_column") ?? FixedColumns.Timestamp.Name),
@@ -77,7 +77,7 @@ public sealed record ImportOptions
         if (new[] { IdColumn, TimestampColumn }.Except(["id", "timestamp", "none"]).Concat(Types.Keys).Except(present)
             .FirstOrDefault() is { } missing)
         {
-            throw TableException.Invalid($"The file has no column {missing}. It has {string.Join(", ", present.Take(50))}.");
+            throw TableException.Invalid($"The file has no column {missing}. Its columns are {string.Join(", ", present.Take(50))}.");
         }
     }
 
@@ -89,6 +89,6 @@ public sealed record ImportOptions
         .ToDictionary(pair => ColumnName.Clean(pair.name), pair => ColumnTypes.Normalize(pair.type));
 
     internal static string DescribeNumericIds(string column) =>
-        $"The numbers in the column {column} became the ids of the rows, which are text: 10 sorts before 9. To keep them as numbers, "
+        $"The numbers in the column {column} became row IDs. The id column is text, so 10 sorts before 9. To keep them as numbers, "
         + "set the option id_column to none.";
 }

@@ -147,7 +147,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or System.ComponentModel.Win32Exception)
         {
-            throw new TableException(TableError.Unavailable, $"SQL cannot use its folder or start a worker: {failure.Message}", failure);
+            throw new TableException(TableError.Unavailable, $"SQL cannot use its directory or start a worker: {failure.Message}", failure);
         }
     }
 
@@ -183,8 +183,8 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new TableException(TableError.Stopped, $"The statement was stopped after {limit.TotalSeconds:0.#} s, while its files "
-                + "were fetched. Those that have come are kept: send it again, narrow it down, or raise the node's query timeout.");
+            throw new TableException(TableError.Stopped, $"The statement was stopped after {limit.TotalSeconds:0.#} s while fetching "
+                + "files. The fetched files stay cached: run it again, narrow it down, or raise the node's query timeout.");
         }
     }
 }

@@ -21,7 +21,7 @@ internal static class SqlText
         ['{', ..] => Nested(JsonElement.Parse(type)),
         _ when type == "binary" || type.StartsWith("fixed[", StringComparison.Ordinal) => "BLOB",
         _ when ColumnTypes.FindDecimal(type) is var (precision, scale) => $"DECIMAL({precision}, {scale})",
-        _ => throw TableException.Invalid($"The table has a column of the type {type}, which Cairn cannot read."),
+        _ => throw TableException.Invalid($"The table has a column of type {type}, which Cairn cannot read."),
     };
 
     private static string Nested(JsonElement type)

@@ -59,5 +59,5 @@ internal static class GzipLines
     }
 
     public static TableException Damaged(string what, Exception? cause = null) =>
-        new(TableError.Damaged, $"{what} is damaged. Put it back from a copy.", cause);
+        new(TableError.Damaged, $"{what} is damaged. Restore it from a copy.", cause);
 }

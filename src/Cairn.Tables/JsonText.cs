@@ -27,7 +27,7 @@ public static class JsonText
     {
         try
         {
-            return JsonSerializer.Deserialize<T>(json, Options) ?? throw new JsonException("It is null.");
+            return JsonSerializer.Deserialize<T>(json, Options) ?? throw new JsonException("The JSON value is null.");
         }
         catch (JsonException failure)
         {

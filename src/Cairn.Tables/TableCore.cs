@@ -49,8 +49,8 @@ internal sealed class TableCore
             }
             catch (FileGoneException failure)
             {
-                gone = gone == failure.Message ? throw new TableException(TableError.Damaged, $"{gone} Put it back from a copy.", failure)
-                    : attempt == Plans ? throw new TableException(TableError.Busy, "The table changes too quickly. Try again.", failure)
+                gone = gone == failure.Message ? throw new TableException(TableError.Damaged, $"{gone} Restore it from a copy.", failure)
+                    : attempt == Plans ? throw new TableException(TableError.Busy, "The table is changing too fast. Try again.", failure)
                     : failure.Message;
             }
         }
@@ -73,7 +73,7 @@ internal sealed class TableCore
         if (!name.IsPlain)
         {
             throw TableException.Invalid(
-                $"'{name}' cannot be the name of a table. Use a letter and up to 63 more letters, digits or underscores.");
+                $"'{name}' is not a valid table name. Use a letter followed by up to 63 letters, digits or underscores.");
         }
 
         string id = Parts.NewId();

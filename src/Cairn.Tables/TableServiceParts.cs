@@ -24,7 +24,7 @@ public sealed record TableServiceParts(
     /// <exception cref="TableException">Unavailable: other requests have it.</exception>
     public async ValueTask<MemoryLease> ReserveAsync(long bytes, CancellationToken cancellationToken) =>
         await Memory.LargeRequests.TryReserveAsync(bytes, MemoryWait, cancellationToken) ?? throw new TableException(
-            TableError.Unavailable, "The node has no memory free for this request, and nothing was changed. Try again in a moment.");
+            TableError.Unavailable, "The node has too little free memory for this request. Nothing was changed; try again in a moment.");
 
     /// <summary>The size of a job whose rows pass through both the heap and a worker.</summary>
     /// <param name="full">Its bytes or cells when memory is plentiful.</param>

@@ -268,8 +268,8 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
         _isOvertaken = written.Error == ObjectError.PreconditionFailed;
         _rows[name] = written.IsOk ? new Row(written.Document, entry, content)
             : throw new IOException(_isOvertaken
-                ? $"Another node has noted a change of {name} at the same time."
-                : $"The store answered {written.Error}.");
+                ? $"Another node recorded a change to {name} at the same time."
+                : $"The store returned {written.Error}.");
     }
 
     private sealed record Row(Document Document, LedgerEntry Entry, string? Content)

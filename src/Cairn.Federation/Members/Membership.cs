@@ -96,8 +96,8 @@ internal sealed class Membership(SiteContext site) : ISharedItems
         if (from.Id == site.Id || (greeting.To != 0 && greeting.To != site.Id))
         {
             return from.Id == site.Id
-                ? $"Sites {Own.Name} and {from.Name} are one store, or copies of one. Start a new site with empty drives."
-                : $"Another store answers at this address now: site {Own.Name}.";
+                ? $"Sites {Own.Name} and {from.Name} are the same store or copies of the same store. Start a new site with empty drives."
+                : $"This address now belongs to a different store: site {Own.Name}.";
         }
 
         Roster roster = await FindAsync(cancellationToken);
@@ -115,8 +115,8 @@ internal sealed class Membership(SiteContext site) : ISharedItems
         {
             string name = roster.IsOut(site.Id) ? Own.Name : from.Name;
             return roster.IsOut(site.Id) || roster.IsOut(from.Id)
-                ? $"Site {name} was removed from the federation, or replaced. It can join again with empty drives."
-                : $"A federation has at most {MostMembers} sites.";
+                ? $"Site {name} was removed from the federation or replaced. It can rejoin with empty drives."
+                : $"A federation can have at most {MostMembers} sites.";
         }
 
         _heard[from.Id] = (greeting, site.Time.GetTimestamp(), greeting.Now - site.Time.GetUtcNow());
@@ -127,7 +127,7 @@ internal sealed class Membership(SiteContext site) : ISharedItems
         string? restored = own.IsBehind(site.Id, own.Burials) ? Own.Name
             : (asked ?? own).IsBehind(from.Id, greeting.Standing.Burials) ? from.Name
             : null;
-        return restored is null || allowsRestored ? null : $"Site {restored} was restored from a backup, and is catching up.";
+        return restored is null || allowsRestored ? null : $"Site {restored} was restored from a backup and is catching up.";
     }
 
     public async ValueTask<IReadOnlyDictionary<string, SharedItem>> ReadAsync(CancellationToken cancellationToken) =>

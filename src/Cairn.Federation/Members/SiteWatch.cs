@@ -27,9 +27,9 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
     /// <summary>This site has once taken in all that the other one held.</summary>
     public bool WasCompared => _comparison?.Ended is not null;
 
-    private string Greeting => $"Reaching site {first.Name}";
+    private string Greeting => $"Contacting site {first.Name}";
 
-    private string Following => $"Following site {first.Name}";
+    private string Following => $"Following the changes of site {first.Name}";
 
     public void Start()
     {
@@ -40,19 +40,19 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
             await (isDue ? _stream.StepAsync(other, stopping) : _site.IsWorker ? ValueTask.CompletedTask : _stream.DisposeAsync());
             return isDue ? TimeSpan.Zero : IdlePause;
         });
-        Loop($"Confirming to site {first.Name}", async (other, stopping) =>
+        Loop($"Confirming changes to site {first.Name}", async (other, stopping) =>
         {
             await (IsDue(other) ? _stream.SaveAsync(other, stopping) : ValueTask.CompletedTask);
             return SavePause;
         });
 
         // Not left to the stream, which may be waiting for a bucket.
-        Loop($"Taking in buckets and users of site {first.Name}", async (other, stopping) =>
+        Loop($"Replicating buckets and users from site {first.Name}", async (other, stopping) =>
         {
             _ = IsDue(other) ? await running.Items.FetchAsync(other, stopping) : null;
             return IdlePause;
         });
-        Loop($"Comparing with site {first.Name}", async (other, stopping) =>
+        Loop($"Resyncing with site {first.Name}", async (other, stopping) =>
         {
             _comparison = await running.Comparisons.FindAsync(other.Id, stopping);
             return IsDue(other) && await running.Comparisons.StepAsync(other, stopping) ? TimeSpan.Zero : IdlePause;
@@ -86,7 +86,8 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
             Breaker = !running.Links.IsConnected(other) ? BreakerState.Open : failure is null ? BreakerState.Closed : BreakerState.HalfOpen,
             Problem = failure ?? running.Work.FindProblem(SlotIntake.WorkOf(other)) ?? (items.Count == 0 ? null
                 : running.Ledger.LastFailure is { } last && items.Any(item => last.StartsWith(item + ": ", StringComparison.Ordinal)) ? last
-                : $"{items[0]} waits: it is dated ahead, lacks its user, or its name is taken here by a bucket of another account."),
+                : $"{items[0]} is waiting: its timestamp is in the future, its user is missing, "
+                    + "or a bucket of another account has the same name at this site."),
             Pending = waiting?.Changes,
             Behind = now - waiting?.Oldest is { Ticks: > 0 } age ? age : TimeSpan.Zero,
             Lag = ReplicationLag.Of(meter.GetLags()),

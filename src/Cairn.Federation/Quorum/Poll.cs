@@ -73,7 +73,7 @@ internal sealed class Poll
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            Log.WorkBroke(_running.Context.Logger, failure, $"A write that waits for site {other.Name}");
+            Log.WorkBroke(_running.Context.Logger, failure, $"A write waiting for site {other.Name}");
             return false;
         }
     }

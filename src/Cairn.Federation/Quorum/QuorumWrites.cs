@@ -93,7 +93,7 @@ internal sealed class QuorumWrites(RunningSite running)
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {
-            throw new IOException($"Another site did not answer within {limit.TotalSeconds:0} s.");
+            throw new IOException($"Another site did not respond within {limit.TotalSeconds:0} s.");
         }
     }
 

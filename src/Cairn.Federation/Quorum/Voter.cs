@@ -40,7 +40,7 @@ internal sealed class Voter(SiteContext site, SiteWork work, ItemExchange items,
     }
 
     private static WriteIntent IntentOf(Parcel<SiteCalls.Claim> request) =>
-        request.Runs is [var run] ? IntentCodec.Decode(run.Span) : throw new InvalidDataException("A claim comes with one intent.");
+        request.Runs is [var run] ? IntentCodec.Decode(run.Span) : throw new InvalidDataException("A claim needs exactly one intent.");
 
     private async Task ReviewAsync(WriteIntent intent, CancellationToken stopping)
     {

@@ -58,8 +58,8 @@ public sealed record ReplicationRules
         catch (JsonException problem)
         {
             throw new FormatException(
-                $"The rules cannot be read at {problem.Path} (line {problem.LineNumber + 1}): there is no such field, or it takes "
-                + "another value. Modes are async, quorum and sync. Strategies are last-write-wins, first-write-wins, "
+                $"The rules cannot be read at {problem.Path} (line {problem.LineNumber + 1}): the field is unknown or has an "
+                + "invalid value. Modes are async, quorum and sync. Strategies are last-write-wins, first-write-wins, "
                 + "vector-clock-merge, site-priority and custom.",
                 problem);
         }
@@ -96,16 +96,16 @@ public sealed record ReplicationRules
 
     private string? FindProblem(bool isOfBucket) =>
         Filter?.HasGaps == true || Windows?.Any(window => window is null) == true || Destinations?.Any(name => name is null) == true
-            ? "A list in the rules holds null. Leave it out."
-        : !Enum.IsDefined(Mode ?? default) || !Enum.IsDefined(Strategy ?? default) ? "Give the mode and the strategy by their names."
-        : Strategy == ConflictStrategy.Custom != Order is not null ? "The strategy custom needs an order, and no other one takes one."
+            ? "A list in the rules contains null. Remove the null entry."
+        : !Enum.IsDefined(Mode ?? default) || !Enum.IsDefined(Strategy ?? default) ? "Specify the mode and the strategy by name."
+        : Strategy == ConflictStrategy.Custom != Order is not null ? "The custom strategy requires an order; no other accepts one."
         : Order is not null && ConflictOrder.TryParse(Order, _ => 0) is null
-            ? "The order is a list of time, size, priority, tag:NAME or x-amz-meta-NAME, each with asc or desc, "
+            ? "The order must be a list of time, size, priority, tag:NAME or x-amz-meta-NAME, each with asc or desc, "
                 + "such as \"x-amz-meta-revision desc, size desc\"."
         : (Windows ?? []).Select(window => window.BytesPerSecond).Concat(DestinationLimits?.Values ?? []).Append(BytesPerSecond ?? 0)
             .Any(limit => limit is not 0 and < LeastBytesPerSecond)
-                ? $"A limit is 0, for none, or at least {LeastBytesPerSecond} bytes a second."
+                ? $"A limit must be 0 (unlimited) or at least {LeastBytesPerSecond} bytes per second."
         : isOfBucket && (DestinationLimits is not null || Compression is not null)
-            ? "destinationLimits and compression are rules of the whole federation, not of a bucket."
+            ? "destinationLimits and compression can be set only for the whole federation, not for a bucket."
         : null;
 }

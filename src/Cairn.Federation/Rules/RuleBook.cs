@@ -39,6 +39,6 @@ internal sealed class RuleBook(SiteContext site, Membership members)
             _ => "time desc",
         };
         return new MergeRequest(state, writes => writes.Min(Comparer<SharedWrite>.Create(
-            ConflictOrder.TryParse(order, roster.PriorityOf) ?? throw new InvalidDataException($"This release knows no order {order}.")))!);
+            ConflictOrder.TryParse(order, roster.PriorityOf) ?? throw new InvalidDataException($"Unsupported conflict order {order}.")))!);
     }
 }

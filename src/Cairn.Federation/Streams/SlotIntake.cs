@@ -32,7 +32,7 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
     /// <summary>Buckets whose objects were left out since this node started, because they have another owner at another site.</summary>
     public IEnumerable<string> OtherOwners => _otherOwners.Keys;
 
-    public static string WorkOf(SiteMember from) => $"Taking in objects of site {from.Name}";
+    public static string WorkOf(SiteMember from) => $"Replicating objects from site {from.Name}";
 
     /// <summary>One attempt, in its turn.</summary>
     public ValueTask<MergeOutcome> MergeAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken) =>
@@ -103,7 +103,7 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
             IReadOnlyList<SlotState> some = (await links.CallAsync(other, call, request, token)).ReadStates();
             known.AddRange(some.Count > 0 && some.Select(state => state.Name).SequenceEqual(request.Names.Take(some.Count))
                 ? some
-                : throw new InvalidDataException($"Site {other.Name} answers for other versions than it was asked for."));
+                : throw new InvalidDataException($"Site {other.Name} did not return the requested versions."));
         }
 
         return known;
@@ -146,8 +146,8 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
                 if (failures > 0)
                 {
                     report(new IOException(outcome == MergeOutcome.DateAhead
-                        ? $"{state.Name} is dated ahead of this site's clock, and waits until that time has come. Set the clocks."
-                        : $"{state.Name} waits for its bucket, or for the bucket's versioning."));
+                        ? $"{state.Name} has a timestamp ahead of this site's clock and is delayed until then. Synchronize the clocks."
+                        : $"{state.Name} is waiting for its bucket or the bucket's versioning setting."));
                 }
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)

@@ -62,7 +62,7 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
         ObjectError error = await Changes.ConfirmAsync(FollowerOf(from, request.Body.Generation), request.Body.Position, token);
         return error is ObjectError.None or ObjectError.NoSuchDocument
             ? new SiteCalls.Nothing()
-            : throw new IOException($"The store answered {error}.");
+            : throw new IOException($"The store returned {error}.");
     }
 
     public async ValueTask<Parcel<SiteCalls.PullAnswer>> PullAsync(

@@ -57,14 +57,14 @@ internal sealed class RemovalSweep(SiteContext site, Membership members, SiteLin
             MergeRequest request = await rules.RequestAsync(removal, cancellationToken) with { IsFenced = true };
             if (await site.Replicas.MergeAsync(request, cancellationToken) == MergeOutcome.DateAhead)
             {
-                throw new IOException("A removal is dated ahead of this site's clock. Set the clocks.");
+                throw new IOException("A tombstone has a timestamp ahead of this site's clock. Synchronize the clocks.");
             }
         });
         Standing standing = await members.ChangeStandingAsync(
             known => known.IsBehind(site.Id, known.Burials) ? null : known with { Burials = known.Burials + 1 }, cancellationToken);
         Roster roster = await members.FindAsync(cancellationToken);
         return standing.IsBehind(site.Id, standing.Burials)
-            ? throw new IOException("This site was restored from a backup, and is catching up.")
+            ? throw new IOException("This site was restored from a backup and is catching up.")
             : new SiteCalls.Burial(standing.Burials, [.. roster.OthersOf(site.Id).Select(other => other.Id).Append(site.Id).Order()]);
     }
 
@@ -80,7 +80,7 @@ internal sealed class RemovalSweep(SiteContext site, Membership members, SiteLin
         foreach (SlotState[] some in removals.ReadStates().Chunk(MergedAtOnce))
         {
             await Task.WhenAll(some.Select(
-                state => state.Writes.Count == 0 ? work(state) : Task.FromException(new InvalidDataException("That is no removal."))));
+                state => state.Writes.Count == 0 ? work(state) : Task.FromException(new InvalidDataException("Expected a tombstone."))));
         }
     }
 

@@ -36,7 +36,7 @@ internal sealed class RestoreSweep(
         if (witnesses.Length == 0 && others.Count > 0)
         {
             throw new IOException(
-                "This site was restored from a backup, and waits for a site that was not. Start one, or remove the others.");
+                "This site was restored from a backup and is waiting for a site that was not. Start such a site, or remove the others.");
         }
 
         Log.Restored(site.Logger);

@@ -62,7 +62,7 @@ internal sealed record Envelope(Greeting Greeting, ReadOnlyMemory<byte> Body, IR
             {
                 Plain => reader.Rest().ToArray(),
                 Brotli => Unpack(reader.Number32(), reader.Rest().Span),
-                _ => throw new MessageFormatException("The coding is not known."),
+                _ => throw new MessageFormatException("Its encoding is unknown."),
             });
             Greeting? greeting = JsonSerializer.Deserialize(reader.Bytes().Span, SiteJson.Default.Greeting);
             ReadOnlyMemory<byte> body = reader.Bytes();
@@ -75,11 +75,11 @@ internal sealed record Envelope(Greeting Greeting, ReadOnlyMemory<byte> Body, IR
             return greeting is { From: { Name: not null, Addresses: not null, Region: not null }, Standing.Forgotten: not null,
                 Items: not null }
                 ? new Envelope(greeting, body, runs)
-                : throw new MessageFormatException("It does not say who sends it.");
+                : throw new MessageFormatException("It does not identify its sender.");
         }
         catch (Exception problem) when (problem is MessageFormatException or JsonException)
         {
-            throw new InvalidDataException($"A message of another site cannot be read: {problem.Message}", problem);
+            throw new InvalidDataException($"A message from another site cannot be read: {problem.Message}", problem);
         }
     }
 

@@ -94,11 +94,11 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
 
         // A request that was long on its way shows an old standing, as one of a restored site does.
         bool isOvertaken = refusal is null && answer.Greeting.Standing.IsBehind(site.Id, sent.Greeting.Standing.Burials);
-        string? refused = isOvertaken && answer.Greeting.Refusal is not null ? "A call came too late to count." : answer.Greeting.Refusal;
+        string? refused = isOvertaken && answer.Greeting.Refusal is not null ? "A stale call was rejected." : answer.Greeting.Refusal;
         return (refused ?? refusal) is { } problem
             ? throw new IOException(problem)
             : new Parcel<TAnswer>(
-                JsonSerializer.Deserialize(answer.Body.Span, call.Answer) ?? throw new InvalidDataException("An answer is empty."),
+                JsonSerializer.Deserialize(answer.Body.Span, call.Answer) ?? throw new InvalidDataException("The response is empty."),
                 answer.Runs);
     }
 
@@ -114,14 +114,14 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
                 CallStatus.Lost => link.Problem?.Contains($"{link.Address}", StringComparison.Ordinal) == true
                     ? link.Problem
                     : $"{link.Address} cannot be reached: {link.Problem ?? "the connection broke"}",
-                CallStatus.Busy => $"{link.Address} is starting, or has too much to do.",
-                CallStatus.Unknown => $"{link.Address} is not the port of a site, or runs an older release.",
-                _ => $"{link.Address} could not serve a call; its log says why.",
+                CallStatus.Busy => $"{link.Address} is starting or overloaded.",
+                CallStatus.Unknown => $"{link.Address} is not a site port, or the site runs an older version.",
+                _ => $"{link.Address} could not handle a call. See its log for the cause.",
             });
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new IOException($"{link.Address} did not answer a call.");
+            throw new IOException($"{link.Address} did not respond to a call.");
         }
     }
 }

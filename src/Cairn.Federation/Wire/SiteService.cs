@@ -26,13 +26,13 @@ internal sealed class SiteService(Membership members, Traffic traffic, SiteLinks
                 if (refusal is null)
                 {
                     links.Hurry(from);
-                    TRequest body = JsonSerializer.Deserialize(request.Body.Span, call.Request) ?? throw new JsonException("It is empty.");
+                    TRequest body = JsonSerializer.Deserialize(request.Body.Span, call.Request) ?? throw new JsonException("Empty body.");
                     answer = await handler(from, new Parcel<TRequest>(body, request.Runs), cancellationToken);
                 }
             }
             catch (Exception failure) when (SiteWork.IsExpected(failure))
             {
-                refusal = $"Site {members.Own.Name} says: {failure.Message}";
+                refusal = $"Site {members.Own.Name} reports: {failure.Message}";
             }
 
             Greeting greeting = await members.GreetAsync(from.Id, cancellationToken) with { Refusal = refusal };

@@ -89,7 +89,7 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
     public Func<GridRow, string?> Decide(ImportOptions options, bool? hasDecimalComma, bool? isDayFirst, List<string> notes)
     {
         (Reading? reading, string kind) = IsNumber ? (Numbers, "number") : IsTime
-            ? (Times, "date") : (Type == "boolean" ? _truths : null, "truth value");
+            ? (Times, "date") : (Type == "boolean" ? _truths : null, "boolean");
         if (reading is null)
         {
             NoteText(notes, options);
@@ -98,7 +98,7 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
 
         if ((reading.Misfit ?? (IsNumber ? _otherUnit : null)) is var (line, text))
         {
-            throw Problem.At(line, $"{Problem.Show(text)} in the column {name} is no {kind} like the others. Mend it, or "
+            throw Problem.At(line, $"{Problem.Show(text)} in the column {name} is not a {kind} like the other values. Fix it, or "
                 + (name == options.TimestampColumn
                     ? "set the option timestamp_column to none."
                     : $"set the option types to {name}:string."));
@@ -107,12 +107,12 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
         if (IsTime && options.IsDayFirst is null && _shortYear is var (place, date) && !date.Contains('.') && !char.IsLetter(date[3]))
         {
             throw Problem.At(
-                place, $"the year of {Problem.Show(date)} could be its first or last part. If last, set the option dates to dmy or mdy.");
+                place, $"the year in {Problem.Show(date)} could come first or last. If it comes last, set the option dates to dmy or mdy.");
         }
 
         if (IsTime && options.IsDayFirst == false && _dotted is var (dottedLine, dotted))
         {
-            throw Problem.At(dottedLine, $"{Problem.Show(dotted)} has its day first, as dates with points do. Check the option dates.");
+            throw Problem.At(dottedLine, $"{Problem.Show(dotted)} is a date with dots, so its day comes first. Check the option dates.");
         }
 
         Note(notes, options);
@@ -136,7 +136,7 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
         {
             { Local.TimeOfDay.Ticks: 0 } time when type == "date" => time.Local.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
             var time => time.In(type == "timestamptz" ? zone : null)?.ToString("O", CultureInfo.InvariantCulture)
-                ?? throw Problem.At(line, $"the clocks of {zone!.Id} skip {Problem.Show(value)} or show it twice. Add its offset."),
+                ?? throw Problem.At(line, $"a clock change in {zone!.Id} skips or repeats {Problem.Show(value)}. Add a UTC offset."),
         };
     }
 
@@ -144,7 +144,7 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
     {
         if (_trimmedLine is { } line)
         {
-            notes.Add($"In the column {name}, spaces around the text on line {line}, and the like, were removed; quotes keep them.");
+            notes.Add($"In the column {name}, spaces around values were removed (first on line {line}). Quote values to keep the spaces.");
         }
 
         if (name == options.IdColumn && _hasOnlyDigits)
@@ -157,21 +157,22 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
     {
         string?[] assumed =
         [
-            _null is var (line, text) ? $"{Problem.Show(text)} on line {line}, and the like, were read as no value" : null,
-            !IsNumber || _unit is null or "" ? null : _unit == "%" ? "percentages were divided by 100" : $"the sign {_unit} was left out",
-            IsNumber && _code is var (codeLine, code) ? $"{Problem.Show(code)} on line {codeLine}, and the like, became numbers" : null,
+            _null is var (line, text) ? $"values such as {Problem.Show(text)} on line {line} were read as null" : null,
+            !IsNumber || _unit is null or "" ? null : _unit == "%" ? "percentages were divided by 100" : $"the symbol {_unit} was removed",
+            IsNumber && _code is var (codeLine, code) ? $"values such as {Problem.Show(code)} on line {codeLine} became numbers" : null,
             IsNumber && wanted is null && _possibleCode is var (likeLine, like)
-                ? $"{Problem.Show(like)} on line {likeLine}, and the like, became numbers; {name}:string in the option types keeps the text"
+                ? $"values such as {Problem.Show(like)} on line {likeLine} became numbers; "
+                    + $"to keep them as text, set the option types to {name}:string"
                 : null,
             Type == "double" && _digits > LongDigits
-                ? "digits beyond the 17th were rounded; a decimal in the option types keeps them"
+                ? "digits beyond the 17th were rounded; to keep them, specify a decimal type in the option types"
                 : null,
             name == options.TimestampColumn && _emptyLine is { } empty
-                ? $"line {empty}, and others without a value, got the time of the load"
+                ? $"empty values (first on line {empty}) were set to the time of the load"
                 : null,
-            IsTime && _shortYear is not null ? "years of two digits were read as 1969 to 2068" : null,
+            IsTime && _shortYear is not null ? "two-digit years were read as 1969 to 2068" : null,
             Type == "timestamptz" && _lacksZone && options.TimeZone is null
-                ? "times without a zone were read as UTC; see the option time_zone"
+                ? "times without a time zone were read as UTC; see the option time_zone"
                 : null,
         ];
         notes.AddRange(assumed.OfType<string>().Select(sentence => $"In the column {name}, {sentence}."));

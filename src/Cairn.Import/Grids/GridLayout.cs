@@ -15,13 +15,13 @@ internal sealed partial class GridLayout
     {
         (_grid, _lastLine) = (grid, options.LastLine);
         GridRow[] sample = [.. grid.Rows.Where(row => row.Line >= (options.HeaderLine ?? 0) && row.Filled > 0).Take(SampleRows)];
-        _header = sample.Length == 0 ? throw Problem.At(options.HeaderLine ?? 1, "the file has no rows from here on.")
+        _header = sample.Length == 0 ? throw Problem.At(options.HeaderLine ?? 1, "the file has no rows at or after this line.")
             : options.HeaderLine == 0 ? new GridRow(0, [.. sample[0].Cells.Select((_, index) => new Cell($"c{index + 1}"))])
             : options.HeaderLine is null ? FindHeader(sample)
             : sample[0];
         if (_header.Line > sample[0].Line)
         {
-            notes.Add($"The header is line {_header.Line}; what stands above it was left out.");
+            notes.Add($"The header is on line {_header.Line}; the lines above it were skipped.");
         }
 
         // A table that was saved with its index has no name for it.
@@ -53,8 +53,8 @@ internal sealed partial class GridLayout
         if (last is not null && _lastLine is null && Columns.Count > 1
             && (Total().IsMatch(last.Cells.First(cell => !cell.IsEmpty).Text) || (followsGap && last.Filled * 2 <= Columns.Count)))
         {
-            throw Problem.At(last.Line, $"this looks like a total or a remark. Set the option last_line to {last.Line - 1} to leave it "
-                + $"out, or to {last.Line} to load it.");
+            throw Problem.At(last.Line, $"this looks like a total or a comment. Set the option last_line to {last.Line - 1} to skip "
+                + $"it, or to {last.Line} to load it.");
         }
     }
 
@@ -75,7 +75,7 @@ internal sealed partial class GridLayout
             || (row.Cells[0].Text.StartsWith("# ", StringComparison.Ordinal) && row.Cells[0].Text.Length > 2))];
         if (rows is not [var header, ..])
         {
-            throw Problem.At(sample[0].Line, "no line looks like a header. Name it with the option header_line, or set that to 0.");
+            throw Problem.At(sample[0].Line, "no line looks like a header. Set the option header_line to its line, or to 0 for none.");
         }
 
         // A table of one column has no titles above it, and one with its header in another row has more cells there.
@@ -84,7 +84,7 @@ internal sealed partial class GridLayout
         return later is not null || HasValues(header)
             ? throw Problem.At(
                 header.Line, $"this does not look like the header{(later is null ? "" : $", and line {later.Line} might be")}. "
-                + "Name its line with the option header_line, or set that to 0 if there is none.")
+                + "Set the option header_line to the header's line number, or to 0 if there is no header.")
             : header;
     }
 
@@ -96,8 +96,8 @@ internal sealed partial class GridLayout
         if (_grid.HasFixedWidth && row.Cells.Count <= Columns[^1].Index)
         {
             throw Problem.At(
-                row.Line, $"it has {row.Cells.Count} field(s), and the header has {Columns[^1].Index + 1}. Complete or remove it; "
-                + "the option last_line leaves out the end of a file.");
+                row.Line, $"the row has {row.Cells.Count} field(s), but the header has {Columns[^1].Index + 1}. Complete or remove it, "
+                + "or set the option last_line to skip the end of the file.");
         }
 
         if (row.Filled > Columns.Count(column => !row[column.Index].IsEmpty))
@@ -105,7 +105,7 @@ internal sealed partial class GridLayout
             (int index, Cell cell) =
                 row.Cells.Index().First(cell => !cell.Item.IsEmpty && Columns.All(column => column.Index != cell.Index));
             throw Problem.At(row.Line, $"{Problem.Show(cell.Text)} is in field {index + 1}, which has no name in the header on line "
-                + $"{_header.Line}. Name it, or put quotes around texts that hold the separator.");
+                + $"{_header.Line}. Add a name to the header, or quote values that contain the separator.");
         }
     }
 }

@@ -37,7 +37,7 @@ internal static class GridRows
     {
         if (layout.Columns.Count > TableLimits.Columns)
         {
-            throw TableException.Invalid($"The file has {layout.Columns.Count} columns, and a table at most {TableLimits.Columns}.");
+            throw TableException.Invalid($"The file has {layout.Columns.Count} columns, but the limit is {TableLimits.Columns}.");
         }
 
         HashSet<string> taken = [], own = [options.IdColumn, options.TimestampColumn];
@@ -45,7 +45,7 @@ internal static class GridRows
         {
             string cleaned = ColumnName.Clean(column.Title);
             string name = own.Remove(cleaned) && taken.Add(cleaned) ? cleaned : ColumnName.Claim(cleaned, taken);
-            notes.AddRange(name == cleaned ? [] : [$"The column {Problem.Show(column.Title)} is called {name}, since its name is taken."]);
+            notes.AddRange(name == cleaned ? [] : [$"The column {Problem.Show(column.Title)} was renamed to {name}: its name is in use."]);
             string? type = name == options.IdColumn ? "string" : name == options.TimestampColumn ? "timestamptz" : null;
             return new ColumnSurvey(column.Index, name, type ?? options.FindType(name));
         })];

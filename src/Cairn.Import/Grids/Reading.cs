@@ -51,12 +51,12 @@ internal sealed class Reading
     {
         bool? isFirst = given ?? Shown ?? elsewhere;
         string Otherwise() => given is null
-            ? $"{Problem.Show(OnlyFirst!.Value.Text)} on line {OnlyFirst.Value.Line}. Write all alike."
-            : $"you set. Check {option}.";
+            ? $"{Problem.Show(OnlyFirst!.Value.Text)} on line {OnlyFirst.Value.Line}. Use one format for the whole column."
+            : $"the one you specified. Check {option}.";
         return (isFirst == true ? OnlySecond : OnlyFirst) is var (line, text)
-            ? throw Problem.At(line, $"{Problem.Show(text)} in the column {column} is written in another way than {Otherwise()}")
+            ? throw Problem.At(line, $"{Problem.Show(text)} in the column {column} has a different format from {Otherwise()}")
             : isFirst is null && Doubt is var (place, value)
-                ? throw Problem.At(place, $"{Problem.Show(value)} in the column {column} can be read in two ways. Set {option}.")
+                ? throw Problem.At(place, $"{Problem.Show(value)} in the column {column} is ambiguous. Set {option}.")
                 : isFirst ?? false;
     }
 }

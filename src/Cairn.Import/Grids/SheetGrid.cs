@@ -33,7 +33,7 @@ internal static class SheetGrid
             ? new Grid(Read(file, sheet, cancellationToken), HasFixedWidth: false, PrefersPoint: false)
             : throw TableException.Invalid(sheets.Count == 0
                 ? "The workbook has no cells."
-                : $"The workbook has the sheets {string.Join(", ", sheets.Select(Problem.Show))}. Name one with the option sheet.");
+                : $"The workbook has the sheets {string.Join(", ", sheets.Select(Problem.Show))}. Select one with the option sheet.");
     }
 
     private static void CheckSize(Stream file)
@@ -62,7 +62,7 @@ internal static class SheetGrid
         if ((long)book.RowCount * book.FieldCount > MaxCells)
         {
             throw TableException.Invalid(
-                $"The sheet spans {book.RowCount} rows and {book.FieldCount} columns. Remove stray cells, or save CSV.");
+                $"The sheet spans {book.RowCount} rows and {book.FieldCount} columns. Remove stray cells, or save it as CSV.");
         }
 
         // Only the first of merged cells has the value, which the rows below would silently lack.
@@ -71,7 +71,7 @@ internal static class SheetGrid
         {
             cancellationToken.ThrowIfCancellationRequested();
             yield return merged.Contains(line)
-                ? throw Problem.At(line, "cells are merged over several rows. Unmerge them, and give each row its value.")
+                ? throw Problem.At(line, "cells are merged across rows. Unmerge them and put a value in each row.")
                 : new GridRow(line, [.. Enumerable.Range(0, book.FieldCount).Select(column => ReadCell(book, column, line))]);
         }
     }
@@ -79,7 +79,7 @@ internal static class SheetGrid
     private static Cell ReadCell(IExcelDataReader book, int column, long line) => book.GetValue(column) switch
     {
         null when book.GetCellError(column) is { } error && error != CellError.NA =>
-            throw Problem.At(line, $"the cell in column {column + 1} has the error {error}. Mend or empty it."),
+            throw Problem.At(line, $"the cell in column {column + 1} contains the error {error}. Fix or clear it."),
         null => new(book.GetCellError(column) is null ? "" : "#N/A"),
         string text => new(text.Trim()),
         bool truth => new(truth ? "true" : "false", CellOrigin.Exact),
@@ -102,7 +102,7 @@ internal static class SheetGrid
         }
         catch (Exception failure) when (failure is not (TableException or OutOfMemoryException))
         {
-            throw TableException.Invalid($"The file is no Excel workbook that can be read ({failure.Message}). Save it as xlsx or CSV.");
+            throw TableException.Invalid($"The file is not a readable Excel workbook ({failure.Message}). Save it as xlsx or CSV.");
         }
     }
 }

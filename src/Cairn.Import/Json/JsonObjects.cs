@@ -130,7 +130,7 @@ internal sealed class JsonObjects(Stream input, Stream? following)
         byte[] next = rest < _buffer.Length ? _buffer
             : rest < MaxObjectBytes ? new byte[2 * rest]
             : throw Problem.At(
-                _line, $"one object has more than {MaxObjectBytes >> 20} MiB. Save the rows as an array, or one on each line.");
+                _line, $"an object is larger than {MaxObjectBytes >> 20} MiB. Save the rows as an array, or one per line.");
         Array.Copy(_buffer, _start, next, 0, rest);
         int end = rest + await input.ReadAtLeastAsync(next.AsMemory(rest), next.Length - rest, false, cancellationToken);
         if (end < next.Length && following is not null)

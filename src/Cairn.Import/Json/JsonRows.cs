@@ -97,7 +97,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
             byte[] first = whole.ToArray();
             next = await objects.ReadAsync(cancellationToken);
             notes.AddRange(
-                next is null ? [$"The rows are those of the list {Problem.Show(name)}; what stands beside it was left out."] : []);
+                next is null ? [$"The rows were read from the array {Problem.Show(name)}; the other fields were ignored."] : []);
             long before = line - 1 + first.AsSpan(..place.Start).Count((byte)'\n');
             await foreach ((long, RowInput) row in next is null
                 ? ReadRowsAsync(new(new MemoryStream(first[place]), null), false, before, cancellationToken)
@@ -124,7 +124,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
         ReadOnlySpan<byte> json = text.Span;
         if (!isEncodingChecked && !Utf8.IsValid(json))
         {
-            throw Problem.At(line, "this is not text in utf-8. Save it as UTF-8, or set the option encoding.");
+            throw Problem.At(line, "this is not valid utf-8 text. Save the file as UTF-8, or set the option encoding.");
         }
 
         try
@@ -151,7 +151,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
         }
         catch (InvalidOperationException failure)
         {
-            throw Problem.At(line, $"a text is not valid. {failure.Message}");
+            throw Problem.At(line, $"a string is not valid. {failure.Message}");
         }
 
         return hasPayload && !members.IsCut && members.Items is [var only] && only.ValueIn(json) is [(byte)'{', ..] payload
@@ -196,11 +196,11 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
         if (time is { HasTime: true, Offset: null } && options.TimeZone is null && !_hasNotedZone)
         {
             _hasNotedZone = true;
-            notes.Add("Timestamps without a zone were read as UTC; see the option time_zone.");
+            notes.Add("Timestamps without a time zone were read as UTC; see the option time_zone.");
         }
 
         bool isCertain = time is { HasShortYear: false } && time == CellValues.ReadTime(text.Trim(), options.IsDayFirst ?? false);
-        return (isCertain ? time?.In(options.TimeZone) : null) ?? throw Problem.At(line, $"the timestamp {Problem.Show(text)} is not one "
-            + "certain time. Write it as 2024-01-18T10:30:00Z, or set the option dates, or the option timestamp_column to none.");
+        return (isCertain ? time?.In(options.TimeZone) : null) ?? throw Problem.At(line, $"the timestamp {Problem.Show(text)} is invalid "
+            + "or ambiguous. Write it like 2024-01-18T10:30:00Z, set the option dates, or set the option timestamp_column to none.");
     }
 }

@@ -11,7 +11,7 @@ internal static class ParquetRows
     {
         if (file.IsCut)
         {
-            throw TableException.Invalid($"The rows of the file take more than {file.Content.Length >> 30} GiB as text. Split it.");
+            throw TableException.Invalid($"The file's rows exceed {file.Content.Length >> 30} GiB as text. Split the file.");
         }
 
         if (file.Columns.Any(column => ColumnName.Clean(column.Name) == options.IdColumn && TypeOf(column.Type) is "int" or "long"))

@@ -32,7 +32,7 @@ internal static class CsvGrid
         return tried[0].Score.Rows == 0 || tried[0].Score != tried[1].Score
             ? tried[0].Separator
             : throw Problem.At(
-                1, $"both '{tried[0].Separator}' and '{tried[1].Separator}' could separate the fields. Set the option separator.");
+                1, $"both '{tried[0].Separator}' and '{tried[1].Separator}' could be the field separator. Set the option separator.");
     }
 
     private static (int Rows, int Width) Score(TextFile file, char separator)

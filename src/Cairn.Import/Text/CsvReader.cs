@@ -53,7 +53,7 @@ internal sealed class CsvReader(TextReader text, char separator)
         _ = isText ? Next(first) : 0;
         while ((next = Next(first)) != '"' || (next = Next(first)) == '"')
         {
-            _field.Append(next >= 0 ? (char)next : throw Problem.At(first, "a quote is opened and never closed. Close it, or write \"\"."));
+            _field.Append(next >= 0 ? (char)next : throw Problem.At(first, "a quote is never closed. Close it, or escape it as \"\"."));
         }
 
         cells.Add(new Cell(_field.Replace("\r\n", "\n").ToString(), isText ? CellOrigin.Text : CellOrigin.Typed));
@@ -61,7 +61,7 @@ internal sealed class CsvReader(TextReader text, char separator)
         return next < 0 || next == separator || next is '\n' or '\r'
             ? EndLine(next)
             : throw Problem.At(
-                _line, $"text follows the closing quote of {Problem.Show(cells[^1].Text)}. Write a quote in a text as \"\".");
+                _line, $"text follows the closing quote of {Problem.Show(cells[^1].Text)}. Escape quotes inside a value as \"\".");
     }
 
     private int SkipSpace(int next, long first)
@@ -80,7 +80,7 @@ internal sealed class CsvReader(TextReader text, char separator)
     {
         int next = ++_length <= TableLimits.RowBytes
             ? text.Read()
-            : throw Problem.At(first, $"the row is longer than {TableLimits.RowBytes >> 20} MiB. Is a quote not closed?");
+            : throw Problem.At(first, $"the row is longer than {TableLimits.RowBytes >> 20} MiB. Check for an unclosed quote.");
         _line += next == '\n' || (next == '\r' && text.Peek() != '\n') ? 1 : 0;
         return next;
     }

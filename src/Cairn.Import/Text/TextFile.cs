@@ -43,7 +43,8 @@ internal sealed partial class TextFile
         {
             throw Problem.At(
                 line,
-                $"this is not text in {(known ?? Encoding.UTF8).WebName}, or has a NUL. Save it as UTF-8, or set the option encoding.");
+                $"this is not valid {(known ?? Encoding.UTF8).WebName} text, or it contains a NUL character. "
+                + "Save the file as UTF-8, or set the option encoding.");
         }
 
         notes.Add($"Line {line} is not UTF-8, so the file was read as Windows-1252. If that is wrong, set the option encoding.");

@@ -54,8 +54,8 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
         {
             if (Interlocked.Add(ref leased, need.File.LocalBytes) > Math.Max(capacityBytes, LeastLeaseBytes))
             {
-                throw new TableException(TableError.Stopped, $"The statement reads more than the {capacityBytes >> 20} MiB of "
-                    + "this node's cache. Name fewer columns or days, or raise the size of the cache.");
+                throw new TableException(TableError.Stopped, $"The statement reads more than fits in the {capacityBytes >> 20} MiB "
+                    + "cache of this node. Select fewer columns or days, or increase the cache size.");
             }
         }
 

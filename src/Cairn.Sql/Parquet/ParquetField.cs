@@ -24,7 +24,7 @@ internal sealed record ParquetField(string Name, int? Id, IReadOnlyList<ParquetF
     {
         if (position >= elements.Count || depth > MaxDepth)
         {
-            throw new InvalidDataException("Its schema is incomplete, or nested too deeply.");
+            throw new InvalidDataException("Its schema is incomplete or nested too deeply.");
         }
 
         ThriftStruct element = elements[position++];

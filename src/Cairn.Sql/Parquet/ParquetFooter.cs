@@ -33,7 +33,7 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
             && trailer.EndsWith("PAR1"u8) && BinaryPrimitives.ReadInt32LittleEndian(trailer) is > 0 and <= MaxBytes and var length
             && length + TrailerBytes <= sizeBytes
                 ? length + TrailerBytes
-                : throw new InvalidDataException("It does not end as a Parquet file does.");
+                : throw new InvalidDataException("It does not end with a Parquet footer.");
     }
 
     public static ThriftStruct ReadFields(SafeFileHandle file, long sizeBytes)
@@ -57,7 +57,7 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
             long first = groups is [.., var last] ? last.Last + 1 : 0;
             groups.Add(group.FindNumber(3) is >= 0 and long rows && rows <= long.MaxValue - first
                 ? new RowSpan(first, first + rows - 1)
-                : throw new InvalidDataException("A row group has no valid number of rows."));
+                : throw new InvalidDataException("A row group has an invalid row count."));
             foreach (ThriftStruct chunk in ChunksIn(group))
             {
                 string name = NameOf(chunk);

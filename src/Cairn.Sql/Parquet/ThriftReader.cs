@@ -45,7 +45,7 @@ internal sealed class ThriftReader(byte[] input)
             case 12:
                 return ReadStruct(depth);
             default:
-                throw new InvalidDataException("Its footer has an unknown type, or is nested too deeply.");
+                throw new InvalidDataException("Its footer contains an unknown type or is nested too deeply.");
         }
     }
 
@@ -71,7 +71,7 @@ internal sealed class ThriftReader(byte[] input)
 
     private ReadOnlySpan<byte> Take(ulong count)
     {
-        _position += count <= (ulong)(input.Length - _position) ? (int)count : throw new InvalidDataException("Its footer ends early.");
+        _position += count <= (ulong)(input.Length - _position) ? (int)count : throw new InvalidDataException("Its footer is truncated.");
         return input.AsSpan(_position - (int)count, (int)count);
     }
 }

@@ -44,7 +44,7 @@ internal static class ConditionReader
             ("VERSION", ("number" or "text", var text)) when long.TryParse(text, CultureInfo.InvariantCulture, out long id) => (id, null),
             ("TIMESTAMP", ("time" or "text", var text)) when TimeText.TryParse(text, out DateTimeOffset time) => (null, time),
             _ => throw TableException.Invalid(
-                "Write AT (VERSION => 123) with a snapshot's id, or AT (TIMESTAMP => '2024-01-18 10:30:00')."),
+                "Use AT (VERSION => 123) with a snapshot ID, or AT (TIMESTAMP => '2024-01-18 10:30:00')."),
         };
 
     private static string? ReadColumn(JsonNode? node, string table) =>

@@ -21,7 +21,7 @@ internal static partial class Inspection
     {
         if (text.Contains('\0'))
         {
-            throw TableException.Invalid("A statement cannot hold the character NUL. Write chr(0).");
+            throw TableException.Invalid("A statement cannot contain a NUL character. Use chr(0) instead.");
         }
 
         // Spaces take the place of EXPLAIN, so that positions in messages stay right. The worker puts the rest in brackets.
@@ -51,7 +51,7 @@ internal static partial class Inspection
         }
         catch (JsonException)
         {
-            throw TableException.Invalid("The statement is nested too deeply, or has a number that is too large. Write it more simply.");
+            throw TableException.Invalid("The statement is nested too deeply or contains a number that is too large. Simplify it.");
         }
 
         if ((string?)tree["error_type"] == "parser")
@@ -66,8 +66,8 @@ internal static partial class Inspection
 
         return tree["statements"] is JsonArray { Count: 1 }
             ? tree
-            : throw TableException.Invalid("Send one SELECT, EXPLAIN, UPDATE or DELETE at a time. Rows and tables are made through the "
-                + "API, and a PIVOT needs its values listed with IN.");
+            : throw TableException.Invalid("Send one SELECT, EXPLAIN, UPDATE or DELETE at a time. Rows and tables are created through the "
+                + "API, and a PIVOT must list its values with IN.");
     }
 
     [GeneratedRegex(@"^\s*explain\s", RegexOptions.IgnoreCase)]

@@ -91,7 +91,7 @@ internal sealed partial class SyntaxWalk
             && !(column is [var keyword] && FunctionRules.IsChangingKeyword(keyword));
         if (FunctionRules.IsRefused(function))
         {
-            throw TableException.Invalid($"The function {function} is not available: it is about the engine and not about your tables.");
+            throw TableException.Invalid($"The function {function} is not available: it accesses the SQL engine, not your tables.");
         }
 
         switch (type)
@@ -101,10 +101,10 @@ internal sealed partial class SyntaxWalk
                 break;
             case "TABLE_FUNCTION" when TextOf(item["function"]!, "function_name") is var name
                 && !FunctionRules.TableFunctions.Contains(name, StringComparer.OrdinalIgnoreCase):
-                throw TableException.Invalid($"The table function {name} is not available. SQL reads tables and not files: load a file "
-                    + $"with cairn sql import. There are {string.Join(", ", FunctionRules.TableFunctions)}.");
+                throw TableException.Invalid($"The table function {name} is not available. SQL reads tables, not files: load a file "
+                    + $"with cairn sql import. Available table functions: {string.Join(", ", FunctionRules.TableFunctions)}.");
             case "SHOW_REF" when item["query"] is null:
-                throw TableException.Invalid("SHOW is not available. GET /api/v1/tables lists the tables, and DESCRIBE shows one.");
+                throw TableException.Invalid("SHOW is not available. List tables with GET /api/v1/tables, or inspect one with DESCRIBE.");
         }
     }
 
@@ -113,7 +113,7 @@ internal sealed partial class SyntaxWalk
         string space = TextOf(item, "schema_name"), table = TextOf(item, "table_name"), alias = TextOf(item, "alias");
         if (TextOf(item, "catalog_name").Length > 0)
         {
-            throw TableException.Invalid("The name of a table has at most two parts: namespace.table.");
+            throw TableException.Invalid("A table name can have at most two parts: namespace.table.");
         }
 
         if (space.Length == 0 && scope.Any(name => Ascii.EqualsIgnoreCase(name, table) || name == table))
@@ -139,7 +139,7 @@ internal sealed partial class SyntaxWalk
 
     private static string CheckWithName(string name) => PlainWord().IsMatch(name) && !TableName.IsSystemName(name)
         ? name
-        : throw TableException.Invalid($"Give the WITH clause '{name}' a name of letters, digits and underscores.");
+        : throw TableException.Invalid($"The WITH clause name '{name}' may contain only letters, digits and underscores.");
 
     [GeneratedRegex(@"^[\w ]+\z")]
     private static partial Regex PlainWord();

@@ -90,7 +90,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     {
         string name = SqlText.Name(column.Name), value = $"{name}::{SqlText.Type(column.Type)}";
         (string condition, string problem) = column == FixedColumns.Timestamp
-            ? ($"year({value}) BETWEEN 1 AND 9999", "A timestamp is from the years 1 to 9999.")
+            ? ($"year({value}) BETWEEN 1 AND 9999", "A timestamp must be within the years 1 to 9999.")
             : (column.IsRequired ? $"{value} IS NOT NULL" : "true", $"The column {column.Name} cannot be null.");
         return $"CASE WHEN {condition} THEN {value} ELSE error({SqlText.Text(problem)}) END AS {name}";
     }
@@ -110,7 +110,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             cancellationToken);
         return days.Count <= TableLimits.JobDays
             ? [.. days.Select(text => int.Parse(text, CultureInfo.InvariantCulture))]
-            : throw TableException.Invalid($"The rows lie on {days.Count} different days, and each day is a file. Check the timestamps.");
+            : throw TableException.Invalid($"The rows span too many days ({days.Count}); each day needs a file. Check the timestamps.");
     }
 
     private async Task WriteDaysAsync(

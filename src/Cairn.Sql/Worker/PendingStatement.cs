@@ -64,7 +64,7 @@ internal static partial class PendingStatement
         return failure;
     }
 
-    private static string TextOf(nint message) => Marshal.PtrToStringUTF8(message) ?? "DuckDB has named no cause.";
+    private static string TextOf(nint message) => Marshal.PtrToStringUTF8(message) ?? "DuckDB returned no error message.";
 
     [LibraryImport(Library, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int duckdb_prepare(SafeHandle connection, string sql, out nint prepared);

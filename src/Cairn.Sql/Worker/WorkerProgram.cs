@@ -23,7 +23,7 @@ public static class WorkerProgram
     {
         if (args is not [var cache, var folder, ['{', ..] json])
         {
-            Console.Error.WriteLine($"cairn {CommandName}: a node starts this command itself. To run SQL, use cairn sql.");
+            Console.Error.WriteLine($"cairn {CommandName}: this command is internal to a node. To run SQL, use cairn sql.");
             return 2;
         }
 

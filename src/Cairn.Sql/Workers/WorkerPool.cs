@@ -36,7 +36,7 @@ internal sealed class WorkerPool(IdleWorkers workers, WorkerLimits limits, int s
         {
             using MemoryLease memory = await workers.Share.TryReserveAsync(limits.ProcessBytes, memoryWait, stop.Token)
                 ?? throw new TableException(
-                    TableError.Busy, "Other statements use all the memory for SQL. Try again, or give the node more memory.");
+                    TableError.Busy, "Other statements are using all the memory for SQL. Try again, or give the node more memory.");
             stop.CancelAfter(spent < limit ? limit - spent : TimeSpan.Zero);
             try
             {

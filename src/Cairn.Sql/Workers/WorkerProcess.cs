@@ -106,7 +106,7 @@ internal sealed class WorkerProcess : IDisposable
         }
 
         WorkerAnswer answer = JsonText.Decode<WorkerAnswer>(
-            Encoding.UTF8.GetBytes(await reading ?? throw await ExplainEndAsync()), "The answer of a worker");
+            Encoding.UTF8.GetBytes(await reading ?? throw await ExplainEndAsync()), "The worker's response");
         _isBroken = answer.ErrorKind is "FATAL" or "INTERNAL" or "Out of Memory";
         cancellationToken.ThrowIfCancellationRequested();
         string message = answer.Message.Replace(_root, "", StringComparison.Ordinal);
@@ -138,8 +138,8 @@ internal sealed class WorkerProcess : IDisposable
 
     private TableException OutOfMemory() => new(
         TableError.Stopped,
-        $"The statement was stopped because it needs more than {Limits.StatementBytes >> 20} MiB of memory. Ask for fewer rows, columns "
-        + "or groups, or give the node more memory (--memory, or the limit of its container) and check --tables-query-memory.");
+        $"The statement was stopped because it needs more than {Limits.StatementBytes >> 20} MiB of memory. Select fewer rows, columns "
+        + "or groups, or give the node more memory (--memory, or its container's limit) and check --tables-query-memory.");
 
     /// <summary>A statement that ran out of memory is not repeated, because it would run out again.</summary>
     private async Task<Exception> ExplainEndAsync()
@@ -150,8 +150,8 @@ internal sealed class WorkerProcess : IDisposable
         {
             MemoryWatch.ExitCode => OutOfMemory(),
             Killed when ReadOomKills() > _oomKills => new TableException(TableError.Stopped, "The kernel killed the SQL worker because "
-                + "memory ran out. Give the node more memory, or set --memory to what other processes leave free."),
-            _ => new WorkerLostException("It has ended."),
+                + "memory ran out. Give the node more memory, or set --memory to the amount that other processes leave free."),
+            _ => new WorkerLostException("The worker process exited."),
         };
     }
 

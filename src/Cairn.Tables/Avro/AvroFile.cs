@@ -60,7 +60,7 @@ internal static class AvroFile
             AvroReader block = new(bytes);
             for (; count > 0; count--)
             {
-                records.Add(block.Read(schema) as AvroRecord ?? throw new InvalidDataException("The Avro file holds no records."));
+                records.Add(block.Read(schema) as AvroRecord ?? throw new InvalidDataException("The Avro file contains no records."));
             }
 
             if (!block.IsAtEnd || !file.Take(MarkerBytes).Span.SequenceEqual(marker.Span))
@@ -81,7 +81,7 @@ internal static class AvroFile
             content.Advance(read);
             if (content.WrittenCount > room)
             {
-                throw new InvalidDataException($"The Avro file holds more than {MaxContentBytes >> 20} MiB.");
+                throw new InvalidDataException($"The Avro file contains more than {MaxContentBytes >> 20} MiB.");
             }
         }
 

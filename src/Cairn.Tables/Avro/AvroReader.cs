@@ -37,7 +37,7 @@ internal sealed class AvroReader(ReadOnlyMemory<byte> input)
     {
         if (count < 0 || count > input.Length - _position)
         {
-            throw new InvalidDataException("The Avro file ends early.");
+            throw new InvalidDataException("The Avro file is truncated.");
         }
 
         _position += (int)count;
@@ -73,7 +73,7 @@ internal sealed class AvroReader(ReadOnlyMemory<byte> input)
     {
         if (depth > MaxDepth || ++_values > (input.Length + 16L) * MaxValuesPerByte)
         {
-            throw new InvalidDataException("The Avro file is nested too deeply, or claims more values than it holds.");
+            throw new InvalidDataException("The Avro file is nested too deeply, or declares more values than it contains.");
         }
 
         switch (type.Name)
@@ -98,7 +98,7 @@ internal sealed class AvroReader(ReadOnlyMemory<byte> input)
                 long branch = ReadLong();
                 return branch >= 0 && branch < type.Parts.Count
                     ? Read(type.Parts[(int)branch].Type, depth + 1)
-                    : throw new InvalidDataException("A union in the Avro file has no such branch.");
+                    : throw new InvalidDataException("A value in the Avro file refers to a union branch that does not exist.");
             default:
                 AvroRecord record = new();
                 foreach ((int id, AvroType field) in type.Parts)

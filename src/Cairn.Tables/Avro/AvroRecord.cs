@@ -17,5 +17,5 @@ internal sealed class AvroRecord
 
     public IEnumerable<AvroRecord> GetRecords(int id) => Find<List<object?>>(id)?.OfType<AvroRecord>() ?? [];
 
-    private static InvalidDataException Missing(int id) => new($"A record of the Avro file lacks the field with the id {id}.");
+    private static InvalidDataException Missing(int id) => new($"A record in the Avro file is missing the field with ID {id}.");
 }

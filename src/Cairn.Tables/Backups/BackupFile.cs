@@ -19,7 +19,7 @@ internal sealed record BackupFile(int Format, string NodeId, IReadOnlyList<Backu
             && file.Checksum == ChecksumOf(file.Tables)
             ? file
             : throw new TableException(
-                TableError.Damaged, $"The backup {name} is damaged or of a newer format. Use another, or from_latest.");
+                TableError.Damaged, $"The backup {name} is damaged or has a newer format. Use another backup, or set from_latest.");
 
     private static string ChecksumOf(IReadOnlyList<BackupEntry> tables) =>
         Convert.ToHexStringLower(SHA256.HashData(JsonText.Encode(tables)));

@@ -64,7 +64,7 @@ public sealed class TableBackups
         DateTimeOffset now = _core.Time.GetUtcNow();
         if (_core.Parts.Options.BackupInterval is { } interval && !all.Any(backup => (now - backup.Time).Duration() < interval))
         {
-            _core.Events.OnNoted($"Made the backup {(await BackUpAsync(cancellationToken)).Name}.");
+            _core.Events.OnNoted($"Created the backup {(await BackUpAsync(cancellationToken)).Name}.");
         }
 
         IEnumerable<BackupDescription> kept = all.Where(backup => (now - backup.Time).TotalDays < 1)
@@ -81,7 +81,8 @@ public sealed class TableBackups
         && await _core.Store.ReadAsync(StoreKeys.Backups + found.Name, cancellationToken) is { } stored
             ? (found.Name, BackupFile.Decode(stored.Content, found.Name))
             : throw new TableException(
-                TableError.NotFound, $"There is no backup {wanted}. GET /api/v1/metadata/backups lists them; from_latest needs none.");
+                TableError.NotFound, $"There is no backup {wanted}. List the backups with GET /api/v1/metadata/backups, "
+                + "or set from_latest, which needs no backup.");
 
     /// <summary>A log that cannot be folded must not keep the other tables out of the backup. Its rows stay in the log.</summary>
     private async Task<TableState> FoldAsync(TableState table, CancellationToken cancellationToken)
@@ -92,7 +93,7 @@ public sealed class TableBackups
         }
         catch (TableException failure) when (failure.Error is TableError.Invalid or TableError.Stopped or TableError.Damaged)
         {
-            _core.Events.OnFailed($"Folding the table {table.Name} for a backup", failure);
+            _core.Events.OnFailed($"Flushing the table {table.Name} for a backup", failure);
             return table;
         }
     }

@@ -49,7 +49,7 @@ public sealed class TableRestores
             {
                 await AttemptAsync(table, async () => state is { IsPurged: false }
                     ? await RestoreAsync(state, hasRoot, entry, request, cancellationToken)
-                    : new RestoredTable(table, RestoreOutcome.Failed, "Its files were deleted."));
+                    : new RestoredTable(table, RestoreOutcome.Failed, "The table's files were deleted."));
             }
         }
 
@@ -101,8 +101,8 @@ public sealed class TableRestores
 
         string key = newest.Count() == 1 ? newest.First()
             : newest.FirstOrDefault(file => file == entry?.Metadata || request.ChosenMetadata.Contains(file))
-                ?? throw new TableException(TableError.Conflict, $"These files claim the same version: {string.Join(", ", newest)}. "
-                    + "A node stopped while it lost a race with one of them. Name the other as metadata in the filters.");
+                ?? throw new TableException(TableError.Conflict, $"These files have the same version: {string.Join(", ", newest)}. "
+                    + "One is left over from a node that lost a commit race and stopped. Specify the other in metadata_files.");
         TableRoot root = TableRoot.After(null, newest.Key, key);
         TableState? state = await _core.Roots.ReadStateAsync(id, root, "", cancellationToken);
         if (state is null || request.IsDryRun || !IsWanted(request, state.Name.ToString()))
@@ -128,7 +128,7 @@ public sealed class TableRestores
         }
 
         Snapshot? snapshot = past is null ? state.Metadata.Current : past.Snapshot is not { } id ? null
-            : state.Metadata.FindSnapshot(id) ?? throw TableException.Invalid("Its snapshot has expired. Use a newer backup.");
+            : state.Metadata.FindSnapshot(id) ?? throw TableException.Invalid("The backup's snapshot has expired. Use a newer backup.");
         if (request.Validates || request.IsDryRun)
         {
             await ValidateAsync(state, snapshot, cancellationToken);
@@ -136,7 +136,8 @@ public sealed class TableRestores
 
         if (isThere && past is null)
         {
-            return new RestoredTable($"{state.Name}", RestoreOutcome.Skipped, "It is there. With a backup and overwrite it goes back.");
+            return new RestoredTable($"{state.Name}", RestoreOutcome.Skipped,
+                "The table already exists. To roll it back, specify a backup and set overwrite.");
         }
 
         TableName name = isThere || request.IsDryRun ? state.Name : await NameAsync(state, cancellationToken);
@@ -145,9 +146,9 @@ public sealed class TableRestores
             await GoBackAsync(name, past, cancellationToken);
         }
 
-        return new RestoredTable($"{state.Name}", RestoreOutcome.Restored, (request.IsDryRun ? "It would come back" : "It is back")
+        return new RestoredTable($"{state.Name}", RestoreOutcome.Restored, (request.IsDryRun ? "Would be restored" : "Restored")
             + (past is null ? " with all its rows" : " as it was in the backup")
-            + (name == state.Name ? "." : $", as {name}, since another table has its name."));
+            + (name == state.Name ? "." : $", under the name {name} because another table has its original name."));
     }
 
     private async Task ValidateAsync(TableState state, Snapshot? snapshot, CancellationToken cancellationToken)
@@ -157,7 +158,7 @@ public sealed class TableRestores
         if (files.Live.Select(entry => (entry.File.Key, entry.File.SizeBytes)).Except(listed.Select(item => (item.Key, item.SizeBytes)))
             .ToArray() is [var first, ..] missing)
         {
-            throw new TableException(TableError.Damaged, $"{missing.Length} of its files are missing or cut short, such as {first.Key}.");
+            throw new TableException(TableError.Damaged, $"{missing.Length} of its files are missing or truncated, such as {first.Key}.");
         }
     }
 
@@ -174,7 +175,7 @@ public sealed class TableRestores
             }
         }
 
-        throw new TableException(TableError.Exists, $"Its name is taken, and so is {stem}_restored. Drop one of these tables.");
+        throw new TableException(TableError.Exists, $"Its name and {stem}_restored are both in use. Drop one of those tables.");
     }
 
     /// <summary>The fold puts the latest rows into a snapshot, so that this can be undone.</summary>

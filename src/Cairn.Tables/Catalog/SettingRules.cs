@@ -23,9 +23,9 @@ internal static class SettingRules
             { RetentionDays: < 0 or > MaxRetentionDays } => $"retention_days must be between 0 (keep all rows) and {MaxRetentionDays}.",
             { IdStrategy: not ("uuid" or "snowflake" or "custom" or "user_provided") } =>
                 "id_strategy must be uuid, snowflake, custom or user_provided.",
-            { IdMaxLength: < 0 or > TableLimits.IdLength } => $"The longest id must be between 1 and {TableLimits.IdLength}.",
-            { IdPrefix.Length: > MaxPrefixLength } => $"id_prefix has at most {MaxPrefixLength} characters.",
-            _ when json.Length > MaxBytes => $"The settings of a table take at most {MaxBytes >> 10} KiB.",
+            { IdMaxLength: < 0 or > TableLimits.IdLength } => $"id_validation.max_length must be between 1 and {TableLimits.IdLength}.",
+            { IdPrefix.Length: > MaxPrefixLength } => $"id_prefix must be at most {MaxPrefixLength} characters.",
+            _ when json.Length > MaxBytes => $"A table's settings must not exceed {MaxBytes >> 10} KiB.",
             _ => RowIds.FindProblem(settings),
         };
         return problem is null ? json : throw TableException.Invalid(problem);

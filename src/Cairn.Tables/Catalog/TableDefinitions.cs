@@ -25,7 +25,7 @@ public sealed class TableDefinitions
         (_, bool isNew) = await _core.EnsureTableAsync(TableName.Parse(name), settings, columns, cancellationToken);
         return isNew || ifNotExists
             ? isNew
-            : throw new TableException(TableError.Exists, $"The table {name} exists. Choose another name, or set if_not_exists.");
+            : throw new TableException(TableError.Exists, $"The table {name} already exists. Choose another name, or set if_not_exists.");
     }
 
     /// <param name="pattern">Names, with * and ?; null for all.</param>
@@ -93,7 +93,7 @@ public sealed class TableDefinitions
             table.RequireManaged().Id,
             state => change(state.Settings) is var next && next.HasUniqueIds == state.Settings.HasUniqueIds
                 ? _core.Roots.Edit(state).SetProperty(TableProperties.Settings, SettingRules.Encode(next))
-                : throw TableException.Invalid("unique_id is chosen when a table is made. Make a new table, and load the rows into it."),
+                : throw TableException.Invalid("unique_id can be set only when a table is created. Load the rows into a new table."),
             cancellationToken);
     }
 

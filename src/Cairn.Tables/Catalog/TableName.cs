@@ -35,11 +35,11 @@ public sealed partial record TableName
     internal static string CheckNamespace(string space) =>
         CheckName(space, "namespace") is not ("main" or "temp" or "system" or "memory" or "information_schema" or "_cairn") and var name
             ? name
-            : throw TableException.Invalid($"SQL uses the name '{space}' itself. Choose another namespace.");
+            : throw TableException.Invalid($"The name '{space}' is reserved in SQL. Choose another namespace.");
 
     private static string CheckName(string name, string kind) => ValidName().IsMatch(name) && !IsSystemName(name)
         ? name.ToLowerInvariant()
-        : throw TableException.Invalid($"'{(name.Length > 80 ? name[..80] : name)}' cannot be the name of a {kind}. Use up to 64 "
+        : throw TableException.Invalid($"'{(name.Length > 80 ? name[..80] : name)}' is not a valid {kind} name. Use up to 64 "
             + "letters, digits, underscores or hyphens, and do not begin with a hyphen, duckdb_, sqlite_, pragma_ or pg_.");
 
     [GeneratedRegex(@"^[a-zA-Z0-9_][a-zA-Z0-9_-]{0,63}\z")]

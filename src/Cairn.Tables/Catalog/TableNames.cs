@@ -19,7 +19,7 @@ internal sealed class TableNames(TableServiceParts parts, TableRoots roots)
     private readonly LruCache<string> _ids = new(parts.Memory.ScaleCache(CacheBytes));
 
     public static TableException NotFound(TableName name) =>
-        new(TableError.NotFound, $"There is no table {name}. The first row that is written to it makes it.");
+        new(TableError.NotFound, $"There is no table {name}. Writing the first row creates it.");
 
     /// <summary>The id that the name had when this node last looked.</summary>
     public string? FindCachedId(TableName name) => _ids.Find(name.Key);
@@ -147,7 +147,7 @@ internal sealed class TableNames(TableServiceParts parts, TableRoots roots)
             await parts.BackOffAsync(attempt, cancellationToken);
         }
 
-        throw new TableException(TableError.Busy, $"Too many others are changing the name {name}. Try again.");
+        throw new TableException(TableError.Busy, $"Too many concurrent changes to the table name {name}. Try again.");
     }
 
     private async Task<TableState?> FollowAsync(TableName name, StoredObject? stored, CancellationToken cancellationToken)
@@ -161,7 +161,7 @@ internal sealed class TableNames(TableServiceParts parts, TableRoots roots)
             ?? ((await parts.Store.ListAsync(StoreKeys.FolderOf(id), "", cancellationToken)).Objects.Count == 0
                 ? null
                 : throw new TableException(
-                    TableError.Damaged, $"The root of the table {name} is missing. POST /api/v1/metadata/restore brings it back."));
+                    TableError.Damaged, $"The root of the table {name} is missing. Restore it with POST /api/v1/metadata/restore."));
     }
 
     private TableState Remember(TableState state)

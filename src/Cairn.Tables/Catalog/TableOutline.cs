@@ -41,5 +41,5 @@ internal sealed class TableOutline
 
     public TableOutline RequireManaged() => IsManaged
         ? this
-        : throw TableException.Invalid($"Another engine has made the table {Name}, so Cairn only reads it. Change it with that engine.");
+        : throw TableException.Invalid($"The table {Name} is read-only in Cairn. Change it with the engine that created it.");
 }

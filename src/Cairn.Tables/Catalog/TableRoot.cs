@@ -21,7 +21,7 @@ internal sealed record TableRoot(int Format, long Version, string Metadata, IRea
     public static TableRoot Decode(byte[] json, string key) =>
         JsonText.Decode<TableRoot>(json, $"The object {key}") is { Format: CurrentFormat } root
             ? root
-            : throw new TableException(TableError.Damaged, $"A newer version of Cairn wrote {key}. Update this node.");
+            : throw new TableException(TableError.Damaged, $"A newer version of Cairn wrote {key}. Upgrade this node.");
 
     /// <summary>The version in the key of a metadata file; 0 for any other key, also for the files of other engines.</summary>
     public static long VersionOf(string key) => Path.GetFileName(key).Split('-', 2) is [{ Length: >= 8 } number, { Length: 50 } rest]

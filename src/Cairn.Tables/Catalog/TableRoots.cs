@@ -65,7 +65,7 @@ internal sealed class TableRoots(TableServiceParts parts)
     /// <summary>Commits the first version of a table.</summary>
     public async Task<TableState> CreateAsync(string id, MetadataEdit edit, CancellationToken cancellationToken) =>
         await TryCommitAsync(id, null, edit, cancellationToken)
-        ?? throw new TableException(TableError.Conflict, "A table with this id exists already.");
+        ?? throw new TableException(TableError.Conflict, "A table with this ID already exists.");
 
     /// <summary>Commits what the change makes of the newest state. It is called again after each lost race.</summary>
     /// <returns>The new state; null if the change returned null.</returns>
@@ -75,7 +75,7 @@ internal sealed class TableRoots(TableServiceParts parts)
         for (int attempt = 0; attempt < CommitTries; attempt++)
         {
             TableState state = await ReadAsync(id, cancellationToken) // (1)
-                ?? throw new TableException(TableError.NotFound, "The table was removed in the meantime.");
+                ?? throw new TableException(TableError.NotFound, "The table was removed during the operation.");
             if (await change(state) is not { } edit) // (2)
             {
                 return null;
@@ -89,7 +89,7 @@ internal sealed class TableRoots(TableServiceParts parts)
             await parts.BackOffAsync(attempt, cancellationToken);
         }
 
-        throw new TableException(TableError.Busy, "Too many others are changing the table. Nothing was changed; try again.");
+        throw new TableException(TableError.Busy, "Too many concurrent changes to the table. Nothing was changed; try again.");
     }
 
     /// <summary>The same, for a change that needs no files.</summary>
@@ -146,7 +146,7 @@ internal sealed class TableRoots(TableServiceParts parts)
             // Later commits may have removed the file; then the root names another one by now.
             missing = missing != root.Metadata
                 ? root.Metadata
-                : throw new TableException(TableError.Damaged, $"The metadata file {missing} is missing. Put it back from a copy.");
+                : throw new TableException(TableError.Damaged, $"The metadata file {missing} is missing. Restore it from a copy.");
         }
 
         _states.Remove(id);
@@ -159,7 +159,7 @@ internal sealed class TableRoots(TableServiceParts parts)
         TableState? now = await ReadAsync(id, cancellationToken);
         if (now?.Root.Includes(ours) is not { } hasWon)
         {
-            throw new TableException(TableError.Unavailable, "It is unknown whether the change took effect. Look at the table.");
+            throw new TableException(TableError.Unavailable, "The change may or may not have been applied. Check the table.");
         }
 
         if (!hasWon)

@@ -98,5 +98,5 @@ internal sealed record ChangeStatement(TableName Table, string Select, IReadOnly
         word is ['"', .. var inner, '"'] ? inner.Replace("\"\"", "\"", StringComparison.Ordinal) : word;
 
     private static TableException Malformed() => TableException.Invalid(
-        "Write DELETE FROM table WHERE condition, or UPDATE table SET column = value, ... WHERE condition; one statement at a time.");
+        "Expected a single statement: DELETE FROM table WHERE condition, or UPDATE table SET column = value, ... WHERE condition.");
 }

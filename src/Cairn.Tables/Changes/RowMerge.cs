@@ -17,7 +17,7 @@ internal static class RowMerge
         DateTimeOffset time = update.Timestamp
             ?? (TimeText.TryParse(before.RootElement.GetProperty("timestamp").ToString(), out DateTimeOffset kept)
                 ? kept
-                : throw TableException.Invalid("The row's timestamp is beyond the years 1 to 9999. Give it a new one."));
+                : throw TableException.Invalid("The row's timestamp is outside the years 1 to 9999. Specify a new timestamp."));
         if (!isPartial)
         {
             return update with { Timestamp = time };

@@ -38,13 +38,13 @@ public sealed class TableChanges
     /// <param name="cancellationToken">The change may or may not take effect.</param>
     public Task UpdateAsync(string table, RowInput row, bool isPartial, CancellationToken cancellationToken)
     {
-        string id = string.IsNullOrEmpty(row.Id) ? throw TableException.Invalid("Name the id of the row to update.") : row.Id;
+        string id = string.IsNullOrEmpty(row.Id) ? throw TableException.Invalid("Specify the ID of the row to update.") : row.Id;
         return ChangeAsync(TableName.Parse(table), async state =>
         {
             // A payload is checked before it is merged.
             new RowBatch(state.Outline, _ids).Add(row, _core.Time.GetUtcNow());
             ReadOnlyMemory<byte> old = await FindAsync(new TableView(state, []), id, cancellationToken)
-                ?? throw new TableException(TableError.NotFound, $"The table {table} has no row with this id. Write it instead.");
+                ?? throw new TableException(TableError.NotFound, $"The table {table} has no row with this ID. Write a new row instead.");
             RowBatch batch = new(state.Outline, _ids);
             batch.Add(RowMerge.Apply(old, row, isPartial), _core.Time.GetUtcNow());
             LogObject[] rows = [LogObject.Hold(_core.Parts.NewId(), batch, state.Metadata.SchemaId)];
@@ -59,7 +59,7 @@ public sealed class TableChanges
     {
         if (ids.Count is 0 or > TableLimits.BatchRows)
         {
-            throw TableException.Invalid($"Name 1 to {TableLimits.BatchRows} ids, or use DELETE FROM with a condition.");
+            throw TableException.Invalid($"Specify 1 to {TableLimits.BatchRows} IDs, or use DELETE FROM with a condition.");
         }
 
         TableName name = TableName.Parse(table);
@@ -80,7 +80,7 @@ public sealed class TableChanges
         {
             if (state.Settings.HasUniqueIds && change.Assigned.Contains("id"))
             {
-                throw TableException.Invalid("UPDATE cannot change the ids of a table with unique ids. Write the row anew, and delete it.");
+                throw TableException.Invalid("UPDATE cannot change IDs in a table with unique_id. Write a new row and delete the old one.");
             }
 
             List<TableView> others =
@@ -103,7 +103,8 @@ public sealed class TableChanges
             await _core.Parts.BackOffAsync(attempt + 2, cancellationToken);
         }
 
-        throw new TableException(TableError.Busy, $"Others keep changing the same files of {name}. Nothing was changed; try again.");
+        throw new TableException(TableError.Busy,
+            $"Other writers keep changing the same files of the table {name}. Nothing was changed; try again.");
 
         async Task<long?> TryAsync()
         {

@@ -37,7 +37,7 @@ internal sealed class Folder(TableCore core)
         for (int round = 0; view.Unfolded.Any(entry => entry.Number > state.Folded.GetValueOrDefault(entry.Lane)); round++)
         {
             state = round == Rounds
-                ? throw new TableException(TableError.Busy, $"Too many others are changing the table {name}. Try again.")
+                ? throw new TableException(TableError.Busy, $"Too many concurrent changes to the table {name}. Try again.")
                 : await FoldAsync(state.Id, "request", cancellationToken) ?? throw TableNames.NotFound(name);
         }
 

@@ -52,8 +52,8 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
             LogLevelState log = LevelOf(table.Id);
             if (log.SizeBytes >= core.Parts.Memory.ScaleCache(TableLimits.LogBytes) || log.Objects >= TableLimits.LogObjects)
             {
-                throw new TableException(TableError.Busy, $"The log of {table.Name} is full, because rows arrive faster than they are "
-                    + "folded. Try again in a moment; send larger batches, or load files.");
+                throw new TableException(TableError.Busy, $"The log of {table.Name} is full because rows arrive faster than they are "
+                    + "flushed. Try again in a moment. To avoid this, send larger batches or load files.");
             }
 
             log.NewRows += batch.Rows;
@@ -128,7 +128,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
             log.RestsUntil = core.Time.GetTimestamp() + (long)(FailurePause.TotalSeconds * core.Time.TimestampFrequency);
-            core.Events.OnFailed($"Folding the log of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
+            core.Events.OnFailed($"Flushing the log of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
         }
     }
 

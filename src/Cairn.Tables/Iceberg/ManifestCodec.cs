@@ -69,7 +69,7 @@ internal static class ManifestCodec
         [.. AvroFile.Read(content, Ids).Select(record => new ManifestEntry(
             record.GetLong(0) is >= 0 and <= 2 and var status
                 ? (EntryStatus)status
-                : throw new InvalidDataException("A status is unknown."),
+                : throw new InvalidDataException("A manifest entry has an unknown status."),
             record.FindLong(1) ?? manifest.SnapshotId,
             record.FindLong(3) ?? manifest.SequenceNumber,
             record.FindLong(4) ?? manifest.SequenceNumber,
@@ -80,7 +80,7 @@ internal static class ManifestCodec
         long content = record.FindLong(134) ?? 0;
         if (content is not (0 or 1) || !record.Get<string>(101).Equals("PARQUET", StringComparison.OrdinalIgnoreCase))
         {
-            throw new InvalidDataException("Only Parquet files with rows or position deletes are supported, and no equality deletes.");
+            throw new InvalidDataException("Only Parquet data files and position delete files are supported. Equality deletes are not.");
         }
 
         Dictionary<int, byte[]> lower = DecodeBounds(record, 125), upper = DecodeBounds(record, 128);

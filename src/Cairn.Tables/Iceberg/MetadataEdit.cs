@@ -111,7 +111,7 @@ internal sealed class MetadataEdit
         long number = (long?)snapshot["sequence-number"] ?? 0;
         if (number <= (long)_root["last-sequence-number"]!)
         {
-            throw new TableException(TableError.Conflict, "The snapshot's sequence number is taken. Load the table again and repeat.");
+            throw new TableException(TableError.Conflict, "The snapshot's sequence number is already used. Reload the table and retry.");
         }
 
         GetList("snapshots").Add(snapshot);

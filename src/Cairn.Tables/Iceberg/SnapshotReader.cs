@@ -71,7 +71,7 @@ internal sealed class SnapshotReader(ITableStore store, MemoryBudget memory)
         bool IsBelow(string location) => key.StartsWith(StoreKeys.KeyOf(location) + "/", StringComparison.Ordinal);
         return (IsBelow(table.Location) || table.MoreLocations.Any(IsBelow)) && !key.Split('/').Contains("..")
             ? key
-            : throw new TableException(TableError.Damaged, $"The file {path} is not below the table's location {table.Location}.");
+            : throw new TableException(TableError.Damaged, $"The file {path} is outside the table's location {table.Location}.");
     }
 
     /// <summary>Every fold makes a snapshot. The former ones would fill the caches, although they are hardly ever read again.</summary>

@@ -35,7 +35,7 @@ internal sealed class CatalogNamespaces(TableCore core)
         return await FindAsync(name, cancellationToken) is null
             && await core.Store.PutAsync(KeyOf(name), JsonText.Encode(properties), PutCondition.Absent, cancellationToken) is not null
                 ? Describe(name, properties)
-                : throw new TableException(TableError.Exists, $"The namespace {name} exists.");
+                : throw new TableException(TableError.Exists, $"The namespace {name} already exists.");
     }
 
     public async Task<CatalogAnswer> LoadAsync(string name, CancellationToken cancellationToken) =>
@@ -46,7 +46,7 @@ internal sealed class CatalogNamespaces(TableCore core)
         await ReadAsync(name, cancellationToken);
         if (await HasTablesAsync(name, cancellationToken))
         {
-            throw new TableException(TableError.Conflict, $"The namespace {name} has tables. Drop them first.");
+            throw new TableException(TableError.Conflict, $"The namespace {name} still has tables. Drop them first.");
         }
 
         await core.Store.DeleteAsync(KeyOf(name), cancellationToken);
@@ -60,13 +60,13 @@ internal sealed class CatalogNamespaces(TableCore core)
         ILookup<bool, string> removals = body.Items("removals").Select(key => (string)key!).ToLookup(properties.Remove);
         if (removals.SelectMany(keys => keys).Any(updates.ContainsKey))
         {
-            return CatalogAnswer.Error(422, "UnprocessableEntityException", "A property is both set and removed.");
+            return CatalogAnswer.Error(422, "UnprocessableEntityException", "A property cannot be both set and removed.");
         }
 
         byte[] content = JsonText.Encode(updates.UnionBy(properties, pair => pair.Key).ToDictionary());
         return await core.Store.PutAsync(KeyOf(name), content, PutCondition.Unchanged(etag), cancellationToken) is not null
             ? new CatalogAnswer(200, JsonText.Encode(new { Updated = updates.Keys, Removed = removals[true], Missing = removals[false] }))
-            : throw new TableException(TableError.Conflict, "Somebody else has just changed the namespace. Try again.");
+            : throw new TableException(TableError.Conflict, "Another request changed the namespace at the same time. Try again.");
     }
 
     public async Task<(Dictionary<string, string> Properties, string? ETag)> ReadAsync(string name, CancellationToken cancellationToken) =>

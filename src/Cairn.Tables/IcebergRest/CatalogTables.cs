@@ -104,7 +104,7 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
             .. NestedFields(nested["value"], parent),
     ];
 
-    private static TableException Exists(TableName name) => new(TableError.Exists, $"The table {name} exists.");
+    private static TableException Exists(TableName name) => new(TableError.Exists, $"The table {name} already exists.");
 
     private static CatalogAnswer Describe(string? location, TableMetadata metadata) => CatalogAnswer.Of(new JsonObject
     {
@@ -131,20 +131,20 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
         if (after.Columns.Count is 0 or > TableLimits.Columns + 1
             || after.Columns.DistinctBy(column => column.Name, StringComparer.OrdinalIgnoreCase).Count() < after.Columns.Count)
         {
-            throw TableException.Invalid($"A table has 1 to {TableLimits.Columns} columns, whose names differ in more than their case.");
+            throw TableException.Invalid($"A table must have 1 to {TableLimits.Columns} columns with unique names, ignoring case.");
         }
 
         if (before is { IsManaged: true } && !(after.IsPartitionedByDay
             && after.Columns.Where(column => column.IsRequired).ToHashSet().SetEquals([FixedColumns.Id, FixedColumns.Timestamp])
             && after.Columns.Except(before.Metadata.Columns).All(SchemaPlan.CanBeWritten)))
         {
-            throw TableException.Invalid("Cairn writes to this table. It keeps id, timestamp and its partitioning by day, and its other "
-                + "columns are optional, named in lower case, and of a type that Cairn writes.");
+            throw TableException.Invalid("Cairn writes to this table, so it must keep id, timestamp and its partitioning by day. All other "
+                + "columns must be optional, have lowercase names and use types that Cairn can write.");
         }
 
         if (before is { IsManaged: true } && before.Metadata.Schemas.Keys.Except(after.Schemas.Keys).Any())
         {
-            throw TableException.Invalid("Cairn writes to this table, and needs its earlier schemas for rows that are not flushed yet.");
+            throw TableException.Invalid("Cairn writes to this table and needs its earlier schemas for rows that are not flushed yet.");
         }
 
         // A node of an earlier release matches the fields of a structure by name, and would read old files wrongly.
@@ -171,8 +171,8 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
                     && files.Live.Any(entry => entry is { Status: EntryStatus.Added, File.IsDeletes: false }
                         && entry.SnapshotId == snapshot.Id))
                 {
-                    throw TableException.Invalid("The table has unique_id, which rows of other engines would break. Write them through "
-                        + "Cairn's API. Other engines may read, compact, and delete by position.");
+                    throw TableException.Invalid("The table has unique_id, which rows from other engines could violate. Write rows through "
+                        + "Cairn's API. Other engines can read the table, compact it and write position deletes.");
                 }
             }
         }

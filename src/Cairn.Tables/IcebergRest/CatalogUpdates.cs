@@ -32,7 +32,7 @@ internal static class CatalogUpdates
                     : throw TableException.Invalid($"The requirement {type} is unknown.");
             if (!holds)
             {
-                throw new TableException(TableError.Conflict, $"The table has changed: {type} does not hold. Load it again and repeat.");
+                throw new TableException(TableError.Conflict, $"The table has changed: {type} failed. Reload the table and retry.");
             }
         }
     }
@@ -100,9 +100,9 @@ internal static class CatalogUpdates
             }
 
             edit.SetProperty(
-                name == "format-version" ? throw TableException.Invalid("This catalog has tables of format version 2 only.")
+                name == "format-version" ? throw TableException.Invalid("This catalog supports only format version 2.")
                 : name.StartsWith(TableProperties.Prefix, StringComparison.Ordinal)
-                    ? throw TableException.Invalid($"Properties that begin with {TableProperties.Prefix} belong to Cairn.")
+                    ? throw TableException.Invalid($"Properties that begin with {TableProperties.Prefix} are reserved for Cairn.")
                 : name,
                 value);
         }
@@ -113,7 +113,7 @@ internal static class CatalogUpdates
         HashSet<int> removed = [.. ids.Select(id => (int)id)];
         if (removed.Contains((int)edit[current]!))
         {
-            throw TableException.Invalid($"The entry of {list} that {current} names cannot be removed.");
+            throw TableException.Invalid($"Cannot remove an entry from {list} while {current} refers to it.");
         }
 
         edit.GetList(list).RemoveAll(entry => removed.Contains((int)entry![idName]!));
@@ -124,7 +124,7 @@ internal static class CatalogUpdates
         (long)snapshot.Field("timestamp-ms") is >= 0 and var timeMs && timeMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
         && (long)snapshot.Field("sequence-number") < long.MaxValue / 2
             ? snapshot
-            : throw TableException.Invalid("A snapshot has its time in milliseconds since 1970, and the table's next sequence number.");
+            : throw TableException.Invalid("A snapshot needs a timestamp in milliseconds since 1970 and the table's next sequence number.");
 
     private static void Apply(MetadataEdit edit, JsonNode update)
     {
@@ -166,7 +166,7 @@ internal static class CatalogUpdates
             case "set-location" when update.Text("location").TrimEnd('/') == (string?)edit["location"]:
                 break;
             default:
-                throw TableException.Invalid($"This {action} is not supported. Tables keep their id, their location and format version 2.");
+                throw TableException.Invalid($"This {action} is not supported. A table's ID, location and format version (2) are fixed.");
         }
     }
 }

@@ -52,7 +52,7 @@ public sealed class IcebergCatalog
         catch (Exception failure) when (JsonText.IsMalformed(failure))
         {
             return CatalogAnswer.Error(
-                400, "BadRequestException", $"The request does not have the form of the specification: {failure.Message}");
+                400, "BadRequestException", $"The request does not match the Iceberg REST specification: {failure.Message}");
         }
     }
 
@@ -101,7 +101,7 @@ public sealed class IcebergCatalog
             ("POST", ["namespaces", _, "tables", _, "metrics"]) => Task.FromResult(CatalogAnswer.Empty),
             ("POST", ["tables", "rename"]) => _tables.RenameAsync(Body(), cancellationToken),
             _ => Task.FromResult(CatalogAnswer.Error(
-                501, "UnsupportedOperationException", "NotImplemented: this catalog has only the endpoints that GET v1/config lists.")),
+                501, "UnsupportedOperationException", "NotImplemented: this catalog supports only the endpoints listed by GET v1/config.")),
         };
     }
 }

@@ -22,5 +22,5 @@ internal static class RequestFields
 
     public static string Namespace(this JsonNode parent) => parent.Items("namespace").ToArray() is [var only]
         ? TableName.CheckNamespace((string)only!)
-        : throw TableException.Invalid("A namespace has one level.");
+        : throw TableException.Invalid("A namespace must have exactly one level.");
 }

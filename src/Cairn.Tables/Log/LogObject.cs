@@ -30,7 +30,7 @@ public sealed class LogObject
 
     internal LogHeader Header { get; }
 
-    internal byte[] Content => _content ?? throw new InvalidOperationException("These rows are not meant for the store.");
+    internal byte[] Content => _content ?? throw new InvalidOperationException("These rows are not meant to be written to the store.");
 
     /// <summary>Passes each row to the callback as a JSON object in the shape of the columns.</summary>
     public void ForEachRow(RowShape shape, Action<ReadOnlyMemory<byte>> take)
@@ -81,7 +81,7 @@ public sealed class LogObject
         (ReadOnlyMemory<byte> first, ReadOnlyMemory<byte> lines) = GzipLines.Unpack(content, Name(key));
         LogHeader header = JsonText.Decode<LogHeader>(first.Span, Name(key));
         return header.Format != LogHeader.CurrentFormat
-            ? throw new TableException(TableError.Damaged, $"A newer version of Cairn wrote {key}. Update this node.")
+            ? throw new TableException(TableError.Damaged, $"A newer version of Cairn wrote {key}. Upgrade this node.")
             : header.SizeBytes == lines.Length ? new LogObject(key, header, content) : throw GzipLines.Damaged(Name(key));
     }
 

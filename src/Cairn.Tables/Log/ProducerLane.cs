@@ -16,7 +16,7 @@ internal static partial class ProducerLane
     {
         if (!ValidName().IsMatch(producer.Producer) || producer.Sequence is < 1 or > MaxSequence)
         {
-            throw TableException.Invalid("A producer's name has 1 to 64 letters, digits, - and _, and its sequence counts from 1.");
+            throw TableException.Invalid("A producer name must be 1 to 64 letters, digits, - or _, and its sequence must start at 1.");
         }
 
         // As for a query, the log comes before the root.
@@ -33,13 +33,13 @@ internal static partial class ProducerLane
         if (!follows && entry.Number != folded + 1)
         {
             throw new TableException(TableError.Conflict, $"The producer {producer.Producer} has no batch {entry.Number - 1} in this "
-                + "table. Send batches in order, or begin at 1 under a new name.");
+                + "table. Send batches in order, or start at 1 with a new producer name.");
         }
 
         if (folded == 0 && entry.Number == 1 && state.Folded.Count >= TableLimits.Lanes)
         {
             throw new TableException(
-                TableError.Busy, $"The table has had {TableLimits.Lanes} producers within a day. Use their names again.");
+                TableError.Busy, $"The table has reached its limit of {TableLimits.Lanes} producers in a day. Reuse a producer name.");
         }
 
         long written = await core.Log.ReadNextTimeAsync(tableId, batch, core.Time.GetUtcNow(), cancellationToken);

@@ -27,7 +27,8 @@ internal sealed class NodeRegistry(TableServiceParts parts)
     /// <summary>Whether this node may delete by age. It may not while its clock and the store's disagree.</summary>
     /// <exception cref="TableException">Unavailable: they do.</exception>
     public bool MayMaintain() => IsInUse && (Deviation.Duration() < MaxDeviation ? true : throw new TableException(
-        TableError.Unavailable, $"This node's clock is {Deviation.TotalMinutes:0} minutes off the store's. Set the clocks."));
+        TableError.Unavailable,
+        $"This node's clock differs from the store's by {Deviation.TotalMinutes:0} minutes. Synchronize the clocks."));
 
     /// <summary>Rendezvous hashing: when a node comes or goes, only its own share moves.</summary>
     public bool Owns(string subject) =>

@@ -20,14 +20,15 @@ internal sealed class QueryPlanner(TableCore core)
     {
         if (string.IsNullOrWhiteSpace(sql) || sql.Length > TableLimits.StatementLength)
         {
-            throw TableException.Invalid($"A statement has 1 to {TableLimits.StatementLength} characters, such as SELECT * FROM events.");
+            throw TableException.Invalid(
+                $"A statement must have 1 to {TableLimits.StatementLength} characters. Example: SELECT * FROM events.");
         }
 
         Statement statement = _statements.Find(sql)
             ?? _statements.Put(sql, await core.Parts.Engine.InspectAsync(sql, cancellationToken), 4L * sql.Length);
         return statement.Tables.Count <= MaxTables
             ? statement
-            : throw TableException.Invalid($"A statement reads at most {MaxTables} tables.");
+            : throw TableException.Invalid($"A statement can read at most {MaxTables} tables.");
     }
 
     public Task<List<TableView>> ReadViewsAsync(Statement statement, CancellationToken cancellationToken) =>
@@ -58,5 +59,5 @@ internal sealed class QueryPlanner(TableCore core)
         ? null
         : (table.Snapshot is { } id ? metadata.FindSnapshot(id) : metadata.FindSnapshot(table.Time!.Value))
             ?? throw TableException.Invalid(
-                $"The table {table.Name} keeps no such snapshot. GET /api/v1/tables/{table.Name} lists those that it has.");
+                $"The table {table.Name} has no such snapshot. List its snapshots with GET /api/v1/tables/{table.Name}.");
 }

@@ -51,8 +51,8 @@ internal sealed partial class ResultPages(TableServiceParts parts)
     {
         if (cursor == CutCursor)
         {
-            throw TableException.Invalid($"Pages end after {TableLimits.PagedRows} rows or {MaxBytes >> 20} MiB, and this "
-                + "result has more. Ask for the format jsonl, csv or parquet, which has all rows.");
+            throw TableException.Invalid($"The result exceeds {TableLimits.PagedRows} rows or {MaxBytes >> 20} MiB, the limit "
+                + "for paged results. To get all rows, request the format jsonl, csv or parquet.");
         }
 
         List<ReadOnlyMemory<byte>> rows = [];

@@ -27,7 +27,7 @@ public sealed class TableQueries
     {
         if (request.Limit is < 1 or > TableLimits.PageRows)
         {
-            throw TableException.Invalid($"The limit must be between 1 and {TableLimits.PageRows}. Further rows come by the cursor.");
+            throw TableException.Invalid($"The limit must be between 1 and {TableLimits.PageRows}. Use the cursor to get more rows.");
         }
 
         if (!string.IsNullOrEmpty(request.Cursor))
@@ -39,7 +39,7 @@ public sealed class TableQueries
         {
             long count = request.MayChange
                 ? await _changes.RunAsync(change, request.Parameters, cancellationToken)
-                : throw new TableException(TableError.Forbidden, "UPDATE and DELETE need the right to write.");
+                : throw new TableException(TableError.Forbidden, "UPDATE and DELETE require write permission.");
             return new QueryPage([new ResultColumn("count", "BIGINT")], [Encoding.UTF8.GetBytes($"{{\"count\":{count}}}")], null)
             {
                 Tables = [change.Table.ToString()],

@@ -13,7 +13,7 @@ public static partial class ColumnTypes
     /// <summary>Checks a declared type, and returns Iceberg's spelling of it.</summary>
     public static string Normalize(string type) => Find(type) ?? throw TableException.Invalid(
         $"The type '{type}' is unknown. Use boolean, int, long, float, double, decimal(P,S) with P up to 38, string, date, timestamp, "
-        + "timestamptz, uuid or binary. Objects and lists are kept as JSON in a string.");
+        + "timestamptz, uuid or binary. Objects and arrays are stored as JSON strings.");
 
     public static string? Find(string type) => type.Trim().ToLowerInvariant() switch
     {

@@ -55,7 +55,7 @@ internal static class SchemaPlan
         foreach (SchemaChange change in changes)
         {
             string Type() =>
-                ColumnTypes.Normalize(change.Type ?? throw TableException.Invalid($"To {change.Action} a column, give a type."));
+                ColumnTypes.Normalize(change.Type ?? throw TableException.Invalid($"To {change.Action} a column, specify a type."));
             if (change.Action == "add")
             {
                 Add(columns, new Column(++lastId, FreeName(columns, change.Column), Type()));
@@ -66,7 +66,7 @@ internal static class SchemaPlan
             Column column = columns[index];
             if (FixedColumns.IsReserved(column.Name) && change.Action != "move")
             {
-                throw TableException.Invalid($"The column {column.Name} belongs to every table. It can only be moved.");
+                throw TableException.Invalid($"The column {column.Name} is built in and can only be moved.");
             }
 
             columns.RemoveAt(index);
@@ -77,8 +77,8 @@ internal static class SchemaPlan
                 "move" => (change.After is null ? 0 : Find(columns, change.After) + 1, column),
                 "widen" => ColumnTypes.CanWiden(column.Type, Type())
                     ? (index, column with { Type = Type() })
-                    : throw TableException.Invalid($"{column.Name} cannot go from {column.Type} to {Type()}. Only int to long, float "
-                        + "to double and more digits of a decimal are possible. Add a new column and fill it with UPDATE."),
+                    : throw TableException.Invalid($"Cannot widen {column.Name} from {column.Type} to {Type()}. Only int to long, float "
+                        + "to double and higher decimal precision are supported. Add a new column and fill it with UPDATE."),
                 _ => throw TableException.Invalid($"The action '{change.Action}' is unknown. Use add, drop, rename, widen or move."),
             };
             if (next is var (place, changed))
@@ -96,13 +96,13 @@ internal static class SchemaPlan
 
     private static void Add(List<Column> columns, Column column) => columns.Add(columns.Count < TableLimits.Columns
         ? column
-        : throw TableException.Invalid($"A table has at most {TableLimits.Columns} columns. Keep rare values in one JSON object."));
+        : throw TableException.Invalid($"A table can have at most {TableLimits.Columns} columns. Put rare values in one JSON object."));
 
     private static string FreeName(List<Column> columns, string? wanted)
     {
-        string name = ColumnName.Clean(wanted is null or "" ? throw TableException.Invalid("Give the column a name.") : wanted);
+        string name = ColumnName.Clean(wanted is null or "" ? throw TableException.Invalid("Specify a column name.") : wanted);
         return FixedColumns.IsReserved(name) || IndexOf(columns, name) >= 0
-            ? throw new TableException(TableError.Exists, $"The column name {name} is taken. Choose another.")
+            ? throw new TableException(TableError.Exists, $"The column name {name} is already in use. Choose another name.")
             : name;
     }
 

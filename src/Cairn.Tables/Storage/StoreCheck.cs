@@ -11,16 +11,16 @@ internal static class StoreCheck
             store.PutAsync(key, new[] { content }, condition, cancellationToken);
 
         string? first = await PutAsync(1, PutCondition.Absent);
-        string? fault = first is null ? "refuses If-None-Match for a new object"
+        string? fault = first is null ? "rejects If-None-Match for a new object"
             : await PutAsync(2, PutCondition.Absent) is not null ? "ignores If-None-Match"
-            : await PutAsync(3, PutCondition.Unchanged(first)) is null ? "refuses If-Match with the right ETag"
+            : await PutAsync(3, PutCondition.Unchanged(first)) is null ? "rejects If-Match with the correct ETag"
             : await PutAsync(4, PutCondition.Unchanged(first)) is not null ? "ignores If-Match"
-            : (await store.ListAsync(key, "", cancellationToken)).Objects.Count == 0 ? "does not list an object right after its put"
+            : (await store.ListAsync(key, "", cancellationToken)).Objects.Count == 0 ? "does not list an object right after a PUT"
             : null;
         await store.DeleteAsync(key, cancellationToken);
         if (fault is not null)
         {
-            throw TableException.Invalid($"The store {fault}, so tables would lose rows in it. Use a store with conditional writes.");
+            throw TableException.Invalid($"The store {fault}, so tables would lose rows. Use a store that supports conditional writes.");
         }
     }
 }

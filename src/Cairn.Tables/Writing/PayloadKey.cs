@@ -32,6 +32,6 @@ internal sealed class PayloadKey(byte[] raw, string name, Column? column)
             return null;
         }
 
-        return ValueConversion.Convert(value, column.Type) is null ? $"The value of {name} is no {column.Type}" : null;
+        return ValueConversion.Convert(value, column.Type) is null ? $"The value of {name} is not a valid {column.Type}" : null;
     }
 }

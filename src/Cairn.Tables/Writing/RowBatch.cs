@@ -70,14 +70,14 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
 
         IsInTimeOrder &= time >= Newest;
         (Rows, Oldest, Newest) = (Rows + 1, Math.Min(Oldest, time), Math.Max(Newest, time));
-        return (id, misfit is null ? null : $"{misfit}, so it is kept in the column {FixedColumns.Rest}.");
+        return (id, misfit is null ? null : $"{misfit}, so it is stored in the column {FixedColumns.Rest}.");
     }
 
     private static void CheckSize(int sizeBytes)
     {
         if (sizeBytes > TableLimits.RowBytes)
         {
-            throw TableException.Invalid($"A row has at most {TableLimits.RowBytes >> 20} MiB. Put large values into objects.");
+            throw TableException.Invalid($"A row must not exceed {TableLimits.RowBytes >> 20} MiB. Store large values as S3 objects.");
         }
     }
 
@@ -197,7 +197,7 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     {
         if (members.IsCut || members.Items.Length > TableLimits.Columns)
         {
-            throw TableException.Invalid($"A row has at most {TableLimits.Columns} keys. Keep rare values in one JSON object.");
+            throw TableException.Invalid($"A row can have at most {TableLimits.Columns} keys. Put rare values in one JSON object.");
         }
 
         (int place, int sizeBytes) = (0, 0);

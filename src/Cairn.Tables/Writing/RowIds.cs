@@ -30,7 +30,7 @@ internal sealed class RowIds(TableServiceParts parts)
         }
         catch (Exception failure) when (failure is ArgumentException or NotSupportedException)
         {
-            return $"The pattern for ids is not a regular expression without back references: {failure.Message}";
+            return $"The ID pattern must be a valid regular expression without backreferences: {failure.Message}";
         }
     }
 
@@ -43,21 +43,21 @@ internal sealed class RowIds(TableServiceParts parts)
             {
                 "snowflake" => NextSnowflake(now).ToString(CultureInfo.InvariantCulture),
                 "custom" => now.UtcDateTime.ToString("yyyyMMddHHmmssfff", CultureInfo.InvariantCulture) + parts.NewId()[^12..],
-                "user_provided" when !settings.IsIdGenerated => throw TableException.Invalid("This table needs an id in every row."),
+                "user_provided" when !settings.IsIdGenerated => throw TableException.Invalid("This table requires an ID in every row."),
                 _ => parts.NewId(),
             };
         }
 
         int maxLength = settings.IdMaxLength > 0 ? settings.IdMaxLength : TableLimits.IdLength;
         string pattern = settings.IdPattern;
-        return given.Length > maxLength ? throw TableException.Invalid($"An id has at most {maxLength} characters.")
+        return given.Length > maxLength ? throw TableException.Invalid($"An ID must be at most {maxLength} characters.")
             : given.AsSpan().ContainsAnyExceptInRange(' ', '~')
                 && given.EnumerateRunes().Any(rune => Rune.IsControl(rune) || rune == Rune.ReplacementChar)
-                ? throw TableException.Invalid("An id must be text without control characters.")
+                ? throw TableException.Invalid("An ID must be text without control characters.")
             : settings.IdAllowedCharacters.Length > 0 && given.AsSpan().ContainsAnyExcept(settings.IdAllowedCharacters)
-                ? throw TableException.Invalid($"Ids of this table have only these characters: {settings.IdAllowedCharacters}")
+                ? throw TableException.Invalid($"IDs in this table may contain only these characters: {settings.IdAllowedCharacters}")
             : pattern.Length > 0 && !(_patterns.Find(pattern) ?? _patterns.Put(pattern, Compile(pattern), PatternBytes)).IsMatch(given)
-                ? throw TableException.Invalid($"Ids of this table match the pattern {pattern}")
+                ? throw TableException.Invalid($"IDs in this table must match the pattern {pattern}")
             : given;
     }
 

@@ -71,7 +71,7 @@ public sealed class TableLoads
         return count == 0 || await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is not null
             ? new LoadReceipt(count, misfitCount, misfits)
             : throw new TableException(
-                TableError.Conflict, $"Somebody changed the table {table} during the load. No row was loaded; repeat it.");
+                TableError.Conflict, $"The table {table} was changed during the load. No rows were loaded; try again.");
 
         // Workers write pieces while the next is read. With unique ids, a piece needs the files of all before it.
         async Task PassOnAsync()

@@ -51,14 +51,14 @@ public sealed class TableWrites
         if (rows.Count is 0 or > TableLimits.BatchRows || size > BatchBytes)
         {
             throw TableException.Invalid(
-                $"A batch has 1 to {TableLimits.BatchRows} rows and at most {BatchBytes >> 20} MiB. Split it, or load a file.");
+                $"A batch must have 1 to {TableLimits.BatchRows} rows and at most {BatchBytes >> 20} MiB. Split it, or load a file.");
         }
 
         try
         {
             // A batch that is larger than the queue is accepted when it is alone.
             return Interlocked.Add(ref _waitingBytes, size) > Math.Max(size, _core.Parts.Memory.ScaleCache(WaitingBytes))
-                ? throw new TableException(TableError.Busy, "Too many rows are waiting for the store. Try again in a moment.")
+                ? throw new TableException(TableError.Busy, "Too many rows are waiting to be written. Try again in a moment.")
                 : await TryWriteAsync(name, rows, producer, cancellationToken)
                     ?? await TryWriteAsync(name, rows, producer, cancellationToken)
                     ?? throw new TableException(TableError.Conflict, $"The table {name} was dropped during the write. Try again.");
@@ -93,7 +93,7 @@ public sealed class TableWrites
         long maxColumns = _core.Parts.WriterBytes / WriterBytesPerColumn;
         if (Math.Min(TableLimits.Columns, table.ColumnCount + batch.NewColumns) > maxColumns)
         {
-            throw TableException.Invalid($"No row was written. This node has the memory to flush tables of up to {maxColumns} columns. "
+            throw TableException.Invalid($"No row was written. This node only has enough memory to flush up to {maxColumns} columns. "
                 + "Use fewer columns, or give the node more memory.");
         }
 
@@ -111,7 +111,7 @@ public sealed class TableWrites
             ? throw new TableException(TableError.Unavailable, $"The root of the table {name} is missing. Restore the metadata.")
             : seen is not { Dropped: null } ? null
             : seen.Name == name ? receipt with { IsRepeat = isRepeat }
-            : throw new TableException(TableError.Unavailable, $"The table {name} has just been renamed. The rows are in {seen.Name}.");
+            : throw new TableException(TableError.Unavailable, $"The table {name} was just renamed. The rows are in {seen.Name}.");
     }
 
     private WriteReceipt Fill(RowBatch batch, IReadOnlyList<RowInput> rows)
