@@ -91,7 +91,7 @@ public sealed class SiteScenarioTests
         await SetRulesAsync(all, """{"filter": {"prefix": "data/"}}""", true);
         await PutAsync(all, a, "only here");
         await all.SettleAsync();
-        Assert.Contains("objects of the bucket bucket", await TryLeaveAsync(a), StringComparison.Ordinal);
+        Assert.Contains("objects in the bucket bucket", await TryLeaveAsync(a), StringComparison.Ordinal);
 
         await SetRulesAsync(all, """{"destinations": ["site1"]}""", true);
         await b.StopAsync();

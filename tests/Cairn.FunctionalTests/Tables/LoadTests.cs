@@ -24,7 +24,7 @@ public sealed class LoadTests(S3Server server)
 
     [Theory]
     [InlineData("utf-8", "", "Loaded 20001 rows")]
-    [InlineData("latin1", "", "Line 20001: this is not text in utf-8. Save it as UTF-8, or set the option encoding.")]
+    [InlineData("latin1", "", "Line 20001: this is not valid utf-8 text. Save the file as UTF-8, or set the option encoding.")]
     [InlineData("latin1", "?encoding=windows-1252", "Loaded 20001 rows")]
     public async Task A_long_file_whose_last_line_is_the_first_with_an_accent_is_never_misread(string encoding, string query, string said)
     {
@@ -72,7 +72,7 @@ public sealed class LoadTests(S3Server server)
         folder.Delete(recursive: true);
         Assert.Contains("good.csv: Loaded 2 rows into t.\n  New columns: price decimal(8, 2).\n", output, StringComparison.Ordinal);
         Assert.Contains(
-            "cairn sql: bad.jsonl: Line 2: An id must be text without control characters.\nexit 1\n", output, StringComparison.Ordinal);
+            "cairn sql: bad.jsonl: Line 2: An ID must be text without control characters.\nexit 1\n", output, StringComparison.Ordinal);
         Assert.Contains(
             "id,timestamp,price\na,2024-01-18T00:00:00Z,1234.50\nb,2024-02-03T00:00:00Z,7.00\ncairn", output, StringComparison.Ordinal);
         Assert.EndsWith("  SELECT nothing FROM u\n         ^\n", output, StringComparison.Ordinal);

@@ -53,7 +53,7 @@ public sealed class FileReadingTests
     public void Another_code_page_is_not_taken_for_the_western_one(string name, string text)
     {
         byte[] bytes = CodePagesEncodingProvider.Instance.GetEncoding(name)!.GetBytes(text);
-        Assert.StartsWith("Line 2: this is not text", Assert.Throws<TableException>(() => Read(bytes)).Message, StringComparison.Ordinal);
+        Assert.Matches("^Line 2: this is not valid [^ ]+ text", Assert.Throws<TableException>(() => Read(bytes)).Message);
         Assert.Equal($"{{'city':'{text.Split('\n')[1]}'}}", Read(bytes, $"encoding={name}").Rows);
     }
 
@@ -65,7 +65,7 @@ public sealed class FileReadingTests
     [InlineData("a\n1\n2\nsome\n", "Line 4: 'some'", "types=a:string", "{'a':'1'} {'a':'2'} {'a':'some'}")]
     [InlineData("a;b\nx;1,5\ny;2.5\n", "Line 3: '2.5'", "last_line=2", "{'a':'x','b':1.5}")]
     [InlineData("a,b\nx,1\nTotal,1\n", "Line 3: this looks like a total", "last_line=2", "{'a':'x','b':1}")]
-    [InlineData("a,b\nx,1\ny\n", "Line 3: it has 1 field", "last_line=2", "{'a':'x','b':1}")]
+    [InlineData("a,b\nx,1\ny\n", "Line 3: the row has 1 field", "last_line=2", "{'a':'x','b':1}")]
     [InlineData("a,b\nx,1\nz,2\ny,1,5\n", "Line 4: '5'", "last_line=3", "{'a':'x','b':1} {'a':'z','b':2}")]
     [InlineData("x,1\ny,2\n", "Line 1: this does not look like the header", "header_line=0", "{'c1':'x','c2':1} {'c1':'y','c2':2}")]
     [InlineData("price\n1.234\n", "Line 2: '1.234'", "decimal=point", "{'price':1.234}")]
@@ -115,7 +115,7 @@ public sealed class FileReadingTests
             Assert.EndsWith("x\U0001F600'}", Read([.. start, .. "\U0001F600"u8, .. end]).Rows, StringComparison.Ordinal);
             TableException refusal = Assert.Throws<TableException>(
                 () => Read([.. start, .. Convert.FromHexString(bad), .. end], "encoding=utf-8"));
-            Assert.StartsWith("Line 2: this is not text in utf-8", refusal.Message, StringComparison.Ordinal);
+            Assert.StartsWith("Line 2: this is not valid utf-8 text", refusal.Message, StringComparison.Ordinal);
         }
     }
 
@@ -159,8 +159,8 @@ public sealed class FileReadingTests
     [Theory]
     [InlineData("name,host\na,10.100.200.100\n", "'10.100.200.100' on line 2")]
     [InlineData("name,part\na,7\nb,12E3\n", "'12E3' on line 3")]
-    [InlineData("k,note\n1,plain\n2,right \n", "spaces around the text on line 3")]
-    [InlineData("k,note\n1, left\n", "spaces around the text on line 2")]
+    [InlineData("k,note\n1,plain\n2,right \n", "spaces around values were removed (first on line 3)")]
+    [InlineData("k,note\n1, left\n", "spaces around values were removed (first on line 2)")]
     [InlineData("id,name\n9,Ann\n10,Bob\n", "10 sorts before 9")]
     public void What_does_not_stay_as_it_was_written_is_told(string text, string note) =>
         Assert.Contains(note, Assert.Single(Read(Encoding.UTF8.GetBytes(text)).Notes), StringComparison.Ordinal);

@@ -10,10 +10,10 @@ public sealed class ReplicationRulesTests
 {
     [Theory]
     [InlineData("""{"mode": "fast"}""", "$.mode")]
-    [InlineData("""{"mode": 7}""", "by their names")]
+    [InlineData("""{"mode": 7}""", "by name")]
     [InlineData("""{"filtre": {}}""", "$.filtre")]
-    [InlineData("""{"filter": {"or": [null]}}""", "holds null")]
-    [InlineData("""{"strategy": "custom"}""", "needs an order")]
+    [InlineData("""{"filter": {"or": [null]}}""", "contains null")]
+    [InlineData("""{"strategy": "custom"}""", "requires an order")]
     [InlineData("""{"strategy": "custom", "order": "colour desc"}""", "x-amz-meta-NAME")]
     [InlineData("""{"bytesPerSecond": 5}""", "at least 65536")]
     [InlineData("""{"windows": [{"from": "08:00"}]}""", "$.windows[0]")]

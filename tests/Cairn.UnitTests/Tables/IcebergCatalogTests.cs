@@ -198,16 +198,16 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
     {
         await ExpectAsync("200", "POST", Tables, Create);
         string updates = await WriteSnapshotAsync(Location, 1, path.Replace("LOCATION", Location, StringComparison.Ordinal));
-        Assert.Contains("is not below", await ExpectAsync(Refused, "POST", T, $"{{'updates':[{updates}]}}"));
+        Assert.Contains("is outside", await ExpectAsync(Refused, "POST", T, $"{{'updates':[{updates}]}}"));
     }
 
     [Theory]
-    [InlineData("{'action':'set-properties','updates':{'cairn.folded':'{}'}}", "belong to Cairn")]
-    [InlineData("{'action':'remove-properties','removals':['cairn.settings']}", "belong to Cairn")]
+    [InlineData("{'action':'set-properties','updates':{'cairn.folded':'{}'}}", "reserved for Cairn")]
+    [InlineData("{'action':'remove-properties','removals':['cairn.settings']}", "reserved for Cairn")]
     [InlineData("{'action':'add-snapshot','snapshot':{'timestamp-ms':1,'sequence-number':9223372036854775807}}", "next sequence number")]
     [InlineData("{'action':'set-location','location':'s3://tables/elsewhere'}", "not supported")]
     [InlineData("{'action':'upgrade-format-version','format-version':3}", "not supported")]
-    [InlineData("{'action':'add-schema','schema':" + Schema + "},{'action':'set-current-schema','schema-id':-1}", "keeps id")]
+    [InlineData("{'action':'add-schema','schema':" + Schema + "},{'action':'set-current-schema','schema-id':-1}", "keep id")]
     [InlineData("{'action':'add-spec','spec':{'fields':[]}}", "partitioning by day")]
     public async Task An_engine_cannot_change_what_Cairn_relies_on(string updates, string cause)
     {
