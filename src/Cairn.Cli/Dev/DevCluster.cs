@@ -67,7 +67,7 @@ internal sealed class DevCluster(DevPlan plan, TextWriter output)
 
         await output.WriteLineAsync($"  Access key  {secrets.AccessKey}");
         await output.WriteLineAsync(secrets.IsNew
-            ? $"  Secret key  {secrets.SecretKey}  (generated now, shown once, kept in {plan.SecretsFile})"
+            ? $"  Secret key  {secrets.SecretKey}  (newly generated, shown once, saved in {plan.SecretsFile})"
             : $"  Secret key  in {plan.SecretsFile}");
         string status = $"{OwnProgram.Name} admin status --endpoint {plan.EndpointOf(1)}";
         await output.WriteLineAsync($"  Status      set -a; . {plan.SecretsFile}; {status}");

@@ -45,7 +45,7 @@ it('sets a quota and a rule for events, and shows how both stand', async () => {
   await page.getByRole('button', { name: 'Create notification' }).click();
   await page.getByText('nothing to send yet').waitFor();
   expect(await put('photos/small', 1)).toBe(200);
-  await page.getByText('it answered 503').waitFor();
+  await page.getByText('it returned 503').waitFor();
   webhookStatus = 200;
   await picture(page, 'quota-and-events');
   expect(await findings(page)).toEqual([]);
