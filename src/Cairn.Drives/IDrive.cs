@@ -1,5 +1,4 @@
 using Cairn.Drives.Registers;
-using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives;

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Cairn.Objects;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
+using Cairn.Objects.Store;
 using Cairn.Primitives.Memory;
 using Microsoft.Extensions.Logging;
 

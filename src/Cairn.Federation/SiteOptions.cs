@@ -1,5 +1,4 @@
 using Cairn.Cluster.Transport;
-using Cairn.Federation.Rules;
 
 namespace Cairn.Federation;
 

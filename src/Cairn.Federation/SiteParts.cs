@@ -1,7 +1,7 @@
 using Cairn.Cluster.Transport;
-using Cairn.Objects;
-using Cairn.Objects.Quorum;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Sites;
+using Cairn.Objects.Store;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Federation;

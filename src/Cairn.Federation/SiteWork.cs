@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Primitives.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Federation;
@@ -13,10 +14,8 @@ namespace Cairn.Federation;
 /// </remarks>
 internal sealed class SiteWork(StoreEnvironment environment, ILogger logger) : IAsyncDisposable
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
-
-    /// <summary>Also how late a site that has returned is served, at most.</summary>
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(4);
+    /// <summary>The limit is also the longest time until a site that has returned is served again.</summary>
+    private static readonly Backoff Retries = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(4));
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly ConcurrentDictionary<Task, bool> _running = new();
@@ -36,7 +35,7 @@ internal sealed class SiteWork(StoreEnvironment environment, ILogger logger) : I
     public TimeSpan PauseAfter(int failures)
     {
         double share = 0.5 + (environment.Entropy.NextUInt64() % 512 / 1024.0);
-        return TimeSpan.FromTicks(Math.Min(FirstPause.Ticks << Math.Min(failures - 1, 10), LongestPause.Ticks)) * share;
+        return Retries.After(failures) * share;
     }
 
     /// <summary>Starts a loop that ends with the site.</summary>

@@ -1,5 +1,5 @@
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Writing;
 
 namespace Cairn.Import;
 

@@ -23,9 +23,9 @@ public abstract class ChecksumHash : IDisposable
         ChecksumAlgorithm.Sha256 => new CryptographicHash(HashAlgorithmName.SHA256) { Algorithm = algorithm },
         ChecksumAlgorithm.Sha512 => new CryptographicHash(HashAlgorithmName.SHA512) { Algorithm = algorithm },
         ChecksumAlgorithm.Md5 => new CryptographicHash(HashAlgorithmName.MD5) { Algorithm = algorithm },
-        ChecksumAlgorithm.XxHash64 => new XxHash64Hash { Algorithm = algorithm },
-        ChecksumAlgorithm.XxHash3 => new XxHash3Hash { Algorithm = algorithm },
-        ChecksumAlgorithm.XxHash128 => new XxHash128Hash { Algorithm = algorithm },
+        ChecksumAlgorithm.XxHash64 => new XxHash(new System.IO.Hashing.XxHash64()) { Algorithm = algorithm },
+        ChecksumAlgorithm.XxHash3 => new XxHash(new System.IO.Hashing.XxHash3()) { Algorithm = algorithm },
+        ChecksumAlgorithm.XxHash128 => new XxHash(new System.IO.Hashing.XxHash128()) { Algorithm = algorithm },
         _ => null,
     };
 
@@ -87,37 +87,13 @@ public abstract class ChecksumHash : IDisposable
         protected override void WriteDigest(Span<byte> target) => _crc.WriteDigest(target);
     }
 
-    private sealed class XxHash64Hash : ChecksumHash
+    private sealed class XxHash(System.IO.Hashing.NonCryptographicHashAlgorithm hash) : ChecksumHash
     {
-        private readonly XxHash64 _hash = new();
+        protected override int DigestSize => hash.HashLengthInBytes;
 
-        protected override int DigestSize => XxHash64.DigestSize;
+        public override void Append(ReadOnlySpan<byte> bytes) => hash.Append(bytes);
 
-        public override void Append(ReadOnlySpan<byte> bytes) => _hash.Append(bytes);
-
-        protected override void WriteDigest(Span<byte> target) => _hash.WriteDigest(target);
-    }
-
-    private sealed class XxHash3Hash : ChecksumHash
-    {
-        private readonly XxHash3 _hash = new();
-
-        protected override int DigestSize => XxHash3.DigestSize;
-
-        public override void Append(ReadOnlySpan<byte> bytes) => _hash.Append(bytes);
-
-        protected override void WriteDigest(Span<byte> target) => _hash.WriteDigest(target);
-    }
-
-    private sealed class XxHash128Hash : ChecksumHash
-    {
-        private readonly XxHash128 _hash = new();
-
-        protected override int DigestSize => XxHash128.DigestSize;
-
-        public override void Append(ReadOnlySpan<byte> bytes) => _hash.Append(bytes);
-
-        protected override void WriteDigest(Span<byte> target) => _hash.WriteDigest(target);
+        protected override void WriteDigest(Span<byte> target) => hash.GetCurrentHash(target);
     }
 
     private sealed class CryptographicHash(HashAlgorithmName algorithm) : ChecksumHash

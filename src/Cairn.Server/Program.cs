@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Cairn.Cli;
+using Cairn.Cli.Commands;
 using Cairn.Cli.Input;
 using Cairn.Server.Commands;
 using Cairn.Server.Lifecycle;

@@ -1,5 +1,3 @@
-using Cairn.Tables.Folding;
-
 namespace Cairn.Tables;
 
 /// <summary>What background work tells the log and the metrics. Handlers must be quick and must not throw.</summary>

@@ -1,8 +1,8 @@
-using Cairn.Federation.Rules;
+using Cairn.Federation;
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
-using Cairn.Objects.Replicas;
-using Cairn.Objects.Replicas.Intents;
+using Cairn.Objects.Records;
+using Cairn.Objects.Sites;
+using Cairn.Objects.Sites.Intents;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation;

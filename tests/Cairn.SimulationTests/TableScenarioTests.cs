@@ -1,7 +1,7 @@
 using System.Text;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Engine;
+using Cairn.Tables.Core;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;

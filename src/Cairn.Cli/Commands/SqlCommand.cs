@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using Cairn.Cli.Output;
 using Cairn.Cli.Sql;
+using Cairn.Client.Sql;
 
 namespace Cairn.Cli.Commands;
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cli.Dev;
 
@@ -7,8 +8,7 @@ namespace Cairn.Cli.Dev;
 /// <remarks>Failure: a process that ends soon after its start is started less and less often, up to a bound.</remarks>
 internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, TextWriter output)
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
+    private static readonly Backoff Retries = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5));
 
     // What has run for so long did not fail to start.
     private static readonly TimeSpan GoodRun = TimeSpan.FromSeconds(10);
@@ -21,7 +21,7 @@ internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, Text
     public async Task RunAsync(CancellationToken stop)
     {
         Directory.CreateDirectory(plan.FolderOf(number));
-        TimeSpan pause = FirstPause;
+        TimeSpan pause = Retries.First;
         while (!stop.IsCancellationRequested)
         {
             long began = Stopwatch.GetTimestamp();
@@ -32,10 +32,10 @@ internal sealed class DevNode(DevPlan plan, int number, DevSecrets secrets, Text
                 return;
             }
 
-            pause = Stopwatch.GetElapsedTime(began) > GoodRun ? FirstPause : pause;
+            pause = Stopwatch.GetElapsedTime(began) > GoodRun ? Retries.First : pause;
             await output.WriteLineAsync($"{Name} {end}; restarting it");
             await Task.Delay(pause, CancellationToken.None);
-            pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+            pause = Retries.Next(pause);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Cairn.Primitives.Settings;
 
 namespace Cairn.Cli.Input;
 

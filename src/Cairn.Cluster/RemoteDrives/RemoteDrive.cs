@@ -2,7 +2,6 @@ using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives;

@@ -1,5 +1,5 @@
 using Cairn.Cluster.RemoteDrives.Messages;
-using Cairn.Drives.Shards;
+using Cairn.Drives;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives;

@@ -1,7 +1,6 @@
 using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
-using Cairn.Drives.Shards;
 
 namespace Cairn.Cluster.RemoteDrives;
 

@@ -1,5 +1,4 @@
 using Cairn.Drives;
-using Cairn.Drives.Shards;
 
 namespace Cairn.Cluster.RemoteDrives;
 

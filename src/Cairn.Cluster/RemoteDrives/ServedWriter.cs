@@ -1,6 +1,5 @@
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
-using Cairn.Drives.Shards;
 
 namespace Cairn.Cluster.RemoteDrives;
 

@@ -1,3 +1,5 @@
+using Cairn.Primitives.Scheduling;
+
 namespace Cairn.Cluster.Transport;
 
 /// <summary>Keeps one lane of a link connected: connects, runs the session, and connects again after a pause.</summary>
@@ -48,7 +50,7 @@ internal sealed class LaneKeeper(NodeLink link, LinkLane lane, INodeTransport tr
             }
 
             await PauseAsync(pause);
-            pause = pause * 2 < parts.Options.LongestPause ? pause * 2 : parts.Options.LongestPause;
+            pause = new Backoff(parts.Options.FirstPause, parts.Options.LongestPause).Next(pause);
         }
 
         _stopped.SetResult();

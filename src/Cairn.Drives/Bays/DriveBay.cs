@@ -1,6 +1,6 @@
+using Cairn.Drives.Local;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
-using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Scheduling;
 
@@ -239,8 +239,7 @@ public sealed class DriveBay : IDrive
         // A drive that is there and does not open, or fails again at once, is tried less and less often.
         await UnmountAsync($"The drive at {Name} {(wasFull ? "has free space again" : "failed a write")} and is being reopened.");
         await TryMountAsync();
-        TimeSpan pause = _retryPause == TimeSpan.Zero ? _parts.ProbePeriod : _retryPause * 2;
-        _retryPause = pause < _parts.MaxRetryPause ? pause : _parts.MaxRetryPause;
+        _retryPause = new Backoff(_parts.ProbePeriod, _parts.MaxRetryPause).Next(_retryPause);
     }
 
     private static async ValueTask<bool> IsPresentAsync(MountedDrive mounted)

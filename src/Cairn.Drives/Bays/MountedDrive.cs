@@ -1,3 +1,5 @@
+using Cairn.Drives.Local;
+
 namespace Cairn.Drives.Bays;
 
 /// <summary>A drive that is open, with what it takes to see that it is still there and to let go of it.</summary>

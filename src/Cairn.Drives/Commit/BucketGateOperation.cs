@@ -1,3 +1,5 @@
+using Cairn.Drives.Index;
+using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 
 namespace Cairn.Drives.Commit;
@@ -16,7 +18,9 @@ internal sealed class BucketGateOperation(BucketGate gate) : FaultOperation
         }
         else if (gate != known)
         {
-            scope.Standing.SetGate(gate, scope);
+            byte[] key = SystemRow.GateKey(gate.Bucket);
+            scope.Standing.SetGate(gate);
+            scope.Put(IndexFamily.System, key, SystemRow.EncodeGate(key, gate));
         }
 
         return ValueTask.CompletedTask;

@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using Cairn.Drives.Index;
 using Cairn.Drives.Os;
 using Cairn.Drives.Reading;
+using Cairn.Drives.Records;
 using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Scheduling;

@@ -1,4 +1,3 @@
-using Cairn.Drives.Commit;
 using Cairn.Drives.Index;
 using Cairn.Drives.Os;
 using Cairn.Drives.Reading;

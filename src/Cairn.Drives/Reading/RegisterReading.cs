@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Cairn.Drives.Commit;
 using Cairn.Drives.Index;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;

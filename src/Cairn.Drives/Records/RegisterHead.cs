@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
+using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
 

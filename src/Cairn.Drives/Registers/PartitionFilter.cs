@@ -1,4 +1,4 @@
-using Cairn.Primitives.Checksums;
+using System.IO.Hashing;
 
 namespace Cairn.Drives.Registers;
 
@@ -48,7 +48,7 @@ public sealed class PartitionFilter
         ReadOnlySpan<byte> placed = key[1..];
         int end = key[RegisterKey.HeaderSize..].IndexOf((byte)0);
         placed = end < 0 ? placed : placed[..(RegisterKey.HeaderSize - 1 + end)];
-        return (int)(XxHash64.Compute(placed) >> (64 - PartitionBits));
+        return (int)(XxHash64.HashToUInt64(placed) >> (64 - PartitionBits));
     }
 
     /// <param name="key">As it is stored.</param>

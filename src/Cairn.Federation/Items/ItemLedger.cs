@@ -1,9 +1,11 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Cairn.Federation.Formats;
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Items;
 

@@ -1,4 +1,6 @@
-using Cairn.Objects.Replicas;
+using Cairn.Federation.Formats;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Items;
 

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Cairn.Cluster.Transport;
-using Cairn.Objects.Replicas;
+using Cairn.Federation.Formats;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Members;
 

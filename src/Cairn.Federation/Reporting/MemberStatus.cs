@@ -1,5 +1,3 @@
-using Cairn.Federation.Members;
-
 namespace Cairn.Federation.Reporting;
 
 /// <summary>One site as this node sees it. For the node's own site, all that is about an exchange is left out.</summary>

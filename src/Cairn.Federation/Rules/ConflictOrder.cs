@@ -1,5 +1,5 @@
 using System.Globalization;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Rules;
 

@@ -1,4 +1,4 @@
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Rules;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Cairn.Federation.Members;
 using Cairn.Objects.Buckets.Settings;
 
 namespace Cairn.Federation.Rules;

@@ -1,7 +1,6 @@
-using Cairn.Federation.Items;
-using Cairn.Federation.Members;
+using Cairn.Federation.Formats;
 using Cairn.Federation.Wire;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Streams;
 

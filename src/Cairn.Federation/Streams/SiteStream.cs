@@ -1,7 +1,6 @@
-using Cairn.Federation.Items;
-using Cairn.Federation.Members;
+using Cairn.Federation.Formats;
 using Cairn.Federation.Wire;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Federation.Streams;

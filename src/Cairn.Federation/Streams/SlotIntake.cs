@@ -1,9 +1,10 @@
 using System.Collections.Concurrent;
+using Cairn.Federation.Formats;
 using Cairn.Federation.Members;
 using Cairn.Federation.Rules;
 using Cairn.Federation.Wire;
-using Cairn.Objects.Replicas;
-using Cairn.Objects.Replicas.Intents;
+using Cairn.Objects.Sites;
+using Cairn.Objects.Sites.Intents;
 
 namespace Cairn.Federation.Streams;
 

@@ -1,6 +1,7 @@
 using Cairn.Federation.Items;
+using Cairn.Federation.Members;
 using Cairn.Federation.Rules;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Federation.Sweeps;

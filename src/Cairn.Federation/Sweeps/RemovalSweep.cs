@@ -1,7 +1,7 @@
+using Cairn.Federation.Formats;
 using Cairn.Federation.Members;
-using Cairn.Federation.Rules;
 using Cairn.Federation.Wire;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Sweeps;
 

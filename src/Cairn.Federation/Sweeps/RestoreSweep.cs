@@ -1,8 +1,10 @@
+using Cairn.Federation.Formats;
 using Cairn.Federation.Members;
 using Cairn.Federation.Rules;
 using Cairn.Federation.Streams;
 using Cairn.Federation.Wire;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Records;
+using Cairn.Objects.Sites;
 
 namespace Cairn.Federation.Sweeps;
 

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json;
 using Cairn.Cluster.Transport;
-using Cairn.Federation.Members;
+using Cairn.Federation.Formats;
 
 namespace Cairn.Federation.Wire;
 

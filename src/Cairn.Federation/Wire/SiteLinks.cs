@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Cairn.Cluster.Transport;
+using Cairn.Federation.Formats;
 using Cairn.Federation.Members;
-using Cairn.Federation.Streams;
 
 namespace Cairn.Federation.Wire;
 

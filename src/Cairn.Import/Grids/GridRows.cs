@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text.Json;
 using Cairn.Tables;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Writing;
 
 namespace Cairn.Import.Grids;
 

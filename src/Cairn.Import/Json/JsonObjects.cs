@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Cairn.Tables.Writing;
+using Cairn.Tables.Rows;
 
 namespace Cairn.Import.Json;
 

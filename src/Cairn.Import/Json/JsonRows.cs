@@ -6,8 +6,8 @@ using System.Text.Unicode;
 using Cairn.Import.Grids;
 using Cairn.Import.Text;
 using Cairn.Tables;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Writing;
 
 namespace Cairn.Import.Json;
 

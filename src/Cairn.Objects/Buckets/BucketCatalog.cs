@@ -1,11 +1,10 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects.Caching;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Listing;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Objects.Locks;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Records;
-using Cairn.Objects.Replicas;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 
@@ -21,6 +20,9 @@ namespace Cairn.Objects.Buckets;
 /// <param name="peers">The other nodes; null: there are none.</param>
 internal sealed class BucketCatalog(RegisterQuorum registers, StoreEnvironment environment, ICachePeers? peers)
 {
+    /// <summary>The hidden bucket for the state of sites. It sorts before every valid S3 name, so listings start after it.</summary>
+    public const string SitesBucket = "#sites";
+
     /// <summary>About what a bucket takes in memory, with a few tags.</summary>
     private const int DescriptionSize = 1024;
 
@@ -199,7 +201,7 @@ internal sealed class BucketCatalog(RegisterQuorum registers, StoreEnvironment e
     {
         ObjectResult<(IReadOnlyList<BucketDescription> Buckets, string? Next)> listed = await _lister.ListAsync(
             prefix,
-            string.CompareOrdinal(after, SiteRecords.BucketName) < 0 ? SiteRecords.BucketName : after,
+            string.CompareOrdinal(after, SitesBucket) < 0 ? SitesBucket : after,
             limit,
             static (name, value) => Describe(name, value, BucketRecordCodec.Decode(value.Body.Span)),
             cancellationToken);

@@ -1,5 +1,6 @@
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Locks;
+using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Buckets;

@@ -1,6 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Buckets;

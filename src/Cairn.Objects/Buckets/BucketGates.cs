@@ -1,7 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Buckets;

@@ -1,8 +1,7 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets.Settings;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Multipart;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 

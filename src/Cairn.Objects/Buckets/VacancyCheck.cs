@@ -1,9 +1,9 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Listing;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Buckets;

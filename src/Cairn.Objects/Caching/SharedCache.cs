@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 
 namespace Cairn.Objects.Caching;
 

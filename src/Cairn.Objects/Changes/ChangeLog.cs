@@ -3,8 +3,7 @@ using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Caching;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Quorum;
-using Cairn.Objects.Rebalance;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Records;
 
 namespace Cairn.Objects.Changes;

@@ -1,8 +1,9 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Jobs;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Jobs;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Changes;

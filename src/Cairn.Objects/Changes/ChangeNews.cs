@@ -1,5 +1,5 @@
 using Cairn.Objects.Caching;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 
 namespace Cairn.Objects.Changes;
 

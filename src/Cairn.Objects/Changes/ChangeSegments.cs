@@ -2,9 +2,8 @@ using System.Globalization;
 using System.Text;
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Quorum;
-using Cairn.Objects.Rebalance;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 

@@ -1,6 +1,6 @@
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
 
 namespace Cairn.Objects.Changes;
 

@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
 using Cairn.Drives;
-using Cairn.Objects.Jobs;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
 
 namespace Cairn.Objects.Changes;
 

@@ -1,6 +1,6 @@
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Rebalance;
+using Cairn.Objects.Engine;
 
 namespace Cairn.Objects.Changes;
 

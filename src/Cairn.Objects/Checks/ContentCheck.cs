@@ -1,9 +1,10 @@
 using System.Text;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
-using Cairn.Objects.Jobs;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 
@@ -19,6 +20,8 @@ namespace Cairn.Objects.Checks;
 /// <param name="keys">Finds the data keys of encrypted versions.</param>
 internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
 {
+    private readonly RecordNames _names = new(new BucketWalk(engine.Quorum));
+
     /// <summary>Compares one version, and counts the outcome. A delete marker, or a version that has just gone, is not counted.</summary>
     public async ValueTask RunAsync(
         RegisterKey key, RegisterValue value, CheckCounts counts, BackgroundPace pace, CancellationToken cancellationToken)
@@ -41,7 +44,7 @@ internal sealed class ContentCheck(StoreEngine engine, ObjectKeys keys)
             return;
         }
 
-        string bucket = await engine.Jobs.Names.FindAsync(key.Bucket), name = Encoding.UTF8.GetString(key.Name.Span);
+        string bucket = await _names.FindAsync(key.Bucket), name = Encoding.UTF8.GetString(key.Name.Span);
         string version = VersionOrigin.NameOf(value.Slot, record.Fields.Origin);
         if (verdict >= ContentVerdict.WrongShards)
         {

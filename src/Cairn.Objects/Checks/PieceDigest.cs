@@ -1,6 +1,6 @@
 using System.Buffers;
-using Cairn.Objects.Data;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Checksums;
 

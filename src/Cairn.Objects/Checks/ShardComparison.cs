@@ -1,8 +1,7 @@
 using Cairn.Drives;
-using Cairn.Drives.Shards;
-using Cairn.Objects.Data;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Erasure;
 
 namespace Cairn.Objects.Checks;

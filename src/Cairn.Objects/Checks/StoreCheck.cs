@@ -2,15 +2,16 @@ using System.Text;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Listing;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Records;
+using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Checks;
 
@@ -288,7 +289,7 @@ internal sealed class StoreCheck
                 suspect.Key, async () => isRepaired = await TryRepairAsync(suspect, stopping), stopping);
             if (!isRepaired)
             {
-                _counts.CountUnrepaired(await _engine.Jobs.Names.DescribeAsync(suspect.Key));
+                _counts.CountUnrepaired(await _engine.Jobs.DescribeAsync(suspect.Key));
             }
         }
     }

@@ -1,5 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
+using Cairn.Drives.Local;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Documents;

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Encryption;

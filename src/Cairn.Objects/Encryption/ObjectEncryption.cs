@@ -1,6 +1,5 @@
 using System.Text;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Records;
 
 namespace Cairn.Objects.Encryption;
 

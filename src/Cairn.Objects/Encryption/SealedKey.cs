@@ -1,5 +1,4 @@
 using Cairn.Drives.Registers;
-using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Encryption;

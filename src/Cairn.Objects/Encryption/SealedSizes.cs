@@ -1,5 +1,4 @@
-using Cairn.Objects.Data;
-using Cairn.Objects.Records;
+using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Encryption;
 

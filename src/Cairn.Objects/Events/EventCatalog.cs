@@ -2,7 +2,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 
 namespace Cairn.Objects.Events;
 

@@ -1,8 +1,9 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Events;
 

@@ -1,3 +1,5 @@
+using Cairn.Primitives.Jobs;
+
 namespace Cairn.Objects.Events;
 
 /// <summary>The transport to one receiver of events.</summary>

@@ -1,6 +1,6 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 

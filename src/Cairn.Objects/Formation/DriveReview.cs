@@ -1,5 +1,6 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Drives.Inspection;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Layout;

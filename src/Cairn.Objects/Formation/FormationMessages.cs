@@ -2,7 +2,7 @@ using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Rebalance;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Formation;

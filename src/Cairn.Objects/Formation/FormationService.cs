@@ -1,5 +1,6 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Transport;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
 
 namespace Cairn.Objects.Formation;

@@ -1,5 +1,4 @@
 using Cairn.Objects.Layout;
-using Cairn.Objects.Rebalance;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Formation;

@@ -1,5 +1,5 @@
 using Cairn.Cluster.Agreement;
-using Cairn.Objects.Rebalance;
+using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Formation;
 

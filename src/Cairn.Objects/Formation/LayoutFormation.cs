@@ -1,8 +1,7 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Topology;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
-using Cairn.Objects.Rebalance;
 using Cairn.Primitives;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;

@@ -1,7 +1,7 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Caching;
-using Cairn.Objects.Rebalance;
+using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Formation;
 

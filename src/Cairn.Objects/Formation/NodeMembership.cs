@@ -4,6 +4,7 @@ using Cairn.Cluster.Membership;
 using Cairn.Cluster.Membership.Links;
 using Cairn.Cluster.Topology;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Formation;
@@ -78,7 +79,7 @@ public sealed class NodeMembership : IMembershipObserver, IDisposable
             .. drives.Select(drive => drive.Node).Distinct(StringComparer.Ordinal).Where(
                 node => node != _own.Name && IsDoubtful(view.FindAt(_topology.AddressOf(node).ToString()))),
         ];
-        follower.Store.SetDoubted([.. drives.Where(drive => doubted.Contains(drive.Node)).Select(drive => drive.Id)]);
+        follower.Store.Healing.SetDoubted([.. drives.Where(drive => doubted.Contains(drive.Node)).Select(drive => drive.Id)]);
     }
 
     // A node that was never heard of may be about to appear. A leaving node gets no work that it could not finish.

@@ -5,10 +5,11 @@ using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Bays;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Scheduling;
 using Microsoft.Extensions.Logging;
@@ -168,7 +169,7 @@ public sealed class StoreFormation : IAsyncDisposable
     private async Task ServeAsync(FormedLayout formed, StoreEnvironment environment, CancellationToken stop)
     {
         LayoutStanding standing = _own.Standing;
-        standing.Moves = () => Store.MoveCounts;
+        standing.Moves = () => Store.Layouts.MoveCounts;
         standing.Heard = epoch =>
         {
             if (epoch > standing.Epoch)
@@ -176,11 +177,11 @@ public sealed class StoreFormation : IAsyncDisposable
                 formed.Watch.Hurry();
             }
         };
-        Store.Outdated = formed.Watch.Hurry;
+        Store.Layouts.Outdated = formed.Watch.Hurry;
         standing.Take(Layout);
         await Arrival.AwaitKnownAsync(formed.Register, Layout, environment.Time, stop); // (3)
-        Store.StartWatch("layout", formed.Watch.WaitAsync, stopping => formed.Watch.LookAsync(TakeAsync, stopping)); // (4)
-        Store.StartMoving(_own.Node, new MovePace());
+        Store.Jobs.StartWatch("layout", formed.Watch.WaitAsync, stopping => formed.Watch.LookAsync(TakeAsync, stopping)); // (4)
+        Store.Layouts.StartMoving(_own.Node, new MovePace());
     }
 
     private void Propose(DriveProposal proposal)
@@ -188,7 +189,7 @@ public sealed class StoreFormation : IAsyncDisposable
         if (proposal.CountIn(Layout) is > 0 and int waiting)
         {
             Log.DrivesProposed(_logger, waiting);
-            Store.StartJob("propose", stopping => proposal.TellAsync(Layout, stopping));
+            Store.Jobs.Start("propose", stopping => proposal.TellAsync(Layout, stopping));
         }
     }
 
@@ -199,7 +200,7 @@ public sealed class StoreFormation : IAsyncDisposable
         _own.Standing.Open(next);
         IDrive[] added = [.. _own.Among(fresh)];
         await FreshDrives.EndRecoveryAsync(added, next);
-        await Store.TakeLayoutAsync(next, [.. arrived, .. added]);
+        await Store.Layouts.TakeLayoutAsync(next, [.. arrived, .. added]);
         Layout = next;
         _own.Standing.Take(next);
         Log.LayoutTaken(_logger, next.Epoch, fresh.Length);

@@ -1,8 +1,9 @@
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
-using Cairn.Drives.Os;
+using Cairn.Drives.Mounting;
 using Cairn.Objects.Encryption;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Objects.Formation;

@@ -1,6 +1,8 @@
 using Cairn.Drives;
-using Cairn.Objects.Jobs;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Primitives.Jobs;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Healing;
 
@@ -79,7 +81,7 @@ internal sealed class DriveHealing
             Progress.Retry($"another attempt: {_obstacle}", pause);
             await Task.Delay(pause, _engine.Environment.Time, stopping);
             Progress.GoOn();
-            pause = pause * 2 < _pace.LastRetry ? pause * 2 : _pace.LastRetry;
+            pause = new Backoff(_pace.FirstRetry, _pace.LastRetry).Next(pause);
         }
 
         if (Progress.Activity != HealActivity.Idle)

@@ -2,10 +2,9 @@ using System.Text;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Changes;
-using Cairn.Objects.Jobs;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Healing;
 

@@ -1,7 +1,8 @@
 using Cairn.Drives;
-using Cairn.Objects.Jobs;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Healing;
 

@@ -1,11 +1,10 @@
 using System.Runtime.CompilerServices;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Drives.Shards;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Data;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Healing;

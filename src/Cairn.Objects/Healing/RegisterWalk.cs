@@ -2,7 +2,8 @@ using System.Runtime.CompilerServices;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 

@@ -1,5 +1,6 @@
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Checks;
+using Cairn.Objects.Store;
 
 namespace Cairn.Objects.Jobs;
 
@@ -48,7 +49,7 @@ public sealed class ClusterJobs(
                 Frame.To(ServiceNumbers.Jobs, JobMessages.StartCheck), RequestFor(other.Node), JobsJson.Default.CheckRequest),
             cancellationToken)));
         string[] older = [.. present.Where(told => told.IsOlder).Select(told => told.Node)];
-        store.StartCheck(RequestFor(node) with { OtherNodes = older });
+        store.Healing.StartCheck(RequestFor(node) with { OtherNodes = older });
         return ([Own, .. started, .. present.Where(told => told.Jobs is null)], true);
 
         CheckRequest RequestFor(string name) =>

@@ -1,4 +1,5 @@
 using Cairn.Cluster.Transport;
+using Cairn.Objects.Store;
 
 namespace Cairn.Objects.Jobs;
 
@@ -27,7 +28,7 @@ public sealed class JobService(string node) : INodeService
 
         if (operation == JobMessages.StartCheck)
         {
-            store.StartCheck(JobMessages.Decode(request, JobsJson.Default.CheckRequest));
+            store.Healing.StartCheck(JobMessages.Decode(request, JobsJson.Default.CheckRequest));
         }
 
         NodeJobs own = NodeJobs.Of(node, store);

@@ -1,5 +1,7 @@
 using Cairn.Objects.Checks;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Store;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Jobs;
 
@@ -25,10 +27,10 @@ public sealed record NodeJobs(string Node, IReadOnlyList<JobStatus>? Jobs, Check
     public static NodeJobs Of(string node, ObjectStore store)
     {
         ArgumentNullException.ThrowIfNull(store);
-        return new NodeJobs(node, store.GetJobs(), store.GetCheck())
+        return new NodeJobs(node, store.Jobs.GetStatus(), store.Healing.GetCheck())
         {
             ComparesContents = true,
-            Drives = store.GetOwnDrives(),
+            Drives = store.Healing.GetOwnDrives(),
             MasterKeys = store.MasterKeys?.GetReport(),
         };
     }

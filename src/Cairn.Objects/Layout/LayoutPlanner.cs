@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using Cairn.Primitives.Checksums;
+using System.IO.Hashing;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Layout;
@@ -80,6 +80,6 @@ public static class LayoutPlanner
         Span<byte> bytes = stackalloc byte[16 + sizeof(int)];
         drive.Value.TryWriteBytes(bytes);
         BinaryPrimitives.WriteInt32BigEndian(bytes[16..], partition);
-        return XxHash64.Compute(bytes);
+        return XxHash64.HashToUInt64(bytes);
     }
 }

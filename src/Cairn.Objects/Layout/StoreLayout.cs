@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Data;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Layout;

@@ -1,5 +1,3 @@
-using Cairn.Objects.Data;
-
 namespace Cairn.Objects.Layout;
 
 /// <summary>How wide a partition is and how much of it is parity, where the operator says nothing.</summary>

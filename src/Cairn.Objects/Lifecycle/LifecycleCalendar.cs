@@ -1,7 +1,7 @@
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Jobs;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Passes;
-using Cairn.Objects.Quorum;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Lifecycle;
 

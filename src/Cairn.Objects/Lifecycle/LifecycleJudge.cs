@@ -1,4 +1,4 @@
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Passes;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;

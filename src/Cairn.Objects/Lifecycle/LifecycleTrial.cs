@@ -1,6 +1,6 @@
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Multipart;
 using Cairn.Objects.Passes;
+using Cairn.Objects.Records;
 
 namespace Cairn.Objects.Lifecycle;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Passes;
+using Cairn.Objects.Records;
 
 namespace Cairn.Objects.Lifecycle;
 

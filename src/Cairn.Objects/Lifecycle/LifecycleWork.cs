@@ -1,9 +1,9 @@
 using System.Text.Json;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Passes;
-using Cairn.Objects.Quorum;
 
 namespace Cairn.Objects.Lifecycle;
 

@@ -1,7 +1,7 @@
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 
 namespace Cairn.Objects.Lifecycle;

@@ -1,7 +1,8 @@
 using System.Text;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;

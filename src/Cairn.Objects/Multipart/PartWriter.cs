@@ -1,8 +1,8 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Data;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Records;
 using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;

@@ -1,11 +1,12 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
 using Cairn.Objects.Encryption;
-using Cairn.Objects.Listing;
-using Cairn.Objects.Rebalance;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
+using Cairn.Objects.Writes;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 
@@ -61,7 +62,7 @@ internal sealed class UploadCatalog(
             return refused;
         }
 
-        RecordFields fields = RecordFields.Of(request).WithInitiator(request.Initiator);
+        RecordFields fields = request.ToFields().WithInitiator(request.Initiator);
         ObjectEncryption? encryption = null;
         if (request.Encryption is not null)
         {

@@ -1,9 +1,10 @@
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;
+using Cairn.Objects.Writes;
 using Cairn.Primitives;
 using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;

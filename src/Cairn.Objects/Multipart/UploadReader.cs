@@ -1,5 +1,7 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Records;
+using Cairn.Objects.Versions;
 
 namespace Cairn.Objects.Multipart;
 

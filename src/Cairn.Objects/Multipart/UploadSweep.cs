@@ -1,5 +1,7 @@
 using Cairn.Drives.Registers;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Multipart;

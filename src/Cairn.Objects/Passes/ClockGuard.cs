@@ -1,4 +1,4 @@
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 
 namespace Cairn.Objects.Passes;
 

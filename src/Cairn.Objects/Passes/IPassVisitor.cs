@@ -1,5 +1,5 @@
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Multipart;
+using Cairn.Objects.Records;
 
 namespace Cairn.Objects.Passes;
 

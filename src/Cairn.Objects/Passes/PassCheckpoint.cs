@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Passes;

@@ -1,14 +1,15 @@
 using System.Text;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Jobs;
-using Cairn.Objects.Listing;
-using Cairn.Objects.Multipart;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Jobs;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Passes;
 
@@ -26,8 +27,7 @@ internal sealed class ShareWalk
     /// <summary>Ten minutes of a store that is out. After that it may be only the drives of these objects.</summary>
     private const int MostWaits = 60;
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LastPause = TimeSpan.FromSeconds(10);
+    private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10));
 
     private readonly StoreEngine _engine;
     private readonly BucketCatalog _catalog;
@@ -216,7 +216,7 @@ internal sealed class ShareWalk
         ];
         PassCounts counts = new(left.Sum(item => item.Row.Values.Count), 0, 0);
         int all = left.Length;
-        TimeSpan pause = FirstPause;
+        TimeSpan pause = Retries.First;
         for (int attempt = 1; left.Length > 0 && !IsLost; attempt++)
         {
             int changed = 0;
@@ -247,7 +247,7 @@ internal sealed class ShareWalk
             if (left.Length > 0 && attempt < most)
             {
                 await Task.Delay(pause, _engine.Environment.Time, stopping);
-                pause = pause * 2 < LastPause ? pause * 2 : LastPause;
+                pause = Retries.Next(pause);
             }
             else
             {

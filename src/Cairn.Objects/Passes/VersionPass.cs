@@ -2,11 +2,12 @@ using System.Globalization;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Documents;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Passes;
 

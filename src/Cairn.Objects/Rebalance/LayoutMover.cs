@@ -1,7 +1,7 @@
 using Cairn.Drives;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
 
 namespace Cairn.Objects.Rebalance;
 

@@ -1,4 +1,5 @@
 using Cairn.Objects.Healing;
+using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Rebalance;
 

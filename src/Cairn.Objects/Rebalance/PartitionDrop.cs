@@ -1,8 +1,9 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
 
 namespace Cairn.Objects.Rebalance;
 

@@ -1,10 +1,9 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Changes;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
 
 namespace Cairn.Objects.Rebalance;
 

@@ -1,4 +1,3 @@
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Locks;
 using Cairn.Primitives.Ids;
 

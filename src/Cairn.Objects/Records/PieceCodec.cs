@@ -1,4 +1,5 @@
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;

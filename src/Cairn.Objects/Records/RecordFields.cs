@@ -1,8 +1,6 @@
 using System.Text;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Locks;
-using Cairn.Objects.Replicas;
-using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
@@ -30,6 +28,10 @@ internal sealed class RecordFields
     private const int EncryptionNumber = 37;
 
     private readonly byte[] _encoded;
+
+    public RecordFields WithOwner(string owner) => WithText(OwnerNumber, owner);
+
+    public RecordFields WithMethod(WriteMethod method) => With(MethodNumber, [(byte)method]);
 
     private RecordFields(byte[] encoded) => _encoded = encoded;
 
@@ -75,15 +77,6 @@ internal sealed class RecordFields
     /// <summary>How the data is encrypted; null: it is not.</summary>
     /// <exception cref="RecordFormatException">Malformed.</exception>
     public SealedKey? Encryption => TryFind(EncryptionNumber, out ReadOnlySpan<byte> key) ? SealedKey.Read(key) : null;
-
-    public static RecordFields Of(PutRequest request)
-    {
-        RecordFields fields = request.Acl is null ? None : None.WithAcl(request.Acl);
-        fields = request.Owner is null ? fields : fields.WithText(OwnerNumber, request.Owner);
-        fields = request.Method == WriteMethod.Put ? fields : fields.With(MethodNumber, [(byte)request.Method]);
-        fields = request.Origin is null ? fields : fields.WithOrigin(request.Origin.Id);
-        return request.HasLock ? fields.WithRetention(request.Retention).WithLegalHold(request.LegalHold) : fields;
-    }
 
     /// <exception cref="RecordFormatException">Malformed, or a newer release wrote a critical field.</exception>
     public static RecordFields Read(ReadOnlySpan<byte> encoded)

@@ -1,5 +1,6 @@
 using Cairn.Drives.Registers;
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
 
 namespace Cairn.Objects.Records;
 
@@ -10,4 +11,9 @@ internal sealed class RecordPieces : IRecordPieces
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
     public IReadOnlyList<DataPiece> GetPieces(RegisterSpace space, ReadOnlyMemory<byte> body) =>
         (RegisterSpaces.Find(space) ?? throw RecordFormatException.NewerSpace(space)).GetPieces(body);
+
+    public IReadOnlyList<int> GetPartNumbers(RegisterValue version) =>
+        VersionRecordCodec.DecodeHead(version.Body.Span).ETag.PartCount == 0
+            ? []
+            : [.. VersionRecordCodec.Decode(version, withParts: true).Parts.Select(part => part.Number)];
 }

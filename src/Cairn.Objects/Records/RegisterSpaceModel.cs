@@ -1,5 +1,5 @@
 using Cairn.Drives.Registers;
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Data;
 
 namespace Cairn.Objects.Records;
 

@@ -1,4 +1,4 @@
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Data;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 

@@ -1,5 +1,4 @@
-using Cairn.Objects.Data;
-using Cairn.Objects.Versions;
+using Cairn.Objects.Engine.Data;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;

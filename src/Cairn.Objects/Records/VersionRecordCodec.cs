@@ -1,5 +1,5 @@
-using Cairn.Objects.Commit;
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 

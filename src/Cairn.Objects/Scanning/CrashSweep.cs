@@ -1,8 +1,8 @@
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Jobs;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Multipart;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Scanning;
 

@@ -1,8 +1,9 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Jobs;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Primitives.Jobs;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Scanning;
 
@@ -25,7 +26,7 @@ internal sealed class PendingWatch(StoreEngine engine)
 
     // A coordinator that is alive finishes within it.
     private static readonly TimeSpan OrphanAge = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan LastPause = TimeSpan.FromMinutes(1);
+    private static readonly Backoff Retries = new(OrphanAge, TimeSpan.FromMinutes(1));
 
     private readonly Dictionary<PendingSlot, Attempt> _attempts = [];
     private readonly Job _job = engine.Jobs.Add("settle");
@@ -92,8 +93,7 @@ internal sealed class PendingWatch(StoreEngine engine)
         using StorePlacement.Use use = engine.Enter();
         await _job.TryAsync(
             pending.Key, async () => await engine.Quorum.Settler.ClearAsync(pending.Key, pending.Slot, stopping), stopping);
-        TimeSpan pause = attempt.Pause < OrphanAge ? OrphanAge : attempt.Pause * 2;
-        _attempts[pending] = new Attempt(time.GetTimestamp(), pause < LastPause ? pause : LastPause);
+        _attempts[pending] = new Attempt(time.GetTimestamp(), Retries.Next(attempt.Pause));
     }
 
     private int TurnOf(DriveHandle drive, RegisterKey key)

@@ -1,7 +1,10 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
+using Cairn.Drives.Local;
 using Cairn.Drives.Scrub;
-using Cairn.Objects.Jobs;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Healing;
+using Cairn.Primitives.Jobs;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Objects.Scrub;
@@ -14,7 +17,7 @@ namespace Cairn.Objects.Scrub;
 /// twice what lies between.
 /// </remarks>
 internal sealed class DriveScrubbing(
-    DriveBay bay, ObjectStore store, ScrubOptions options, TimeProvider time, ILogger logger)
+    DriveBay bay, RepairQueue repairs, Healer healer, ScrubOptions options, TimeProvider time, ILogger logger)
 {
     /// <summary>Bounds what is read twice after a restart, without a sync for every step.</summary>
     private static readonly TimeSpan NotePeriod = TimeSpan.FromMinutes(1);
@@ -112,12 +115,12 @@ internal sealed class DriveScrubbing(
         {
             if (finding is { Kind: ScrubFindingKind.Shard, Key: { } key, Slot: { } slot })
             {
-                store.RequestRepair(key, slot);
+                repairs.Add(new RepairTicket(key, slot));
             }
             else
             {
                 // The drive has it in its own journal.
-                store.OnDriveChanged();
+                healer.OnDriveChanged();
             }
         }
     }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Cairn.Drives;
+using Cairn.Drives.Local;
 using Cairn.Drives.Scrub;
 
 namespace Cairn.Objects.Scrub;

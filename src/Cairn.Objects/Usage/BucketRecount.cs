@@ -1,5 +1,5 @@
 using Cairn.Objects.Documents;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Usage;

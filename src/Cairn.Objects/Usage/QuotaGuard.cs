@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 

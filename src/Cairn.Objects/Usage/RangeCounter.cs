@@ -1,6 +1,6 @@
 using Cairn.Drives.Registers;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 

@@ -4,8 +4,8 @@ using System.Text;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Listing;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Usage;

@@ -1,5 +1,3 @@
-using Cairn.Objects.Records;
-
 namespace Cairn.Objects.Usage;
 
 /// <summary>Range tables and summaries to the content of documents and back.</summary>

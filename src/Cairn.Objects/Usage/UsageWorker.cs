@@ -2,7 +2,7 @@ using System.Text;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Usage;

@@ -1,4 +1,4 @@
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 
 namespace Cairn.Objects.Versions;

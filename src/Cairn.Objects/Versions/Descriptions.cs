@@ -1,6 +1,6 @@
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 

@@ -1,5 +1,5 @@
-using Cairn.Objects.Commit;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 
 namespace Cairn.Objects.Versions;

@@ -1,7 +1,7 @@
 using System.Text;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Listing;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Versions;

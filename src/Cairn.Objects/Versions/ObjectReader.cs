@@ -1,5 +1,5 @@
 using System.IO.Pipelines;
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Data;
 
 namespace Cairn.Objects.Versions;
 

@@ -1,6 +1,6 @@
 using System.Collections;
-using Cairn.Objects.Commit;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 
 namespace Cairn.Objects.Versions;

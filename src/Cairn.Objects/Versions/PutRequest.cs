@@ -1,6 +1,7 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Locks;
+using Cairn.Objects.Records;
 
 namespace Cairn.Objects.Versions;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Documents;
+using Cairn.Objects.Store;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
 

@@ -4,10 +4,10 @@ using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
+using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Keys;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Documents;
-using Cairn.Security.Sessions;
 
 namespace Cairn.Security.Identities;
 

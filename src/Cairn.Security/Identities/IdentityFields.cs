@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 
 namespace Cairn.Security.Identities;
 

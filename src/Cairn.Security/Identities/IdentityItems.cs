@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using Cairn.Objects;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Sites;
+using Cairn.Objects.Store;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
 

@@ -4,12 +4,12 @@ using System.Security.Cryptography;
 using System.Text;
 using Cairn.Objects;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 using Cairn.Primitives.Scheduling;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
+using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Keys;
-using Cairn.Security.Sessions;
 
 namespace Cairn.Security.Identities;
 

@@ -2,6 +2,7 @@ using Cairn.Objects;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Passes;
+using Cairn.Objects.Store;
 
 namespace Cairn.Security.Keys;
 
@@ -28,7 +29,7 @@ public sealed class MasterKeyRotation(ObjectStore store, TimeProvider time)
         }
 
         ObjectResult<UsedMasterKeys> used = await SettleAsync(cancellationToken);
-        ObjectResult<PassStatus> last = await store.ReadRotationAsync(cancellationToken);
+        ObjectResult<PassStatus> last = await store.Jobs.ReadRotationAsync(cancellationToken);
         if (!used.IsOk || last is { IsOk: true, Value.Ended: null })
         {
             return used.IsOk ? last : used.Error;
@@ -50,7 +51,7 @@ public sealed class MasterKeyRotation(ObjectStore store, TimeProvider time)
             UsedMasterKeys.DocumentName,
             present => Change(present, key => key.Unused is null && plan.Replaces(key.Name) ? key with { Leaving = plan.ToString() } : key),
             cancellationToken);
-        return marked.IsOk ? await store.RotateAsync(plan, cancellationToken) : marked.Error; // (3)
+        return marked.IsOk ? await store.Jobs.RotateAsync(plan, cancellationToken) : marked.Error; // (3)
     }
 
     /// <summary>Notes which keys the last rotation has freed, if it has ended. (4)</summary>
@@ -65,7 +66,7 @@ public sealed class MasterKeyRotation(ObjectStore store, TimeProvider time)
 
         UsedMasterKeys used = found.Document.Decode(UsedMasterKeys.Decode);
         if (used.Keys.All(key => key.Leaving is null)
-            || await store.ReadRotationAsync(cancellationToken) is not { IsOk: true, Value: { Ended: { } ended, Counts.Failed: 0 } last })
+            || await store.Jobs.ReadRotationAsync(cancellationToken) is not { IsOk: true, Value: { Ended: { } ended, Counts.Failed: 0 } last })
         {
             return used;
         }

@@ -1,7 +1,7 @@
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Jobs;
-using Cairn.Objects.Quorum;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Security.Keys;

@@ -1,7 +1,7 @@
 using Cairn.Objects;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Encryption;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 
 namespace Cairn.Security.Keys;
 

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Security.Keys;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Threading.Channels;
-using Cairn.Security.Sessions;
+using Cairn.Security.Policies;
 
 namespace Cairn.Security.Ldap;
 

@@ -1,4 +1,4 @@
-using Cairn.Security.Sessions;
+using Cairn.Security.Policies;
 
 namespace Cairn.Security.Ldap;
 

@@ -1,4 +1,3 @@
-using Cairn.Security.Identities;
 using Cairn.Security.Policies.Acls;
 using Cairn.Security.Policies.Actions;
 using Cairn.Security.Policies.Documents;

@@ -1,4 +1,3 @@
-using Cairn.Security.Identities;
 using Cairn.Security.Policies.Acls;
 
 namespace Cairn.Security.Policies;

@@ -1,4 +1,3 @@
-using Cairn.Security.Identities;
 using Cairn.Security.Policies.Actions;
 
 namespace Cairn.Security.Policies;

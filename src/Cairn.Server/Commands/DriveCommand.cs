@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Cairn.Cli;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Objects.Formation;
 using Cairn.Server.Composition;

@@ -1,7 +1,8 @@
 using System.CommandLine;
-using Cairn.Api.Sites;
+using Cairn.Admin.Sites;
 using Cairn.Cli;
 using Cairn.Cli.Input;
+using Cairn.Primitives.Settings;
 using Cairn.Server.Lifecycle;
 using Cairn.Server.Options;
 using Cairn.TablesApi.Configuration;

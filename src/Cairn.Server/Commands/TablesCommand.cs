@@ -1,14 +1,15 @@
 using System.CommandLine;
-using Cairn.Api.Audit;
 using Cairn.Cli;
 using Cairn.Cluster.Security;
 using Cairn.Drives.Os;
 using Cairn.Primitives.Memory;
 using Cairn.Server.Composition;
 using Cairn.Server.Diagnostics;
+using Cairn.Server.Lifecycle;
 using Cairn.Server.Options;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Hosting;
+using Cairn.Telemetry.Audit;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Commands;

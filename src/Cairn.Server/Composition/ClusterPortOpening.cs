@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
-using Cairn.Api.Http;
 using Cairn.Cluster.Security;
+using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
-using Cairn.Cluster.Transport.Sockets;
+using Cairn.Http.Hosting;
 using Cairn.Objects.Formation;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;

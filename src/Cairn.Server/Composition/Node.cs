@@ -1,30 +1,33 @@
 using System.Reflection;
-using Cairn.Api;
-using Cairn.Api.Admin;
-using Cairn.Api.Audit;
-using Cairn.Api.Events;
-using Cairn.Api.Health;
-using Cairn.Api.Metrics;
-using Cairn.Api.S3.Lifecycle;
-using Cairn.Api.Sites;
+using Cairn.Admin.Calls;
+using Cairn.Admin.Status;
 using Cairn.Cluster.Topology;
+using Cairn.Delivery.Events;
 using Cairn.Drives.Bays;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Federation;
+using Cairn.Federation.Running;
+using Cairn.Http.Calls;
 using Cairn.Objects;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Lifecycle;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Scrub;
+using Cairn.Objects.Store;
 using Cairn.Primitives.Memory;
+using Cairn.S3.Settings;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
 using Cairn.Security.Ldap;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Http;
 using Cairn.Server.Options;
+using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Hosting;
+using Cairn.Telemetry.Audit;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Composition;
@@ -152,8 +155,8 @@ internal sealed class Node : IAsyncDisposable
             api.Telemetry.Start(model.Otlp);
             ClientEndpoints endpoints = await ClientEndpoints.StartAsync(addresses, api, environment.Memory, logs); // (5)
             formation.Connections?.Membership.Agent.Activate();
-            store.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
-            store.StartLifecycle(LifecycleOf(model, own, formation));
+            store.Healing.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
+            store.Jobs.StartLifecycle(LifecycleOf(model, own, formation));
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
             return new(drives, formation, endpoints, serving, driveLog, logger)
                 { Audit = audit, Memory = environment.Memory, Telemetry = api.Telemetry, Tables = tables, Site = site };
@@ -240,8 +243,8 @@ internal sealed class Node : IAsyncDisposable
             // Nor do other objects have to wait for what the job finds again, and tells.
         }
 
-        store.StartRotations(clockDeviation);
-        store.StartJob("master-keys", async stopping =>
+        store.Jobs.StartRotations(clockDeviation);
+        store.Jobs.Start("master-keys", async stopping =>
         {
             await watch.LookAsync(stopping);
             return MasterKeyWatch.Period;
@@ -266,6 +269,7 @@ internal sealed class Node : IAsyncDisposable
             Host = model.Address.Host,
             Https = addresses.Api.Https,
             DefaultEncryption = model.S3.DefaultEncryption,
+            ApplyBucketSettings = BucketDefaults.Apply,
         });
 
     private static OsDriveOptions OptionsOf(ServerModel model, StoreEnvironment environment, RememberedDriveFile known, string[] paths) =>

@@ -1,9 +1,9 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
-using Cairn.Objects;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
 using Microsoft.Extensions.Logging;
 
@@ -15,9 +15,9 @@ internal sealed class DriveLog(ILogger logger, IReadOnlyList<DriveBay> bays)
     /// <summary>From now on; stopped by <see cref="Unfollow"/>.</summary>
     public void Follow(ObjectStore store)
     {
-        store.Healing += status => Tell(status, store.Layout);
-        store.Repaired = (drive, name) => Log.Repaired(logger, NameOf(drive, store.Layout), name);
-        store.AsideChanged = (drive, reason) => Tell(drive, reason, store.Layout);
+        store.Healing.Changed += status => Tell(status, store.Layout);
+        store.Healing.Repaired = (drive, name) => Log.Repaired(logger, NameOf(drive, store.Layout), name);
+        store.Healing.AsideChanged = (drive, reason) => Tell(drive, reason, store.Layout);
         foreach (DriveBay bay in bays)
         {
             bay.Changed += Tell;

@@ -1,6 +1,6 @@
 using Cairn.Drives;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Quorum;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Diagnostics;
@@ -83,4 +83,7 @@ internal static partial class Log
 
     [LoggerMessage(9010, LogLevel.Information, "Cannot determine yet which node this is: {Reason}")]
     public static partial void NodeUnknown(ILogger logger, string reason);
+
+    [LoggerMessage(7008, LogLevel.Information, "Leaving: reporting unhealthy and serving for another {Seconds} s")]
+    public static partial void TablesLeaving(ILogger logger, double seconds);
 }

@@ -1,4 +1,4 @@
-using Cairn.Api.Live;
+using Cairn.Admin.Status;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
 

@@ -1,6 +1,6 @@
 using System.Net;
-using Cairn.Api.Http;
 using Cairn.Cluster.Topology;
+using Cairn.Http.Hosting;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;
 using Microsoft.AspNetCore.Server.Kestrel.Https;

@@ -1,6 +1,5 @@
 using System.Net.Sockets;
-using Cairn.Api;
-using Cairn.Api.Http;
+using Cairn.Http.Hosting;
 using Cairn.Primitives.Memory;
 using Cairn.Server.Diagnostics;
 using Microsoft.Extensions.Logging;

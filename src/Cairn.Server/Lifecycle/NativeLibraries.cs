@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Cairn.Drives.Index.RocksDb;
+using Cairn.Server.Options;
 
 namespace Cairn.Server.Lifecycle;
 
@@ -13,16 +14,13 @@ namespace Cairn.Server.Lifecycle;
 /// </remarks>
 internal static class NativeLibraries
 {
-    /// <summary>The variable that names a RocksDB to use in the place of the build's own.</summary>
-    public const string RocksDbVariable = "CAIRN_ROCKSDB_LIBRARY";
-
     private const string FolderName = "native";
 
     /// <summary>Loads what the system lacks of the folder beside the executable, which a development build does not have.</summary>
     /// <exception cref="DllNotFoundException">A library of the folder cannot be loaded; the message is the linker's.</exception>
     public static void Load()
     {
-        if (Environment.GetEnvironmentVariable(RocksDbVariable) is { Length: > 0 } path)
+        if (Environment.GetEnvironmentVariable(ServerSettings.RocksDbVariable) is { Length: > 0 } path)
         {
             RocksDbLibrary.Use(path);
         }

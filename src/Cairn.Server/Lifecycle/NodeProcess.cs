@@ -3,7 +3,7 @@ using Cairn.Cli;
 using Cairn.Cluster.Security;
 using Cairn.Drives.Os;
 using Cairn.Objects.Formation;
-using Cairn.Primitives;
+using Cairn.Primitives.SelfChecks;
 using Cairn.Server.Composition;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Cairn.Api.Audit;
+using Cairn.Telemetry.Audit;
 
 namespace Cairn.Server.Options;
 

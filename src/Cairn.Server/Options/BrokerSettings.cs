@@ -1,5 +1,5 @@
-using Cairn.Api.Events.Brokers;
-using Cairn.Api.S3;
+using Cairn.Delivery.Brokers;
+using Cairn.Http.Calls;
 using Cairn.Objects.Events;
 
 namespace Cairn.Server.Options;
@@ -19,7 +19,7 @@ internal static class BrokerSettings
         let target = of.Kind.Read(
             set.Key,
             set.DistinctBy(pair => pair.Setting).ToDictionary(pair => pair.Setting.Name[start.Length..], pair => pair.Value),
-            options[ServerSettings.Region] ?? S3Options.DefaultRegion,
+            options[ServerSettings.Region] ?? ApiOptions.DefaultRegion,
             (setting, found) => refuse($"{Setting.Prefix}{start}{setting.Name}{set.Key}: {found}; accepted: {setting.Accepted}"))
         where target is not null
         select target;

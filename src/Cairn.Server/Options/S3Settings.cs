@@ -1,8 +1,8 @@
-using Cairn.Api.Http;
-using Cairn.Api.S3;
-using Cairn.Api.WebConsole;
+using Cairn.Http.Calls;
+using Cairn.Http.Hosting;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Lifecycle;
+using Cairn.S3.Settings;
 
 namespace Cairn.Server.Options;
 
@@ -62,7 +62,7 @@ internal static class S3Settings
         string? domains = Check(ServerSettings.Domain, text => text.Split(',').All(IsHostName));
         return new S3Options
         {
-            Region = region ?? S3Options.DefaultRegion,
+            Region = region ?? ApiOptions.DefaultRegion,
             AcceptsAnyRegion = region is null,
             Domains = [.. Split(domains).Select(name => name.Trim('.').ToLowerInvariant())],
             TrustedProxies = TrustedProxies.Parse(Check(Proxies, text => TrustedProxies.Parse(text) is not null) ?? "")!,

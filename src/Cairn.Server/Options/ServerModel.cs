@@ -1,18 +1,18 @@
-using Cairn.Api.Audit;
-using Cairn.Api.Http;
-using Cairn.Api.Metrics.Otlp;
-using Cairn.Api.S3;
-using Cairn.Api.Sites;
-using Cairn.Api.Sts.OpenId;
+using Cairn.Admin.Sites;
+using Cairn.Admin.Sts.OpenId;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
+using Cairn.Http.Hosting;
 using Cairn.Objects.Events;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Memory;
+using Cairn.S3.Settings;
 using Cairn.Security.Keys;
 using Cairn.Security.Ldap;
 using Cairn.TablesApi.Configuration;
+using Cairn.Telemetry.Audit;
+using Cairn.Telemetry.Otlp;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Options;

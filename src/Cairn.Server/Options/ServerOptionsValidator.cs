@@ -1,13 +1,13 @@
 using System.Globalization;
-using Cairn.Api.Audit;
-using Cairn.Api.Http;
-using Cairn.Api.Metrics.Otlp;
-using Cairn.Api.Sites;
-using Cairn.Api.Sts.OpenId;
+using Cairn.Admin.Sites;
+using Cairn.Admin.Sts.OpenId;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
+using Cairn.Http.Hosting;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Keys;
+using Cairn.Telemetry.Audit;
+using Cairn.Telemetry.Otlp;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Options;

@@ -1,7 +1,7 @@
 using System.Globalization;
-using Cairn.Api.Http;
-using Cairn.Api.Sts.OpenId;
+using Cairn.Admin.Sts.OpenId;
 using Cairn.Cli.Input;
+using Cairn.Http.Hosting;
 using Cairn.Security.Keys;
 using Cairn.Server.Lifecycle;
 using Cairn.TablesApi.Configuration;
@@ -11,6 +11,9 @@ namespace Cairn.Server.Options;
 /// <summary>The table of everything <c>cairn server</c> can be told.</summary>
 internal static class ServerSettings
 {
+    /// <summary>The variable that names a RocksDB library to use instead of the bundled one.</summary>
+    public const string RocksDbVariable = "CAIRN_ROCKSDB_LIBRARY";
+
     public static readonly Setting Drives = new(
         "VOLUMES",
         "drives",
@@ -447,7 +450,7 @@ internal static class ServerSettings
     /// <summary>Every variable that is read, and whether it decides how well data is protected.</summary>
     public static IReadOnlyDictionary<string, bool> Variables { get; } = All
         .SelectMany(setting => setting.EnvironmentNames.Concat(setting.FileNames), (setting, name) => (name, setting.IsProtection))
-        .Append((NativeLibraries.RocksDbVariable, false))
+        .Append((RocksDbVariable, false))
         .Append((MinioStart.FileVariable, true))
         .Append((MinioStart.OptionsVariable, false))
         .Concat(ServiceFlags.Variables)

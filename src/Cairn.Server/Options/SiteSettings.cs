@@ -1,9 +1,8 @@
 using System.Globalization;
-using Cairn.Api.Http;
-using Cairn.Api.Sites;
+using Cairn.Admin.Sites;
 using Cairn.Cluster.Transport;
 using Cairn.Federation;
-using Cairn.Federation.Rules;
+using Cairn.Http.Hosting;
 using Cairn.Server.Diagnostics;
 
 namespace Cairn.Server.Options;

@@ -1,5 +1,5 @@
-using Cairn.Api.Events;
-using Cairn.Api.S3;
+using Cairn.Delivery.Events;
+using Cairn.Http.Calls;
 
 namespace Cairn.Server.Options;
 
@@ -26,7 +26,7 @@ internal static class WebhookSettings
             .Select(webhook => EventWebhook.Read(
                 webhook.Key,
                 webhook.DistinctBy(pair => pair.Setting).ToDictionary(pair => pair.Setting.Name[Start.Length..], pair => pair.Value),
-                options[ServerSettings.Region] ?? S3Options.DefaultRegion,
+                options[ServerSettings.Region] ?? ApiOptions.DefaultRegion,
                 (name, found) => refuse(
                     $"{Setting.Prefix}{Start}{name}{webhook.Key}: {found}; "
                     + $"accepted: {All.Single(one => one.Name == Start + name).Accepted}")))

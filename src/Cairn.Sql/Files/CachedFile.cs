@@ -1,7 +1,7 @@
 using Cairn.Primitives.Scheduling;
 using Cairn.Sql.Parquet;
 using Cairn.Tables;
-using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 using Microsoft.Win32.SafeHandles;

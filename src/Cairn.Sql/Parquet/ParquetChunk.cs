@@ -1,4 +1,4 @@
-using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Sql.Parquet;

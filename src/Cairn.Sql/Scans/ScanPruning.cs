@@ -4,6 +4,7 @@ using Cairn.Sql.Files;
 using Cairn.Sql.Parquet;
 using Cairn.Sql.Worker;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Schemas;
 

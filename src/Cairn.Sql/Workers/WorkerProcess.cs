@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text;
 using Cairn.Primitives.Scheduling;
 using Cairn.Sql.Files;
-using Cairn.Sql.Scans;
 using Cairn.Sql.Worker;
 using Cairn.Tables;
 using Cairn.Tables.Engine;

@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;

@@ -1,5 +1,4 @@
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Writing;
 
 namespace Cairn.Tables.Catalog;
 

@@ -37,7 +37,7 @@ internal static partial class TableFiles
 
     /// <summary>Marks a further location as the table's, so that no other table can purge it.</summary>
     /// <exception cref="TableException">Another table has it, or a node could not read such a table yet.</exception>
-    public static async Task ClaimAsync(TableServiceParts parts, TableMetadata table, string location, CancellationToken cancellationToken)
+    public static async Task ClaimAsync(TableEnvironment parts, TableMetadata table, string location, CancellationToken cancellationToken)
     {
         if (await parts.AllowWiderTablesAsync("a replaced table", cancellationToken) is { } obstacle)
         {

@@ -11,7 +11,7 @@ namespace Cairn.Tables.Catalog;
 /// Concurrency: whoever gives a table a name reads the table, writes the name's object, and then commits on what it has read.
 /// Whoever takes over an object that points to a table of another name first commits to that table, which defeats such a commit.
 /// </remarks>
-internal sealed class TableNames(TableServiceParts parts, TableRoots roots)
+internal sealed class TableNames(TableEnvironment parts, TableRoots roots)
 {
     private const long CacheBytes = 4 << 20;
     private const int Tries = 20;

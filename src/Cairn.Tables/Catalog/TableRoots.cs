@@ -12,7 +12,7 @@ namespace Cairn.Tables.Catalog;
 /// Concurrency: commits of one node take turns; those of different nodes race.
 /// Failure: nothing is deleted while the outcome of a commit is unknown.
 /// </remarks>
-internal sealed class TableRoots(TableServiceParts parts)
+internal sealed class TableRoots(TableEnvironment parts)
 {
     public const long OutlineCacheBytes = 32 << 20;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 

@@ -1,3 +1,5 @@
+using Cairn.Tables.Catalog;
+
 namespace Cairn.Tables.Engine;
 
 /// <summary>Deletes or replaces the rows that a query selects from its first table, which has no log.</summary>

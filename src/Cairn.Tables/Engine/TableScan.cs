@@ -1,3 +1,4 @@
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
 using Cairn.Tables.Schemas;
 

@@ -1,3 +1,6 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Iceberg;
+
 namespace Cairn.Tables.Engine;
 
 /// <param name="Rows">What to write.</param>

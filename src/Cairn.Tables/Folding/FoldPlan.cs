@@ -1,5 +1,6 @@
 using Cairn.Tables.Log;
 using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Folding;
 
@@ -13,7 +14,7 @@ internal static class FoldPlan
     /// <param name="objects">Its unfolded objects.</param>
     /// <param name="cut">Objects that were written later are left.</param>
     /// <param name="parts">Scales the job to the memory.</param>
-    public static List<(LogEntry Entry, LogObject Rows)> Choose(TableView view, List<LogObject> objects, long cut, TableServiceParts parts)
+    public static List<(LogEntry Entry, LogObject Rows)> Choose(TableView view, List<LogObject> objects, long cut, TableEnvironment parts)
     {
         // A clock can go back, and a lane's order must not.
         Dictionary<string, long> reached = [];

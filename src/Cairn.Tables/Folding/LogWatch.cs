@@ -1,9 +1,9 @@
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Engine;
+using Cairn.Tables.Core;
 using Cairn.Tables.Log;
 using Cairn.Tables.Nodes;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
-using Cairn.Tables.Writing;
 
 namespace Cairn.Tables.Folding;
 

@@ -1,5 +1,3 @@
-using Cairn.Tables.Engine;
-
 namespace Cairn.Tables.Iceberg;
 
 /// <summary>What one snapshot adds and removes.</summary>

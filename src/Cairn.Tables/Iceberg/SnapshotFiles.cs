@@ -1,5 +1,3 @@
-using Cairn.Tables.Engine;
-
 namespace Cairn.Tables.Iceberg;
 
 /// <summary>The files of one snapshot.</summary>

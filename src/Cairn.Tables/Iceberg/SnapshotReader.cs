@@ -1,5 +1,4 @@
 using Cairn.Primitives.Memory;
-using Cairn.Tables.Engine;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Iceberg;

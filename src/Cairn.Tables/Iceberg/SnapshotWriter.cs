@@ -4,7 +4,7 @@ using Cairn.Tables.Storage;
 namespace Cairn.Tables.Iceberg;
 
 /// <summary>Writes the manifests and the manifest list of a new snapshot, all under new names.</summary>
-internal sealed class SnapshotWriter(TableServiceParts parts)
+internal sealed class SnapshotWriter(TableEnvironment parts)
 {
     // A reader opens every manifest, and a commit should rewrite little: small manifests are merged once there are this many.
     private const int SmallManifestsKept = 16;

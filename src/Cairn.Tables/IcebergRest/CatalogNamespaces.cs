@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.IcebergRest;

@@ -1,9 +1,10 @@
 using System.Text.Json.Nodes;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Engine;
+using Cairn.Tables.Core;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 

@@ -1,7 +1,7 @@
 using System.Buffers;
 using Cairn.Tables.Iceberg;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Writing;
 
 namespace Cairn.Tables.Log;
 

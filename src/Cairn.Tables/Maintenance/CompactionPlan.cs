@@ -1,4 +1,5 @@
-using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Maintenance;
 
@@ -13,7 +14,7 @@ internal static class CompactionPlan
     // Deleting one row in a hundred doubles the processor time of a scan.
     private const int RowsPerDelete = 100;
 
-    public static IEnumerable<IReadOnlyList<ScanFile>> Choose(IReadOnlyList<ScanFile> files, int today, TableServiceParts parts)
+    public static IEnumerable<IReadOnlyList<ScanFile>> Choose(IReadOnlyList<ScanFile> files, int today, TableEnvironment parts)
     {
         (long smallBytes, long targetBytes) = (parts.ScaleJob(SmallBytes), parts.ScaleJob(TargetBytes));
         HashSet<ScanFile> merged = [];

@@ -1,4 +1,5 @@
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 

@@ -1,5 +1,6 @@
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Nodes;

@@ -6,7 +6,7 @@ namespace Cairn.Tables.Nodes;
 
 /// <summary>Knows the nodes that serve a bucket's tables, by an object that each of them rewrites, and shares work among them.</summary>
 /// <remarks>A node writes nothing before there is a table. Ages are compared by the store's clock alone.</remarks>
-internal sealed class NodeRegistry(TableServiceParts parts)
+internal sealed class NodeRegistry(TableEnvironment parts)
 {
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(35);
     private static readonly TimeSpan Memory = TimeSpan.FromDays(1);

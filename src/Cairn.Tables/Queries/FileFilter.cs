@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Queries;

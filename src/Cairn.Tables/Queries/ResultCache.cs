@@ -5,7 +5,7 @@ using Cairn.Tables.Storage;
 namespace Cairn.Tables.Queries;
 
 /// <summary>Keeps first pages. A key holds the state of every table that was read, so an answer is never stale unless it may be.</summary>
-internal sealed class ResultCache(TableServiceParts parts)
+internal sealed class ResultCache(TableEnvironment parts)
 {
     private const long CapacityBytes = 64 << 20;
     private const int RowBytes = 48;

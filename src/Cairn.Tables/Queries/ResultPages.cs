@@ -8,7 +8,7 @@ namespace Cairn.Tables.Queries;
 
 /// <summary>Keeps what follows the first page of a result in the store, so that any node can give the next page.</summary>
 /// <remarks>A cursor is the result's random id, the number of a piece, and the number of rows of that piece that were given.</remarks>
-internal sealed partial class ResultPages(TableServiceParts parts)
+internal sealed partial class ResultPages(TableEnvironment parts)
 {
     private const string CutCursor = "cut";
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Cairn.Tables.Changes;
+using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;

@@ -55,7 +55,7 @@ internal static class StoreCalls
 
     /// <summary>Repeats a put whose outcome is unknown. Null can therefore also mean that an earlier try has succeeded.</summary>
     public static async Task<string?> PutPatientlyAsync(
-        this TableServiceParts parts, string key, byte[] content, PutCondition condition, CancellationToken cancellationToken)
+        this TableEnvironment parts, string key, byte[] content, PutCondition condition, CancellationToken cancellationToken)
     {
         for (int attempt = 1; ; attempt++)
         {
@@ -71,11 +71,11 @@ internal static class StoreCalls
     }
 
     /// <summary>Waits for a random time that doubles with each attempt, up to a second, so that rivals fall out of step.</summary>
-    public static Task BackOffAsync(this TableServiceParts parts, int attempt, CancellationToken cancellationToken) => Task.Delay(
+    public static Task BackOffAsync(this TableEnvironment parts, int attempt, CancellationToken cancellationToken) => Task.Delay(
         TimeSpan.FromMilliseconds(1 + (long)(parts.Entropy.NextUInt64() % (8UL << Math.Min(attempt, 7)))), parts.Time, cancellationToken);
 
     /// <summary>A UUID of version 7, which sorts by time.</summary>
-    public static string NewId(this TableServiceParts parts)
+    public static string NewId(this TableEnvironment parts)
     {
         Span<byte> bytes = stackalloc byte[16];
         BinaryPrimitives.WriteInt64BigEndian(bytes, parts.Time.GetUtcNow().ToUnixTimeMilliseconds() << 16);

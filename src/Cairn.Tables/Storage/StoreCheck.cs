@@ -3,7 +3,7 @@ namespace Cairn.Tables.Storage;
 /// <summary>Finds out whether a foreign store honours conditions. One that ignores them would lose rows.</summary>
 internal static class StoreCheck
 {
-    public static async Task RunAsync(TableServiceParts parts, CancellationToken cancellationToken)
+    public static async Task RunAsync(TableEnvironment parts, CancellationToken cancellationToken)
     {
         ITableStore store = parts.Store;
         string key = $"{StoreKeys.Results}check-{parts.NewId()}";

@@ -1,3 +1,5 @@
+using Cairn.Tables.Rows;
+
 namespace Cairn.Tables.Writing;
 
 /// <param name="Rows">Rows that were loaded.</param>

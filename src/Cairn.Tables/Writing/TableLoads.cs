@@ -1,10 +1,11 @@
 using System.Buffers;
 using Cairn.Primitives.Memory;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Engine;
+using Cairn.Tables.Core;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 

@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
 using Cairn.Tables.Folding;
-using Cairn.Tables.Log;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Writing;

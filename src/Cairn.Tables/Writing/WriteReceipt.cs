@@ -1,3 +1,5 @@
+using Cairn.Tables.Rows;
+
 namespace Cairn.Tables.Writing;
 
 /// <param name="Ids">One for each row of the request; null where the row was refused.</param>

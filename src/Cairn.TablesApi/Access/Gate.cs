@@ -1,4 +1,4 @@
-using Cairn.Api.TableAccess;
+using Cairn.Http.Tables;
 using Cairn.Tables;
 using Cairn.Tables.Storage;
 using Cairn.TablesApi.Configuration;

@@ -1,4 +1,4 @@
-using Cairn.Api.TableAccess;
+using Cairn.Http.Tables;
 
 namespace Cairn.TablesApi.Access;
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
-using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Configuration;
+using Cairn.TablesApi.Contracts;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 

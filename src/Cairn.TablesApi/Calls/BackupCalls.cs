@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using Cairn.Tables;
 using Cairn.Tables.Backups;
+using Cairn.Tables.Service;
+using Cairn.TablesApi.Contracts;
 
 namespace Cairn.TablesApi.Calls;
 

@@ -1,6 +1,8 @@
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Schemas;
+using Cairn.Tables.Service;
+using Cairn.TablesApi.Contracts;
 
 namespace Cairn.TablesApi.Calls;
 

@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using Cairn.Import;
-using Cairn.Sql;
+using Cairn.Import.Files;
+using Cairn.Sql.Engine;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Metrics;
 using Microsoft.AspNetCore.Http;
 

@@ -1,7 +1,8 @@
 using System.Runtime.InteropServices;
-using Cairn.Tables;
 using Cairn.Tables.Log;
+using Cairn.Tables.Service;
 using Cairn.TablesApi.Configuration;
+using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Metrics;
 
 namespace Cairn.TablesApi.Calls;

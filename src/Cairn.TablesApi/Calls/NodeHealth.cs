@@ -1,5 +1,6 @@
 using Cairn.Tables;
 using Cairn.Tables.Nodes;
+using Cairn.Tables.Service;
 using Cairn.TablesApi.Access;
 
 namespace Cairn.TablesApi.Calls;

@@ -2,11 +2,13 @@ using System.Buffers;
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
-using Cairn.Api.TableAccess;
+using Cairn.Http.Tables;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Queries;
+using Cairn.Tables.Service;
 using Cairn.TablesApi.Access;
+using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Metrics;
 
 namespace Cairn.TablesApi.Calls;

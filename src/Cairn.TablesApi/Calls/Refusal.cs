@@ -1,6 +1,5 @@
 using Cairn.Tables;
 using Cairn.TablesApi.Access;
-using Cairn.TablesApi.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 

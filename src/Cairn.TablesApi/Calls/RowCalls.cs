@@ -1,7 +1,10 @@
 using System.Diagnostics;
 using System.Globalization;
 using Cairn.Tables;
+using Cairn.Tables.Rows;
+using Cairn.Tables.Service;
 using Cairn.Tables.Writing;
+using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Metrics;
 using Microsoft.AspNetCore.Http;
 

@@ -1,5 +1,6 @@
-using Cairn.Api.TableAccess;
+using Cairn.Http.Audit;
 using Cairn.Tables;
+using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Configuration;

@@ -1,8 +1,7 @@
-using Cairn.Api.Http;
 using Cairn.Client.S3;
-using Cairn.Sql;
+using Cairn.Http.Hosting;
+using Cairn.Sql.Workers;
 using Cairn.Tables;
-using Cairn.TablesApi.Access;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.TablesApi.Configuration;

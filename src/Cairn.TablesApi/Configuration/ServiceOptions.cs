@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Cairn.Cli.Input;
+using Cairn.Primitives.Settings;
 
 namespace Cairn.TablesApi.Configuration;
 

@@ -1,11 +1,10 @@
 using System.Globalization;
-using Cairn.Api.Http;
-using Cairn.Api.S3;
-using Cairn.Api.TableAccess;
 using Cairn.Client.S3;
-using Cairn.Sql;
+using Cairn.Http.Hosting;
+using Cairn.Http.Tables;
+using Cairn.Http.Targets;
+using Cairn.Sql.Workers;
 using Cairn.Tables;
-using Cairn.TablesApi.Access;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.TablesApi.Configuration;

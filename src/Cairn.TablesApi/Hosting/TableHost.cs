@@ -1,10 +1,12 @@
-using Cairn.Api.Http;
-using Cairn.Api.TableAccess;
 using Cairn.Client.S3;
-using Cairn.Import;
+using Cairn.Http.Hosting;
+using Cairn.Http.Tables;
+using Cairn.Import.Files;
 using Cairn.Primitives.Memory;
-using Cairn.Sql;
+using Cairn.Sql.Engine;
 using Cairn.Tables;
+using Cairn.Tables.Core;
+using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
@@ -52,7 +54,11 @@ public sealed class TableHost : IAsyncDisposable
         TableMetrics metrics = new();
         Store = new WatchedStore(
             _client is null
-                ? new NodeTableStore(parts.Store!, _model.Bucket) { DefaultEncryption = parts.DefaultEncryption }
+                ? new NodeTableStore(parts.Store!, _model.Bucket)
+                {
+                    DefaultEncryption = parts.DefaultEncryption,
+                    ApplyBucketSettings = parts.ApplyBucketSettings!,
+                }
                 : new S3TableStore(_client, _model.Bucket),
             metrics);
         _engine = new SqlEngine(_model.Engine with { Budget = parts.Memory }, Store);
@@ -155,6 +161,8 @@ public sealed class TableHost : IAsyncDisposable
         _client?.Dispose();
         _stop.Dispose();
     }
+
+    public static string Version => NodeCalls.Version;
 
     private static string? FindObstacle(MemoryLimit limit) => limit.Bytes >= MemoryBudget.MinBytesWithTables
         ? null

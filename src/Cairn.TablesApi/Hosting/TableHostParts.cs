@@ -1,6 +1,8 @@
 using System.Net;
-using Cairn.Objects;
+using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Store;
+using Cairn.Objects.Versions;
 using Cairn.Primitives;
 using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
@@ -34,4 +36,7 @@ public sealed record TableHostParts(ServiceModel Model, IEntropy Entropy, IWorkS
 
     /// <summary>As in S3Options.</summary>
     public EncryptionRequest? DefaultEncryption { get; init; }
+
+    /// <summary>Adds the default encryption and the quota of the bucket to a write. Required together with Store.</summary>
+    public Func<BucketSettings, PutRequest, PutRequest>? ApplyBucketSettings { get; init; }
 }

@@ -1,9 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
-using Cairn.Api.Http;
+using Cairn.Http.Hosting;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Configuration;
-using Cairn.TablesApi.Metrics;
 using Cairn.TablesApi.Rest;
 using Cairn.TablesApi.Rpc;
 using Microsoft.AspNetCore.Http;

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Cairn.Api.Metrics;
+using Cairn.Telemetry.Metrics;
 
 namespace Cairn.TablesApi.Metrics;
 

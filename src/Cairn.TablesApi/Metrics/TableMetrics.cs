@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using Cairn.Api.Metrics;
-using Cairn.Tables.Folding;
+using Cairn.Tables;
 using Cairn.Tables.Log;
+using Cairn.Telemetry.Metrics;
 
 namespace Cairn.TablesApi.Metrics;
 

@@ -1,11 +1,12 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
-using Cairn.Api.TableAccess;
+using Cairn.Http.Tables;
 using Cairn.Tables;
 using Cairn.Tables.IcebergRest;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Contracts;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 

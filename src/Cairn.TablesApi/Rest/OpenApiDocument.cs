@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Contracts;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.TablesApi.Rest;

@@ -1,6 +1,7 @@
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Contracts;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Net.Http.Headers;
 

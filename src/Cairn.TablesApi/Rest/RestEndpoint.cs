@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using Cairn.Api.TableAccess;
+using Cairn.Http.Tables;
 using Cairn.Tables;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Contracts;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;

@@ -1,8 +1,9 @@
-using Cairn.Cli.Commands;
+using Cairn.Client.Sql;
 using Cairn.Import;
 using Cairn.Tables;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Contracts;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.TablesApi.Rest;

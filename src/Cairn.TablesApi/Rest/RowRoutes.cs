@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Cairn.Tables;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Writing;
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Contracts;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.TablesApi.Rest;

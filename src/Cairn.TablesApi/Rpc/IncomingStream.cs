@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cairn.Tables;
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Rpc.Contract;
 using Google.Protobuf;
 using Grpc.Core;

@@ -5,6 +5,7 @@ using System.Runtime.CompilerServices;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Rpc.Contract;
 using Grpc.Core;
 

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text.Json;
 using Cairn.Tables;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Writing;
 using Cairn.TablesApi.Rest;
 using Cairn.TablesApi.Rpc.Contract;
 using Google.Protobuf.WellKnownTypes;

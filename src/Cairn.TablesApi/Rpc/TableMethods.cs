@@ -1,5 +1,6 @@
 using Cairn.Tables;
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Rpc.Contract;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
@@ -150,7 +151,7 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
 
     private static Timestamp? Render(DateTimeOffset? time) => time?.ToTimestamp();
 
-    private static Calls.TableConfig? Read(Contract.TableConfig? config) => config is null ? null : new()
+    private static Contracts.TableConfig? Read(Contract.TableConfig? config) => config is null ? null : new()
     {
         BufferSize = config.BufferSize,
         FlushIntervalSeconds = config.FlushIntervalSeconds,
@@ -180,7 +181,7 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
     };
 
     /// <summary>Renders the settings of an answer, in which none is null.</summary>
-    private static Contract.TableConfig Render(Calls.TableConfig config) => new()
+    private static Contract.TableConfig Render(Contracts.TableConfig config) => new()
     {
         BufferSize = config.BufferSize!.Value,
         FlushIntervalSeconds = config.FlushIntervalSeconds!.Value,

@@ -1,4 +1,5 @@
 using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Rpc.Contract;
 using Grpc.Core;
 

@@ -1,10 +1,11 @@
 using System.IO.Pipelines;
 using System.Runtime.InteropServices;
-using Cairn.Api.S3.Buckets;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Listing;
+using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Tables;
 using Cairn.Tables.Storage;
@@ -25,6 +26,9 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
     private const int MaxBufferBytes = 512 << 10;
 
     public string Bucket => bucket;
+
+    /// <summary>Adds the default encryption and the quota of the bucket to a write.</summary>
+    public required Func<BucketSettings, PutRequest, PutRequest> ApplyBucketSettings { get; init; }
 
     /// <summary>As in S3Options.</summary>
     public EncryptionRequest? DefaultEncryption { get; init; }
@@ -132,7 +136,7 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
     {
         BucketDescription found = await FindBucketAsync(cancellationToken) ?? await MakeBucketAsync(cancellationToken);
         var settings = await store.GetBucketSettingsAsync(found, cancellationToken);
-        PutRequest request = BucketDefaults.Apply(settings.IsOk ? settings.Value : throw Failed(settings.Error), new PutRequest
+        PutRequest request = ApplyBucketSettings(settings.IsOk ? settings.Value : throw Failed(settings.Error), new PutRequest
         {
             Encryption = DefaultEncryption,
             Bucket = bucket,

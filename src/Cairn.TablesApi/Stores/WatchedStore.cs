@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Xml;
 using Cairn.Client.S3;
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Data;
 using Cairn.Tables;
 using Cairn.Tables.Storage;
 using Cairn.TablesApi.Metrics;

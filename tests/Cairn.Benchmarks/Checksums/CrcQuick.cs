@@ -18,9 +18,6 @@ internal static class CrcQuick
             table.Measure($"CRC32 {size} {Crc32.Algorithm.KernelName}", size, () => Crc32.Compute(source), null, bar);
             table.Measure($"CRC32C {size} {Crc32C.Algorithm.KernelName}", size, () => Crc32C.Compute(source), null, bar);
             table.Measure($"CRC64NVME {size} {Crc64Nvme.Algorithm.KernelName}", size, () => Crc64Nvme.Compute(source), null, bar);
-            table.Measure($"XXHASH64 {size}", size, () => XxHash64.Compute(source), null, null);
-            table.Measure($"XXHASH3 {size}", size, () => XxHash3.Compute(source), null, null);
-            table.Measure($"XXHASH128 {size}", size, () => XxHash128.Compute(source), null, null);
         }
     }
 }

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text;
 using Cairn.Drives;
 using Cairn.Drives.Bays;
-using Cairn.Drives.Os;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Registers;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;

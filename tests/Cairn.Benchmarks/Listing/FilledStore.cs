@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
 using Cairn.Drives;
-using Cairn.Drives.Os;
+using Cairn.Drives.Mounting;
 using Cairn.Objects;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Primitives;
 using Cairn.Primitives.Scheduling;

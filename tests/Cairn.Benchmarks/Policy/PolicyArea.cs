@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using Cairn.Benchmarks.Measurement;
-using Cairn.Security.Identities;
+using Cairn.Security;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Documents;
 

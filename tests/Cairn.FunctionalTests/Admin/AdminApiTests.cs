@@ -1,7 +1,8 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using Cairn.Api.Admin;
+using Cairn.Admin.Calls;
+using Cairn.Admin.Routing;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;

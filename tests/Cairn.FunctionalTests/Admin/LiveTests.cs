@@ -1,11 +1,11 @@
 using System.Text.Json;
-using Cairn.Api.Health;
-using Cairn.Api.Live;
-using Cairn.Api.S3;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
+using Cairn.Http.Calls;
+using Cairn.S3.Settings;
+using Cairn.Telemetry;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Admin;

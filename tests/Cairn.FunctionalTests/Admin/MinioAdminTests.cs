@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Cairn.Api.Admin.Minio;
+using Cairn.Admin.Minio;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Primitives.SigV4;
 using Xunit;

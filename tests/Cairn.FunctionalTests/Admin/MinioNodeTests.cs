@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Cairn.Api.Health;
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Http.Calls;
 using Cairn.Primitives.SigV4;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Admin;

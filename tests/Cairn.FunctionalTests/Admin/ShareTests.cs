@@ -155,7 +155,7 @@ public sealed class ShareTests(S3Server server) : IDisposable
     /// <summary>A node whose links begin with the address of another one.</summary>
     private async Task<AdminClient> ConnectAsync(TestUser user) => new(new Cairn.Client.S3.S3ClientOptions
     {
-        Endpoint = await server.StartAsync(new Cairn.Api.S3.S3Options(), change: parts => parts with { PublicAddress = server.Address }),
+        Endpoint = await server.StartAsync(new Cairn.S3.Settings.S3Options(), change: parts => parts with { PublicAddress = server.Address }),
         AccessKey = user.AccessKey,
         SecretKey = user.SecretKey,
     });

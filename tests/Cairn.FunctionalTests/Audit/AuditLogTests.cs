@@ -1,12 +1,12 @@
 using System.Text;
 using System.Text.Json;
-using Cairn.Api.Admin.Minio;
-using Cairn.Api.Audit;
-using Cairn.Api.S3;
+using Cairn.Admin.Minio;
 using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Sessions;
 using Cairn.Primitives.SigV4;
+using Cairn.S3.Settings;
+using Cairn.Telemetry.Audit;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

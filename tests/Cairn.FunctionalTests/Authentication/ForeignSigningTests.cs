@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Primitives.SigV4;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Authentication;

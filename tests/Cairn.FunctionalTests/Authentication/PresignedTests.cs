@@ -2,8 +2,9 @@ using System.Security.Cryptography;
 using System.Text;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Http.Targets;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Authentication;

@@ -1,6 +1,6 @@
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Primitives.SigV4;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Authentication;

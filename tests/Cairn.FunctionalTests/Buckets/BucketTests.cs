@@ -1,7 +1,8 @@
 using Amazon.S3.Model;
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Http.Targets;
 using Cairn.Primitives.SigV4;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Buckets;

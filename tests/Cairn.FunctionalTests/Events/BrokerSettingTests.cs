@@ -1,4 +1,4 @@
-using Cairn.Api.Events.Brokers;
+using Cairn.Delivery.Brokers;
 using Cairn.Server.Options;
 using Xunit;
 

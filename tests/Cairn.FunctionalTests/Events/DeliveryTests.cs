@@ -1,11 +1,11 @@
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
-using Cairn.Api.Events;
-using Cairn.Api.S3;
 using Cairn.Client.Admin;
+using Cairn.Delivery.Events;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.FunctionalTests.Sharing;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Events;

@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
-using Cairn.Api.Events;
-using Cairn.Api.S3;
-using Cairn.Api.S3.Errors;
+using Cairn.Delivery.Events;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
+using Cairn.Http.Errors;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Events;

@@ -1,9 +1,11 @@
 using System.Text.Json;
-using Cairn.Api.Health;
-using Cairn.Api.S3;
+using Cairn.Admin.Health;
+using Cairn.Admin.Status;
 using Cairn.Client.Admin;
 using Cairn.Drives;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Http.Calls;
+using Cairn.S3.Settings;
 using Microsoft.AspNetCore.Http;
 using Xunit;
 

@@ -3,15 +3,18 @@ using System.Reflection;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Cairn.Api;
-using Cairn.Api.Audit;
-using Cairn.Api.Health;
-using Cairn.Api.S3;
-using Cairn.Api.Sts.OpenId;
-using Cairn.Objects.Quorum;
+using Cairn.Admin.Calls;
+using Cairn.Admin.Sts.OpenId;
+using Cairn.Http.Calls;
+using Cairn.Http.Hosting;
+using Cairn.Http.Targets;
+using Cairn.Objects.Engine;
 using Cairn.Primitives.SigV4;
+using Cairn.S3.Settings;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
+using Cairn.Server.Http;
+using Cairn.Telemetry.Audit;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -51,7 +54,7 @@ public sealed class S3Server : IAsyncLifetime
     /// <summary>Raw requests, signed unless a test says otherwise.</summary>
     public RawS3 Raw { get; private set; } = null!;
 
-    internal Cairn.Objects.ObjectStore Store => _store!.Store;
+    internal Cairn.Objects.Store.ObjectStore Store => _store!.Store;
 
     public async ValueTask InitializeAsync()
     {
@@ -108,7 +111,7 @@ public sealed class S3Server : IAsyncLifetime
         ApiEndpoint endpoint = new(change?.Invoke(parts) ?? parts);
         if (port is null)
         {
-            application.UseS3(endpoint);
+            application.Run(endpoint.HandleAsync);
         }
         else
         {

@@ -1,13 +1,13 @@
 using System.Security.Cryptography;
-using Cairn.Api.Admin;
-using Cairn.Api.S3.Lifecycle;
+using Cairn.Admin.Status;
 using Cairn.Drives;
 using Cairn.Drives.Index.RocksDb;
-using Cairn.Drives.Os;
-using Cairn.Objects;
+using Cairn.Drives.Mounting;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Lifecycle;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Store;
+using Cairn.S3.Settings;
 using Cairn.Security.Keys;
 
 namespace Cairn.FunctionalTests.Hosting;
@@ -76,8 +76,8 @@ internal sealed class TempStore : IAsyncDisposable
             MasterKeys = masterKeys,
         });
         masterKeys.Follow(store.Documents);
-        store.StartLifecycle(new LifecycleParts(LifecycleDocument.Find) { Day = new LifecycleDay(TimeSpan.FromSeconds(2)) });
-        store.StartRotations();
+        store.Jobs.StartLifecycle(new LifecycleParts(LifecycleDocument.Find) { Day = new LifecycleDay(TimeSpan.FromSeconds(2)) });
+        store.Jobs.StartRotations();
         return new TempStore(root, drives, store, planned, environment);
     }
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Xml.Linq;
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.S3.Settings;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Xunit;
 

@@ -1,6 +1,6 @@
-using Cairn.Api.S3;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.S3.Settings;
 using Microsoft.AspNetCore.Http;
 using Xunit;
 

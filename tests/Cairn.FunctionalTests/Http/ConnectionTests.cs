@@ -1,6 +1,6 @@
 using System.Text;
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Http;

@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
-using Cairn.Api.S3;
-using Cairn.Api.S3.Routing;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.S3.Routing;
+using Cairn.S3.Settings;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Xunit;

@@ -1,6 +1,6 @@
 using System.Reflection;
 using Amazon.S3;
-using Cairn.Api.S3.Routing;
+using Cairn.S3.Routing;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Http;

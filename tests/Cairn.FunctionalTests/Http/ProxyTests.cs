@@ -1,8 +1,8 @@
 using System.Text;
-using Cairn.Api.Http;
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
+using Cairn.Http.Hosting;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Http;

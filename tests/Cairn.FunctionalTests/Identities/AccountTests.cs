@@ -1,8 +1,10 @@
 using System.Xml.Linq;
-using Cairn.Api.Admin;
+using Cairn.Admin.Calls;
+using Cairn.Admin.Routing;
 using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Sharing;
+using Cairn.Security;
 using Cairn.Security.Identities;
 using Xunit;
 

@@ -1,11 +1,11 @@
 using System.Net;
 using System.Text.Json;
 using Amazon.SecurityToken.Model;
-using Cairn.Api.S3;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Sessions;
+using Cairn.S3.Settings;
 using Cairn.Security.Identities;
 using Xunit;
 

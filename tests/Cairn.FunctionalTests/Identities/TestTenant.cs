@@ -1,6 +1,6 @@
 using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;
-using Cairn.Security.Identities;
+using Cairn.Security;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Identities;

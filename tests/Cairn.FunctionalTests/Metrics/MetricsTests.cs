@@ -3,10 +3,10 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
-using Cairn.Api.Metrics;
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
+using Cairn.S3.Settings;
+using Cairn.Telemetry.Metrics;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Metrics;

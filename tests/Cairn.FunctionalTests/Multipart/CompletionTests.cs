@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using System.Xml.Linq;
 using Amazon.S3.Model;
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Http.Targets;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Multipart;

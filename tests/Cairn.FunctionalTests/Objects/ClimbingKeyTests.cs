@@ -1,5 +1,6 @@
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Objects.Versions;
+using Cairn.Objects.Writes;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Objects;

@@ -5,11 +5,12 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Amazon.SecurityToken;
 using Amazon.SecurityToken.Model;
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.FunctionalTests.Sharing;
+using Cairn.Http.Targets;
 using Cairn.Primitives.SigV4;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sessions;

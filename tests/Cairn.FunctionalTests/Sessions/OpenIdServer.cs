@@ -1,6 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
-using Cairn.Api.Sts.OpenId;
+using Cairn.Admin.Sts.OpenId;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;

@@ -1,9 +1,10 @@
 using System.Text;
 using Amazon.S3;
 using Amazon.S3.Model;
-using Cairn.Api.S3;
 using Cairn.FunctionalTests.Hosting;
-using Cairn.Security.Identities;
+using Cairn.Http.Targets;
+using Cairn.S3.Settings;
+using Cairn.Security;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sharing;

@@ -4,7 +4,7 @@ using Amazon.S3.Model;
 using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
-using Cairn.Security.Identities;
+using Cairn.Security;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sharing;

@@ -1,6 +1,6 @@
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
-using Cairn.Tables.Writing;
+using Cairn.Tables.Rows;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;

@@ -1,6 +1,6 @@
 using System.Text;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Writing;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;

@@ -1,12 +1,12 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Cairn.Sql;
+using Cairn.Sql.Engine;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Queries;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Writing;
 using Cairn.Testing.Simulation.Tables;
 using Xunit;
 

@@ -1,14 +1,14 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Cairn.Api.Audit;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.FunctionalTests.WebConsole;
 using Cairn.Primitives.SigV4;
-using Cairn.TablesApi.Access;
+using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Rest;
 using Cairn.TablesApi.Rpc.Contract;
+using Cairn.Telemetry.Audit;
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;

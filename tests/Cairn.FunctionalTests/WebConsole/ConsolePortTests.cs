@@ -1,9 +1,9 @@
 using System.Net;
 using System.Reflection;
 using Amazon.S3.Model;
-using Cairn.Api.WebConsole;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
+using Cairn.Http.Hosting;
 using Xunit;
 
 namespace Cairn.FunctionalTests.WebConsole;

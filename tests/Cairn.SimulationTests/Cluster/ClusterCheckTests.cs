@@ -1,6 +1,7 @@
 using Cairn.Objects.Checks;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Jobs;
 using Cairn.Testing.Simulation;
 using Cairn.Testing.Simulation.Clusters;
 using Cairn.Testing.Simulation.Stores;

@@ -1,8 +1,8 @@
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Passes;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation;
@@ -90,7 +90,7 @@ public sealed class LifecyclePassTests
         ]);
         _ = node.CallAsync(store =>
         {
-            store.StartLifecycle(new LifecycleParts(settings => settings.Find("rules") is null ? null : rules) { Day = day });
+            store.Jobs.StartLifecycle(new LifecycleParts(settings => settings.Find("rules") is null ? null : rules) { Day = day });
             return Task.FromResult(true);
         });
     }
@@ -106,7 +106,7 @@ public sealed class LifecyclePassTests
         for (DateTimeOffset end = cluster.Nodes[0].Process.Time.GetUtcNow() + Patience; ;)
         {
             ObjectResult<PassStatus> status = await cluster.Nodes[0].CallAsync(
-                store => store.FindPass("lifecycle")!.ReadStatusAsync(default).AsTask());
+                store => store.Jobs.FindPass("lifecycle")!.ReadStatusAsync(default).AsTask());
             if (status is { IsOk: true, Value.Ended: not null } || cluster.Nodes[0].Process.Time.GetUtcNow() > end)
             {
                 return status is { IsOk: true, Value.Ended: not null };

@@ -1,8 +1,8 @@
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Multipart;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Passes;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Testing.Simulation;
 using Cairn.Testing.Simulation.Clusters;
@@ -103,13 +103,13 @@ public sealed class VersionPassTests
     private static Task<bool> JoinAsync(SimCluster cluster, SimNode node, List<(string Node, string Version)> seen) =>
         node.CallAsync(store =>
         {
-            store.AddPass(new Visitor(cluster.World, node.Name, seen));
+            store.Jobs.AddPass(new Visitor(cluster.World, node.Name, seen));
             return Task.FromResult(true);
         });
 
     private static async Task<PassStatus> StartAsync(SimNode node, string run)
     {
-        ObjectResult<PassStatus> started = await node.CallAsync(store => store.FindPass("test")!.StartAsync(run, default).AsTask());
+        ObjectResult<PassStatus> started = await node.CallAsync(store => store.Jobs.FindPass("test")!.StartAsync(run, default).AsTask());
         Assert.Equal(ObjectError.None, started.Error);
         return started.Value!;
     }
@@ -118,7 +118,7 @@ public sealed class VersionPassTests
     {
         for (TimeSpan end = cluster.World.Now + Patience; ; await cluster.World.DelayAsync(TimeSpan.FromSeconds(1)))
         {
-            ObjectResult<PassStatus> read = await node.CallAsync(store => store.FindPass("test")!.ReadStatusAsync(default).AsTask());
+            ObjectResult<PassStatus> read = await node.CallAsync(store => store.Jobs.FindPass("test")!.ReadStatusAsync(default).AsTask());
             if (read is { IsOk: true, Value.Ended: not null })
             {
                 return read.Value;

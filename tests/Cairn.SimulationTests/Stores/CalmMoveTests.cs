@@ -1,6 +1,6 @@
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation.Stores;
 using Xunit;

@@ -3,9 +3,8 @@ using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Jobs;
-using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Jobs;
 using Cairn.Testing.Simulation.Disks;
 using Cairn.Testing.Simulation.Stores;
 using Cairn.Testing.Simulation.Stores.Mutations;
@@ -37,10 +36,10 @@ public sealed class JobScenarioTests
             await s.Store.StartAsync();
             await s.World.DelayAsync(TimeSpan.FromMinutes(3));
 
-            HealStatus healing = await s.Store.CallAsync(store => Task.FromResult(store.GetHealStatus()));
+            HealStatus healing = await s.Store.CallAsync(store => Task.FromResult(store.Healing.GetStatus()));
             DriveHealStatus replaced = healing.Drives.Single(drive => drive.State == "recovering");
             Assert.Equal("bucket/strange", replaced.Unhealed);
-            IReadOnlyList<JobStatus> jobs = await s.Store.CallAsync(store => Task.FromResult(store.GetJobs()));
+            IReadOnlyList<JobStatus> jobs = await s.Store.CallAsync(store => Task.FromResult(store.Jobs.GetStatus()));
             JobStatus job = jobs.Single(job => job.Name == "heal" && job.Drive == replaced.Drive.ToString());
             Assert.StartsWith("bucket/strange: A version record has format 99", Assert.Single(job.SetAsideNames), StringComparison.Ordinal);
 
@@ -69,11 +68,11 @@ public sealed class JobScenarioTests
             await s.Store.StartAsync();
             await s.World.DelayAsync(TimeSpan.FromMinutes(3));
 
-            HealStatus healing = await s.Store.CallAsync(store => Task.FromResult(store.GetHealStatus()));
+            HealStatus healing = await s.Store.CallAsync(store => Task.FromResult(store.Healing.GetStatus()));
             DriveHealStatus replaced = healing.Drives.Single(drive => drive.State == "recovering");
             Assert.Single(ShardsOf(s.Store.Disks[0]));
             Assert.StartsWith("another attempt: bucket strange cannot be read: ", replaced.WaitsFor, StringComparison.Ordinal);
-            IReadOnlyList<JobStatus> jobs = await s.Store.CallAsync(store => Task.FromResult(store.GetJobs()));
+            IReadOnlyList<JobStatus> jobs = await s.Store.CallAsync(store => Task.FromResult(store.Jobs.GetStatus()));
             Assert.Equal(1, jobs.Single(job => job.Name == "sweep").SetAside);
         },
         wrap: static drive => new NewerDrive(drive));
@@ -96,7 +95,7 @@ public sealed class JobScenarioTests
                 s.Store.Disks[0].Return();
                 Assert.True(await s.Store.TryAwaitWholeAsync(Patience), s.Store.Condition());
                 Assert.Equal(0, left);
-                IReadOnlyList<JobStatus> jobs = await s.Store.CallAsync(store => Task.FromResult(store.GetJobs()));
+                IReadOnlyList<JobStatus> jobs = await s.Store.CallAsync(store => Task.FromResult(store.Jobs.GetStatus()));
                 Assert.Contains(jobs, job => job is { Name: "heal", Error: "InvalidOperationException: broken", State: JobState.Idle });
                 s.Store.Disks[1].Remove();
                 s.Store.Disks[2].Remove();
@@ -165,12 +164,12 @@ public sealed class JobScenarioTests
 
     private static async Task<CheckReport> CheckAsync(StoreScenario s, CheckRequest request)
     {
-        CheckReport report = await s.Store.CallAsync(store => Task.FromResult(store.StartCheck(request)));
+        CheckReport report = await s.Store.CallAsync(store => Task.FromResult(store.Healing.StartCheck(request)));
         Assert.True(report.IsRunning);
         while (report.IsRunning)
         {
             await s.World.DelayAsync(TimeSpan.FromSeconds(1));
-            report = await s.Store.CallAsync(store => Task.FromResult(store.GetCheck()!));
+            report = await s.Store.CallAsync(store => Task.FromResult(store.Healing.GetCheck()!));
         }
 
         Assert.Equal(request.Id, report.Request.Id);

@@ -96,7 +96,7 @@ internal abstract class DriveFixture : IAsyncDisposable
 
     public async Task SealShardAsync(DataId data, byte[] content)
     {
-        await using Cairn.Drives.Shards.IShardWriter writer =
+        await using Cairn.Drives.IShardWriter writer =
             await Expect.Ok(Drive.CreateShardAsync(data, content.Length, default));
         await Expect.Ok(writer.WriteAsync(content, default));
         await Expect.Ok(writer.SealAsync(null, default));
@@ -104,7 +104,7 @@ internal abstract class DriveFixture : IAsyncDisposable
 
     public async Task<byte[]> ReadShardAsync(DataId data)
     {
-        await using Cairn.Drives.Shards.IShardReader reader = await Expect.Ok(Drive.OpenShardAsync(data, default));
+        await using Cairn.Drives.IShardReader reader = await Expect.Ok(Drive.OpenShardAsync(data, default));
         byte[] content = new byte[reader.Length];
         Expect.Equal(content.Length, await Expect.Ok(reader.ReadAsync(0, content, default)));
         return content;

@@ -1,5 +1,5 @@
+using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
 using static Cairn.Testing.Drives.DriveFixture;
 

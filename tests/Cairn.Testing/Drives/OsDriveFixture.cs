@@ -1,7 +1,9 @@
 using Cairn.Drives;
+using Cairn.Drives.Commit;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index;
 using Cairn.Drives.Index.RocksDb;
+using Cairn.Drives.Local;
 using Cairn.Drives.Os;
 using Cairn.Primitives.Ids;
 

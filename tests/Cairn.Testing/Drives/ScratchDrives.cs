@@ -1,6 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Index.RocksDb;
-using Cairn.Drives.Os;
+using Cairn.Drives.Mounting;
 using Cairn.Primitives;
 
 namespace Cairn.Testing.Drives;

@@ -1,8 +1,8 @@
 using System.Net;
 using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Security;
+using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Transport;
-using Cairn.Cluster.Transport.Sockets;
 using Cairn.Testing.Drives;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,4 +1,4 @@
-using Cairn.Api.Health;
+using Cairn.Admin.Status;
 using Cairn.Cluster.Membership;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Cairn.Api.S3.Routing;
+using Cairn.S3.Routing;
 using Xunit;
 
 namespace Cairn.UnitTests.Api;

@@ -1,4 +1,4 @@
-using Cairn.Api.S3;
+using Cairn.Http.Targets;
 using FsCheck;
 using FsCheck.Fluent;
 using Xunit;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Cairn.Cli;
+using Cairn.Cli.Commands;
 using Cairn.Cli.Input;
 using Cairn.Server.Commands;
 using Xunit;

@@ -1,4 +1,4 @@
-using Cairn.Api.Admin;
+using Cairn.Admin.Status;
 using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 using Cairn.Objects.Checks;

@@ -1,4 +1,4 @@
-using Cairn.Cli.Input;
+using Cairn.Primitives.Settings;
 using Cairn.Server.Options;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using Cairn.Drives.Bays;
 using Cairn.Drives.Inspection;
-using Cairn.Drives.Os;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Drives;

@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Inspection;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Shards;

@@ -1,5 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Index;
+using Cairn.Drives.Local;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Scrub;
 using Cairn.Primitives.Ids;

@@ -3,6 +3,8 @@ using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index.RocksDb;
+using Cairn.Drives.Local;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;

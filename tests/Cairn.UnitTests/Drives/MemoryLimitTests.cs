@@ -1,3 +1,4 @@
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Primitives.Memory;
 using Cairn.Testing.Simulation;

@@ -1,9 +1,10 @@
 using System.Text;
-using Cairn.Cli.Commands;
+using Cairn.Client.Sql;
 using Cairn.Import;
+using Cairn.Import.Files;
 using Cairn.Tables;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
-using Cairn.Tables.Writing;
 using Xunit;
 
 namespace Cairn.UnitTests.Import;

@@ -1,8 +1,8 @@
-using Cairn.Primitives;
 using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Checksums.Folding;
 using Cairn.Primitives.Checksums.Lanes;
 using Cairn.Primitives.Erasure;
+using Cairn.Primitives.SelfChecks;
 using Xunit;
 
 namespace Cairn.UnitTests.Primitives;

@@ -1,4 +1,4 @@
-using Cairn.Security.Identities;
+using Cairn.Security;
 using Cairn.Security.Policies;
 using Xunit;
 

@@ -1,3 +1,4 @@
+using Cairn.Security;
 using Cairn.Security.Identities;
 using Xunit;
 

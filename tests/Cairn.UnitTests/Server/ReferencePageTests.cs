@@ -1,13 +1,17 @@
 using System.CommandLine;
 using System.Text;
-using Cairn.Api.Metrics;
-using Cairn.Api.S3.Routing;
+using Cairn.Admin.Metrics;
 using Cairn.Cli;
+using Cairn.Cli.Commands;
+using Cairn.Http.Targets;
+using Cairn.S3.Requests;
+using Cairn.S3.Routing;
 using Cairn.Server.Commands;
 using Cairn.Server.Options;
 using Cairn.Tables.Log;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Metrics;
+using Cairn.Telemetry.Metrics;
 using Cairn.UnitTests.Tidy;
 using Xunit;
 
@@ -128,7 +132,7 @@ public sealed class ReferencePageTests
     [Fact]
     public void The_page_of_metrics_shows_every_metric()
     {
-        var page = new StringBuilder("# Metrics\n\nGenerated from `src/Cairn.Api/Metrics`; do not edit. For how to use them, see ");
+        var page = new StringBuilder("# Metrics\n\nGenerated from `src/Cairn.Telemetry/Metrics`; do not edit. For how to use them, see ");
         page.Append("[metrics](../operating/metrics.md).\n\n## `/cairn/metrics`\n\n| name | kind | description |\n|---|---|---|\n");
         foreach (MetricFamily family in CairnMetrics.All)
         {

@@ -1,10 +1,10 @@
-using Cairn.Api.Audit;
-using Cairn.Api.Sts.OpenId;
+using Cairn.Admin.Sts.OpenId;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;
+using Cairn.Telemetry.Audit;
 using Microsoft.Extensions.Logging;
 using Xunit;
 

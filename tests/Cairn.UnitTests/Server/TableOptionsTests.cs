@@ -1,6 +1,5 @@
 using System.CommandLine;
-using Cairn.Api.TableAccess;
-using Cairn.TablesApi.Access;
+using Cairn.Http.Tables;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Hosting;
 using Xunit;

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using Cairn.Federation.Formats;
 using Cairn.Federation.Items;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Sites;
 using Cairn.Security.Identities;
 using Xunit;
 

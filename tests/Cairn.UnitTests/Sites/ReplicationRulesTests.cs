@@ -1,6 +1,6 @@
 using Cairn.Federation.Rules;
 using Cairn.Objects.Records;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 using Cairn.Primitives.Ids;
 using Xunit;
 

@@ -1,12 +1,14 @@
 using System.Globalization;
 using Cairn.Cluster.Transport;
-using Cairn.Federation.Members;
+using Cairn.Federation;
+using Cairn.Federation.Formats;
 using Cairn.Federation.Wire;
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Layout;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Records;
-using Cairn.Objects.Replicas;
-using Cairn.Objects.Replicas.Intents;
+using Cairn.Objects.Sites;
+using Cairn.Objects.Sites.Intents;
 using Cairn.Primitives.Ids;
 using Xunit;
 

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.Server.Composition;
-using Cairn.Tables;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.IcebergRest;
 using Cairn.Tables.Maintenance;
+using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
 using Cairn.Testing.Drives;
 using Cairn.Testing.Simulation.Tables;

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Cairn.Tables;
-using Cairn.Tables.Writing;
+using Cairn.Tables.Rows;
 using Xunit;
 
 namespace Cairn.UnitTests.Tables;

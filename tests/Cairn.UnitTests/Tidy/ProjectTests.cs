@@ -43,14 +43,14 @@ public sealed class ProjectTests
         DirectoryInfo scratch = Directory.CreateTempSubdirectory("cairn-layering-");
         try
         {
-            string project = Path.Combine(scratch.FullName, "src", "Cairn.Api", "Cairn.Api.csproj");
+            string project = Path.Combine(scratch.FullName, "src", "Cairn.S3", "Cairn.S3.csproj");
             Directory.CreateDirectory(Path.GetDirectoryName(project)!);
             foreach (string file in new[] { "Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props" })
             {
                 File.Copy(Path.Combine(Repository.Root, file), Path.Combine(scratch.FullName, file));
             }
 
-            string original = Repository.Read("src/Cairn.Api/Cairn.Api.csproj");
+            string original = Repository.Read("src/Cairn.S3/Cairn.S3.csproj");
             await File.WriteAllTextAsync(project, original, TestContext.Current.CancellationToken);
             Assert.DoesNotContain("LAYER001", await CheckLayeringAsync(project), StringComparison.Ordinal);
 
@@ -60,7 +60,7 @@ public sealed class ProjectTests
                 Objects, Objects + Objects.Replace("Objects", "Drives", StringComparison.Ordinal), StringComparison.Ordinal);
             await File.WriteAllTextAsync(project, forbidden, TestContext.Current.CancellationToken);
             Assert.Contains(
-                "LAYER001: Cairn.Api may not reference Drives", await CheckLayeringAsync(project), StringComparison.Ordinal);
+                "LAYER001: Cairn.S3 may not reference Drives", await CheckLayeringAsync(project), StringComparison.Ordinal);
         }
         finally
         {

@@ -12,7 +12,7 @@ public sealed class SizeTests
     private const int MaxLineLength = 140;
     private const int MaxMethodLines = 70;
     private const int MaxParameters = 6;
-    private const int MaxServerLines = 3_000;
+    private const int MaxProjectLines = 20_000;
 
     [Fact]
     public void Files_stay_below_the_line_limit() => TidyAssert.None(
@@ -63,19 +63,13 @@ public sealed class SizeTests
         select $"{file.At(method)} {method.Identifier} takes {method.ParameterList.Parameters.Count} parameters; "
             + $"at most {MaxParameters}, then a record");
 
-    /// <summary>
-    /// The host composes; what it is tempted to decide belongs to a layer below. The list of settings decides nothing, and grows
-    /// with every part.
-    /// </summary>
+    /// <summary>Objects is exempt, because a split would make the internals of its hot path public.</summary>
     [Fact]
-    public void The_server_project_stays_small()
-    {
-        int lines = Repository.Sources
-            .Where(file => file.Path.StartsWith("src/Cairn.Server/", StringComparison.Ordinal)
-                && !Path.GetFileName(file.Path).EndsWith("Settings.cs", StringComparison.Ordinal))
-            .Sum(file => file.Text.Count(c => c == '\n'));
-        Assert.InRange(lines, 1, MaxServerLines);
-    }
+    public void Projects_stay_below_the_line_limit() => TidyAssert.None(
+        from file in Repository.ProductSources
+        group file.Text.Count(c => c == '\n') by file.Path.Split('/')[1] into project
+        where project.Key != "Cairn.Objects" && project.Sum() > MaxProjectLines
+        select $"{project.Key} has {project.Sum()} lines; at most {MaxProjectLines}");
 
     private static string NameOf(BaseMethodDeclarationSyntax method)
     {

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Cairn.Drives.Records;
 using Cairn.Primitives.Checksums;
 
 namespace Cairn.Drives.Index.Log;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Cairn.Drives.Records;
 
 namespace Cairn.Drives.Index.Packs;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Records;
-using Cairn.Objects.Replicas;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Buckets.Settings;

@@ -1,5 +1,5 @@
 using System.Text;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 using Cairn.Security.Identities.Records;
 using Cairn.Security.Keys;
 using Cairn.Security.Policies.Documents;

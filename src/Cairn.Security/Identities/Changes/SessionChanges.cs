@@ -1,6 +1,6 @@
 using Cairn.Security.Identities.Records;
+using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Ldap;
-using Cairn.Security.Sessions;
 
 namespace Cairn.Security.Identities.Changes;
 

@@ -1,4 +1,3 @@
-using Cairn.Security.Identities;
 using Cairn.Security.Policies.Documents;
 
 namespace Cairn.Security.Policies.Acls;

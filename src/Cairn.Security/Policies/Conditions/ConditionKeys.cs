@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using Cairn.Security.Identities;
 
 namespace Cairn.Security.Policies.Conditions;
 

@@ -1,5 +1,3 @@
-using Cairn.Security.Identities;
-
 namespace Cairn.Security.Policies.Documents;
 
 /// <summary>One entry of a Principal element.</summary>

@@ -1,5 +1,3 @@
-using Cairn.Security.Identities;
-
 namespace Cairn.Security.Policies.Documents;
 
 /// <summary>A Principal or NotPrincipal element.</summary>

@@ -1,4 +1,4 @@
-using Cairn.Objects;
+using Cairn.Objects.Store;
 using Cairn.Testing.Simulation.Stores;
 
 namespace Cairn.Testing.Simulation.Clusters;

@@ -1,3 +1,4 @@
+using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
 

@@ -1,11 +1,11 @@
 using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Bays;
-using Cairn.Objects;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Store;
 
 namespace Cairn.Testing.Simulation.Clusters;
 
@@ -31,7 +31,7 @@ internal sealed class ClusterMachinery(
     /// <summary>Takes layouts in from now on, once the others know of this node.</summary>
     public async Task ServeAsync(string node, StoreEnvironment environment)
     {
-        Standing.Moves = () => Store.MoveCounts;
+        Standing.Moves = () => Store.Layouts.MoveCounts;
         Standing.Heard = epoch =>
         {
             if (epoch > Standing.Epoch)
@@ -39,15 +39,15 @@ internal sealed class ClusterMachinery(
                 formed.Watch.Hurry();
             }
         };
-        Store.Outdated = formed.Watch.Hurry;
+        Store.Layouts.Outdated = formed.Watch.Hurry;
         Standing.Take(Layout);
         await Arrival.AwaitKnownAsync(formed.Register, Layout, environment.Time, CancellationToken.None);
-        Store.StartJob("layout", async stopping =>
+        Store.Jobs.Start("layout", async stopping =>
         {
             await formed.Watch.LookAsync(TakeAsync, stopping);
             return TimeSpan.Zero;
         });
-        Store.StartMoving(node, new MovePace { Share = 1 });
+        Store.Layouts.StartMoving(node, new MovePace { Share = 1 });
     }
 
     public RemoteDrive DriveOf(LayoutDrive drive) => others[cluster.NumberOf(drive.Node)]!.GetDrive(drive.Id);
@@ -75,7 +75,7 @@ internal sealed class ClusterMachinery(
         RemoteDrive[] arrived =
             [.. next.Drives.Where(drive => Layout.Drives.All(known => known.Id != drive.Id)).Select(DriveOf)];
         Standing.Open(next);
-        await Store.TakeLayoutAsync(next, arrived);
+        await Store.Layouts.TakeLayoutAsync(next, arrived);
         Layout = next;
         Standing.Take(next);
     }

@@ -2,8 +2,8 @@ using System.Globalization;
 using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
-using Cairn.Objects;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Store;
 using Cairn.Testing.Simulation.Disks;
 using Cairn.Testing.Simulation.Network;
 using Cairn.Testing.Simulation.Stores.Mutations;
@@ -130,6 +130,6 @@ internal sealed class SimCluster
         ? $"{node.Name} {Describe(store)}"
         : $"{node.Name} {(node.IsStarted ? "starts" : "is down")}, {node.Problem}"));
 
-    private static string Describe(ObjectStore store) => string.Join("; ", store.GetHealStatus().Drives.Select(
-        d => $"{d.State} {d.Activity} failed {d.Failed}")) + $"; {store.GetHealStatus().QueuedRepairs} repairs queued";
+    private static string Describe(ObjectStore store) => string.Join("; ", store.Healing.GetStatus().Drives.Select(
+        d => $"{d.State} {d.Activity} failed {d.Failed}")) + $"; {store.Healing.GetStatus().QueuedRepairs} repairs queued";
 }

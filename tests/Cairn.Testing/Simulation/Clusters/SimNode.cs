@@ -4,13 +4,14 @@ using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Fencing;
 using Cairn.Drives.Os;
-using Cairn.Objects;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Store;
 using Cairn.Testing.Links;
 using Cairn.Testing.Simulation.Disks;
 using Cairn.Testing.Simulation.Drives;
@@ -75,7 +76,7 @@ internal sealed class SimNode
 
     public StoreLayout? Layout => _machinery?.Layout;
 
-    public bool IsWhole => Store is { } store && store.GetHealStatus().IsWhole;
+    public bool IsWhole => Store is { } store && store.Healing.GetStatus().IsWhole;
 
     /// <summary>Error of the machine's wall clock, whatever runs on it.</summary>
     public TimeSpan Skew

@@ -1,7 +1,6 @@
 using System.Text;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Testing.Simulation.Drives;

@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index;
+using Cairn.Drives.Local;
 using Cairn.Drives.Records;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation.Disks;

@@ -1,6 +1,8 @@
 using Cairn.Drives;
+using Cairn.Drives.Commit;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index;
+using Cairn.Drives.Local;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Shards;

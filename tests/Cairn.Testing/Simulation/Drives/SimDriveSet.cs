@@ -1,6 +1,8 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
+using Cairn.Drives.Commit;
 using Cairn.Drives.Format;
+using Cairn.Drives.Local;
 using Cairn.Drives.Os;
 using Cairn.Primitives;
 using Cairn.Testing.Simulation.Disks;

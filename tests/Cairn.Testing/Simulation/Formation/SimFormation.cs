@@ -1,9 +1,8 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Topology;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
-using Cairn.Objects.Rebalance;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation.Agreement;
 

@@ -1,6 +1,6 @@
 using Cairn.Objects;
-using Cairn.Objects.Replicas;
-using Cairn.Objects.Replicas.Intents;
+using Cairn.Objects.Sites;
+using Cairn.Objects.Sites.Intents;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Testing.Simulation.Sites;

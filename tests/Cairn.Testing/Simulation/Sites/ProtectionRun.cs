@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Locks;
+using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 
 namespace Cairn.Testing.Simulation.Sites;

@@ -1,6 +1,6 @@
 using Cairn.Cluster.Transport;
-using Cairn.Federation;
-using Cairn.Objects;
+using Cairn.Federation.Running;
+using Cairn.Objects.Store;
 using Cairn.Testing.Simulation.Clusters;
 using Cairn.Testing.Simulation.Disks;
 using Cairn.Testing.Simulation.Network;

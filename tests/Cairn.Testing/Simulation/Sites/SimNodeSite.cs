@@ -1,6 +1,7 @@
-using Cairn.Federation;
-using Cairn.Objects;
-using Cairn.Objects.Quorum;
+using Cairn.Federation.Running;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Store;
 using Cairn.Testing.Simulation.Disks;
 using Cairn.Testing.Simulation.Drives;
 using Cairn.Testing.Simulation.Network;

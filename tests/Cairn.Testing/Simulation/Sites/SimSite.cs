@@ -1,8 +1,9 @@
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Federation;
-using Cairn.Objects;
-using Cairn.Objects.Quorum;
+using Cairn.Federation.Running;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Store;
 using Cairn.Testing.Simulation.Disks;
 using Cairn.Testing.Simulation.Network;
 using Microsoft.Extensions.Logging;

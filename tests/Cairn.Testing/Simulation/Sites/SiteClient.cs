@@ -1,6 +1,6 @@
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Multipart;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation.Stores;

@@ -1,10 +1,9 @@
 using System.Text.Json;
-using Cairn.Federation;
-using Cairn.Federation.Members;
-using Cairn.Federation.Streams;
+using Cairn.Federation.Formats;
 using Cairn.Objects;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
+using Cairn.Objects.Store;
 
 namespace Cairn.Testing.Simulation.Sites;
 

@@ -1,6 +1,7 @@
+using Cairn.Federation;
 using Cairn.Federation.Rules;
-using Cairn.Objects.Buckets;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Records;
+using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation.Disks;

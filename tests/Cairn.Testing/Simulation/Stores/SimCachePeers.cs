@@ -1,5 +1,5 @@
-using Cairn.Objects;
 using Cairn.Objects.Caching;
+using Cairn.Objects.Store;
 
 namespace Cairn.Testing.Simulation.Stores;
 

@@ -1,9 +1,9 @@
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Fencing;
-using Cairn.Objects;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation.Stores.Mutations;
 
@@ -79,7 +79,7 @@ internal sealed class SimElasticity : ILayoutRegister
             node.Reached = [.. drives.Select((drive, other) =>
                 new SimCall(new FencedDrive(drive, _nodes[other].Fence), node, process, _random))];
             node.Store = open(SeenBy(index, Agreed), ThoseIn(Agreed, node.Reached));
-            node.Store.StartMoving(node.Name, new MovePace
+            node.Store.Layouts.StartMoving(node.Name, new MovePace
             {
                 Batch = _random.Pick([64, 300, 1024]),
                 Share = 1,
@@ -216,7 +216,7 @@ internal sealed class SimElasticity : ILayoutRegister
 
             if (node.Store is { } store)
             {
-                await store.TakeLayoutAsync(SeenBy(number, next), node.Reached);
+                await store.Layouts.TakeLayoutAsync(SeenBy(number, next), node.Reached);
             }
 
             await node.AwakeAsync();

@@ -1,5 +1,6 @@
-using Cairn.Objects;
 using Cairn.Objects.Events;
+using Cairn.Objects.Store;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Testing.Simulation.Stores;
 

@@ -1,6 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Fencing;
-using Cairn.Objects;
+using Cairn.Objects.Store;
 
 namespace Cairn.Testing.Simulation.Stores;
 

@@ -1,8 +1,9 @@
 using Cairn.Drives;
 using Cairn.Drives.Bays;
-using Cairn.Objects;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation.Disks;
 using Cairn.Testing.Simulation.Drives;
@@ -65,7 +66,7 @@ internal sealed class SimStore : StoreAccess
     public bool IsUp => _isUp.Task.IsCompleted;
 
     /// <summary>Every drive is there, and nothing is known to be missing on any.</summary>
-    public bool IsWhole => IsUp && _store!.GetHealStatus().IsWhole;
+    public bool IsWhole => IsUp && _store!.Healing.GetStatus().IsWhole;
 
     public override async Task<T> CallAsync<T>(Func<ObjectStore, Task<T>> call)
     {
@@ -155,8 +156,8 @@ internal sealed class SimStore : StoreAccess
     }
 
     /// <summary>How healing stands, for a failure report.</summary>
-    public string Condition() => string.Join("; ", _store!.GetHealStatus().Drives.Select(
-        d => $"{d.State} {d.Activity} failed {d.Failed}")) + $"; {_store!.GetHealStatus().QueuedRepairs} repairs queued";
+    public string Condition() => string.Join("; ", _store!.Healing.GetStatus().Drives.Select(
+        d => $"{d.State} {d.Activity} failed {d.Failed}")) + $"; {_store!.Healing.GetStatus().QueuedRepairs} repairs queued";
 
     /// <summary>A drive that holds a value whose commit nobody cares for any more; null when there is none.</summary>
     /// <remarks>What is on a drive that has left the layout is nobody's business.</remarks>

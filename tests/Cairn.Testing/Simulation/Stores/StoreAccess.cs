@@ -1,4 +1,4 @@
-using Cairn.Objects;
+using Cairn.Objects.Store;
 
 namespace Cairn.Testing.Simulation.Stores;
 

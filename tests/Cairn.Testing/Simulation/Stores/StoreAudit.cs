@@ -1,5 +1,6 @@
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 
 namespace Cairn.Testing.Simulation.Stores;

@@ -1,5 +1,6 @@
 using Cairn.Objects;
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Histories;

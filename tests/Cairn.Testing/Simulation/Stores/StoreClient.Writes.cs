@@ -1,6 +1,7 @@
 using Cairn.Objects;
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Versions;
+using Cairn.Objects.Writes;
 using Cairn.Testing.Histories;
 
 namespace Cairn.Testing.Simulation.Stores;

@@ -1,4 +1,5 @@
 using Cairn.Objects;
+using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Testing.Histories;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Cairn.Tables;
-using Cairn.Tables.Engine;
 using Cairn.Tables.Queries;
+using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Testing.Simulation.Tables;

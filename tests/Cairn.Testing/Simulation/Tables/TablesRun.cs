@@ -2,8 +2,8 @@ using System.Text;
 using Cairn.Tables;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
-using Cairn.Tables.Writing;
 
 namespace Cairn.Testing.Simulation.Tables;
 

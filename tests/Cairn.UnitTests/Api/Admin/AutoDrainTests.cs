@@ -1,4 +1,4 @@
-using Cairn.Api.Admin;
+using Cairn.Admin.Operations;
 using Cairn.Client.Admin;
 using Cairn.Objects.Layout;
 using Xunit;

@@ -1,11 +1,11 @@
-using Cairn.Api.Admin;
-using Cairn.Api.Metrics;
+using Cairn.Admin.Status;
 using Cairn.Client.Admin;
-using Cairn.Federation.Members;
+using Cairn.Federation;
 using Cairn.Federation.Reporting;
-using Cairn.Federation.Rules;
+using Cairn.Http.Tracing;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
+using Cairn.Telemetry.Metrics;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Admin;
@@ -110,6 +110,6 @@ public sealed class ClusterVerdictTests
         new HealStatus([], 0, 0, true),
         ProcessReading.Take())
     {
-        Requests = new RequestMeter(TimeProvider.System),
+        Requests = new RequestMeter(TimeProvider.System, []),
     };
 }

@@ -1,6 +1,6 @@
-using Cairn.Api.Admin;
+using Cairn.Admin.Status;
 using Cairn.Client.Admin;
-using Cairn.Objects.Rebalance;
+using Cairn.Objects.Layout;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Admin;

@@ -1,5 +1,5 @@
 using System.Text;
-using Cairn.Api.Admin.Minio;
+using Cairn.Admin.Minio;
 using Cairn.UnitTests.Tidy;
 using Xunit;
 

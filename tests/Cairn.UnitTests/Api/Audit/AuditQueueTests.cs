@@ -1,5 +1,5 @@
 using System.Text;
-using Cairn.Api.Audit;
+using Cairn.Telemetry.Audit;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Audit;

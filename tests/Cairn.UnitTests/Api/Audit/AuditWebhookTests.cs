@@ -1,4 +1,4 @@
-using Cairn.Api.Audit;
+using Cairn.Telemetry.Audit;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

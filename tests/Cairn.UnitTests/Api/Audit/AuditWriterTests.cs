@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using Cairn.Api.Audit;
+using Cairn.Telemetry.Audit;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

@@ -1,4 +1,5 @@
-using Cairn.Api.S3.Authentication;
+using Cairn.Http.Authentication;
+using Cairn.Http.Calls;
 using FsCheck;
 using FsCheck.Fluent;
 using Xunit;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using Cairn.Api.S3.Bodies;
-using Cairn.Api.S3.Checksums;
+using Cairn.Http;
+using Cairn.Http.Bodies;
 using Cairn.Objects;
 using Cairn.Primitives.Checksums;
 using FsCheck;

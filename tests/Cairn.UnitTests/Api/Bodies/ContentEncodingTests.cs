@@ -1,4 +1,4 @@
-using Cairn.Api.S3.Bodies;
+using Cairn.Http.Bodies;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Bodies;

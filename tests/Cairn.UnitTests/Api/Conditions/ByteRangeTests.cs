@@ -1,5 +1,6 @@
-using Cairn.Api.S3.Conditions;
-using Cairn.Api.S3.Errors;
+using Cairn.Http.Bodies;
+using Cairn.Http.Errors;
+using Cairn.S3.Conditions;
 using FsCheck;
 using FsCheck.Fluent;
 using Xunit;

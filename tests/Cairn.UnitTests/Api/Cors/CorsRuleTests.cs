@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Cairn.Api.S3.Cors;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Cors;

@@ -1,5 +1,5 @@
-using Cairn.Api.Doctor;
-using Cairn.Api.Metrics;
+using Cairn.Admin.Doctor;
+using Cairn.Admin.Status;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Questions;
 using Cairn.Drives.Os;

@@ -1,7 +1,8 @@
-using Cairn.Api.S3;
-using Cairn.Api.S3.Errors;
-using Cairn.Api.S3.Routing;
+using Cairn.Http.Errors;
+using Cairn.Http.Targets;
 using Cairn.Objects;
+using Cairn.S3.Requests;
+using Cairn.S3.Settings;
 using Microsoft.AspNetCore.Http;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Cairn.Api.S3.Errors;
-using Cairn.Api.S3.Forms;
+using Cairn.Http.Errors;
+using Cairn.S3.Forms;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Forms;

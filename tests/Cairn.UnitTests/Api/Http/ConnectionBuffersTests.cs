@@ -1,5 +1,5 @@
 using System.Buffers;
-using Cairn.Api.Http;
+using Cairn.Http.Hosting;
 using Cairn.Testing.Memory;
 using Xunit;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using Cairn.Api.S3.Errors;
-using Cairn.Api.S3.Lifecycle;
+using Cairn.Http.Errors;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Lifecycle;

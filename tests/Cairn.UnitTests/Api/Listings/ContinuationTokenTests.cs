@@ -1,4 +1,4 @@
-using Cairn.Api.S3.Listings;
+using Cairn.S3.Listings;
 using FsCheck;
 using FsCheck.Fluent;
 using Xunit;

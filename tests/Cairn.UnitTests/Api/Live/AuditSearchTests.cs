@@ -1,9 +1,10 @@
 using System.Text;
 using System.Text.Json;
-using Cairn.Api.Audit;
-using Cairn.Api.Live;
+using Cairn.Admin.Live;
 using Cairn.Client.Admin;
 using Cairn.Cluster.Questions;
+using Cairn.Http.Tracing;
+using Cairn.Telemetry.Audit;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Live;

@@ -1,4 +1,5 @@
-using Cairn.Api.Live;
+using Cairn.Admin.Status;
+using Cairn.Telemetry;
 using Microsoft.Extensions.Logging;
 using Xunit;
 

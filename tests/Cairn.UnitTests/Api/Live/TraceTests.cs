@@ -1,6 +1,7 @@
-using Cairn.Api.Admin.Minio;
-using Cairn.Api.Live;
+using Cairn.Admin.Minio;
 using Cairn.Client.Admin;
+using Cairn.Http.Tracing;
+using Cairn.Telemetry;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Live;

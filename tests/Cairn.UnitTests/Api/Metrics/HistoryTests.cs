@@ -1,5 +1,5 @@
-using Cairn.Api.Metrics;
-using Cairn.Api.Metrics.History;
+using Cairn.Telemetry.History;
+using Cairn.Telemetry.Metrics;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Metrics;

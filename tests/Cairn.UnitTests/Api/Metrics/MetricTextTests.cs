@@ -1,4 +1,4 @@
-using Cairn.Api.Metrics;
+using Cairn.Telemetry.Metrics;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Metrics;

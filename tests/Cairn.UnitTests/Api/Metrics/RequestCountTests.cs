@@ -1,6 +1,8 @@
-using Cairn.Api.Metrics;
-using Cairn.Api.S3;
-using Cairn.Api.S3.Routing;
+using Cairn.Http.Targets;
+using Cairn.S3.Requests;
+using Cairn.S3.Routing;
+using Cairn.S3.Settings;
+using Cairn.Telemetry.Metrics;
 using Microsoft.AspNetCore.Http;
 using Xunit;
 

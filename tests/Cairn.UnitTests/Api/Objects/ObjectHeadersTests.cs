@@ -1,6 +1,6 @@
-using Cairn.Api.S3.Objects;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
+using Cairn.S3.Objects;
 using Microsoft.AspNetCore.Http;
 using Xunit;
 

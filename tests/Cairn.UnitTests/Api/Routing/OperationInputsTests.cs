@@ -1,5 +1,6 @@
-using Cairn.Api.S3.Routing;
-using Cairn.Api.S3.Xml;
+using Cairn.Http.Xml;
+using Cairn.S3.Requests;
+using Cairn.S3.Routing;
 using Cairn.UnitTests.Tidy;
 using Xunit;
 
@@ -32,7 +33,7 @@ public sealed class OperationInputsTests
                where line[1] == kind
                join row in Built on line[0] equals row.Name
                from name in line[2..]
-               where !row.Inputs.Knows(name)
+               where !OperationTable.InputsOf(row).Knows(name)
                select $"{row.Name} {name}",
         ];
         Assert.Empty(unknown);

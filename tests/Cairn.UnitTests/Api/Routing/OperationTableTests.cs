@@ -1,4 +1,6 @@
-using Cairn.Api.S3.Routing;
+using Cairn.Http.Targets;
+using Cairn.S3.Requests;
+using Cairn.S3.Routing;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Routing;

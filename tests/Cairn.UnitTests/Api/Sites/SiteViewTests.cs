@@ -1,7 +1,7 @@
-using Cairn.Api.Metrics.History;
-using Cairn.Api.Sites;
+using Cairn.Admin.Sites;
 using Cairn.Objects.Buckets;
-using Cairn.Security.Identities;
+using Cairn.Security;
+using Cairn.Telemetry.History;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Sites;

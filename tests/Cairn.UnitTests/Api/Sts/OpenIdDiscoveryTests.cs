@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Cairn.Api.Sts.OpenId;
+using Cairn.Admin.Sts.OpenId;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.IdentityModel.Protocols;

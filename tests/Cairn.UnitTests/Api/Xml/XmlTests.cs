@@ -1,8 +1,8 @@
 using System.Text;
 using System.Xml;
 using System.Xml.Linq;
-using Cairn.Api.S3.Errors;
-using Cairn.Api.S3.Xml;
+using Cairn.Http.Errors;
+using Cairn.Http.Xml;
 using FsCheck;
 using FsCheck.Fluent;
 using Xunit;

@@ -1,8 +1,8 @@
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Membership.Links;
 using Cairn.Cluster.Security;
+using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Transport;
-using Cairn.Cluster.Transport.Sockets;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Links;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,5 +1,5 @@
 using Cairn.Cluster.Transport;
-using Cairn.Drives.Shards;
+using Cairn.Drives;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Drives;
 using Cairn.Testing.Links;

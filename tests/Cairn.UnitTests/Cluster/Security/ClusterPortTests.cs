@@ -2,8 +2,8 @@ using System.Net.Sockets;
 using System.Threading.Channels;
 using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Security;
+using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Transport;
-using Cairn.Cluster.Transport.Sockets;
 using Cairn.Testing.Links;
 using Xunit;
 

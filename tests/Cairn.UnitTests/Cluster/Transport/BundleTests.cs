@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Cairn.Cluster.Security;
+using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Transport;
-using Cairn.Cluster.Transport.Sockets;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.Transport;

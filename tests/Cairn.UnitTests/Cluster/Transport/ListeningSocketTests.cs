@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using Cairn.Cluster.Transport.Sockets;
+using Cairn.Cluster.Sockets;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.Transport;

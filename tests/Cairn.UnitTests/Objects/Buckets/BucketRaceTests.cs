@@ -1,5 +1,6 @@
 using Cairn.Drives;
 using Cairn.Objects;
+using Cairn.Objects.Store;
 using Cairn.Testing.Simulation;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;

@@ -1,6 +1,7 @@
 using Cairn.Drives;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Testing.Simulation;
 using Cairn.UnitTests.Objects.Commit;

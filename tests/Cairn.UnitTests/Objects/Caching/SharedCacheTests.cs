@@ -1,6 +1,6 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Caching;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation;
 using Xunit;

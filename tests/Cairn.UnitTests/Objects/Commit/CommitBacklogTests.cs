@@ -1,7 +1,7 @@
 using Cairn.Drives;
 using Cairn.Objects;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Quorum;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Commit;

@@ -1,6 +1,5 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.UnitTests.Objects.Commit;

@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.UnitTests.Objects.Commit;
@@ -48,4 +50,6 @@ internal sealed class PlainRecords : IRecordPieces
 
         return pieces;
     }
+
+    public IReadOnlyList<int> GetPartNumbers(RegisterValue version) => [];
 }

@@ -1,11 +1,14 @@
 using Cairn.Drives;
+using Cairn.Drives.Commit;
 using Cairn.Drives.Format;
+using Cairn.Drives.Local;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Shards;
 using Cairn.Objects;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;

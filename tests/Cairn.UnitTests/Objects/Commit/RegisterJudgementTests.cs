@@ -1,5 +1,5 @@
 using Cairn.Drives.Registers;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Primitives.Ids;
 using Xunit;
 

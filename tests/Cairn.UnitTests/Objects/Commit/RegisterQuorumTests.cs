@@ -1,8 +1,9 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 using Xunit;
 

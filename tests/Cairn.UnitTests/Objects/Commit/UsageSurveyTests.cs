@@ -1,4 +1,4 @@
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Quorum;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Commit;

@@ -1,4 +1,4 @@
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine.Data;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Data;

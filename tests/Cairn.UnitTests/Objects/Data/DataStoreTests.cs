@@ -1,10 +1,10 @@
 using System.IO.Pipelines;
 using Cairn.Drives;
-using Cairn.Objects;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Data;
-using Cairn.Objects.Layout;
 using Cairn.Drives.Registers;
+using Cairn.Objects;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;

@@ -1,9 +1,10 @@
 using System.Runtime.InteropServices;
 using Cairn.Objects;
-using Cairn.Objects.Data;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Versions;
+using Cairn.Objects.Writes;
 using Cairn.Testing.Simulation;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using Cairn.Drives;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;
 

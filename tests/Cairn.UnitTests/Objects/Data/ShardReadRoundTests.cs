@@ -1,8 +1,8 @@
 using System.Collections;
 using Cairn.Drives;
-using Cairn.Objects.Data;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;

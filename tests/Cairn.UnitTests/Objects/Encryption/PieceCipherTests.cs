@@ -1,7 +1,8 @@
 using System.Buffers;
-using Cairn.Objects.Data;
+using Cairn.Objects;
 using Cairn.Objects.Encryption;
-using Cairn.Objects.Records;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation;
 using Xunit;

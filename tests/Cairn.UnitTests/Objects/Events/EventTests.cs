@@ -1,6 +1,7 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Events;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Testing.Simulation.Stores;
 using Cairn.UnitTests.Objects.Store;

@@ -1,9 +1,9 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Topology;
 using Cairn.Drives.Fencing;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Rebalance;
 using Cairn.Testing.Simulation;
 using Cairn.Testing.Simulation.Disks;

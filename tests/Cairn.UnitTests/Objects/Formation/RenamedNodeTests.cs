@@ -1,8 +1,8 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Topology;
 using Cairn.Drives.Fencing;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Formation;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Rebalance;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation;

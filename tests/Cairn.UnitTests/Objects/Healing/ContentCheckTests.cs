@@ -1,8 +1,8 @@
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Multipart;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.UnitTests.Objects.Store;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -152,12 +152,12 @@ public sealed class ContentCheckTests
 
     private static async Task<CheckReport> CheckAsync(StoreFixture fixture)
     {
-        fixture.Store.StartCheck(new CheckRequest { Id = "check", Verifies = true, Contents = new(0, 1) });
-        while (fixture.Store.GetCheck()!.IsRunning)
+        fixture.Store.Healing.StartCheck(new CheckRequest { Id = "check", Verifies = true, Contents = new(0, 1) });
+        while (fixture.Store.Healing.GetCheck()!.IsRunning)
         {
             await fixture.SettleAsync();
         }
 
-        return fixture.Store.GetCheck()!;
+        return fixture.Store.Healing.GetCheck()!;
     }
 }

@@ -1,11 +1,12 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Data;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Data;
@@ -435,7 +436,7 @@ public sealed class DriveHealingTests
         Assert.Equal(ObjectError.None, removed.Error);
     }
 
-    private static Cairn.Objects.Quorum.DriveReplica ReplicaOf(QuorumFixture store, FaultyDrive drive) =>
+    private static Cairn.Objects.Engine.Quorum.DriveReplica ReplicaOf(QuorumFixture store, FaultyDrive drive) =>
         new(store.Engine.HandleOf(drive.Id), 0);
 
     private static async Task<RegisterView> ViewOnAsync(FaultyDrive drive, RegisterKey key)

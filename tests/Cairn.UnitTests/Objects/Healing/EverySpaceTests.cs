@@ -1,9 +1,9 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Checks;
-using Cairn.Objects.Encryption;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Records;
+using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;
@@ -46,7 +46,7 @@ public sealed class EverySpaceTests
     public void Every_space_has_a_name_for_people() => Run(async (store, keys) =>
     {
         string[] names = await QuorumFixture.AllAsync(
-            [.. keys.Select(key => store.Engine.Jobs.Names.DescribeAsync(key).AsTask())]);
+            [.. keys.Select(key => store.Engine.Jobs.DescribeAsync(key).AsTask())]);
         Assert.Equal(names.Length, names.Distinct().Count());
         Assert.DoesNotContain(names, name => name.Contains("newer release", StringComparison.Ordinal));
     });

@@ -1,6 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Healing;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;

@@ -1,4 +1,4 @@
-using Cairn.Objects.Healing;
+using Cairn.Objects.Engine;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;

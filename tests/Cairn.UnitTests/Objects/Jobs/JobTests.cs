@@ -1,6 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
-using Cairn.Objects.Jobs;
+using Cairn.Primitives.Jobs;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;
 

@@ -1,4 +1,4 @@
-using Cairn.Objects.Jobs;
+using Cairn.Objects.Engine;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;
 

@@ -1,10 +1,10 @@
 using System.Globalization;
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Passes;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Testing.Simulation;
 using Cairn.UnitTests.Objects.Store;

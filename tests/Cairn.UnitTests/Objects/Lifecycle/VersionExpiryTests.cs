@@ -1,12 +1,12 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Locks;
-using Cairn.Objects.Rebalance;
 using Cairn.Objects.Records;
-using Cairn.Objects.Replicas;
+using Cairn.Objects.Sites;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Rebalance;

@@ -1,6 +1,6 @@
 using System.Text;
 using Cairn.Objects;
-using Cairn.Objects.Listing;
+using Cairn.Objects.Engine.Commit.Listing;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Listing;

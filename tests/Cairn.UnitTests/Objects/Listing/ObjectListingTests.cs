@@ -1,7 +1,7 @@
 using System.Text;
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Listing;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

@@ -1,4 +1,4 @@
-using Cairn.Objects.Listing;
+using Cairn.Objects.Multipart;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

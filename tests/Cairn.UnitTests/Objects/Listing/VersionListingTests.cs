@@ -1,6 +1,6 @@
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Listing;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Store;

@@ -6,7 +6,9 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
+using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
+using Cairn.Objects.Writes;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Rebalance;
@@ -208,7 +210,7 @@ public sealed class VersionLockTests
         await fixture.SettleAsync();
         Assert.Null((await FieldsOnAsync()).LegalHold);
         away.IsOffline = false;
-        fixture.Store.OnDriveChanged();
+        fixture.Store.Healing.OnDriveChanged();
         await fixture.DelayAsync(TimeSpan.FromMinutes(3));
         RecordFields healed = await FieldsOnAsync();
         Assert.Equal((RetentionMode.Compliance, true), (healed.Retention!.Mode, healed.LegalHold));

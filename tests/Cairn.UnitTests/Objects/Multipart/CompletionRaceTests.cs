@@ -1,8 +1,8 @@
 using Cairn.Drives;
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Multipart;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Testing.Simulation;
 using Cairn.UnitTests.Objects.Commit;

@@ -1,9 +1,8 @@
 using System.Globalization;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
-using Cairn.Objects.Listing;
 using Cairn.Objects.Multipart;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

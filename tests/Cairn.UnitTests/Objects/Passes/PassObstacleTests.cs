@@ -1,7 +1,7 @@
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Multipart;
 using Cairn.Objects.Passes;
+using Cairn.Objects.Records;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

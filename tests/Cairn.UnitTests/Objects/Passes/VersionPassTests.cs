@@ -1,8 +1,7 @@
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Multipart;
 using Cairn.Objects.Passes;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;

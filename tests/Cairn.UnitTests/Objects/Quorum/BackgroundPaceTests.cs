@@ -1,4 +1,4 @@
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;
 

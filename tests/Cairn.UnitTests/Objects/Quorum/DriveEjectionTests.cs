@@ -1,8 +1,8 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;

@@ -1,5 +1,5 @@
 using Cairn.Drives;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Testing.Simulation;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Cairn.Drives.Registers;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
 using Xunit;
 

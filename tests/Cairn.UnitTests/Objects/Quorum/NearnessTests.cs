@@ -1,5 +1,5 @@
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Quorum;
 using Cairn.Primitives.Ids;
 using Xunit;
 

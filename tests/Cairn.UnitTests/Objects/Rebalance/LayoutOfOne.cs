@@ -1,6 +1,5 @@
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Rebalance;
 
 namespace Cairn.UnitTests.Objects.Rebalance;
 

@@ -1,8 +1,8 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Partitions;
-using Cairn.Objects.Quorum;
 using Cairn.Objects.Rebalance;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;

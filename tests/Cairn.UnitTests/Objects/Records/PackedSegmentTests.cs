@@ -3,7 +3,7 @@ using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Changes;
-using Cairn.Objects.Rebalance;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation;

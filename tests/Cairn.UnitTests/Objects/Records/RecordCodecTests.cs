@@ -1,6 +1,7 @@
 using Cairn.Drives.Registers;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Data;
+using Cairn.Objects;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Records;
 using FsCheck;

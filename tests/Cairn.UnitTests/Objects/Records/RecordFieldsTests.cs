@@ -1,3 +1,4 @@
+using Cairn.Objects;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Records;

@@ -1,6 +1,6 @@
 using Cairn.Drives.Registers;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Scanning;
 using Cairn.Primitives.Ids;
 using Cairn.UnitTests.Objects.Commit;

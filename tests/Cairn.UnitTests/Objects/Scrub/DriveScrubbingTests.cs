@@ -1,5 +1,5 @@
 using Cairn.Drives.Bays;
-using Cairn.Drives.Os;
+using Cairn.Drives.Mounting;
 using Cairn.Objects.Scrub;
 using Cairn.Testing.Drives;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -19,7 +19,7 @@ public sealed class DriveScrubbingTests
 
         // A new drive has nothing to be repaired, so no store is asked.
         ScrubOptions options = new(TimeSpan.FromDays(365), BytesPerSecond: 1);
-        DriveScrubbing scrubbing = new(bay, null!, options, TimeProvider.System, NullLogger.Instance);
+        DriveScrubbing scrubbing = new(bay, null!, null!, options, TimeProvider.System, NullLogger.Instance);
         TimeSpan? pause = await scrubbing.TakeTurnAsync(TestContext.Current.CancellationToken);
 
         Assert.NotNull(await ScrubNote.ReadAsync(bay.Drive!, TestContext.Current.CancellationToken));

@@ -1,5 +1,4 @@
 using Cairn.Objects;
-using Cairn.Objects.Records;
 using Cairn.Primitives.Checksums;
 
 namespace Cairn.UnitTests.Objects.Store;

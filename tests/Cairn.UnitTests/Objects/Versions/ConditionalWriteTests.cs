@@ -1,5 +1,5 @@
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

@@ -1,6 +1,7 @@
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
+using Cairn.Objects.Writes;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

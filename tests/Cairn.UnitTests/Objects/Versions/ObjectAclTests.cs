@@ -1,7 +1,10 @@
 using Cairn.Cluster.Transport;
 using Cairn.Objects;
 using Cairn.Objects.Multipart;
+using Cairn.Objects.Records;
+using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
+using Cairn.Objects.Writes;
 using Cairn.UnitTests.Objects.Rebalance;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

@@ -1,5 +1,5 @@
 using Cairn.Objects;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.UnitTests.Objects.Records;

@@ -1,11 +1,11 @@
-using Cairn.Primitives.Checksums;
-using Cairn.Primitives.Checksums.Xxh3;
+using System.Globalization;
+using System.IO.Hashing;
+using Cairn.Objects;
 using Xunit;
 
 namespace Cairn.UnitTests.Primitives.Checksums;
 
-// Method: digests that the family's reference library (libxxhash 0.8.1) gave for one formula of bytes, at every border
-// between its functions; then pieces against the whole, and the vector loop against the scalar one.
+// Placement and stored checksums depend on these digests, which come from the reference library (libxxhash 0.8.1).
 public sealed class XxHashTests
 {
     private static readonly (int Size, ulong Hash64, ulong Hash3, string Hash128)[] Vectors =
@@ -65,63 +65,19 @@ public sealed class XxHashTests
         Assert.All(Vectors, vector =>
         {
             var message = Message(vector.Size);
-            Assert.Equal(vector.Hash64, XxHash64.Compute(message));
-            Assert.Equal(vector.Hash3, XxHash3.Compute(message));
-            Assert.Equal(vector.Hash128, XxHash128.Compute(message).ToString("X32", null));
+            Assert.Equal(vector.Hash64, XxHash64.HashToUInt64(message));
+            Assert.Equal(vector.Hash64.ToString("X16", CultureInfo.InvariantCulture), Digest(ChecksumAlgorithm.XxHash64, message));
+            Assert.Equal(vector.Hash3.ToString("X16", CultureInfo.InvariantCulture), Digest(ChecksumAlgorithm.XxHash3, message));
+            Assert.Equal(vector.Hash128, Digest(ChecksumAlgorithm.XxHash128, message));
         });
     }
 
-    [Fact]
-    public void Appending_in_pieces_equals_computing_at_once()
+    private static string Digest(ChecksumAlgorithm algorithm, byte[] message)
     {
-        var random = new Random(30);
-        var message = Message(6000);
-        XxHash64 hash64 = new();
-        XxHash3 hash3 = new();
-        XxHash128 hash128 = new();
-        for (var round = 0; round < 300; round++)
-        {
-            var end = random.Next(message.Length);
-            var longest = random.Next(1, 3000);
-            hash64.Reset();
-            hash3.Reset();
-            hash128.Reset();
-            for (var at = 0; at < end;)
-            {
-                var piece = message.AsSpan(at, Math.Min(random.Next(longest) + 1, end - at));
-                hash64.Append(piece);
-                hash3.Append(piece);
-                hash128.Append(piece);
-                at += piece.Length;
-            }
-
-            Assert.Equal(XxHash64.Compute(message.AsSpan(0, end)), hash64.Value);
-            Assert.Equal(XxHash3.Compute(message.AsSpan(0, end)), hash3.Value);
-            Assert.Equal(XxHash128.Compute(message.AsSpan(0, end)), hash128.Value);
-        }
-    }
-
-    [Fact]
-    public void A_digest_is_written_big_endian()
-    {
-        var digest = new byte[XxHash128.DigestSize];
-        new XxHash128().WriteDigest(digest);
-        Assert.Equal("99AA06D3014798D86001C324468D497F", Convert.ToHexString(digest));
-    }
-
-    [Fact]
-    public void The_vector_loop_equals_the_scalar_loop()
-    {
-        Assert.SkipUnless(System.Runtime.Intrinsics.X86.Avx2.IsSupported, "needs AVX2");
-        var message = Message(Xxh3Stripes.BlockSize);
-        for (var size = 0; size <= message.Length; size += Xxh3Stripes.StripeSize)
-        {
-            var scalar = Xxh3Stripes.Start();
-            var vector = Xxh3Stripes.Start();
-            scalar.AddStripesByScalar(message.AsSpan(0, size));
-            vector.AddStripesByAvx2(message.AsSpan(0, size));
-            Assert.Equal(((ReadOnlySpan<ulong>)scalar).ToArray(), ((ReadOnlySpan<ulong>)vector).ToArray());
-        }
+        using var hash = ChecksumHash.Start(algorithm);
+        hash.Append(message.AsSpan(0, message.Length / 3));
+        hash.Append(message.AsSpan(message.Length / 3));
+        return Convert.ToHexString(hash.Finish());
     }
 
     private static byte[] Message(int size)

@@ -1,5 +1,7 @@
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Store;
+using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;

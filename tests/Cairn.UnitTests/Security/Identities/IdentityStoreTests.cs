@@ -1,4 +1,5 @@
-using Cairn.Objects;
+using Cairn.Objects.Store;
+using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;

@@ -1,10 +1,10 @@
 using System.IO.Pipelines;
 using System.Text;
 using Cairn.Objects;
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Passes;
+using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Keys;
@@ -167,7 +167,7 @@ public sealed class MasterKeyRotationTests
             MasterKeyring keys = made[^1];
             keys.Follow(store.Store.Documents);
             keys.Take(MasterKeyText.Parse(Old), "file");
-            store.Store.StartRotations();
+            store.Store.Jobs.StartRotations();
             await scenario(store, keys);
         },
         seed: 1);
@@ -183,7 +183,7 @@ public sealed class MasterKeyRotationTests
     {
         while (true)
         {
-            ObjectResult<PassStatus> status = await store.Store.ReadRotationAsync(default);
+            ObjectResult<PassStatus> status = await store.Store.Jobs.ReadRotationAsync(default);
             if (status.Value!.Ended is not null)
             {
                 return status.Value;

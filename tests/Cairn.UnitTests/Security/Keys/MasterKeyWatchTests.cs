@@ -1,4 +1,5 @@
 using Cairn.Objects;
+using Cairn.Objects.Checks;
 using Cairn.Objects.Jobs;
 using Cairn.Security.Keys;
 using Cairn.UnitTests.Objects.Store;

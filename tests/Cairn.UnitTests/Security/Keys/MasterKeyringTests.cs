@@ -1,5 +1,6 @@
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Store;
 using Cairn.Security.Keys;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

@@ -1,4 +1,4 @@
-using Cairn.Objects.Quorum;
+using Cairn.Objects.Engine;
 using Cairn.Primitives.Scheduling;
 using Cairn.Security.Keys;
 using Cairn.Testing.Simulation;

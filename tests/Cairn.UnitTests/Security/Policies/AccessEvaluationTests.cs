@@ -1,4 +1,4 @@
-using Cairn.Security.Identities;
+using Cairn.Security;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Acls;
 using Cairn.Security.Policies.Documents;

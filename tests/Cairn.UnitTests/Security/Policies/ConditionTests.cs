@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text;
-using Cairn.Security.Identities;
+using Cairn.Security;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Conditions;
 using Cairn.Security.Policies.Documents;

@@ -1,5 +1,5 @@
 using System.Text;
-using Cairn.Api.S3.Routing;
+using Cairn.S3.Routing;
 using Cairn.Security.Policies.Actions;
 using Cairn.Security.Policies.Documents;
 using Xunit;

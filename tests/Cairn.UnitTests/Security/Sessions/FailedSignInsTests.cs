@@ -1,5 +1,5 @@
 using System.Net;
-using Cairn.Security.Sessions;
+using Cairn.Security.Identities.Sessions;
 using Xunit;
 
 namespace Cairn.UnitTests.Security.Sessions;

@@ -1,10 +1,11 @@
-using Cairn.Objects;
+using Cairn.Objects.Store;
+using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
+using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Keys;
 using Cairn.Security.Policies;
-using Cairn.Security.Sessions;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

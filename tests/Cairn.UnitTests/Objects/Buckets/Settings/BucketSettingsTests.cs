@@ -4,7 +4,7 @@ using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Documents;
-using Cairn.Objects.Records;
+using Cairn.Objects.Store;
 using Cairn.Testing.Simulation;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

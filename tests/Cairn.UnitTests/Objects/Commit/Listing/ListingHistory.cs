@@ -1,8 +1,8 @@
 using System.Text;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
-using Cairn.Objects.Commit;
-using Cairn.Objects.Listing;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation;
 using Xunit;

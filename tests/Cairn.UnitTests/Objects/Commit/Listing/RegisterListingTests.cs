@@ -1,7 +1,7 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Commit;
+using Cairn.Objects.Engine.Commit;
 using Cairn.Primitives.Ids;
 using Xunit;
 

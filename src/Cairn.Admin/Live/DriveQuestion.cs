@@ -1,0 +1,3 @@
+namespace Cairn.Admin.Live;
+
+internal sealed record DriveQuestion(string Id);

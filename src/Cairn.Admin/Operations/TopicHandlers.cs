@@ -1,0 +1,46 @@
+using Cairn.Admin.Calls;
+using Cairn.Admin.Doctor;
+using Cairn.Admin.Live;
+using Cairn.Admin.Status;
+using Cairn.Client.Admin;
+using Cairn.Cluster.Questions;
+using Cairn.Cluster.RemoteDrives.Messages;
+using Cairn.Http.Tracing;
+using Cairn.Security.Identities;
+
+namespace Cairn.Admin.Operations;
+
+/// <summary>Registers the handlers with which this node responds to questions from other nodes.</summary>
+public static class TopicHandlers
+{
+    /// <summary>Has this node answer all of them.</summary>
+    public static void Register(ApiParts parts, AdminServices services, RequestTracer tracer, KeyUses keys)
+    {
+        ClusterQuestions questions = services.Questions;
+        string node = questions.OwnNode;
+        long started = parts.Time.GetTimestamp();
+        NodeSetup setup = parts.Setup ?? new NodeSetup(new RecentLog(parts.Time), [], [], static _ => null);
+        AuditSearch audit = new(parts.Audit?.File, node);
+        MachineSurvey machine = new(parts, services);
+        RunningSettings settings = new(setup, node);
+        Topics.Trace.Answer(questions, (question, _) => new(tracer.Collect(question)));
+        Topics.Log.Answer(questions, (question, _) => new(setup.Log.Find(question, node)));
+        Topics.Audit.Answer(questions, audit.SearchAsync);
+        Topics.Settings.Answer(questions, (_, _) => new(settings.Get()));
+        Topics.Set.Answer(questions, (change, _) => new(settings.Apply(change)));
+        Topics.Turn.Answer(questions, (_, cancellationToken) => RestartNode.JudgeAsync(services, cancellationToken));
+        Topics.Drive.Answer(questions, (question, cancellationToken) => GetDrive.FindAsync(services, question.Id, cancellationToken));
+        Topics.KeyUse.Answer(questions, (_, _) =>
+        {
+            (Dictionary<string, DateTimeOffset> lastUsed, DateTimeOffset since) = keys.GetAll();
+            return new(new KeyUseAnswer(lastUsed, since));
+        });
+        Topics.Machine.Answer(questions, (_, cancellationToken) => machine.ReadAsync(cancellationToken));
+        Topics.Uptime.Answer(questions, (_, _) => new(new UptimeAnswer((long)parts.Time.GetElapsedTime(started).TotalSeconds)));
+        Topics.Restart.Answer(questions, (nothing, _) =>
+        {
+            parts.Serving.RequestRestart();
+            return new(nothing);
+        });
+    }
+}

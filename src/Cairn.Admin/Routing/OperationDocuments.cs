@@ -1,0 +1,117 @@
+using System.Text.Json.Serialization.Metadata;
+using Cairn.Client.Admin;
+using Cairn.Client.Admin.Sites;
+using Cairn.Http.Tracing;
+
+namespace Cairn.Admin.Routing;
+
+/// <summary>What operations of the admin API take and answer, by their names. One that is missing is described without it.</summary>
+internal static class OperationDocuments
+{
+    private static readonly AdminJson Cluster = AdminJson.Default;
+    private static readonly IdentityJson People = IdentityJson.Default;
+    private static readonly SiteReportJson Sites = SiteReportJson.Default;
+    private static readonly DiagnosticJson Diagnostics = DiagnosticJson.Default;
+
+    /// <summary>The media types of operations that answer with bytes, or with server-sent events that hold the document.</summary>
+    public static IReadOnlyDictionary<string, string[]> Streams { get; } = new Dictionary<string, string[]>
+    {
+        ["ReadConflict"] = ["application/octet-stream"],
+        ["GetTrace"] = ["text/event-stream"],
+        ["GetLog"] = ["application/json", "text/event-stream"],
+    };
+
+    /// <summary>The type of the body, that of the answer, and the parameters of the query.</summary>
+    public static IReadOnlyDictionary<string, (JsonTypeInfo? Takes, JsonTypeInfo? Answers, string[] Query)> All { get; } =
+        new Dictionary<string, (JsonTypeInfo? Takes, JsonTypeInfo? Answers, string[] Query)>
+        {
+            ["GetCluster"] = (null, Cluster.ClusterStatus, ["jobs"]),
+            ["GetVerdict"] = (null, Cluster.VerdictReport, []),
+            ["GetMetricHistory"] = (null, Cluster.MetricHistory, ["from", "to", "node", "names"]),
+            ["GetCapacity"] = (null, Cluster.CapacityReport, []),
+            ["GetHeal"] = (null, Cluster.HealReport, []),
+            ["StartHeal"] = (Cluster.HealRequest, Cluster.HealReport, []),
+            ["GetTrace"] = (null, Diagnostics.TraceReport, [.. RequestFilter.Parameters, "rate", "spans"]),
+            ["GetLog"] = (null, Diagnostics.LogReport, ["node", "text", "level", "since", "until", "limit", "follow"]),
+            ["GetAudit"] = (null, Diagnostics.AuditReport, [.. RequestFilter.Parameters, "since", "until", "limit", "from"]),
+            ["GetSettings"] = (null, Diagnostics.SettingsReport, []),
+            ["ChangeSetting"] = (Diagnostics.SettingChange, Diagnostics.SettingsReport, ["node"]),
+            ["GetDrive"] = (null, Diagnostics.DriveReport, []),
+            ["GetRestartTurn"] = (null, Diagnostics.RestartReport, []),
+            ["RestartInTurn"] = (null, Cluster.RestartReceipt, ["node"]),
+            ["GetKeyUsage"] = (null, Diagnostics.KeyUsageReport, []),
+            ["GetStore"] = (null, Diagnostics.StoreReport, []),
+            ["GetDoctor"] = (null, Diagnostics.DoctorReport, []),
+            ["GetFederation"] = (null, Sites.FederationStatus, []),
+            ["ListSites"] = (null, Sites.SiteList, []),
+            ["GetReplication"] = (null, Sites.ReplicationReport, []),
+            ["RemoveSite"] = (null, null, ["site"]),
+            ["RepairSites"] = (null, Sites.RepairReceipt, []),
+            ["ListSharedBuckets"] = (null, Sites.SharedBucketList, ["after"]),
+            ["GetSiteRules"] = (null, Sites.JsonElement, ["bucket"]),
+            ["SetSiteRules"] = (Sites.JsonElement, null, ["bucket"]),
+            ["ListConflicts"] = (null, Sites.ConflictList, ["bucket", "prefix", "from"]),
+            ["ReadConflict"] = (null, null, ["bucket", "key", "id"]),
+            ["DropConflict"] = (null, null, ["bucket", "key", "id"]),
+            ["RestoreConflict"] = (null, null, ["bucket", "key", "id", "as"]),
+            ["GetLayout"] = (null, Cluster.LayoutReport, []),
+            ["PlanLayout"] = (Cluster.LayoutChangeRequest, Cluster.LayoutPlanReport, []),
+            ["ApplyLayout"] = (Cluster.LayoutChangeRequest, Cluster.LayoutPlanReport, []),
+            ["StopLayout"] = (null, Cluster.LayoutReport, []),
+            ["ResumeLayout"] = (null, Cluster.LayoutReport, []),
+            ["GetEncryption"] = (null, Cluster.EncryptionStatus, []),
+            ["RotateMasterKeys"] = (null, Cluster.RotationStatus, ["from"]),
+            ["RestartNode"] = (null, Cluster.RestartReceipt, []),
+            ["ListAccounts"] = (null, People.AccountReportArray, []),
+            ["AddAccount"] = (null, People.AccountReceipt, ["name"]),
+            ["RemoveAccount"] = (null, null, ["id"]),
+            ["CreateAccountKey"] = (null, People.AccountReceipt, ["id", "only"]),
+            ["EnableAccount"] = (null, null, ["id"]),
+            ["DisableAccount"] = (null, null, ["id"]),
+            ["GetBuckets"] = (null, Cluster.BucketsReport, ["prefix", "after"]),
+            ["GetUsage"] = (null, Cluster.PrefixReport, ["bucket", "prefix", "outline"]),
+            ["KeepUsage"] = (null, null, []),
+            ["GetQuota"] = (null, Cluster.QuotaSetting, ["bucket"]),
+            ["SetQuota"] = (Cluster.QuotaSetting, null, ["bucket"]),
+            ["ListEventTargets"] = (null, Cluster.EventTargetReportArray, []),
+            ["ListRemoteTargets"] = (null, Cluster.RemoteTargetReportArray, []),
+            ["SetRemoteTarget"] = (Cluster.RemoteTargetRequest, Cluster.RemoteTargetReport, ["bucket"]),
+            ["RemoveRemoteTarget"] = (null, null, ["arn"]),
+            ["ResyncRemoteTarget"] = (null, null, ["arn"]),
+            ["TryLifecycle"] = (null, Cluster.LifecycleForecast, ["bucket", "from"]),
+            ["TryLifecycleDraft"] = (null, Cluster.LifecycleForecast, ["bucket", "from"]),
+            ["CreateShare"] = (Cluster.ShareRequest, Cluster.ShareReceipt, []),
+            ["ListShares"] = (null, Cluster.ShareList, ["bucket", "key"]),
+            ["EndShare"] = (null, null, ["id"]),
+            ["ListUsers"] = (null, People.UserReportArray, []),
+            ["AddUser"] = (People.UserRequest, People.KeyReceipt, []),
+            ["RemoveUser"] = (null, null, ["name"]),
+            ["EnableUser"] = (null, null, ["name"]),
+            ["DisableUser"] = (null, null, ["name"]),
+            ["SetUserPolicies"] = (People.UserRequest, null, []),
+            ["ListGroups"] = (null, People.GroupReportArray, []),
+            ["AddGroup"] = (People.GroupRequest, null, []),
+            ["RemoveGroup"] = (null, null, ["name"]),
+            ["SetGroupMembers"] = (People.GroupRequest, null, []),
+            ["EnableGroup"] = (null, null, ["name"]),
+            ["DisableGroup"] = (null, null, ["name"]),
+            ["ListPolicies"] = (null, People.PolicyReportArray, ["name"]),
+            ["PutPolicy"] = (People.JsonElement, null, ["name"]),
+            ["RemovePolicy"] = (null, null, ["name"]),
+            ["AttachPolicy"] = (People.PolicyAttachment, null, []),
+            ["DetachPolicy"] = (People.PolicyAttachment, null, []),
+            ["ExplainAccess"] = (People.AccessQuestion, People.AccessAnswer, []),
+            ["ListKeys"] = (null, People.KeyReportArray, []),
+            ["CreateKey"] = (People.KeyRequest, People.KeyReceipt, []),
+            ["RemoveKey"] = (null, null, ["name"]),
+            ["EditKey"] = (People.KeyRequest, null, []),
+            ["EnableKey"] = (null, null, ["name"]),
+            ["DisableKey"] = (null, null, ["name"]),
+            ["RevokeSessions"] = (null, null, ["user", "all"]),
+            ["GetSession"] = (null, People.SessionReport, ["bucket", "prefix"]),
+            ["ListProviders"] = (null, People.ProviderReportArray, []),
+            ["BeginOpenIdSignIn"] = (null, People.ProviderVisit, ["name"]),
+            ["SignInWithOpenId"] = (People.ProviderReturn, People.SessionReport, []),
+            ["SignIn"] = (People.SignInRequest, People.SessionReport, []),
+        };
+}

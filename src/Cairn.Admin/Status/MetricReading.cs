@@ -1,0 +1,90 @@
+using Cairn.Client.Admin;
+using Cairn.Delivery.Replication;
+using Cairn.Federation.Reporting;
+using Cairn.Http.Tracing;
+using Cairn.Objects;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Healing;
+using Cairn.Objects.Usage;
+using Cairn.Telemetry.Metrics;
+
+namespace Cairn.Admin.Status;
+
+/// <summary>A node and its cluster at one moment, as the node sees them.</summary>
+/// <param name="Cluster">Nodes, drives, layout, and the background work of this node.</param>
+/// <param name="Readiness">Whether requests are welcome, and what is wrong.</param>
+/// <param name="Quorum">Whether reads and writes find their drives.</param>
+/// <param name="Healing">What is missing, and being replaced.</param>
+/// <param name="Process">This process.</param>
+public sealed record MetricReading(
+    ClusterStatus Cluster, ReadinessReport Readiness, QuorumStatus Quorum, HealStatus Healing, ProcessReading Process)
+{
+    private readonly Dictionary<string, DriveHealStatus> _healing = Healing.Drives.ToDictionary(drive => drive.Drive.ToString());
+
+    /// <summary>Requests of this node.</summary>
+    public required RequestMeter Requests { get; init; }
+
+    public MemoryReport? Memory { get; init; }
+
+    /// <summary>The devices of this node's drives, by the ids of the drives.</summary>
+    public IReadOnlyDictionary<string, string> Devices { get; init; } = new Dictionary<string, string>();
+
+    public MachineReading? Machine { get; init; }
+
+    /// <summary>Null: the store does not keep the sizes of buckets, or cannot read them now.</summary>
+    public IReadOnlyList<BucketUsage>? Buckets { get; init; }
+
+    /// <summary>The buckets whose sizes are known.</summary>
+    public IEnumerable<(string Name, UsageTotals Totals)> CountedBuckets =>
+        (Buckets ?? []).Where(bucket => bucket.Totals is not null).Select(bucket => (bucket.Bucket.Name, bucket.Totals!.Value));
+
+    /// <summary>The sum of all buckets; null unless all are known.</summary>
+    public UsageTotals? Stored =>
+        Buckets?.Aggregate((UsageTotals?)new UsageTotals(), (sum, bucket) => bucket.Totals is { } totals ? sum?.Plus(totals) : null);
+
+    /// <summary>The end of the certificate that clients see; null: there is none.</summary>
+    public DateTimeOffset? CertificateEnd { get; init; }
+
+    /// <summary>The same of the certificate that other nodes see.</summary>
+    public DateTimeOffset? ClusterCertificateEnd { get; init; }
+
+    /// <summary>Audit records that wait for their receiver, in bytes; null: there is no queue.</summary>
+    public long? QueuedAuditBytes { get; init; }
+
+    /// <summary>Those of replication rules, on the node that sends to them.</summary>
+    public IReadOnlyList<TargetProgress> Targets { get; init; } = [];
+
+    /// <summary>As ServiceAdvice finds it. It costs reads, so only the verdict and the doctor fill it in.</summary>
+    public IReadOnlyList<Advice> FailingServices { get; init; } = [];
+
+    /// <summary>Null: the store is no site.</summary>
+    public SiteStatus? Site { get; init; }
+
+    /// <summary>What the layout calls the node that tells.</summary>
+    public string Node => Cluster.AnsweredBy;
+
+    /// <summary>The node that tells.</summary>
+    public NodeStatus? Own => Cluster.Nodes.FirstOrDefault(node => node.Name == Node);
+
+    /// <summary>All drives, each with its node.</summary>
+    public IEnumerable<(NodeStatus Node, DriveStatus Drive)> Drives =>
+        Cluster.Nodes.SelectMany(node => node.Drives, (node, drive) => (node, drive));
+
+    /// <summary>This node's calls to a drive.</summary>
+    public DriveCallCounts CallsOf(DriveStatus drive) => _healing.GetValueOrDefault(drive.Id)?.Calls ?? default;
+
+    /// <summary>The room on all drives that tell their size.</summary>
+    public CapacityReport ComputeCapacity(DateTimeOffset now)
+    {
+        var byKnown = Drives.ToLookup(pair => pair.Drive is { UsedBytes: not null, FreeBytes: not null });
+        DriveStatus[] disks = [.. byKnown[true].Select(pair => pair.Drive).DistinctBy(one => Devices.GetValueOrDefault(one.Id, one.Id))];
+        long used = disks.Sum(drive => drive.UsedBytes!.Value);
+        long raw = used + disks.Sum(drive => drive.FreeBytes!.Value);
+        double share = (double)(Cluster.Layout.Width - Cluster.Layout.StandardParity) / Cluster.Layout.Width;
+        return new CapacityReport((long)(raw * share), (long)(used * share), raw, used)
+        {
+            AsOf = now,
+            Missing = [.. byKnown[false].Select(pair => pair.Node.Name).Distinct()],
+        };
+    }
+}

@@ -1,0 +1,94 @@
+using Cairn.Client.Admin;
+using Cairn.Delivery.Replication;
+using Cairn.Federation.Running;
+using Cairn.Http.Tracing;
+using Cairn.Objects;
+using Cairn.Objects.Jobs;
+using Cairn.Objects.Store;
+using Cairn.Primitives.Memory;
+using Cairn.Telemetry.Audit;
+using Cairn.Telemetry.Metrics;
+
+namespace Cairn.Admin.Status;
+
+/// <summary>Reads how the node and its cluster are doing, when somebody asks.</summary>
+/// <remarks>
+/// Purpose: any number of monitors may ask. Everything comes from what the node keeps anyhow;
+/// no other node is asked for its metrics. Concurrency: callers within a second share one reading.
+/// </remarks>
+/// <param name="requests">Counts all the time.</param>
+/// <param name="store">Of this node.</param>
+/// <param name="jobs">Background work.</param>
+/// <param name="cluster">What is known of the nodes.</param>
+/// <param name="readiness">Says what is wrong.</param>
+/// <param name="time">For the age of a reading.</param>
+public sealed class MetricSource(
+    RequestMeter requests, ObjectStore store, ClusterJobs jobs, ClusterReport cluster, ReadinessCheck readiness, TimeProvider time)
+{
+    private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private readonly BucketFigures _buckets = new(store.Usage, time);
+    private Task<MetricReading>? _last;
+    private long _readAt;
+
+    public RequestMeter Requests => requests;
+
+    public required MemoryBudget Memory { get; init; }
+
+    /// <summary>Tells the end of the certificate that clients see; null: there is none.</summary>
+    public Func<DateTimeOffset>? CertificateEnd { get; init; }
+
+    /// <summary>The same of the certificate that other nodes see.</summary>
+    public Func<DateTimeOffset?>? ClusterCertificateEnd { get; init; }
+
+    /// <summary>Null: requests are not recorded.</summary>
+    public AuditLog? Audit { get; init; }
+
+    /// <summary>Null: the store is no site.</summary>
+    public Site? Site { get; init; }
+
+    public OwnDevices Devices { get; init; } = new(findMount: null);
+
+    /// <summary>Of replication rules.</summary>
+    public RemoteTargets? Targets { get; init; }
+
+    public Task<MetricReading> ReadAsync(CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            if (_last is null || (_last.IsCompleted && (!_last.IsCompletedSuccessfully || time.GetElapsedTime(_readAt) >= Freshness)))
+            {
+                _last = ReadAsync();
+            }
+
+            return _last.WaitAsync(cancellationToken);
+        }
+    }
+
+    // Without the token of a caller: the others want the answer, too. Each step has a limit of its own.
+    private async Task<MetricReading> ReadAsync()
+    {
+        ReadinessReport ready = await readiness.RunAsync(CancellationToken.None);
+        QuorumStatus quorum = await store.ReadQuorumStatusAsync(withoutOwnDrives: false, CancellationToken.None);
+
+        ClusterStatus status = cluster.Create([jobs.Own], ready);
+        Dictionary<string, string> devices = await Devices.FindAsync(status.Nodes.SelectMany(node => node.Drives));
+
+        // The age counts from here. Otherwise a slow reading would be too old for the very next caller.
+        _readAt = time.GetTimestamp();
+        return new MetricReading(status, ready, quorum, store.Healing.GetStatus(), ProcessReading.Take())
+        {
+            Requests = requests,
+            Devices = devices,
+            Memory = MemoryExposition.Read(Memory),
+            Machine = MachineReading.Take(),
+            Buckets = _buckets.Get(),
+            CertificateEnd = CertificateEnd?.Invoke(),
+            ClusterCertificateEnd = ClusterCertificateEnd?.Invoke(),
+            Site = Site?.GetStatus(),
+            Targets = store.Changes.IsWorker ? Targets?.GetProgress() ?? [] : [],
+            QueuedAuditBytes = Audit?.QueuedBytes,
+        };
+    }
+}

@@ -1,0 +1,46 @@
+using Microsoft.IdentityModel.Protocols;
+
+namespace Cairn.Admin.Sts.OpenId;
+
+/// <summary>Reads the documents of identity providers.</summary>
+/// <remarks>
+/// Invariants: whatever a provider does, a document takes a bounded time and memory, and no answer sends the node to another
+/// address. Only the discovery document names one, for the keys; it must not lead from HTTPS to HTTP.
+/// </remarks>
+/// <param name="isSecure">Whether the discovery document comes by HTTPS.</param>
+internal sealed class BoundedDocuments(bool isSecure) : IDocumentRetriever
+{
+    /// <summary>For both documents together. Who waits for keys has nobody else to ask.</summary>
+    public static readonly TimeSpan MostTime = TimeSpan.FromSeconds(5);
+
+    /// <summary>Providers publish a handful of keys with their certificates: some ten kilobytes.</summary>
+    private const int MostBytes = 1 << 20;
+
+    public static readonly HttpClient Http = new(new SocketsHttpHandler
+    {
+        AllowAutoRedirect = false,
+        UseProxy = false,
+        UseCookies = false,
+        // A name that moved to another address is noticed.
+        PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+    })
+    {
+        Timeout = MostTime,
+        MaxResponseContentBufferSize = MostBytes,
+    };
+
+    /// <exception cref="HttpRequestException">There is none, or it is too long.</exception>
+    public async Task<string> GetDocumentAsync(string address, CancellationToken cancel)
+    {
+        if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? uri)
+            || (uri.Scheme != Uri.UriSchemeHttps && (isSecure || uri.Scheme != Uri.UriSchemeHttp)))
+        {
+            throw new HttpRequestException($"{address} is not an acceptable URL for the provider's keys");
+        }
+
+        using HttpResponseMessage answer = await Http.GetAsync(uri, cancel);
+        return answer.IsSuccessStatusCode
+            ? await answer.Content.ReadAsStringAsync(cancel)
+            : throw new HttpRequestException($"{uri.AbsoluteUri} returned {(int)answer.StatusCode}");
+    }
+}

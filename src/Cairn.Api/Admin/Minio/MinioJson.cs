@@ -1,8 +1,0 @@
-using System.Text.Json.Nodes;
-using System.Text.Json.Serialization;
-
-namespace Cairn.Api.Admin.Minio;
-
-/// <summary>Writes documents without reflection.</summary>
-[JsonSerializable(typeof(JsonNode))]
-internal sealed partial class MinioJson : JsonSerializerContext;

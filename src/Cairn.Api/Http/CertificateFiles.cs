@@ -1,4 +1,0 @@
-namespace Cairn.Api.Http;
-
-/// <summary>A certificate chain and its private key, both in PEM.</summary>
-public sealed record CertificateFiles(string ChainPath, string KeyPath);

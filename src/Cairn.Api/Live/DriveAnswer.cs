@@ -1,6 +1,0 @@
-using Cairn.Client.Admin;
-
-namespace Cairn.Api.Live;
-
-/// <param name="Drive">Null if the node does not know it.</param>
-internal sealed record DriveAnswer(DriveStatus? Drive);

@@ -1,3 +1,0 @@
-namespace Cairn.Api.Live;
-
-internal sealed record DriveQuestion(string Id);

@@ -1,9 +1,0 @@
-using Cairn.Client.Admin;
-
-namespace Cairn.Api.Live;
-
-/// <summary>What a node has traced since it was last asked.</summary>
-/// <param name="Sample">Each matching request had the same chance to be in it.</param>
-/// <param name="Matched">All matching requests.</param>
-/// <param name="IsRefused">The node feeds too many traces already.</param>
-internal sealed record TraceAnswer(IReadOnlyList<RequestReport> Sample, long Matched, bool IsRefused = false);

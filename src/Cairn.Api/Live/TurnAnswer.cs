@@ -1,4 +1,0 @@
-namespace Cairn.Api.Live;
-
-/// <summary>A node's process, and what it knows that stands against a restart of any node.</summary>
-internal sealed record TurnAnswer(string Instance, IReadOnlyList<string> WaitsFor);

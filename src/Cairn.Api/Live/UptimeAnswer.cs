@@ -1,4 +1,0 @@
-namespace Cairn.Api.Live;
-
-/// <summary>How long a node has been serving.</summary>
-internal sealed record UptimeAnswer(long Seconds);

@@ -1,0 +1,43 @@
+using Cairn.Drives.Bays;
+using Cairn.Drives.Format;
+using Cairn.Drives.Index.RocksDb;
+using Cairn.Drives.Os;
+
+namespace Cairn.Drives.Mounting;
+
+/// <summary>Lets a drive vote again that no node has open.</summary>
+/// <remarks>
+/// A drive that may have lost writes does not vote until it was rebuilt from others. Where too many drives are in doubt at once,
+/// there are no others, and an operator decides.
+/// </remarks>
+public static class DriveAcceptance
+{
+    /// <summary>Opens the drive once, as a node does, and ends its recovery. Durable on completion.</summary>
+    /// <exception cref="DriveIoException">Not a drive, in use, its log is not to be had, or the device failed.</exception>
+    public static async Task RunAsync(string path, OsDriveOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        string? log;
+        DriveFormat format;
+        await using (OfflineDrive drive = await OfflineDrive.OpenAsync(path))
+        {
+            (format, log) = (drive.Format, drive.LogFolder);
+        }
+
+        using RocksDbEnvironment environment = new(options.Index);
+        MountedDrive mounted = await OsDriveMount.OpenAsync(
+            path, format, environment, options with { WalDirectory = Path.GetDirectoryName(log) }, static _ => { });
+        try
+        {
+            DriveFault fault = await mounted.Drive.EndRecoveryAsync(CancellationToken.None);
+            if (fault != DriveFault.None)
+            {
+                throw new DriveIoException(fault, $"The drive at {path} could not be marked as healthy ({fault}).");
+            }
+        }
+        finally
+        {
+            await mounted.ReleaseAsync();
+        }
+    }
+}

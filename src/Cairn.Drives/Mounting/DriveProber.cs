@@ -1,0 +1,76 @@
+using Cairn.Drives.Format;
+using Cairn.Drives.Os;
+
+namespace Cairn.Drives.Mounting;
+
+/// <summary>Looks at a path without changing anything.</summary>
+public static class DriveProber
+{
+    private static readonly (string Folder, string Product)[] OtherStores =
+        [(".minio.sys", "MinIO"), (".rustfs.sys", "RustFS")];
+
+    // Enough for a disk that has to spin up first.
+    internal static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
+
+    /// <summary>What is there; a path whose device hangs is unusable. Never throws for what it finds.</summary>
+    public static Task<DriveProbe> ProbeAsync(string path, TimeProvider time) => DriveThreads.RunOnceAsync(
+        () => Probe(path), Unusable(path, "its device is not responding; check the system log"), AnswerLimit, time);
+
+    /// <summary>What is there. Never throws for what it finds.</summary>
+    public static DriveProbe Probe(string path)
+    {
+        try
+        {
+            if (PathStatus.Find(path) is not { } status)
+            {
+                return PathStatus.IsEntry(path)
+                    ? Unusable(path, "it is a symbolic link whose target does not exist; mount or create the target")
+                    : new DriveProbe(path, DriveFinding.Missing) { MountPoint = MountPoints.Over(path) };
+            }
+
+            if (!status.IsDirectory)
+            {
+                return Unusable(path, "it is a file; specify a folder");
+            }
+
+            string format = Path.Combine(path, DriveFormat.FileName);
+            DriveProbe found = PathStatus.IsFile(format)
+                ? new DriveProbe(path, DriveFinding.Formatted, DriveFormatCodec.Decode(File.ReadAllBytes(format)))
+                : ProbeUnformatted(path);
+            return found with { IsMountPoint = MountPoints.Contains(path), MountPoint = MountPoints.Over(path) };
+        }
+        catch (DriveIoException e)
+        {
+            return Unusable(path, e.IsDenied && AccessAdvice.For(path) is { } advice ? advice : e.Message.TrimEnd('.'));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return Unusable(
+                path, AccessAdvice.For(path) ?? $"it cannot be read ({e.Message}); check the device and the permissions");
+        }
+    }
+
+    private static DriveProbe ProbeUnformatted(string path)
+    {
+        string[] names = [.. Directory.EnumerateFileSystemEntries(path).Select(entry => Path.GetFileName(entry)!)];
+        bool isEmpty = names.All(name => name == DriveFolders.LostAndFound);
+        bool isUnfinished = names.Contains(DriveFormatter.MarkName);
+
+        // A lock is left by an attempt to open what turned out to be empty, or by a formatting that ended at once.
+        bool isLockOnly = names.All(
+            name => name is DriveLock.FileName or DriveLock.TokenName or DriveFolders.LostAndFound);
+        return isEmpty || isUnfinished || isLockOnly
+            ? new DriveProbe(path, DriveFinding.Empty)
+            : Unusable(path, DescribeFiles(names));
+    }
+
+    private static string DescribeFiles(string[] names) =>
+        OtherStores.FirstOrDefault(store => names.Contains(store.Folder)).Product is { } product
+            ? $"it is a {product} drive, which Cairn neither reads nor changes; specify an empty folder, and copy the objects "
+                + "over S3 (docs/operating/migrate.md)"
+            : "it is neither empty nor a Cairn drive, and its files may still be needed; "
+                + "specify an empty folder, or move the files elsewhere";
+
+    private static DriveProbe Unusable(string path, string problem) =>
+        new(path, DriveFinding.Unusable, Problem: problem);
+}

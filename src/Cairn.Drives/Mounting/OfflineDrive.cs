@@ -1,0 +1,108 @@
+using Cairn.Drives.Format;
+using Cairn.Drives.Index;
+using Cairn.Drives.Index.RocksDb;
+using Cairn.Drives.Inspection;
+using Cairn.Drives.Os;
+using Cairn.Drives.Records;
+
+namespace Cairn.Drives.Mounting;
+
+/// <summary>A drive of this machine that no node has open, opened to be read. Nothing on it changes.</summary>
+/// <remarks>Concurrency: one caller. The drive cannot be opened by a node until this is disposed.</remarks>
+public sealed class OfflineDrive : IAsyncDisposable
+{
+    private readonly IDisposable _lock;
+    private readonly RocksDbEnvironment _environment = new(new RocksDbSizes { CacheBytes = 32 << 20 });
+    private readonly DriveThreads _threads = new("cairn-inspect", 2, 64);
+    private readonly OsDriveFiles _files;
+
+    // RocksDB writes messages even where it only reads.
+    private readonly string _messages = Directory.CreateTempSubdirectory("cairn-inspect-").FullName;
+    private RocksDbIndex? _index;
+
+    private OfflineDrive(string path, DriveFormat format)
+    {
+        Path = path;
+        Format = format;
+        _lock = DriveLock.TakeForReading(path);
+        _files = new OsDriveFiles(System.IO.Path.GetFullPath(path), _threads);
+    }
+
+    public string Path { get; }
+
+    public DriveFormat Format { get; }
+
+    /// <summary>It does not vote, or will not from its next opening on, because writes that it has confirmed may be missing.</summary>
+    public bool IsDoubted { get; private set; }
+
+    /// <summary>Its log is where the drive says that it is.</summary>
+    public bool HasLog { get; private set; }
+
+    /// <summary>Where the drive says that its log is; null: with the index.</summary>
+    internal string? LogFolder { get; private set; }
+
+    internal IDriveIndex Index => _index!;
+
+    /// <exception cref="DriveIoException">Not a drive, in use, or not to be read; the message tells the user.</exception>
+    public static async Task<OfflineDrive> OpenAsync(string path)
+    {
+        DriveProbe probe = DriveProber.Probe(path);
+        DriveFormat format = probe.Format ?? throw new DriveIoException(
+            DriveFault.NotFound,
+            $"The drive at {path} cannot be inspected: " + (probe.Problem ?? "there is no drive") + ".");
+        OfflineDrive drive = new(path, format);
+        try
+        {
+            await drive.OpenIndexAsync();
+            return drive;
+        }
+        catch
+        {
+            await drive.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <param name="readsShards">Also read every shard file; otherwise only their headers and lengths are looked at.</param>
+    /// <param name="cancellationToken">Ends the inspection.</param>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public Task<DriveReport> InspectAsync(bool readsShards, CancellationToken cancellationToken) =>
+        new DriveInspector(Index, _files, Format.Drive, readsShards).RunAsync(cancellationToken);
+
+    /// <summary>As LocalDrive has it; null: there is none.</summary>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public ValueTask<byte[]?> ReadDocumentAsync(string name, CancellationToken cancellationToken) =>
+        DriveDocuments.ReadAsync(_files, DriveFolders.DocumentPath(name), cancellationToken);
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_index is not null)
+        {
+            await _index.DisposeAsync();
+        }
+
+        _threads.Dispose();
+        _environment.Dispose();
+        _lock.Dispose();
+        Directory.Delete(_messages, recursive: true);
+    }
+
+    private async Task OpenIndexAsync()
+    {
+        string folder = System.IO.Path.Combine(_files.Root, DriveFolders.Index);
+        WalPlace? log = await WalLocation.ReadAsync(_files);
+        LogFolder = log?.Folder;
+        HasLog = log is null || await WalLocation.IsThereAsync(_files, log);
+        _index = await RocksDbIndex.OpenAsync(
+            new RocksDbSettings
+            {
+                Environment = _environment,
+                Path = folder,
+                WalDirectory = HasLog ? log?.Folder : null,
+                LogDirectory = _messages,
+                Mode = RocksDbMode.ReadOnly,
+            },
+            _threads);
+        IsDoubted = _index.WasLossy || !(await DriveStanding.LoadAsync(_index, Format.Drive)).IsVoting;
+    }
+}

@@ -1,0 +1,263 @@
+using Cairn.Drives.Bays;
+using Cairn.Drives.Commit;
+using Cairn.Drives.Format;
+using Cairn.Drives.Index.RocksDb;
+using Cairn.Drives.Local;
+using Cairn.Drives.Os;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Drives.Mounting;
+
+/// <summary>Everything below one open drive: folder, lock, threads, index.</summary>
+/// <remarks>
+/// Purpose: opens them in order, and closes them in reverse whatever failed on the way.
+/// Invariants: the index is only opened under the lock; files and index go through the pinned folder.
+/// </remarks>
+internal sealed class OsDriveMount : IAsyncDisposable
+{
+    private const int MaxWaitingCalls = 4096;
+    private const int TokenBytes = 16;
+
+    /// <summary>The file of an index that names all others.</summary>
+    private const string Current = "CURRENT";
+
+    private readonly string _path;
+    private readonly RocksDbEnvironment _environment;
+    private readonly OsDriveOptions _options;
+    private readonly PinnedFolder _folder;
+    private readonly DriveLock _lock;
+    private readonly WalLocation _wal;
+    private LocalDrive? _drive;
+
+    private OsDriveMount(string path, RocksDbEnvironment environment, OsDriveOptions options)
+    {
+        _path = path;
+        _environment = environment;
+        _options = options;
+        _folder = new PinnedFolder(path);
+        try
+        {
+            byte[] token = new byte[TokenBytes];
+            options.Entropy.Fill(token);
+            _lock = DriveLock.Take(_folder.Path, token);
+            Threads = new DriveThreads("cairn-drive", options.ThreadsPerDrive, MaxWaitingCalls);
+            Files = new OsDriveFiles(_folder.Path, Threads);
+            _wal = new WalLocation(Files, IndexFolder, Convert.ToHexStringLower(token));
+        }
+        catch
+        {
+            _lock?.Dispose();
+            _folder.Dispose();
+            throw;
+        }
+    }
+
+    public DriveThreads Threads { get; }
+
+    public OsDriveFiles Files { get; }
+
+    private string IndexFolder => Path.Combine(_folder.Path, DriveFolders.Index);
+
+    /// <summary>Formats an empty folder. The drive is not open afterwards.</summary>
+    /// <exception cref="DriveIoException">The device failed; formatting can be begun again.</exception>
+    public static async ValueTask FormatAsync(
+        string path, DriveFormat format, bool isRecovering, RocksDbEnvironment environment, OsDriveOptions options)
+    {
+        await using OsDriveMount mount = await TakeAsync(path, environment, options);
+        await DriveFormatter.BeginAsync(mount.Files, CancellationToken.None);
+        await mount.Threads.RunAsync(() => OsFault.Guard(() => ClearForFormat(mount._folder.Path)));
+        string? wal = mount.WalFolderOf(format.Drive);
+        await mount._wal.CreateAsync(wal);
+        await using RocksDbIndex index = await RocksDbIndex.OpenAsync(
+            mount.Settings(wal, RocksDbMode.Create), mount.Threads);
+        await DriveFormatter.FinishAsync(mount.Files, index, format, isRecovering, CancellationToken.None);
+    }
+
+    /// <summary>Replaces the index of a drive that is not open by an empty one of a recovering drive.</summary>
+    /// <exception cref="DriveIoException">It is not this drive, or the device failed; can be begun again.</exception>
+    public static async ValueTask RenewIndexAsync(
+        string path, DriveFormat expected, RocksDbEnvironment environment, OsDriveOptions options)
+    {
+        await using OsDriveMount mount = await TakeAsync(path, environment, options);
+        await mount.DemandAsync(expected);
+        await mount.Threads.RunAsync(() => OsFault.Guard(() => RemoveIndex(mount._folder.Path)));
+        string? wal = mount.WalFolderOf(expected.Drive);
+        await mount._wal.CreateAsync(wal);
+        await using RocksDbIndex index = await RocksDbIndex.OpenAsync(
+            mount.Settings(wal, RocksDbMode.Create), mount.Threads);
+        await DriveFormatter.RenewIndexAsync(index, expected);
+    }
+
+    /// <summary>Replaces format.json of a drive that is not open.</summary>
+    /// <exception cref="DriveIoException">The old format, or the new one, is there.</exception>
+    public static async ValueTask RewriteFormatAsync(
+        string path, DriveFormat format, RocksDbEnvironment environment, OsDriveOptions options)
+    {
+        await using OsDriveMount mount = await TakeAsync(path, environment, options);
+        await DriveDocuments.WriteAsync(
+            mount.Files, DriveFormat.FileName, DriveFormatCodec.Encode(format), CancellationToken.None);
+    }
+
+    /// <summary>Replaces format.json of a drive that this process has open, and so holds the lock of.</summary>
+    /// <exception cref="DriveIoException">The old format, or the new one, is there.</exception>
+    public static async ValueTask RewriteOpenFormatAsync(string path, DriveFormat format)
+    {
+        using PinnedFolder folder = new(path);
+        using DriveThreads threads = new("cairn-format", count: 1, MaxWaitingCalls);
+        await DriveDocuments.WriteAsync(
+            new OsDriveFiles(folder.Path, threads), DriveFormat.FileName, DriveFormatCodec.Encode(format), CancellationToken.None);
+    }
+
+    /// <summary>Opens the drive that belongs at the path.</summary>
+    /// <exception cref="DriveIoException">It is not there, or not to be opened; the message tells the user what to do.</exception>
+    public static async ValueTask<MountedDrive> OpenAsync(
+        string path,
+        DriveFormat expected,
+        RocksDbEnvironment environment,
+        OsDriveOptions options,
+        Action<DriveIoException> onFault)
+    {
+        OsDriveMount? mount = null;
+        try
+        {
+            mount = await TakeAsync(path, environment, options);
+            await mount.DemandAsync(expected);
+            await mount.OpenDriveAsync(expected.Drive, onFault);
+            OsDriveMount opened = mount;
+            return new MountedDrive(opened._drive!, opened.IsPresentAsync, opened.DisposeAsync);
+        }
+        catch (DriveIoException e)
+        {
+            if (mount is not null)
+            {
+                await mount.DisposeAsync();
+            }
+
+            throw new DriveIoException(e.Fault, $"The drive at {path} cannot be used: {Explain(e, path, options)}.", e)
+            {
+                IsOfIndex = e.IsOfIndex,
+            };
+        }
+    }
+
+    /// <summary>Why a drive failed, for its user: the middle of a sentence.</summary>
+    public static string Explain(DriveIoException failure, string path, OsDriveOptions options)
+    {
+        string? advice = failure.IsDenied
+            ? AccessAdvice.For(path) ?? (options.WalDirectory is { } logs ? AccessAdvice.For(logs) : null)
+            : null;
+        return advice ?? PinnedFolder.Unpin(failure.Message, path).TrimEnd('.');
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_drive is not null)
+        {
+            await _drive.DisposeAsync();
+        }
+
+        Threads.Dispose();
+        _lock.Dispose();
+        _folder.Dispose();
+    }
+
+    // A device that hangs keeps the thread, and one of the pool would be missed by everybody.
+    private static async Task<OsDriveMount> TakeAsync(string path, RocksDbEnvironment environment, OsDriveOptions options)
+    {
+        using DriveThreads threads = new("cairn-open", count: 1, MaxWaitingCalls);
+        return await threads.RunAsync(() => new OsDriveMount(path, environment, options));
+    }
+
+    private ValueTask<bool> IsPresentAsync() => new(Threads.RunAsync(() =>
+        _lock.IsAt(_path) && PathStatus.IsFile(Path.Combine(_path, DriveFormat.FileName))));
+
+    private async ValueTask DemandAsync(DriveFormat expected)
+    {
+        DriveFormat? found = await DriveFormatter.ReadAsync(Files, CancellationToken.None);
+        if (DriveVerdict.Refusal(found, expected) is { } refusal)
+        {
+            throw new DriveIoException(DriveFault.Offline, refusal);
+        }
+    }
+
+    private async ValueTask OpenDriveAsync(DriveId id, Action<DriveIoException> onFault)
+    {
+        DemandIndex();
+        string? wal = WalFolderOf(id);
+        await _wal.SettleAsync(wal, CloseLogAsync);
+        RocksDbIndex index = await RocksDbIndex.OpenAsync(Settings(wal, RocksDbMode.Open), Threads);
+        _drive = await LocalDrive.OpenAsync(new LocalDriveParts
+        {
+            Id = id,
+            Files = Files,
+            Index = index,
+            Time = _options.Time,
+            Scheduler = _options.Scheduler,
+            Options = _options.Drive,
+            LostWrites = index.WasLossy,
+            OnFault = onFault,
+        });
+        if (index.WasLossy)
+        {
+            LossMark.Remove(IndexFolder);
+        }
+    }
+
+    // The log moves: what is in the old one goes into the index first, as at every opening.
+    private async ValueTask CloseLogAsync(string? wal)
+    {
+        RocksDbIndex index = await RocksDbIndex.OpenAsync(Settings(wal, RocksDbMode.Open), Threads);
+        await index.DisposeAsync();
+    }
+
+    private string? WalFolderOf(DriveId id) =>
+        _options.WalDirectory is { } shared ? Path.Combine(Path.GetFullPath(shared), id.ToString()) : null;
+
+    private RocksDbSettings Settings(string? wal, RocksDbMode mode) => new()
+    {
+        Environment = _environment,
+        Path = IndexFolder,
+        WalDirectory = wal,
+        Mode = mode,
+    };
+
+    // RocksDB cannot tell a database that is gone from one that was never made.
+    private void DemandIndex()
+    {
+        if (!PathStatus.IsFile(Path.Combine(IndexFolder, Current)))
+        {
+            throw new DriveIoException(DriveFault.Corrupt, "its index is missing") { IsOfIndex = true };
+        }
+    }
+
+    // Whatever lies here is of a formatting that did not end: DriveProbe lets no other folder come this far.
+    private static void ClearForFormat(string root)
+    {
+        RemoveIndex(root);
+        RemoveFolder(root, DriveFolders.Shards);
+    }
+
+    // Without this file it is no index, which has to come first: after a crash, one that lacks no more than its log would open.
+    private static void RemoveIndex(string root)
+    {
+        string index = Path.Combine(root, DriveFolders.Index);
+        if (PathStatus.IsFile(Path.Combine(index, Current)))
+        {
+            File.Delete(Path.Combine(index, Current));
+            LinuxCalls.SyncDirectory(index);
+        }
+
+        RemoveFolder(root, DriveFolders.Index);
+    }
+
+    private static void RemoveFolder(string root, string name)
+    {
+        string path = Path.Combine(root, name);
+        if (PathStatus.IsFolder(path))
+        {
+            Directory.Delete(path, recursive: true);
+        }
+
+        LinuxCalls.SyncDirectory(root);
+    }
+}

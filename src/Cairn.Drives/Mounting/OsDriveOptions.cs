@@ -1,0 +1,65 @@
+using Cairn.Drives.Format;
+using Cairn.Drives.Index.RocksDb;
+using Cairn.Primitives;
+using Cairn.Primitives.Memory;
+using Cairn.Primitives.Scheduling;
+
+namespace Cairn.Drives.Mounting;
+
+/// <summary>What the drives of a node share.</summary>
+public sealed record OsDriveOptions
+{
+    // With less, RocksDB would write a file for every few hundred objects.
+    private const long MinWriteBufferBytes = 1 << 20;
+
+    public required TimeProvider Time { get; init; }
+
+    public required IEntropy Entropy { get; init; }
+
+    public required IWorkScheduler Scheduler { get; init; }
+
+    /// <summary>
+    /// Folder on a faster device for the logs of all drives (--wal-dir), each in a folder of its own; null: on the drives.
+    /// </summary>
+    public string? WalDirectory { get; init; }
+
+    /// <summary>What is known of the drives that were here before.</summary>
+    public RememberedDrives Remembered { get; init; } = RememberedDrives.None;
+
+    public LocalDriveOptions Drive { get; init; } = new();
+
+    /// <summary>What the indexes hold in memory and in files.</summary>
+    public RocksDbSizes Index { get; init; } = new();
+
+    /// <summary>Threads of each drive that wait for its device.</summary>
+    public int ThreadsPerDrive { get; init; } = 4;
+
+    /// <summary>How often the presence of a drive is looked at.</summary>
+    public TimeSpan ProbePeriod { get; init; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>
+    /// Drives that are made together begin as recovering ones too: only the other nodes know whether they take the place of
+    /// drives that have voted. Who finds out that they do not ends the recovery.
+    /// </summary>
+    public bool DoNewDrivesRecover { get; init; }
+
+    /// <summary>The same options, with caches and buffers that fit a memory budget.</summary>
+    /// <param name="memory">The budget of the node.</param>
+    /// <param name="driveCount">How many drives share it.</param>
+    public OsDriveOptions FitInto(MemoryBudget memory, int driveCount)
+    {
+        ArgumentNullException.ThrowIfNull(memory);
+        long writeBuffer = Math.Clamp(memory.IndexBytes / 2 / driveCount, MinWriteBufferBytes, Index.WriteBufferBytes);
+        long heads = memory.ScaleCache(Drive.CachedHeads);
+        return this with
+        {
+            Index = Index with
+            {
+                CacheBytes = Math.Min(memory.IndexBytes / 2, Index.CacheBytes),
+                WriteBufferBytes = writeBuffer,
+                BufferBytes = Math.Min(writeBuffer / 4, Index.BufferBytes),
+            },
+            Drive = Drive with { CachedHeads = (int)heads },
+        };
+    }
+}

@@ -1,0 +1,11 @@
+using Cairn.Objects.Sites;
+
+namespace Cairn.Federation.Formats;
+
+/// <summary>How far this site has compared itself with another one.</summary>
+/// <param name="Run">Drawn for each comparison, so that one which was begun anew takes nothing over from the one before.</param>
+/// <param name="Cursor">Where it goes on; null: it has ended.</param>
+/// <param name="Ended">When a comparison last came to its end; null: never.</param>
+/// <param name="Seen">States that this run has looked at.</param>
+/// <param name="Changed">Those of them that this site lacked.</param>
+internal sealed record ComparisonCheckpoint(ulong Run, WalkCursor? Cursor, DateTimeOffset? Ended, long Seen, long Changed);

@@ -1,0 +1,33 @@
+using System.Text.Json.Serialization;
+
+namespace Cairn.Federation.Formats;
+
+/// <summary>Documents and messages. Releases may add fields, and never rename one.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    IgnoreReadOnlyProperties = true,
+    RespectNullableAnnotations = true,
+    Converters = [typeof(BallotConverter)])]
+[JsonSerializable(typeof(Greeting))]
+[JsonSerializable(typeof(Roster))]
+[JsonSerializable(typeof(Standing))]
+[JsonSerializable(typeof(LedgerEntry))]
+[JsonSerializable(typeof(StreamCheckpoint))]
+[JsonSerializable(typeof(ComparisonCheckpoint))]
+[JsonSerializable(typeof(SiteCalls.Nothing))]
+[JsonSerializable(typeof(SiteCalls.Place))]
+[JsonSerializable(typeof(SiteCalls.PullRequest))]
+[JsonSerializable(typeof(SiteCalls.PullAnswer))]
+[JsonSerializable(typeof(SiteCalls.WalkPlace))]
+[JsonSerializable(typeof(SiteCalls.LookupRequest))]
+[JsonSerializable(typeof(SiteCalls.Fence))]
+[JsonSerializable(typeof(SiteCalls.PushRequest))]
+[JsonSerializable(typeof(SiteCalls.BytesRequest))]
+[JsonSerializable(typeof(SiteCalls.ItemList))]
+[JsonSerializable(typeof(SiteCalls.Burial))]
+[JsonSerializable(typeof(SiteCalls.Verdict))]
+[JsonSerializable(typeof(SiteCalls.Claim))]
+[JsonSerializable(typeof(SiteCalls.VoteAnswer))]
+[JsonSerializable(typeof(SiteCalls.IntentBytesRequest))]
+internal sealed partial class SiteJson : JsonSerializerContext;

@@ -1,0 +1,45 @@
+using Cairn.Federation.Formats;
+using Cairn.Federation.Rules;
+using Cairn.Objects;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Sites;
+
+namespace Cairn.Federation.Members;
+
+/// <summary>Says what the rules mean for a bucket, a write or a site. Answers come from memory, mostly.</summary>
+internal sealed class RuleBook(SiteContext site, Membership members)
+{
+    public async ValueTask<ReplicationRules> FindAsync(string bucket, CancellationToken cancellationToken)
+    {
+        ReplicationRules all = (await members.FindAsync(cancellationToken)).Rules;
+        ObjectResult<BucketDescription> found = await site.Store.GetBucketAsync(bucket, cancellationToken);
+        return found.Error == ObjectError.NoSuchBucket
+            ? ReplicationRules.None.Within(all)
+            : ReplicationRules.Of((await site.Store.GetBucketSettingsAsync(found.Demand(), cancellationToken)).Demand()).Within(all);
+    }
+
+    /// <summary>What another site gets of a state: nothing, where the rules keep its writes from that site.</summary>
+    public async ValueTask<SlotState> OfferAsync(SlotState state, SiteMember to, CancellationToken cancellationToken) =>
+        state.Writes.Count == 0 || Offers(await FindAsync(state.Name.Bucket, cancellationToken), state, to)
+            ? state
+            : new SlotState(state.Name);
+
+    public static bool Offers(ReplicationRules rules, SlotState state, SiteMember to) =>
+        rules.Reaches(to) && (rules.Filter is not { } filter || state.Writes.Any(write => filter.Passes(state.Name.Key, write)));
+
+    /// <summary>A request that shows what the bucket's strategy chooses.</summary>
+    public async ValueTask<MergeRequest> RequestAsync(SlotState state, CancellationToken cancellationToken)
+    {
+        ReplicationRules rules = await FindAsync(state.Name.Bucket, cancellationToken);
+        Roster roster = await members.FindAsync(cancellationToken);
+        string order = rules.Strategy switch
+        {
+            ConflictStrategy.FirstWriteWins => "time asc",
+            ConflictStrategy.SitePriority => "priority asc",
+            ConflictStrategy.Custom => rules.Order ?? "",
+            _ => "time desc",
+        };
+        return new MergeRequest(state, writes => writes.Min(Comparer<SharedWrite>.Create(
+            ConflictOrder.TryParse(order, roster.PriorityOf) ?? throw new InvalidDataException($"Unsupported conflict order {order}.")))!);
+    }
+}

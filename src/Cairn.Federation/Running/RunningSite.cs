@@ -1,0 +1,244 @@
+using Cairn.Cluster.Transport;
+using Cairn.Federation.Formats;
+using Cairn.Federation.Items;
+using Cairn.Federation.Members;
+using Cairn.Federation.Reporting;
+using Cairn.Federation.Running.Quorum;
+using Cairn.Federation.Streams;
+using Cairn.Federation.Sweeps;
+using Cairn.Federation.Wire;
+using Cairn.Objects.Sites;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Cairn.Federation.Running;
+
+/// <summary>The parts of a site on one node, put together once the store has its identity.</summary>
+internal sealed class RunningSite : IAsyncDisposable
+{
+    private static readonly TimeSpan ItemPause = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>Of loops without work. The backlog is read so often, and leaving relies on that.</summary>
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+
+    /// <summary>Then a link is made anew, perhaps to another node of that site.</summary>
+    private static readonly TimeSpan SilenceLimit = TimeSpan.FromSeconds(15);
+
+    private readonly NodeServer _server;
+    private readonly RemovalSweep _removals;
+    private volatile Dictionary<ulong, SiteWatch> _watches = [];
+
+    public RunningSite(SiteParts parts, SiteContext site, Membership members, SiteWork work)
+    {
+        (Context, Members, Work) = (site, members, work);
+
+        // Problems of links are told once, by the loop that meets them.
+        TransportParts transport = new()
+        {
+            Identity = NodeIdentity.New(members.Own.Name, parts.Environment.Entropy),
+            Time = site.Time,
+            Entropy = parts.Environment.Entropy,
+            Scheduler = parts.Environment.Work,
+            Logger = NullLogger.Instance,
+            Options = new LinkOptions { SilenceLimit = SilenceLimit },
+        };
+        Traffic = new Traffic(site, members);
+        Links = new SiteLinks(site, members, Traffic, address => new NodeLink(address, parts.Transport, transport));
+        Rules = new RuleBook(site, members);
+        Ledger = new ItemLedger(site, [members, site.Replicas.Buckets, .. parts.Items]);
+        members.Items = () => Ledger.Digest;
+        Intake = new SlotIntake(site, work, Links, Rules, Traffic);
+        Items = new ItemExchange(site, members, Links, Ledger, Intake);
+        Comparisons = new Comparisons(site, Links, Items, Intake);
+        Backlog = new Backlog(site, Traffic);
+        Writes = new QuorumWrites(this);
+        _removals = new RemovalSweep(site, members, Links, Rules);
+        _server = new NodeServer(transport with { Logger = site.Logger }, parts.Listener, [CreateService()], parts.Refusals);
+    }
+
+    public SiteContext Context { get; }
+
+    public Membership Members { get; }
+
+    public SiteWork Work { get; }
+
+    public Traffic Traffic { get; }
+
+    public SiteLinks Links { get; }
+
+    public RuleBook Rules { get; }
+
+    public ItemLedger Ledger { get; }
+
+    public SlotIntake Intake { get; }
+
+    public ItemExchange Items { get; }
+
+    public Comparisons Comparisons { get; }
+
+    public Backlog Backlog { get; }
+
+    public QuorumWrites Writes { get; }
+
+    public void Start()
+    {
+        _server.Start();
+        RestoreSweep restore = new(Context, Members, Links, Rules, Intake, Comparisons);
+        ConflictSweep conflicts = new(Context, Rules, Ledger);
+        IntentSweep intents = new(Context, Members, Links, Rules, Writes);
+        Work.Loop("Monitoring the sites", async stopping => await WatchAsync(stopping) ? Pause / 4 : Pause);
+        Work.Loop("Recording changes to buckets and users", async stopping =>
+        {
+            await Ledger.RefreshAsync(stopping);
+            return ItemPause;
+        });
+        Work.Loop("Collecting tombstones", async stopping => Context.IsWorker ? await _removals.StepAsync(stopping) : Pause);
+        Work.Loop("Cleaning up the conflict log", async stopping => Context.IsWorker ? await conflicts.StepAsync(stopping) : Pause);
+        Work.Loop("Resolving other sites' writes", async stopping => Context.IsWorker ? await intents.StepAsync(stopping) : Pause);
+        Work.Loop("Catching up after a restore", async stopping =>
+        {
+            await (Context.IsWorker ? restore.RunIfNeededAsync(stopping) : ValueTask.CompletedTask);
+            return Pause;
+        });
+        foreach (NodeAddress seed in Context.Options.Seeds.Except(Context.Options.Addresses))
+        {
+            Work.Loop($"Contacting the seed {seed}", stopping => GreetSeedAsync(seed, stopping));
+        }
+    }
+
+    public SiteStatus GetStatus()
+    {
+        Roster roster = Members.Last;
+        ReplicationMode mode = roster.Rules.Mode ?? Context.Options.Mode;
+        Electorate voters = Electorate.Of(Context, roster, roster.Rules, mode);
+        MemberStatus[] others =
+        [
+            .. roster.OthersOf(Context.Id)
+                .Select(other => _watches.GetValueOrDefault(other.Id)?.GetStatus(other) ?? new MemberStatus(other, SiteState.Starting))
+                .OrderBy(other => other.Member.Name, StringComparer.Ordinal),
+        ];
+        SiteState state = roster.IsOut(Context.Id) ? SiteState.Left
+            : Members.IsLeaving ? SiteState.Leaving
+            : Members.IsJoining ? SiteState.Joining
+            : SiteState.Active;
+        (long current, long peak) = Traffic.Bandwidth.Read();
+        return new SiteStatus
+        {
+            Own = new MemberStatus(Members.Own, state) { Version = Context.Options.Version, LastSeen = Context.Time.GetUtcNow() },
+            Others = others,
+            Mode = mode,
+            Rules = roster.Rules,
+            WriteQuorum = voters.Needed + 1,
+            HasQuorum = voters.Others.Count(Links.IsConnected) >= voters.Needed,
+            Lag = ReplicationLag.Of(others.SelectMany(other => Traffic.MeterOf(other.Member.Id).GetLags())),
+            Bandwidth = (roster.Rules.LimitAt(Context.Time.GetUtcNow()), current, peak),
+            Conflicts = Intake.Conflicts.ToDictionary(),
+            Problems = [.. Work.Problems, .. FindProblems(state, others)],
+        };
+    }
+
+    /// <summary>Call when the work has ended.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _server.DisposeAsync();
+        foreach (SiteWatch watch in _watches.Values)
+        {
+            await watch.DisposeAsync();
+        }
+
+        await Links.DisposeAsync();
+    }
+
+    private IEnumerable<string> FindProblems(SiteState state, MemberStatus[] others) =>
+    [
+        .. state == SiteState.Left
+            ? ["This site was removed from the federation or replaced. It can rejoin with empty drives."]
+            : (string[])[],
+        .. others.Where(other => other.ClockLead?.Duration() > ReplicaCatalog.MostLead).Select(other =>
+            $"The clock of site {other.Member.Name} differs by {other.ClockLead!.Value.TotalSeconds:0} s: "
+            + "writes are delayed at the site whose clock is behind. Synchronize the clocks."),
+        .. others.Select(other => other.Member.Name).Append(Members.Own.Name).CountBy(name => name).Where(name => name.Value > 1)
+            .Select(name =>
+            $"Two sites are named {name.Key}. Rename one, or use its ID to remove the one that no longer exists."),
+        .. Intake.OtherOwners.Select(bucket =>
+            $"The bucket {bucket} belongs to different accounts on two sites, so its objects are not replicated. "
+            + "Delete one of the two buckets, then run 'cairn admin site repair'."),
+    ];
+
+    private SiteService CreateService()
+    {
+        SlotOffer offer = new(Context, Members, Rules, Traffic);
+        Voter voter = new(Context, Work, Items, Intake);
+        SiteService service = new(Members, Traffic, Links);
+        service.Answer(SiteCalls.Hello, (_, request, _) => ValueTask.FromResult(request));
+        service.Answer(SiteCalls.Follow, async (from, request, token) => await offer.FollowAsync(from, request.Body.Generation, token));
+        service.Answer(SiteCalls.Pull, offer.PullAsync);
+        service.Answer(SiteCalls.Confirm, offer.ConfirmAsync);
+        service.Answer(SiteCalls.Walk, offer.WalkAsync);
+        service.Answer(SiteCalls.Lookup, offer.LookUpAsync);
+        service.Answer(SiteCalls.Verify, offer.LookUpAsync);
+        service.Answer(SiteCalls.Bytes, offer.ReadBytesAsync);
+        service.Answer(SiteCalls.IntentBytes, offer.ReadBytesAsync);
+        service.Answer(SiteCalls.Propose, voter.VoteAsync);
+        service.Answer(SiteCalls.Withdraw, voter.WithdrawAsync);
+        service.Answer(SiteCalls.Push, voter.TakeAsync);
+        service.Answer(SiteCalls.Items, Items.AnswerAsync);
+        service.Answer(SiteCalls.Bury, (_, removals, token) => _removals.BuryAsync(removals, token));
+        service.Answer(SiteCalls.Forget, (_, removals, token) => _removals.ForgetAsync(removals, token));
+        service.Answer(SiteCalls.Compare, async (from, request, token) =>
+        {
+            await Comparisons.WantAsync(from.Id, token);
+            return request;
+        });
+        service.Answer(SiteCalls.Leave, async (from, request, token) =>
+        {
+            if (await Comparisons.FindAsync(from.Id, token) is not { Cursor: null } || (await Items.FetchAsync(from, token)).Count > 0)
+            {
+                throw new IOException("It has not yet received all data from the site that is leaving. Try again later.");
+            }
+
+            await Members.ChangeAsync(roster => roster.With(Roster.RemovalOf(from.Id), "{}"), token);
+            return request;
+        });
+        return service;
+    }
+
+    /// <summary>Keeps one watch for each other member.</summary>
+    /// <returns>This site is joining, and should look again soon.</returns>
+    private async ValueTask<bool> WatchAsync(CancellationToken stopping)
+    {
+        Roster roster = await Members.FindAsync(stopping);
+        IReadOnlyList<SiteMember> others = roster.OthersOf(Context.Id);
+        Dictionary<ulong, SiteWatch> before = _watches;
+        _watches = others.ToDictionary(other => other.Id, other => before.GetValueOrDefault(other.Id) ?? Watch(other));
+        foreach (SiteWatch gone in before.Values.Except(_watches.Values))
+        {
+            await gone.DisposeAsync();
+        }
+
+        // Joined is who has all that one other site held. A site without seeds, or that has left, needs nothing of anybody.
+        bool hasSeeds = Context.Options.Seeds.Except(Context.Options.Addresses).Any() && roster.Known.Count == 1;
+        Members.IsJoining = others.Count == 0 ? hasSeeds : !_watches.Values.Any(watch => watch.WasCompared);
+        await Links.KeepOnlyAsync([.. others.SelectMany(Members.AddressesOf), .. Context.Options.Seeds]);
+        await Backlog.RefreshAsync(roster, stopping);
+        return Members.IsJoining;
+
+        SiteWatch Watch(SiteMember other)
+        {
+            SiteWatch watch = new(this, other);
+            watch.Start();
+            return watch;
+        }
+    }
+
+    // A seed is greeted until it has answered, or is known as the address of a site.
+    private async ValueTask<TimeSpan?> GreetSeedAsync(NodeAddress seed, CancellationToken stopping)
+    {
+        Roster roster = await Members.FindAsync(stopping);
+        if (!roster.IsOut(Context.Id) && !roster.Known.Any(member => member.Addresses.Contains(seed)))
+        {
+            await Links.GreetAsync(seed, stopping);
+        }
+
+        return null;
+    }
+}

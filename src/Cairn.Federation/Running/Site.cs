@@ -1,0 +1,266 @@
+using Cairn.Federation.Formats;
+using Cairn.Federation.Members;
+using Cairn.Federation.Reporting;
+using Cairn.Federation.Rules;
+using Cairn.Federation.Running.Quorum;
+using Cairn.Objects;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Sites;
+
+namespace Cairn.Federation.Running;
+
+/// <summary>Makes a store one site of many that all take writes and end up equal. One on each node of the store.</summary>
+/// <remarks>
+/// Failure: methods throw IOException, with a sentence for the operator, where the site has not started or too few drives answer.
+/// Concurrency: any caller. Dispose it before the store.
+/// See: docs/design/sites.md.
+/// </remarks>
+public sealed class Site : IWriteGuard, IAsyncDisposable
+{
+    private const int PageBuckets = 1000;
+
+    /// <summary>The log takes a moment to show a write, so a backlog counts as empty when it was so for this long.</summary>
+    private static readonly TimeSpan Calm = TimeSpan.FromSeconds(1.5);
+
+    private static readonly TimeSpan CallPatience = TimeSpan.FromSeconds(2);
+
+    private readonly SiteParts _parts;
+    private readonly SiteWork _work;
+    private volatile RunningSite? _running;
+
+    private Site(SiteParts parts)
+    {
+        _parts = parts;
+        _work = new SiteWork(parts.Environment, parts.Logger);
+    }
+
+    public SiteOptions Options => _parts.Options;
+
+    private TimeProvider Time => _parts.Environment.Time;
+
+    private RunningSite Running => _running ?? throw new IOException($"This site has not started yet. {string.Join(' ', _work.Problems)}");
+
+    /// <summary>Returns after the first attempt. Where that fails, as while other nodes of the store start, it is tried again.</summary>
+    public static async Task<Site> StartAsync(SiteParts parts)
+    {
+        ArgumentNullException.ThrowIfNull(parts);
+        Site site = new(parts);
+        parts.Store.Replicas.Guard = site;
+        TaskCompletionSource tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        site._work.Loop("Starting the site", async stopping =>
+        {
+            try
+            {
+                await site.OpenAsync(stopping);
+                return null;
+            }
+            finally
+            {
+                tried.TrySetResult();
+            }
+        });
+        await tried.Task;
+        return site;
+    }
+
+    /// <summary>From memory: no drive and no site is asked.</summary>
+    public SiteStatus GetStatus() => _running?.GetStatus() ?? new SiteStatus
+    {
+        Own = new MemberStatus(
+            new SiteMember(0, Options.Name ?? "", Options.Addresses, Options.Region, Options.Priority, default), default),
+        Mode = Options.Mode,
+        HasQuorum = Options.Mode == ReplicationMode.Async,
+        Problems = [.. _work.Problems],
+    };
+
+    /// <summary>The name of a site that is or was a member; its id where it is not known.</summary>
+    public string NameOf(ulong site) =>
+        _running?.Members.Last.Known.FirstOrDefault(member => member.Id == site)?.Name ?? Roster.NameOf(site);
+
+    /// <summary>Sets the rules of the whole federation. Those of a bucket are its setting ReplicationRules.Setting.</summary>
+    public async ValueTask SetRulesAsync(ReplicationRules rules, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(rules);
+        await Running.Members.ChangeAsync(roster => roster.With(Roster.RulesEntry, rules.ToJson()), cancellationToken);
+    }
+
+    /// <summary>The ids of the other sites that the rules send a bucket to, and whether a filter holds some objects back.</summary>
+    public async ValueTask<(IReadOnlyList<string> Sites, bool IsFiltered)> FindDestinationsAsync(
+        string bucket, CancellationToken cancellationToken)
+    {
+        RunningSite running = Running;
+        ReplicationRules rules = await running.Rules.FindAsync(bucket, cancellationToken);
+        IEnumerable<SiteMember> others = running.Context.Shares(bucket) ? running.Members.Last.OthersOf(running.Context.Id) : [];
+        return ([.. others.Where(rules.Reaches).Select(other => Roster.NameOf(other.Id))], rules.Filter is not null);
+    }
+
+    /// <summary>Has this site compare itself with all others, and each of them that answers with this one.</summary>
+    /// <returns>The sites that could not be asked.</returns>
+    public async ValueTask<IReadOnlyList<string>> RepairAsync(CancellationToken cancellationToken)
+    {
+        RunningSite running = Running;
+        foreach (SiteMember other in running.Members.Last.OthersOf(running.Context.Id))
+        {
+            await running.Comparisons.WantAsync(other.Id, cancellationToken);
+        }
+
+        return await TellAllAsync(SiteCalls.Compare, running.Members.Last.OthersOf(running.Context.Id));
+    }
+
+    /// <summary>Removes another site for good: nobody waits for it any more, and what only it holds is lost to the others.</summary>
+    /// <param name="site">Its id, as 16 hexadecimal digits, or its name.</param>
+    /// <param name="cancellationToken">It may or may not be removed.</param>
+    /// <returns>False: not exactly one other site is called so.</returns>
+    public async ValueTask<bool> RemoveAsync(string site, CancellationToken cancellationToken)
+    {
+        RunningSite running = Running;
+        IReadOnlyList<SiteMember> others = (await running.Members.FindAsync(cancellationToken)).OthersOf(running.Context.Id);
+        if (others.Where(other => other.Name == site || Roster.NameOf(other.Id) == site).ToArray() is not [var found])
+        {
+            return false;
+        }
+
+        await running.Members.ChangeAsync(roster => roster.With(Roster.RemovalOf(found.Id), "{}"), cancellationToken);
+        return true;
+    }
+
+    /// <summary>Takes this site out of the federation for good, once another site has all that it holds. It keeps its objects.</summary>
+    /// <exception cref="IOException">Also: no other site has everything within the limit. Nothing has happened then.</exception>
+    public async ValueTask LeaveAsync(TimeSpan limit, CancellationToken cancellationToken)
+    {
+        RunningSite running = Running;
+        HashSet<ulong> heirs = await FindHeirsAsync(running, cancellationToken);
+        SiteMember heir = (await AwaitDrainedAsync(limit, heirs, cancellationToken))
+            .FirstOrDefault(other => other.State == SiteState.Active)?.Member
+            ?? throw new IOException(
+                "No other site has all of this site's data yet. Stop writing here, make sure another site is active, and try again.");
+        try
+        {
+            await running.Links.CallAsync(heir, SiteCalls.Leave, new SiteCalls.Nothing(), cancellationToken);
+        }
+        catch (IOException) when (running.Members.Last.IsOut(running.Context.Id))
+        {
+            // The answer says that this site is out, which is what it asked for.
+            return;
+        }
+    }
+
+    /// <summary>Before the process stops: tells the other sites, and gives those that answer some time to fetch what waits.</summary>
+    public async Task DrainAsync(TimeSpan limit)
+    {
+        if (_running is { } running)
+        {
+            running.Members.IsLeaving = true;
+            await TellAllAsync(SiteCalls.Hello, running.Members.Last.OthersOf(running.Context.Id));
+            await AwaitDrainedAsync(limit, anyOf: null, CancellationToken.None);
+        }
+    }
+
+    async ValueTask<ObjectResult<IWriteVoters?>> IWriteGuard.AdmitAsync(SlotName name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (_running is { } running)
+            {
+                return await running.Writes.AdmitAsync(name, cancellationToken);
+            }
+
+            SiteContext unstarted = new(_parts, new SiteIdentity(0, Options.LocalBuckets));
+            ReplicationRules rules = await new RuleBook(unstarted, new Membership(unstarted)).FindAsync(name.Bucket, cancellationToken);
+            return QuorumWrites.ModeOf(rules, Options) == ReplicationMode.Async || !unstarted.Shares(name.Bucket)
+                ? ObjectError.None
+                : ObjectError.SiteQuorumLost;
+        }
+        catch (IOException)
+        {
+            // The rules could not be read.
+            return ObjectError.ReadQuorumLost;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _work.DisposeAsync();
+        await (_running?.DisposeAsync() ?? _parts.Listener.DisposeAsync());
+    }
+
+    private async ValueTask OpenAsync(CancellationToken stopping)
+    {
+        SiteIdentity identity = await _parts.Store.Replicas.EnsureSiteAsync(Options.LocalBuckets, stopping);
+        SiteContext context = new(_parts, identity);
+        Membership members = new(context);
+        await members.StartAsync(stopping);
+        RunningSite running = new(_parts, context, members, _work);
+        await running.Ledger.RefreshAsync(stopping);
+        running.Start();
+        _running = running;
+    }
+
+    /// <summary>The sites that the rules send all objects to. For others nothing waits, although they lack some.</summary>
+    private async ValueTask<HashSet<ulong>> FindHeirsAsync(RunningSite running, CancellationToken cancellationToken)
+    {
+        List<SiteMember> heirs = [.. running.Members.Last.OthersOf(running.Context.Id)];
+        for (string? after = ""; after is not null && heirs.Count > 0;)
+        {
+            BucketPage page = (await _parts.Store.ListBucketsAsync("", after, PageBuckets, cancellationToken)).Demand();
+            foreach (string bucket in page.Buckets.Select(bucket => bucket.Name).Where(running.Context.Shares))
+            {
+                ReplicationRules rules = await running.Rules.FindAsync(bucket, cancellationToken);
+                heirs.RemoveAll(other => rules.Filter is not null || !rules.Reaches(other));
+                if (heirs.Count == 0)
+                {
+                    throw new IOException($"No other site has all of this site's data: the rules exclude objects in the bucket {bucket}. "
+                        + "Replicate everything to one site, run 'cairn admin site repair', and try again. To abandon those objects, "
+                        + "run 'cairn admin site remove' at another site.");
+                }
+            }
+
+            after = page.Next;
+        }
+
+        return [.. heirs.Select(heir => heir.Id)];
+    }
+
+    /// <summary>Waits for all connected sites, or for one of those that are named.</summary>
+    /// <returns>Those of them for which nothing has waited for a while.</returns>
+    private async ValueTask<IReadOnlyList<MemberStatus>> AwaitDrainedAsync(
+        TimeSpan limit, HashSet<ulong>? anyOf, CancellationToken cancellationToken)
+    {
+        long started = Time.GetTimestamp();
+        Dictionary<ulong, long> busy = [];
+        while (true)
+        {
+            MemberStatus[] connected =
+                [.. GetStatus().Others.Where(other => other.Breaker != BreakerState.Open && anyOf?.Contains(other.Member.Id) != false)];
+            Array.ForEach(connected, other =>
+                busy[other.Member.Id] = other.Pending == 0 ? busy.GetValueOrDefault(other.Member.Id, started) : Time.GetTimestamp());
+            MemberStatus[] drained = [.. connected.Where(other => Time.GetElapsedTime(busy[other.Member.Id]) >= Calm)];
+            if (drained.Length == connected.Length || (anyOf is not null && drained.Length > 0) || Time.GetElapsedTime(started) >= limit)
+            {
+                return drained;
+            }
+
+            await Task.Delay(Calm / 10, Time, cancellationToken);
+        }
+    }
+
+    private async ValueTask<IReadOnlyList<string>> TellAllAsync(
+        SiteCall<SiteCalls.Nothing, SiteCalls.Nothing> call, IReadOnlyList<SiteMember> others)
+    {
+        using CancellationTokenSource deadline = new(CallPatience, Time);
+        return [.. (await Task.WhenAll(others.Select(TellAsync))).OfType<string>()];
+
+        async Task<string?> TellAsync(SiteMember other)
+        {
+            try
+            {
+                await Running.Links.CallAsync(other, call, new SiteCalls.Nothing(), deadline.Token);
+                return null;
+            }
+            catch (Exception failure) when (failure is OperationCanceledException || SiteWork.IsExpected(failure))
+            {
+                return other.Name;
+            }
+        }
+    }
+}

@@ -1,0 +1,124 @@
+using Cairn.Federation.Formats;
+using Cairn.Federation.Reporting;
+using Cairn.Federation.Streams;
+
+namespace Cairn.Federation.Running;
+
+/// <summary>
+/// What this node does about one other site, for as long as that is a member: greet it, follow it, and say how it stands.
+/// </summary>
+internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncDisposable
+{
+    /// <summary>How often a loop without work looks into memory.</summary>
+    private static readonly TimeSpan IdlePause = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>After a crash, so much of the stream is merged again.</summary>
+    private static readonly TimeSpan SavePause = TimeSpan.FromSeconds(1);
+
+    private readonly SiteContext _site = running.Context;
+    private readonly long _started = running.Context.Time.GetTimestamp();
+    private readonly SiteStream _stream = new(running.Context, running.Links, running.Items, running.Intake, running.Comparisons);
+    private readonly CancellationTokenSource _ended = new();
+    private readonly List<Task> _loops = [];
+    private TimeSpan? _roundTrip;
+    private SiteState _told;
+    private volatile ComparisonCheckpoint? _comparison;
+
+    /// <summary>This site has once taken in all that the other one held.</summary>
+    public bool WasCompared => _comparison?.Ended is not null;
+
+    private string Greeting => $"Contacting site {first.Name}";
+
+    private string Following => $"Following the changes of site {first.Name}";
+
+    public void Start()
+    {
+        Loop(Greeting, GreetAsync);
+        Loop(Following, async (other, stopping) =>
+        {
+            bool isDue = IsDue(other);
+            await (isDue ? _stream.StepAsync(other, stopping) : _site.IsWorker ? ValueTask.CompletedTask : _stream.DisposeAsync());
+            return isDue ? TimeSpan.Zero : IdlePause;
+        });
+        Loop($"Confirming changes to site {first.Name}", async (other, stopping) =>
+        {
+            await (IsDue(other) ? _stream.SaveAsync(other, stopping) : ValueTask.CompletedTask);
+            return SavePause;
+        });
+
+        // Not left to the stream, which may be waiting for a bucket.
+        Loop($"Replicating buckets and users from site {first.Name}", async (other, stopping) =>
+        {
+            _ = IsDue(other) ? await running.Items.FetchAsync(other, stopping) : null;
+            return IdlePause;
+        });
+        Loop($"Resyncing with site {first.Name}", async (other, stopping) =>
+        {
+            _comparison = await running.Comparisons.FindAsync(other.Id, stopping);
+            return IsDue(other) && await running.Comparisons.StepAsync(other, stopping) ? TimeSpan.Zero : IdlePause;
+        });
+    }
+
+    /// <summary>Ends the loops, and returns when nothing of them is under way.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _ended.Cancel();
+        await Task.WhenAll(_loops);
+        await _stream.DisposeAsync();
+        _ended.Dispose();
+        running.Work.Forget(SlotIntake.WorkOf(first));
+    }
+
+    public MemberStatus GetStatus(SiteMember other)
+    {
+        (Greeting Greeting, TimeSpan Silence, TimeSpan Lead)? heard = running.Members.FindHeard(other.Id);
+        (long Changes, DateTimeOffset? Oldest)? waiting = running.Backlog.Find(other.Id);
+        DateTimeOffset now = _site.Time.GetUtcNow();
+        StreamMeter meter = running.Traffic.MeterOf(other.Id);
+        IReadOnlyList<string> items = running.Items.GetWaiting(other.Id);
+        string? failure = running.Work.FindProblem(Greeting) ?? running.Work.FindProblem(Following);
+        return new MemberStatus(other, StateOf(heard))
+        {
+            Version = heard?.Greeting.Version ?? "",
+            LastSeen = now - heard?.Silence,
+            RoundTrip = _roundTrip,
+            ClockLead = heard?.Lead,
+            Breaker = !running.Links.IsConnected(other) ? BreakerState.Open : failure is null ? BreakerState.Closed : BreakerState.HalfOpen,
+            Problem = failure ?? running.Work.FindProblem(SlotIntake.WorkOf(other)) ?? (items.Count == 0 ? null
+                : running.Ledger.LastFailure is { } last && items.Any(item => last.StartsWith(item + ": ", StringComparison.Ordinal)) ? last
+                : $"{items[0]} is waiting: its timestamp is in the future, its user is missing, "
+                    + "or a bucket of another account has the same name at this site."),
+            Pending = waiting?.Changes,
+            Behind = now - waiting?.Oldest is { Ticks: > 0 } age ? age : TimeSpan.Zero,
+            Lag = ReplicationLag.Of(meter.GetLags()),
+            Counts = meter.Counts,
+            Comparing = _comparison is { Cursor: not null } run ? (run.Seen, run.Changed) : null,
+            Compared = _comparison?.Ended,
+        };
+    }
+
+    private SiteState StateOf((Greeting Greeting, TimeSpan Silence, TimeSpan Lead)? heard) =>
+        (heard?.Silence ?? _site.Time.GetElapsedTime(_started)) > _site.Options.FailureAfter ? SiteState.Failed
+        : heard?.Greeting is not { } greeting ? SiteState.Starting
+        : greeting.IsLeaving ? SiteState.Leaving
+        : greeting.IsJoining ? SiteState.Joining
+        : SiteState.Active;
+
+    private void Loop(string name, Func<SiteMember, CancellationToken, ValueTask<TimeSpan>> step) => _loops.Add(running.Work.LoopAsync(
+        name, async stopping => running.Members.Last.Find(first.Id) is { } other ? await step(other, stopping) : IdlePause, _ended.Token));
+
+    private bool IsDue(SiteMember other) => _site.IsWorker && running.Links.IsConnected(other);
+
+    private async ValueTask<TimeSpan> GreetAsync(SiteMember other, CancellationToken stopping)
+    {
+        if (StateOf(running.Members.FindHeard(other.Id)) is var state && state != _told)
+        {
+            Log.SiteChanged(_site.Logger, other.Name, (_told = state).ToString().ToLowerInvariant());
+        }
+
+        long asked = _site.Time.GetTimestamp();
+        await running.Links.CallAsync(other, SiteCalls.Hello, new SiteCalls.Nothing(), stopping);
+        _roundTrip = _site.Time.GetElapsedTime(asked);
+        return _site.Options.Heartbeat;
+    }
+}

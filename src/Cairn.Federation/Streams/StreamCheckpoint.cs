@@ -1,6 +1,0 @@
-namespace Cairn.Federation.Streams;
-
-/// <summary>How far this site has merged the log of another one.</summary>
-/// <param name="Generation">Drawn whenever it begins to follow anew.</param>
-/// <param name="Position">Everything up to here is durable at this site.</param>
-internal sealed record StreamCheckpoint(ulong Generation, long Position);

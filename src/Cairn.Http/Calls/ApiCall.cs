@@ -1,0 +1,126 @@
+using Cairn.Cluster.RemoteDrives.Messages;
+using Cairn.Http.Errors;
+using Cairn.Http.Targets;
+using Cairn.Objects.Documents;
+using Cairn.Primitives.Checksums;
+using Cairn.Primitives.Ids;
+using Cairn.Security.Identities;
+using Cairn.Security.Policies;
+using Cairn.Security.Policies.Acls;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
+
+namespace Cairn.Http.Calls;
+
+/// <summary>The state of one request that all protocols share: its target, signature, body and outcome.</summary>
+/// <remarks>Authentication, request bodies, the audit log, metrics and the trace need nothing else from a request.</remarks>
+public abstract class ApiCall(HttpContext http, string requestId, TimeProvider time) : IDisposable
+{
+    /// <summary>The service for which requests of S3 and of the admin APIs are signed.</summary>
+    public const string OwnService = "s3";
+
+    private HeaderList? _headers;
+
+    public HttpContext Http { get; } = http;
+
+    public HttpRequest Request { get; } = http.Request;
+
+    public HttpResponse Response { get; } = http.Response;
+
+    public string RequestId { get; } = requestId;
+
+    public RawTarget Target { get; set; }
+
+    /// <summary>Bucket and key; empty where the request is about none.</summary>
+    public S3Address Address { get; set; } = new("", "", IsVirtualHost: false);
+
+    public S3Query Query { get; set; } = S3Query.Empty;
+
+    public RequestSignature Signature { get; set; } = RequestSignature.Anonymous;
+
+    /// <summary>The service for which the signature must be.</summary>
+    public string SignedService { get; set; } = OwnService;
+
+    /// <summary>SHA-256 of the body in hexadecimal digits, where it was read before its signature is verified; else null.</summary>
+    public string? BodyHash { get; set; }
+
+    /// <summary>The users as they were loaded for this request; null: as they are in memory.</summary>
+    public IdentityDirectory? Identities { get; set; }
+
+    /// <summary>An access key whose users have to be loaded.</summary>
+    public string KeyToLoad { get; set; } = "";
+
+    /// <summary>The body, once it has been read as a document; null until then.</summary>
+    public ReadOnlyMemory<byte>? Document { get; set; }
+
+    /// <summary>The last answer of authorisation, with the policy and statement that decided.</summary>
+    public AccessDecision Decision { get; set; }
+
+    /// <summary>What the request ended in; null: success, or not yet known.</summary>
+    public S3Error? Error { get; set; }
+
+    /// <summary>When the first byte of the answer was sent, by the clock of durations; 0: not yet.</summary>
+    public long AnsweredAt { get; set; }
+
+    /// <summary>Of the body, without its framing.</summary>
+    public long ReceivedBytes { get; set; }
+
+    /// <summary>Nothing of the request is left on the connection.</summary>
+    public bool IsBodyRead { get; set; }
+
+    public string Bucket => Address.Bucket;
+
+    public string Key => Address.Key;
+
+    public CancellationToken Cancellation => Http.RequestAborted;
+
+    /// <summary>All headers. They are collected once, since each walk through the framework's own list allocates.</summary>
+    public HeaderList Headers => _headers ??= new HeaderList(Request.Headers);
+
+    /// <summary>An x-amz-* header, or the parameter of a presigned link that stands for it; null when absent.</summary>
+    public string? Header(string name)
+    {
+        if (Request.Headers.TryGetValue(name, out StringValues values))
+        {
+            return values.ToString();
+        }
+
+        return Signature.IsInQuery ? Query.FindHeader(name) : null;
+    }
+
+    public TimeProvider Time { get; } = time;
+
+    public abstract ApiOptions Options { get; }
+
+    /// <summary>The requested operation; null if the request matches none.</summary>
+    public abstract IApiOperation? Row { get; }
+
+    public string? OperationName => Row?.Name;
+
+    public bool IsAdministration => Row is { IsAdministration: true };
+
+    /// <summary>Clients use the request to find out which region to sign for, so any region is accepted.</summary>
+    public abstract bool IsRegionDiscovery { get; }
+
+    /// <summary>The request names several objects and is authorized for each of them separately.</summary>
+    public abstract bool IsAuthorizedByKey { get; }
+
+    /// <summary>Null if there is no audit log.</summary>
+    public abstract AuditEntry? Audit { get; }
+
+    /// <summary>Returns the MD5 combiner for a body of this length.</summary>
+    public abstract Md5Combiner GetMd5(long? length);
+
+    /// <summary>Discards the cached header list. Call this before changing the request's headers.</summary>
+    public void ForgetHeaders()
+    {
+        _headers?.Dispose();
+        _headers = null;
+    }
+
+    public virtual void Dispose()
+    {
+        ForgetHeaders();
+        GC.SuppressFinalize(this);
+    }
+}

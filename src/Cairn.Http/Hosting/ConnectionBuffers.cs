@@ -1,0 +1,35 @@
+using System.Buffers;
+using Cairn.Primitives.Memory;
+
+namespace Cairn.Http.Hosting;
+
+/// <summary>The blocks that connections receive into and send from.</summary>
+/// <remarks>
+/// Purpose: a socket is read once for each block. Kestrel's own blocks of 4 KiB mean sixteen thousand system calls, and as
+/// many chances to change threads, for a body of 64 MiB; and two of each for a body of 4 KiB behind its headers.
+/// </remarks>
+internal sealed class ConnectionBuffers : MemoryPool<byte>
+{
+    /// <summary>
+    /// Of a block: large enough that the copying of its bytes outweighs the call, small enough for thousands of
+    /// connections that each hold one.
+    /// </summary>
+    public const int BlockSize = 32 << 10;
+
+    private const int MaxIdle = 512;
+
+    private readonly PinnedBufferPool _blocks = new(BlockSize, MaxIdle);
+
+    public override int MaxBufferSize => BlockSize;
+
+    public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockSize);
+        return _blocks.Rent();
+    }
+
+    protected override void Dispose(bool disposing)
+    {
+        // The idle blocks are managed memory, and are collected with this pool.
+    }
+}

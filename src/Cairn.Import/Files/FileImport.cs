@@ -1,0 +1,113 @@
+using Cairn.Import.Grids;
+using Cairn.Import.Json;
+using Cairn.Import.Text;
+using Cairn.Tables;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Rows;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Service;
+using Cairn.Tables.Writing;
+
+namespace Cairn.Import.Files;
+
+/// <summary>Loads a user's file into a table: CSV, TSV, JSON, JSON lines, Excel or Parquet, told apart by their content.</summary>
+/// <remarks>
+/// Invariant: nothing is misread in silence. Where a file can be read in two ways, it is refused with the line, the value and the
+/// option that decides. What was assumed or left out is in the notes.
+/// </remarks>
+public sealed class FileImport(TableService tables, ISqlEngine engine)
+{
+    /// <summary>Whether the rest of a file with this start can be read as it arrives: JSON in UTF-8 needs only one pass.</summary>
+    /// <remarks>A load into a table with unique ids fails if anybody commits meanwhile, so it must not wait for a network.</remarks>
+    public async Task<bool> CanStreamAsync(string table, Stream start, ImportOptions options, CancellationToken cancellationToken) =>
+        FindJson(start, options) is not null && await FindAsync(table, cancellationToken) is not { Settings.HasUniqueIds: true };
+
+    /// <param name="table">It is made if it does not exist.</param>
+    /// <param name="file">Must be able to seek.</param>
+    /// <param name="rest">What follows the file, if CanStreamAsync has agreed; otherwise null.</param>
+    /// <param name="options">What the user has said.</param>
+    /// <param name="cancellationToken">The rows may or may not be loaded.</param>
+    public async Task<ImportReport> LoadAsync(
+        string table, Stream file, Stream? rest, ImportOptions options, CancellationToken cancellationToken)
+    {
+        List<string> notes = [];
+        KeyValuePair<string, string>[] known = await ReadTypesAsync(table, cancellationToken);
+        options = options with { TableTypes = known.ToDictionary() };
+        using QueryOutput? parquet = StartsWith(file, "PAR1"u8) ? await engine.ReadParquetAsync(file, cancellationToken) : null;
+        ImportedRows imported = parquet is not null ? ParquetRows.Read(parquet, options, notes)
+            : rest is not null ? JsonRows.Read(FindJson(file, options)!.OpenUtf8(), options, notes, rest: rest)
+            : Read(file, options, notes, cancellationToken);
+        long? line = null;
+        try
+        {
+            LoadReceipt receipt = await tables.Loads.LoadAsync(table, imported.Columns, TrackAsync(), cancellationToken);
+            string[] added = [.. (await ReadTypesAsync(table, cancellationToken)).Except(known).Select(type => $"{type.Key} {type.Value}")];
+            notes.InsertRange(0, added.Length > 0 ? [$"New columns: {string.Join(", ", added)}."] : []);
+            notes.AddRange(receipt.Misfits.Take(3).Select(misfit => $"Row {misfit.Index + 1}: {misfit.Message}"));
+            notes.AddRange(receipt.MisfitRows > 3 ? [$"{receipt.MisfitRows} rows have a value in the column {FixedColumns.Rest}."] : []);
+            return new ImportReport(receipt.Rows, notes);
+        }
+        catch (TableException failure) when (failure.Error == TableError.Invalid && line is not null)
+        {
+            throw Problem.At(line.Value, failure.Message);
+        }
+
+        async IAsyncEnumerable<RowInput> TrackAsync()
+        {
+            await foreach ((long number, RowInput row) in imported.Rows.WithCancellation(cancellationToken))
+            {
+                line = number;
+                yield return row;
+                line = null;
+            }
+        }
+    }
+
+    /// <summary>Reads every format but Parquet.</summary>
+    internal static ImportedRows Read(Stream file, ImportOptions options, List<string> notes, CancellationToken cancellationToken)
+    {
+        if (StartsWith(file, "PK\u0003\u0004"u8) || StartsWith(file, [0xD0, 0xCF, 0x11, 0xE0]))
+        {
+            return GridRows.Read(SheetGrid.Open(file, options, cancellationToken), options, notes, cancellationToken);
+        }
+
+        if (StartsWith(file, [0x1F, 0x8B]))
+        {
+            throw TableException.Invalid("The file is compressed with gzip. Decompress it first.");
+        }
+
+        TextFile text = TextFile.Open(file, options.Encoding, notes);
+        return options.Separator is null && JsonRows.IsJson(text)
+            ? JsonRows.Read(text.OpenUtf8(), options, notes)
+            : GridRows.Read(CsvGrid.Open(text, options.Separator), options, notes, cancellationToken);
+    }
+
+    private static TextFile? FindJson(Stream start, ImportOptions options) =>
+        options.Separator is null && TextFile.FindUtf8(start, options.Encoding) is { } text && JsonRows.IsJson(text) ? text : null;
+
+    private static bool StartsWith(Stream file, ReadOnlySpan<byte> magic)
+    {
+        byte[] start = new byte[magic.Length];
+        file.Position = 0;
+        file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
+        file.Position = 0;
+        return magic.SequenceEqual(start);
+    }
+
+    private async Task<KeyValuePair<string, string>[]> ReadTypesAsync(string table, CancellationToken cancellationToken) =>
+        [.. ((await FindAsync(table, cancellationToken))?.Columns ?? [])
+            .Where(column => !FixedColumns.IsReserved(column.Name)).Select(column => KeyValuePair.Create(column.Name, column.Type))];
+
+    private async Task<TableDescription?> FindAsync(string table, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await tables.Definitions.DescribeAsync(table, cancellationToken);
+        }
+        catch (TableException failure) when (failure.Error == TableError.NotFound)
+        {
+            return null;
+        }
+    }
+}

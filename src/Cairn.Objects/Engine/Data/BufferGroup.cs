@@ -1,0 +1,60 @@
+using Cairn.Primitives.Memory;
+
+namespace Cairn.Objects.Engine.Data;
+
+/// <summary>Pooled buffers that have one owner, who lends them to calls that may outlive it, such as those to a slow drive.</summary>
+/// <remarks>
+/// Invariants: the buffers return to the pool when the owner and every loan have been disposed, and no loan is made after that.
+/// Each of them counts once, however often it is disposed. A loan that never ends costs memory, but not safety.
+/// Concurrency: any thread.
+/// </remarks>
+internal sealed class BufferGroup : IDisposable
+{
+    private readonly List<PooledBuffer<byte>> _buffers = [];
+    private readonly HolderCount _holders = new();
+    private readonly Loan _owner;
+
+    public BufferGroup() => _owner = new Loan(this);
+
+    /// <summary>Adds a buffer. Only the owner and the holders of loans may call this.</summary>
+    public Memory<byte> Rent(int length)
+    {
+        PooledBuffer<byte> buffer = BufferPool.Rent(length);
+        lock (_buffers)
+        {
+            _buffers.Add(buffer);
+        }
+
+        return buffer.Memory[..length];
+    }
+
+    /// <summary>Keeps the buffers until the loan is disposed. Null if they are back in the pool already.</summary>
+    public IDisposable? TryLend() => _holders.TryAdd() ? new Loan(this) : null;
+
+    public void Dispose() => _owner.Dispose();
+
+    private void Release()
+    {
+        if (_holders.Release())
+        {
+            _buffers.ForEach(static buffer => buffer.Dispose());
+        }
+    }
+
+    private sealed class Loan(BufferGroup group) : IDisposable
+    {
+        private BufferGroup? _group = group;
+
+        public void Dispose()
+        {
+            if (Interlocked.Exchange(ref _group, null) is { } held)
+            {
+                held.Release();
+            }
+            else
+            {
+                BufferPool.ReportDoubleReturn();
+            }
+        }
+    }
+}

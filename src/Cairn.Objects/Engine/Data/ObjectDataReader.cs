@@ -1,0 +1,239 @@
+using System.IO.Pipelines;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Layout;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Engine.Data;
+
+/// <summary>Reads ranges over the pieces of one version: hedged, verified, reconstructed where shards are missing.</summary>
+/// <remarks>
+/// Purpose: bytes from drives to a client. While one run of stripes is sent the next one is read; runs grow from one
+/// stripe to the size of a batch, so that short ranges read little and long ones read fast.
+/// Shard bytes are copied once, into the pipe: a drive that was given up may still write into the memory it was given,
+/// which therefore must not be the pipe's.
+/// Invariants: only the shards of the piece that is read are open, since a node opens only so many for another one.
+/// Failure: a drive that failed is left out, until too few others answer: then all are asked again, for a while. Each node
+/// may restart during a long read, and many clients cannot go on with a body that broke off.
+/// Concurrency: one CopyToAsync at a time.
+/// </remarks>
+internal sealed class ObjectDataReader(
+    StoreEngine engine, RegisterKey key, RegisterValue value, IReadOnlyList<DataPiece> pieces, ObjectEncryption? encryption)
+    : IAsyncDisposable
+{
+    private static readonly TimeSpan ReturnPause = TimeSpan.FromMilliseconds(250);
+
+    // It may take a few seconds to connect to a node that is back.
+    private static readonly TimeSpan ReturnPatience = TimeSpan.FromSeconds(5);
+
+    private readonly Partition _partition = engine.PartitionOf(key);
+    private PieceShards? _open;
+    private bool _isDamaged;
+    private IReadOnlyList<ReadOnlyMemory<byte>?>? _inline;
+    private HoldRound? _hold;
+    private IReadOnlyList<int>? _partNumbers;
+
+    /// <summary>The bytes will be stored again, so they are checked once more after they were copied into the pipe.</summary>
+    public bool IsChecked { get; set; }
+
+    /// <summary>Takes hold of the pieces: drives may drop their shards as soon as the version is superseded.</summary>
+    /// <returns>False when they cannot be had, perhaps because that has happened already.</returns>
+    public async ValueTask<bool> TryHoldAsync(CancellationToken cancellationToken)
+    {
+        bool isFirstHere = pieces[0].Size == 0
+            || TryCopyInline(null, 0, 0, (int)Math.Min(pieces[0].Size, int.MaxValue), opening: null);
+        if (isFirstHere && pieces.Count == 1)
+        {
+            return true;
+        }
+
+        DataPiece[] wanted = [.. pieces.Skip(isFirstHere ? 1 : 0).Where(piece => piece.Size > 0)];
+        if (wanted.Length == 0)
+        {
+            return true;
+        }
+
+        _hold = new HoldRound(_partition, engine, wanted);
+        _hold.Start();
+        await _hold.WaitAsync(cancellationToken);
+        return _hold.IsHeld;
+    }
+
+    /// <returns>False when the reader of the pipe has gone away.</returns>
+    public async ValueTask<bool> CopyToAsync(
+        PipeWriter destination, long offset, long length, CancellationToken cancellationToken)
+    {
+        long start = 0;
+        for (int index = 0; index < pieces.Count && length > 0; start += ContentOf(index++))
+        {
+            long within = offset - start;
+            if (within >= ContentOf(index))
+            {
+                continue;
+            }
+
+            long count = Math.Min(length, ContentOf(index) - within);
+            using PieceOpening? opening = encryption is null
+                ? null
+                : new PieceOpening(encryption.Key.CipherOf(SealedIdOf(index), PartNumberOf(index)), pieces[index], within, count);
+            long from = opening?.Offset ?? within;
+            long stored = opening?.Length ?? count;
+            if (TryCopyInline(destination, index, (int)from, (int)Math.Min(stored, int.MaxValue), opening))
+            {
+                await destination.FlushAsync(cancellationToken);
+            }
+            else if (!await CopyPieceAsync(destination, index, from, stored, opening, cancellationToken))
+            {
+                return false;
+            }
+
+            offset += count;
+            length -= count;
+        }
+
+        return true;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await CloseAsync();
+        if (_isDamaged)
+        {
+            engine.Repairs.Add(new RepairTicket(key, value.Slot));
+        }
+
+        if (_hold is not null)
+        {
+            await _hold.DisposeAsync();
+        }
+    }
+
+    private async ValueTask CloseAsync()
+    {
+        if (_open is { } shards)
+        {
+            _open = null;
+            _isDamaged |= !shards.Damaged.IsEmpty;
+            await shards.DisposeAsync();
+        }
+    }
+
+    private long ContentOf(int index) => encryption is null ? pieces[index].Size : SealedSizes.ContentOf(pieces[index].Size);
+
+    private DataId SealedIdOf(int index) => encryption?.Sealed.Home?.Pieces[index] ?? pieces[index].Id;
+
+    private int PartNumberOf(int index)
+    {
+        _partNumbers ??= engine.Records.GetPartNumbers(value);
+        return _partNumbers.Count == 0 ? 0 : _partNumbers[index];
+    }
+
+    private IReadOnlyList<ReadOnlyMemory<byte>?> InlineOf(int index) =>
+        index == 0 && value.Data.Count > 0 && value.Data[0] == pieces[0].Id
+            ? _inline ??= InlineShards.Complete(value.InlineShards, pieces[0])
+            : [];
+
+    /// <summary>Small data whose data shards came along with the record. Without a destination: only whether it is so.</summary>
+    private bool TryCopyInline(PipeWriter? destination, int index, int offset, int count, PieceOpening? opening)
+    {
+        IReadOnlyList<ReadOnlyMemory<byte>?> inline = InlineOf(index);
+        ErasureCode code = pieces[index].Code;
+        StripeGeometry geometry = new(pieces[index].Size, code.DataShards);
+        if (inline.Count < code.DataShards || geometry.StripeCount > 1)
+        {
+            return false;
+        }
+
+        int chunk = geometry.ChunkLengthOf(0);
+        for (int shard = offset / chunk; shard * chunk < offset + count; shard++)
+        {
+            if (inline[shard] is not { } bytes || bytes.Length != chunk)
+            {
+                return false;
+            }
+        }
+
+        for (int shard = offset / chunk; destination is not null && shard * chunk < offset + count; shard++)
+        {
+            int from = Math.Max(0, offset - (shard * chunk));
+            int to = Math.Min(chunk, offset + count - (shard * chunk));
+            destination.Append(inline[shard]!.Value.Span[from..to], opening);
+        }
+
+        return true;
+    }
+
+    /// <returns>False when the reader of the pipe has gone away.</returns>
+    private async ValueTask<bool> CopyPieceAsync(
+        PipeWriter destination, int index, long offset, long count, PieceOpening? opening, CancellationToken cancellationToken)
+    {
+        DataPiece piece = pieces[index];
+        if (_open?.Piece != piece)
+        {
+            await CloseAsync();
+        }
+
+        StripeRange range = StripeRange.First(new StripeGeometry(piece.Size, piece.Code.DataShards), offset, count);
+        Task<StripeRun?> reading = ReadAsync(index, range, cancellationToken);
+        while (true)
+        {
+            using StripeRun run = await reading
+                ?? await ReadAgainAsync(index, range, cancellationToken)
+                ?? throw new DataUnavailableException(
+                    $"Data {piece.Id} cannot be read: fewer than {piece.Code.DataShards} of its shards are available.");
+            StripeRange current = range;
+            range = current.Next(StripeBatch.StripesFor(piece.Code));
+            reading = range.IsEmpty ? Task.FromResult<StripeRun?>(null) : ReadAsync(index, range, cancellationToken);
+            bool isHandedOn = false;
+            try
+            {
+                // Decrypting takes about as long as sending, so that the first stripes go while the next ones are decrypted.
+                int sent = 0;
+                for (; opening is not null && sent < current.StripeCount - 1; sent++)
+                {
+                    current.CopyTo(run, sent..(sent + 1), destination, opening);
+                    await destination.FlushAsync(cancellationToken);
+                }
+
+                current.CopyTo(run, sent.., destination, opening);
+                run.Verify();
+                FlushResult flushed = await destination.FlushAsync(cancellationToken);
+                isHandedOn = !range.IsEmpty && !flushed.IsCompleted;
+                if (!isHandedOn)
+                {
+                    return !flushed.IsCompleted;
+                }
+            }
+            finally
+            {
+                if (!isHandedOn)
+                {
+                    (await reading)?.Dispose();
+                }
+            }
+        }
+    }
+
+    private async ValueTask<StripeRun?> ReadAgainAsync(int index, StripeRange range, CancellationToken cancellationToken)
+    {
+        TimeProvider time = engine.Environment.Time;
+        long started = time.GetTimestamp();
+        StripeRun? run = null;
+        while (run is null && _open is not { IsLost: true } && time.GetElapsedTime(started) < ReturnPatience)
+        {
+            await Task.Delay(ReturnPause, time, cancellationToken);
+            await CloseAsync();
+            run = await ReadAsync(index, range, cancellationToken);
+        }
+
+        return run;
+    }
+
+    private Task<StripeRun?> ReadAsync(int index, StripeRange range, CancellationToken cancellationToken)
+    {
+        _open ??= new PieceShards(engine, _partition, pieces[index], InlineOf(index)) { IsChecked = IsChecked };
+        return _open.ReadAsync(range.ColumnOffset, range.ColumnLength, range.Shards, cancellationToken).AsTask();
+    }
+}

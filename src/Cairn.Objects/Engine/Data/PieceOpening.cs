@@ -1,0 +1,115 @@
+using System.Buffers;
+using Cairn.Objects.Encryption;
+using Cairn.Primitives.Memory;
+
+namespace Cairn.Objects.Engine.Data;
+
+/// <summary>Decrypts a range of a piece on its way from the drives to a reader.</summary>
+/// <remarks>
+/// Invariants: nothing is handed out before its block was verified. A block that comes in one run is decrypted from where it lies into
+/// the reader's memory.
+/// Concurrency: one call at a time.
+/// </remarks>
+internal sealed class PieceOpening : IDisposable
+{
+    private readonly PieceCipher _cipher;
+    private readonly DataPiece _piece;
+    private long _block;
+    private int _skipped;
+    private long _left;
+    private PooledBuffer<byte>? _parts;
+    private int _gathered;
+
+    /// <param name="cipher">Of the piece; disposed with this.</param>
+    /// <param name="piece">Its size is that of the encrypted bytes.</param>
+    /// <param name="offset">Of the range, in the content.</param>
+    /// <param name="length">Of the range; not 0.</param>
+    public PieceOpening(PieceCipher cipher, DataPiece piece, long offset, long length)
+    {
+        _cipher = cipher;
+        _piece = piece;
+        _block = offset / SealedSizes.Content;
+        _skipped = (int)(offset % SealedSizes.Content);
+        _left = length;
+        Offset = _block * SealedSizes.Block;
+
+        // A range that reaches the end takes in the last block even if that is empty: it tells that nothing was cut off.
+        long end = offset + length;
+        long blocks = (end + SealedSizes.Content - 1) / SealedSizes.Content;
+        Length = (end == SealedSizes.ContentOf(piece.Size) ? piece.Size : Math.Min(piece.Size, blocks * SealedSizes.Block)) - Offset;
+    }
+
+    /// <summary>Of the blocks that hold the range, in the piece.</summary>
+    public long Offset { get; }
+
+    /// <summary>Of these blocks.</summary>
+    public long Length { get; }
+
+    /// <summary>Takes the next bytes of the blocks, and hands on what they hold of the range.</summary>
+    /// <exception cref="DataUnavailableException">They are not what was encrypted.</exception>
+    public void Append(IBufferWriter<byte> destination, ReadOnlySpan<byte> bytes)
+    {
+        while (!bytes.IsEmpty)
+        {
+            int size = (int)Math.Min(SealedSizes.Block, _piece.Size - (_block * SealedSizes.Block));
+            if (_gathered == 0 && bytes.Length >= size)
+            {
+                Open(destination, bytes[..size]);
+                bytes = bytes[size..];
+                continue;
+            }
+
+            // The chunks of a last stripe are shorter than a block.
+            _parts ??= BufferPool.Rent(SealedSizes.Block);
+            int taken = Math.Min(size - _gathered, bytes.Length);
+            bytes[..taken].CopyTo(_parts.Span[_gathered..]);
+            bytes = bytes[taken..];
+            _gathered += taken;
+            if (_gathered == size)
+            {
+                _gathered = 0;
+                Open(destination, _parts.Span[..size]);
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _cipher.Dispose();
+        _parts?.Dispose();
+    }
+
+    private void Open(IBufferWriter<byte> destination, ReadOnlySpan<byte> block)
+    {
+        int content = block.Length - SealedSizes.Tag;
+        int wanted = (int)Math.Min(content - _skipped, _left);
+        if (wanted == content && content > 0)
+        {
+            Decrypt(block, destination.GetSpan(content)[..content]);
+            destination.Advance(content);
+        }
+        else
+        {
+            using PooledBuffer<byte> opened = BufferPool.Rent(content);
+            Decrypt(block, opened.Span[..content]);
+            if (wanted > 0)
+            {
+                destination.Append(opened.Span.Slice(_skipped, wanted));
+            }
+        }
+
+        _left -= wanted;
+        _skipped = 0;
+    }
+
+    private void Decrypt(ReadOnlySpan<byte> block, Span<byte> content)
+    {
+        if (!_cipher.TryOpen(_block, block, content))
+        {
+            throw new DataUnavailableException(
+                $"Data {_piece.Id} cannot be decrypted: block {_block} is not what was written for this object.");
+        }
+
+        _block++;
+    }
+}

@@ -1,0 +1,67 @@
+using Cairn.Objects.Layout;
+
+namespace Cairn.Objects.Engine.Data;
+
+/// <summary>Estimates how much memory a transfer holds at its peak, so that a request can reserve it first.</summary>
+/// <remarks>
+/// In a cluster, a request also reserves what its shards take on the other nodes. When all nodes are equally busy, each one then holds
+/// as much for the others as it has reserved for them. If one is less busy, it has that much to spare.
+/// </remarks>
+public sealed class TransferMemory
+{
+    /// <summary>How much of its source a copy reads ahead: enough to keep the next batch coming while this one is coded.</summary>
+    internal const int CopyReadAheadBytes = 1 << 20;
+
+    /// <summary>The largest buffer that a drive keeps for one open shard.</summary>
+    private const int DriveBufferBytes = 512 << 10;
+
+    private readonly StoreEngine _engine;
+    private readonly int _shardBytes;
+
+    internal TransferMemory(StoreEngine engine, bool hasOtherNodes)
+    {
+        _engine = engine;
+        _shardBytes = DriveBufferBytes + (hasOtherNodes ? engine.Environment.Memory.ShardWindowBytes : 0);
+    }
+
+    /// <summary>For opening an object of unknown size: small ones come along with their record.</summary>
+    public long Opening => (long)Code.Total * _engine.Options.InlineShardLimit;
+
+    /// <summary>For writing the largest object that travels with its record.</summary>
+    public long LargestInlineWrite => EstimateWrite((long)Code.DataShards * _engine.Options.InlineShardLimit);
+
+    /// <summary>For a copy of any size.</summary>
+    public long Copying => EstimateRead(long.MaxValue) + CopyReadAheadBytes + EstimateWrite(null);
+
+    private ErasureCode Code => _engine.Layout.Standard;
+
+    private long BatchPayload => (long)StripeBatch.StripesFor(Code) * Code.DataShards * StripeGeometry.ChunkSize;
+
+    /// <param name="sizeBytes">The size of the body; null if it is not known.</param>
+    public long EstimateWrite(long? sizeBytes)
+    {
+        long size = sizeBytes ?? long.MaxValue;
+        if (IsInline(size))
+        {
+            // The shards, the rows of the index that hold them, and the records of its log.
+            return 3 * size * Code.Total / Code.DataShards;
+        }
+
+        long batches = Math.Min((size / BatchPayload) + 1, BatchPipeline.MaxInFlight + 1);
+        return ((batches * BatchPayload / Code.DataShards) + _shardBytes) * Code.Total;
+    }
+
+    /// <param name="sizeBytes">The length of the range that is read.</param>
+    public long EstimateRead(long sizeBytes)
+    {
+        if (IsInline(sizeBytes))
+        {
+            return Opening;
+        }
+
+        // One run is read while another one is sent, and the connection holds a copy of the second.
+        return (3 * Math.Min(sizeBytes, BatchPayload)) + ((long)Code.DataShards * _shardBytes / 2);
+    }
+
+    private bool IsInline(long size) => size <= (long)Code.DataShards * _engine.Options.InlineShardLimit;
+}

@@ -1,0 +1,12 @@
+using Cairn.Primitives;
+using Cairn.Primitives.Memory;
+using Cairn.Primitives.Scheduling;
+
+namespace Cairn.Objects.Engine;
+
+/// <summary>What the store takes from outside instead of from the system, so that a simulator can stand in.</summary>
+public sealed record StoreEnvironment(TimeProvider Time, IEntropy Entropy, IWorkScheduler Work)
+{
+    /// <summary>The memory budget of the node.</summary>
+    public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(Time);
+}

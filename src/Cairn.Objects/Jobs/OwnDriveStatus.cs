@@ -1,7 +1,0 @@
-namespace Cairn.Objects.Jobs;
-
-/// <summary>What a node tells of one of its own drives.</summary>
-/// <param name="Drive">The id of the drive.</param>
-/// <param name="Path">Where the node looks for it.</param>
-/// <param name="Problem">Why it is not open, as a sentence for users; null when it is.</param>
-public sealed record OwnDriveStatus(string Drive, string Path, string? Problem);

@@ -1,0 +1,23 @@
+namespace Cairn.Objects.Sites;
+
+/// <summary>What a merge did.</summary>
+public enum MergeOutcome
+{
+    /// <summary>This site knew all of it.</summary>
+    Known,
+
+    /// <summary>This site has changed.</summary>
+    Applied,
+
+    /// <summary>This site has changed, and a write went into the conflict log.</summary>
+    Conflict,
+
+    /// <summary>Nothing happened: the bucket is missing here, or has no versions yet.</summary>
+    BucketMissing,
+
+    /// <summary>Nothing happened: the bucket of that name belongs to another account here.</summary>
+    OtherOwner,
+
+    /// <summary>Nothing happened: the state is dated ahead of this site's clock.</summary>
+    DateAhead,
+}

@@ -1,0 +1,84 @@
+using Cairn.Primitives.Checksums;
+
+namespace Cairn.Objects.Sites;
+
+/// <summary>The stored bytes of one piece of a write, on their way from another site or another register.</summary>
+/// <param name="write">What they belong to.</param>
+/// <param name="piece">Index of the piece.</param>
+/// <param name="read">Gets a run; null: the write is gone.</param>
+internal sealed class PieceBody(SharedWrite write, int piece, Func<PieceRange, Task<ReadOnlyMemory<byte>?>> read)
+    : IObjectBody, IAsyncDisposable
+{
+    /// <summary>Runs that are asked for at once: about 20 MB/s for one object over a line with 100 ms there and back.</summary>
+    private const int MostAhead = 4;
+
+    private readonly long _size = write.Record.Pieces[piece].Size;
+    private readonly Queue<(int Count, Task<ReadOnlyMemory<byte>?> Bytes)> _ahead = [];
+    private readonly Md5 _md5 = new();
+    private ReadOnlyMemory<byte> _rest;
+    private long _asked;
+
+    public long? Length => _size;
+
+    /// <summary>The source has said that it holds the write no longer.</summary>
+    public bool IsGone { get; private set; }
+
+    // The ETag of encrypted data, or one that another store gave, says nothing of the stored bytes.
+    private ETag? Expected => write.Record.Fields.Encryption is not null ? null
+        : write.Record.Parts.Count > 0 ? write.Record.Parts[piece].ETag
+        : write.Record.Fields.Origin is null ? write.Record.ETag
+        : null;
+
+    public async ValueTask<int> ReadAsync(Memory<byte> destination, CancellationToken cancellationToken)
+    {
+        while (_asked < _size && _ahead.Count < MostAhead)
+        {
+            int count = (int)Math.Min(_size - _asked, PieceRange.MostBytes);
+            _ahead.Enqueue((count, read(new PieceRange(write.Id.Birth, piece, _asked, count))));
+            _asked += count;
+        }
+
+        if (_rest.IsEmpty && _ahead.TryDequeue(out (int Count, Task<ReadOnlyMemory<byte>?> Bytes) next))
+        {
+            ReadOnlyMemory<byte>? bytes = await next.Bytes;
+            IsGone = bytes is null;
+            _rest = bytes?.Length == next.Count ? bytes.Value : throw new IOException("The version's data is no longer available.");
+        }
+
+        int length = Math.Min(_rest.Length, destination.Length);
+        _rest[..length].CopyTo(destination);
+        _rest = _rest[length..];
+        return length;
+    }
+
+    public ValueTask HashAsync(ReadOnlyMemory<byte> bytes)
+    {
+        _md5.Append(bytes.Span);
+        return ValueTask.CompletedTask;
+    }
+
+    public ValueTask<BodyDigest> FinishAsync(CancellationToken cancellationToken)
+    {
+        byte[] md5 = new byte[ETag.Md5Size];
+        _md5.WriteDigest(md5);
+        return Expected is not { } expected || expected == ETag.Of(md5, partCount: 0)
+            ? ValueTask.FromResult(new BodyDigest(md5, null))
+            : throw new IOException("The received data does not match the MD5 of its version.");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        while (_ahead.TryDequeue(out (int Count, Task<ReadOnlyMemory<byte>?> Bytes) next))
+        {
+            try
+            {
+                await next.Bytes;
+            }
+            catch (Exception failure) when (failure is IOException or OperationCanceledException)
+            {
+                // The failure that ended the copy is on its way already.
+                continue;
+            }
+        }
+    }
+}

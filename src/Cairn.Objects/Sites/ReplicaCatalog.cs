@@ -1,0 +1,291 @@
+using System.Collections.Concurrent;
+using Cairn.Cluster.Transport;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Changes;
+using Cairn.Objects.Documents;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Records;
+using Cairn.Objects.Sites.Intents;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Sites;
+
+/// <summary>The store as other sites see it: states of versions to read, and states of theirs to merge.</summary>
+/// <remarks>
+/// Failure: IOException where too few drives answer. Everything here may be repeated.
+/// Concurrency: any caller.
+/// See: docs/design/sites.md.
+/// </remarks>
+public sealed class ReplicaCatalog
+{
+    /// <summary>Holds the entries of the conflict log; it is read like any other.</summary>
+    public const string ConflictBucket = BucketCatalog.SitesBucket;
+
+    /// <summary>Followed by the bucket's name, @ and its owner: the item that says that a bucket exists.</summary>
+    public const string BucketItemPrefix = "buckets/";
+
+    /// <summary>Changes of documents that are named so count as changes of shared items.</summary>
+    public const string SharedDocumentPrefix = "sites/shared/";
+
+    /// <summary>What is dated further ahead waits, so that a wrong clock does not spread. Synchronized clocks differ by far less.</summary>
+    public static readonly TimeSpan MostLead = TimeSpan.FromSeconds(10);
+
+    private static readonly string[] ItemDocuments = ["buckets/", "identities", SharedDocumentPrefix];
+
+    private readonly StoreEngine _engine;
+    private readonly BucketCatalog _buckets;
+    private readonly BucketWrites _bucketWrites;
+    private readonly VersionRequirement _requirement;
+    private readonly SiteRecords _records;
+    private readonly SlotReader _reader;
+    private readonly SlotWalk _walk;
+
+    // Two sites may offer one large object at once; the second merge finds it here.
+    private readonly KeyedLock _merging = new();
+
+    // Null: the bucket is gone. Ids are never used again.
+    private readonly ConcurrentDictionary<BucketId, string?> _names = new();
+
+    private long _itemChanges;
+
+    internal ReplicaCatalog(
+        StoreEngine engine,
+        DocumentCatalog documents,
+        BucketCatalog buckets,
+        BucketWrites bucketWrites,
+        VersionRequirement requirement,
+        SiteRecords records)
+    {
+        (_engine, _buckets, _requirement) = (engine, buckets, requirement);
+        (_bucketWrites, _records) = (bucketWrites, records);
+        _reader = new SlotReader(engine, buckets, _records);
+        _walk = new SlotWalk(engine, buckets, _records, _reader);
+        Intents = new IntentCatalog(engine, _records, _reader, _walk);
+        ClientWrites = new ObjectWrites(engine, _records, _reader, Intents);
+        OwnWrites = new ObjectWrites(engine, _records, _reader, Intents);
+        buckets.Changed = _ => Interlocked.Increment(ref _itemChanges);
+        documents.Changed = name => Interlocked.Add(
+            ref _itemChanges, Array.Exists(ItemDocuments, prefix => name.StartsWith(prefix, StringComparison.Ordinal)) ? 1 : 0);
+    }
+
+    public required ISharedItems Buckets { get; init; }
+
+    public IntentCatalog Intents { get; }
+
+    /// <summary>Rises when a shared item may have changed, on whichever node. News of another node can get lost.</summary>
+    public long ItemChanges => Interlocked.Read(ref _itemChanges);
+
+    /// <summary>Set once, before clients are served.</summary>
+    public IWriteGuard? Guard
+    {
+        get => ClientWrites.Guard;
+        set => ClientWrites.Guard = value;
+    }
+
+    internal ObjectWrites ClientWrites { get; }
+
+    /// <summary>For lifecycle rules and the like, which wait for no other site.</summary>
+    internal ObjectWrites OwnWrites { get; }
+
+    /// <summary>Makes the store a site, unless it is one. There is no way back to programs that know no sites.</summary>
+    /// <param name="localBuckets">Never to be shared, beside those that were named before.</param>
+    /// <param name="cancellationToken">It may or may not be a site.</param>
+    /// <exception cref="IOException">Also: a node is in the way, which the message names.</exception>
+    public async ValueTask<SiteIdentity> EnsureSiteAsync(IReadOnlyList<string> localBuckets, CancellationToken cancellationToken)
+    {
+        SiteIdentity? site = (await _records.FindAsync(cancellationToken)).Demand();
+        if (site is not null && !localBuckets.Any(site.Shares))
+        {
+            return site;
+        }
+
+        // More than sites need: their logs grow long while one of them is away.
+        if (site is null && await _requirement.EnsureEverywhereAsync(ProtocolRange.WithPackedSegments, cancellationToken) is { } problem)
+        {
+            throw new IOException(problem);
+        }
+
+        ObjectResult<BucketDescription> hidden = await _buckets.PutAsync(new NewBucket(BucketCatalog.SitesBucket), cancellationToken);
+        _ = hidden.Error == ObjectError.BucketAlreadyExists ? null : hidden.Demand();
+        SiteIdentity first = new(_engine.Environment.Entropy.NextUInt64() | 1, []) { HasOnlyOwnWrites = true };
+        return await _records.ChangeAsync(
+            known => (known ?? first) with { LocalBuckets = [.. localBuckets.Union(known?.LocalBuckets ?? [])] },
+            cancellationToken);
+    }
+
+    /// <summary>From memory where it is there, and never older than what was answered before the call.</summary>
+    public ValueTask<SiteIdentity> FindSiteAsync(CancellationToken cancellationToken) => _records.DemandAsync(cancellationToken);
+
+    /// <summary>The version that a change of the log is about.</summary>
+    /// <returns>Null: other sites need not hear of it. A removal is told by the change that remembers it.</returns>
+    public async ValueTask<SlotName?> FindSlotAsync(ObjectChange change, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        if (change.IsRemoval)
+        {
+            return null;
+        }
+
+        SiteIdentity site = await _records.DemandAsync(cancellationToken);
+        if (change.Bucket == await _records.FindBucketAsync(cancellationToken))
+        {
+            bool isRemoval = change.Key.StartsWith(SiteRecords.RemovalPrefix, StringComparison.Ordinal);
+            return change.Key.StartsWith(SiteRecords.IntentPrefix, StringComparison.Ordinal)
+                ? null
+                : SiteRecords.Parse(change.Key, isRemoval ? change.Version : VersionId.Null);
+        }
+
+        if (!_names.TryGetValue(change.Bucket, out string? bucket))
+        {
+            (await _buckets.ListAllAsync(cancellationToken)).Demand().ForEach(found => _names[found.Id] = found.Name);
+            bucket = _names.GetOrAdd(change.Bucket, (string?)null);
+        }
+
+        return bucket is not null && site.Shares(bucket) ? new SlotName(bucket, change.Key, change.Version) : null;
+    }
+
+    /// <summary>The version that a read of the key finds; null: none.</summary>
+    public async ValueTask<VersionId?> FindCurrentAsync(SlotName name, CancellationToken cancellationToken) =>
+        (await _reader.ReadCurrentAsync(name, cancellationToken))?.Slot;
+
+    /// <summary>Makes every write of a key that is under way on any node either end, or be decided again after a deadline.</summary>
+    /// <exception cref="IOException">Also: that time has not come here.</exception>
+    public async ValueTask FenceAsync(SlotName name, Ballot deadline, CancellationToken cancellationToken)
+    {
+        if (_engine.Clock.Next() <= deadline)
+        {
+            throw new IOException($"{name} may still be written: the deadline has not passed on this site's clock.");
+        }
+
+        if (await _reader.FindBucketAsync(name.Bucket, cancellationToken) is { } bucket)
+        {
+            RegisterKey register = RegisterNames.OfObject(bucket.Id, name.Key);
+            (await _engine.Quorum.MutateAsync(register, name.Slot, _ => MutationDecision.Nothing, cancellationToken)).Demand();
+        }
+    }
+
+    /// <summary>The state of a version as it is now.</summary>
+    /// <param name="name">The version.</param>
+    /// <param name="mostBodyBytes">An object of this site rides along up to this size; -1: none does.</param>
+    /// <param name="cancellationToken">There is no answer.</param>
+    public async ValueTask<SlotState> ReadAsync(SlotName name, int mostBodyBytes, CancellationToken cancellationToken)
+    {
+        BucketDescription? bucket = await _reader.FindBucketAsync(name.Bucket, cancellationToken);
+        RegisterValue? value = await _reader.ReadValueAsync(bucket, name, withInline: mostBodyBytes >= 0, cancellationToken);
+        HeldSlot held = await _reader.CompleteAsync(bucket, name, value, cancellationToken);
+        if (held is { IsUnfinished: true, State.Writes.Count: 0 })
+        {
+            await MergeAsync(new MergeRequest(held.Removal, writes => writes[0]), cancellationToken);
+        }
+
+        if (held is not { Shown: { Lineage.Site: 0, Record.Pieces: [var piece] } shown, State.Writes: [var only] }
+            || piece.Size > mostBodyBytes
+            || only.Id != shown.Write.Id)
+        {
+            return held.State;
+        }
+
+        PieceRange all = new(only.Id.Birth, 0, 0, (int)piece.Size);
+        return held.State with { Writes = [only with { Body = await _reader.ReadAsync(shown, all, cancellationToken) }] };
+    }
+
+    /// <summary>Stored bytes of a write.</summary>
+    /// <returns>Null: this site holds it no longer.</returns>
+    public ValueTask<ReadOnlyMemory<byte>?> ReadBytesAsync(SlotName name, PieceRange range, CancellationToken cancellationToken) =>
+        range.Count > PieceRange.MostBytes ? default : _reader.ReadAsync(name, range, cancellationToken);
+
+    /// <summary>Takes in what another site knows. On return it is durable, unless the outcome says that nothing happened.</summary>
+    public async ValueTask<MergeOutcome> MergeAsync(MergeRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        SlotName name = request.State.Name;
+        if (!(await _records.DemandAsync(cancellationToken)).Shares(name.Bucket))
+        {
+            return MergeOutcome.Known;
+        }
+
+        RegisterKey key = RegisterNames.OfObject(default, $"{name.Bucket}/{name.Key}/{name.Slot}/{request.State.LatestStamp}");
+        using KeyedLock.Holder holder = await _merging.AcquireAsync(key, cancellationToken);
+        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites };
+        return await merge.RunAsync(cancellationToken);
+    }
+
+    /// <summary>Ends an intent that nobody can finish or take back any more. Its write goes into the conflict log.</summary>
+    public async ValueTask AbandonAsync(KeptIntent kept, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(kept);
+        MergeRequest request = new(kept.Intent.State, writes => writes[0]) { Intent = kept };
+        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites };
+        await merge.LogAsync(ConflictReason.Unfinished, cancellationToken);
+        await Intents.DropAsync(kept.Intent, cancellationToken);
+    }
+
+    /// <summary>All that this site holds, a page at a time: first the removals, then the versions by bucket and key.</summary>
+    /// <returns>The states, perhaps none, and where to go on; null at the end.</returns>
+    public ValueTask<(IReadOnlyList<SlotState> States, WalkCursor? Next)> WalkAsync(
+        WalkCursor from, int limit, CancellationToken cancellationToken) => _walk.WalkAsync(from, limit, cancellationToken);
+
+    /// <summary>The removals that are remembered, each with the time since when.</summary>
+    public ValueTask<(IReadOnlyList<(SlotState State, DateTimeOffset Kept)> Removals, WalkCursor? Next)> ListRemovalsAsync(
+        WalkCursor from, int limit, CancellationToken cancellationToken) => _walk.ListRemovalsAsync(from, limit, cancellationToken);
+
+    /// <summary>The first step of forgetting removals: all merges that are under way have to read their states again.</summary>
+    public async ValueTask FenceAsync(CancellationToken cancellationToken) =>
+        await _records.ChangeAsync(site => site! with { Drops = site.Drops + 1 }, cancellationToken);
+
+    /// <summary>Forgets a removal. Only after every site has merged it, and then <see cref="FenceAsync(CancellationToken)"/>.</summary>
+    public ValueTask ForgetAsync(SlotState removal, CancellationToken cancellationToken) =>
+        _records.DropRemovalAsync(removal, cancellationToken);
+
+    /// <param name="prefix">A bucket's name and a slash, and then the start of keys; empty: all.</param>
+    /// <param name="from">Where to go on.</param>
+    /// <param name="limit">Entries.</param>
+    /// <param name="cancellationToken">There is no answer.</param>
+    public ValueTask<(IReadOnlyList<ConflictEntry> Entries, WalkCursor? Next)> ListConflictsAsync(
+        string prefix, WalkCursor from, int limit, CancellationToken cancellationToken) =>
+        _walk.ListConflictsAsync(prefix, from, limit, cancellationToken);
+
+    /// <returns>Null: the conflict log has no write of that birth for the key.</returns>
+    public async ValueTask<ConflictEntry?> FindConflictAsync(
+        string bucket, string key, Ballot birth, CancellationToken cancellationToken) =>
+        await _reader.FindConflictAsync(new SlotName(bucket, key, VersionId.Null), birth, cancellationToken) is { } held
+            ? new ConflictEntry(bucket, key, held.Write, held.Lineage.Reason, held.Value.Ballot.Time)
+            : null;
+
+    /// <summary>
+    /// Removes an entry of the conflict log, unless its write still stands and so may yet be shown, or is locked.
+    /// </summary>
+    /// <param name="entry">As it was read.</param>
+    /// <param name="liftsLocks">A legal hold and a retention in governance mode do not count.</param>
+    /// <param name="cancellationToken">It may or may not be gone.</param>
+    /// <returns>Whether it is gone.</returns>
+    public async ValueTask<bool> ExpireAsync(ConflictEntry entry, bool liftsLocks, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(entry);
+        SlotName name = new(entry.Bucket, entry.Key, VersionId.Null);
+        if ((entry.Write.HasLegalHold && !liftsLocks)
+            || entry.Write.Record.Fields.Retention?.AllowsRemoval(_engine.Environment.Time.GetUtcNow(), liftsLocks) == false
+            || (await ReadAsync(name, -1, cancellationToken)).Find(entry.Write.Id.Birth) is not null)
+        {
+            return false;
+        }
+
+        VersionId slot = entry.KeptVersion;
+        bool isGone = false;
+        (await _engine.Quorum.MutateAsync(
+            await _records.RegisterOfAsync(SiteRecords.ConflictPrefix, name, cancellationToken),
+            slot,
+            state =>
+            {
+                isGone = state.Slot is null || state.Slot.Ballot.Time == entry.Logged;
+                return isGone && state.Slot is not null
+                    ? MutationDecision.Accept(new RegisterDraft { Slot = slot, IsRemoval = true })
+                    : MutationDecision.Nothing;
+            },
+            cancellationToken)).Demand();
+        return isGone;
+    }
+}

@@ -1,0 +1,51 @@
+using Cairn.Objects.Records;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Sites;
+
+/// <summary>One write as sites exchange it: an object or a delete marker.</summary>
+public sealed record SharedWrite
+{
+    internal SharedWrite(WriteId id, VersionRecord record, Amendments amended) => (Id, Record, Amended) = (id, record, amended);
+
+    public WriteId Id { get; }
+
+    /// <summary>Bytes.</summary>
+    public long Size => Record.Size;
+
+    public bool IsDeleteMarker => Record.IsDeleteMarker;
+
+    public string StorageClass => Record.StorageClass;
+
+    /// <summary>Without quotes; empty for a delete marker.</summary>
+    public string ETag => Record.IsDeleteMarker ? "" : Record.ETag.ToString();
+
+    /// <summary>Stored headers, by lower-case names.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Metadata => Record.Metadata;
+
+    public IReadOnlyList<KeyValuePair<string, string>> Tags => Record.Tags;
+
+    public bool HasLegalHold => Record.Fields.LegalHold == true;
+
+    /// <summary>The stored bytes of a small object, where they ride along.</summary>
+    public ReadOnlyMemory<byte>? Body { get; init; }
+
+    /// <summary>Without a lineage. The ids of its pieces mean nothing outside the site that holds them.</summary>
+    internal VersionRecord Record { get; init; }
+
+    internal Amendments Amended { get; init; }
+
+    internal Ballot LatestStamp => Amended.Latest > Id.Birth ? Amended.Latest : Id.Birth;
+
+    /// <summary>This write with what another copy of it has changed later; this very instance where that is nothing.</summary>
+    internal SharedWrite With(SharedWrite? copy)
+    {
+        if (copy is null || copy.Amended == Amended)
+        {
+            return this;
+        }
+
+        (VersionRecord record, Amendments times) = Amended.Merge(Record, copy.Amended, copy.Record);
+        return times == Amended ? this : this with { Record = record, Amended = times };
+    }
+}

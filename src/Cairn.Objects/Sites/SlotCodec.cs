@@ -1,0 +1,95 @@
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Records;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Sites;
+
+/// <summary>States of versions to bytes and back, for the wire between sites.</summary>
+/// <remarks>See: docs/formats/sites.md.</remarks>
+public static class SlotCodec
+{
+    private const byte Format = 1;
+
+    /// <summary>Ballots of a later time have no date.</summary>
+    internal static readonly Ballot Last = Ballot.At(DateTimeOffset.MaxValue);
+
+    public static byte[] Encode(SlotState state)
+    {
+        ArgumentNullException.ThrowIfNull(state);
+        RecordWriter writer = new(stackalloc byte[512]);
+        writer.Byte(Format);
+        writer.Text(state.Name.Bucket);
+        writer.Text(state.Name.Key);
+        writer.Ballot(state.Name.Slot.Birth);
+        writer.Text(state.Owner);
+        writer.Byte(state.IsPurged ? (byte)1 : (byte)0);
+        SiteVector.Write(ref writer, state.Vector.Latest);
+        writer.Number(state.Writes.Count);
+        foreach (SharedWrite write in state.Writes)
+        {
+            writer.UInt64(write.Id.Site);
+            writer.Ballot(write.Id.Birth);
+            write.Amended.Write(ref writer);
+            writer.Run(VersionRecordCodec.Encode(write.Record));
+            writer.Byte(write.Body is null ? (byte)0 : (byte)1);
+            writer.Run(write.Body.GetValueOrDefault().Span);
+        }
+
+        return writer.Detach();
+    }
+
+    /// <exception cref="InvalidDataException">Malformed, or written by a newer release.</exception>
+    public static SlotState Decode(ReadOnlySpan<byte> bytes)
+    {
+        try
+        {
+            RecordReader reader = new(bytes);
+            reader.Format("version state", Format);
+            SlotState state = new(new SlotName(reader.Text(), reader.Text(), new VersionId(reader.Ballot())))
+            {
+                Owner = reader.Text(),
+                IsPurged = reader.Byte() != 0,
+                Vector = SiteVector.Read(ref reader),
+                Writes = ReadWrites(ref reader),
+            };
+            return IsPossible(state) ? state : throw new InvalidDataException("Another site sent an invalid version state.");
+        }
+        catch (RecordFormatException problem)
+        {
+            throw new InvalidDataException($"Another site sent a version that cannot be read: {problem.Message}", problem);
+        }
+    }
+
+    private static SharedWrite[] ReadWrites(ref RecordReader reader)
+    {
+        SharedWrite[] writes = new SharedWrite[reader.Count()];
+        for (int i = 0; i < writes.Length; i++)
+        {
+            WriteId id = new(reader.UInt64(), reader.Ballot());
+            Amendments amended = Amendments.Read(ref reader);
+            VersionRecord record = VersionRecordCodec.Decode(reader.Run(), data: null, withParts: true);
+            bool hasBody = reader.Byte() != 0;
+            byte[] body = reader.Run().ToArray();
+            writes[i] = new SharedWrite(id, record, amended) { Body = hasBody ? body : (ReadOnlyMemory<byte>?)null };
+        }
+
+        return writes;
+    }
+
+    private static bool IsPossible(SlotState state) =>
+        state.Name is { Bucket.Length: > 0, Key.Length: > 0 and <= 1024 }
+        && !state.Name.Bucket.Contains('/', StringComparison.Ordinal)
+        && string.CompareOrdinal(state.Name.Bucket, BucketCatalog.SitesBucket) > 0
+        && !state.Name.Key.Contains('\0', StringComparison.Ordinal)
+        && state.LatestStamp < Last
+        && state.Writes.All(IsPossible)
+        && state.Writes.DistinctBy(write => write.Id.Birth).Count() == state.Writes.Count
+        && (state.Name.Slot.IsNull
+            ? !state.IsPurged && state.Writes.All(write => state.Vector.Knows(write.Id))
+            : state.Vector.IsEmpty && state.Writes.All(write => !state.IsPurged && write.Id.Birth == state.Name.Slot.Birth));
+
+    private static bool IsPossible(SharedWrite write) =>
+        write.Id.Birth != Ballot.Zero
+        && write.Record.Pieces.Count == (write.IsDeleteMarker ? 0 : Math.Max(1, write.Record.Parts.Count))
+        && (write.Body is not { } body || (write.Record.Pieces is [var piece] && piece.Size == body.Length));
+}

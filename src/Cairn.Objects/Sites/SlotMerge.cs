@@ -1,0 +1,313 @@
+using Cairn.Drives.Registers;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Records;
+using Cairn.Objects.Versions;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Sites;
+
+/// <summary>Merges one state of another site into this one.</summary>
+/// <remarks>
+/// Steps, all decided under the promise of the object's register: (1) read what is remembered as removed, and then whether removals
+/// were forgotten since the state was read: if so, ask for it again; (2) every write that stands and is not shown goes into the
+/// conflict log; (3) the bytes of the write to be shown are staged; (4) the register takes it, with the vector. Where no write
+/// stands, (5) the removal is remembered, and then the register is emptied.
+/// What takes long, (2) and (3), is done before or between attempts, so no writer waits for a slow link.
+/// Failure: IOException. Each step is durable and harmless by itself, so a merge may be cut off anywhere and done again.
+/// </remarks>
+internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotReader reader, MergeRequest request) : IAsyncDisposable
+{
+    /// <summary>Further attempts are left to the caller, who pauses between them.</summary>
+    private const int MostAttempts = 32;
+
+    private readonly SlotName _name = request.State.Name;
+    private readonly List<StagedWrite> _staged = [];
+    private readonly HashSet<(Ballot Birth, Amendments Amended)> _logged = [];
+    private SlotState _incoming = request.State;
+    private long _drops = request.Drops;
+    private MergeOutcome _outcome;
+
+    // What a decision leaves to be done before the next attempt, and the staged bytes that it uses.
+    private Func<CancellationToken, ValueTask>? _next;
+    private StagedWrite? _used;
+
+    /// <summary>Ends the deletion of a bucket that was begun and left.</summary>
+    public required BucketWrites Buckets { get; init; }
+
+    public async ValueTask<MergeOutcome> RunAsync(CancellationToken cancellationToken)
+    {
+        // A promise costs a sync on the drives. A state without its bytes is mostly known already, or needs them fetched first.
+        bool isPromised = request.IsFenced || _incoming.Writes.Any(write => write.Body is not null);
+        for (int attempt = 0; attempt < MostAttempts; attempt++)
+        {
+            if (engine.Clock.LeadOf(_incoming.LatestStamp) > ReplicaCatalog.MostLead)
+            {
+                return MergeOutcome.DateAhead;
+            }
+
+            engine.Clock.Observe(_incoming.LatestStamp);
+            BucketDescription? bucket = await reader.FindBucketAsync(_name.Bucket, cancellationToken);
+            if (attempt == 0 && bucket is not null && _incoming.Writes is [{ Body: not null } brought])
+            {
+                // Nearly always it is the write to be shown. Staged ahead, it needs one promise instead of two.
+                await StageAsync(RegisterNames.OfObject(bucket.Id, _name.Key), brought, cancellationToken);
+            }
+
+            if (isPromised && bucket is not null)
+            {
+                await MutateAsync(bucket, cancellationToken);
+            }
+            else
+            {
+                Reset();
+                RegisterValue? value = await reader.ReadValueAsync(bucket, _name, withInline: false, cancellationToken);
+                MutationDecision decision = await DecideAsync(bucket, value, cancellationToken);
+                _next ??= decision.Draft is null ? null : static _ => ValueTask.CompletedTask;
+            }
+
+            if (_next is null)
+            {
+                return _outcome;
+            }
+
+            await _next(cancellationToken);
+            isPromised = true;
+        }
+
+        throw new IOException($"{_name} changes too fast to be merged.");
+    }
+
+    /// <summary>Puts the writes of the state into the conflict log, instead of merging it.</summary>
+    public async ValueTask LogAsync(ConflictReason reason, CancellationToken cancellationToken)
+    {
+        foreach (SharedWrite write in _incoming.Writes)
+        {
+            await LogAsync(write, reason, cancellationToken);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (StagedWrite staged in _staged)
+        {
+            await staged.DisposeAsync();
+        }
+    }
+
+    private async ValueTask MutateAsync(BucketDescription bucket, CancellationToken cancellationToken)
+    {
+        bool isChanged = false;
+        ObjectResult<RegisterValue?> written = await engine.Quorum.MutateAsync(
+            RegisterNames.OfObject(bucket.Id, _name.Key),
+            _name.Slot,
+            async (state, token) =>
+            {
+                Reset();
+                MutationDecision decision = request.Allows is null || await request.Allows(state, token)
+                    ? await DecideAsync(bucket, state.Slot, token)
+                    : MutationDecision.Nothing;
+                isChanged = decision.Draft is not null;
+                _used?.IsKept = true;
+                return decision;
+            },
+            cancellationToken);
+        if (written.Error is not (ObjectError.None or ObjectError.OutcomeUnknown))
+        {
+            _used?.IsKept = false;
+        }
+
+        // The drives refuse a bucket that is half deleted, and no client may ever come to end that.
+        await Buckets.ExplainAsync(bucket, written.Error, cancellationToken);
+        written.Demand();
+        _outcome = isChanged && _outcome == MergeOutcome.Known ? MergeOutcome.Applied : _outcome;
+    }
+
+    // An attempt that is decided again has surely not taken root.
+    private void Reset()
+    {
+        _used?.IsKept = false;
+        (_next, _used) = (null, null);
+    }
+
+    private async ValueTask<MutationDecision> DecideAsync(BucketDescription? bucket, RegisterValue? value, CancellationToken token)
+    {
+        HeldSlot held = await reader.CompleteAsync(bucket, _name, value, token); // (1)
+        SiteIdentity site = await records.DemandAsync(token);
+        if (_incoming.Writes.Count > 0 && site.Drops != _drops)
+        {
+            return Later(ReadAgainAsync);
+        }
+
+        SlotState merged = held.State.Merge(_incoming);
+        if (site.HasOnlyOwnWrites && merged.Vector.Latest.Any(write => write.Site != site.Id))
+        {
+            return Later(async later => await records.ChangeAsync(known => known! with { HasOnlyOwnWrites = false }, later));
+        }
+
+        if (merged.Writes.Count > 0 && Refuse(bucket) is { } refusal)
+        {
+            _outcome = refusal;
+            return MutationDecision.Nothing;
+        }
+
+        SharedWrite[] doubted = request.IsDoubted is null ? [] : [.. merged.Writes.Where(write => request.IsDoubted(write))];
+        merged = doubted.Length == 0 ? merged : merged with { Writes = [.. merged.Writes.Except(doubted)] };
+        SharedWrite? shown = merged.Writes.Count > 1 ? request.Choose(merged.Writes) : merged.Writes.SingleOrDefault();
+        foreach ((SharedWrite write, ConflictReason reason) in ToLog(held, merged, shown, doubted))
+        {
+            if (!_logged.Contains((write.Id.Birth, write.Amended)))
+            {
+                return Later(later => LogAsync(write, reason, later)); // (2)
+            }
+        }
+
+        return shown is not null ? Show(bucket!, held, merged, shown)
+            : await RemoveAsync(held, doubted.Length == 0 ? merged : held.Removal, token);
+    }
+
+    private MergeOutcome? Refuse(BucketDescription? bucket) =>
+        bucket is null ? MergeOutcome.BucketMissing
+        : _incoming.Writes.Count > 0 && bucket.Owner != _incoming.Owner ? MergeOutcome.OtherOwner
+        : !_name.Slot.IsNull && !bucket.ShowsVersions() ? MergeOutcome.BucketMissing
+        : null;
+
+    private IEnumerable<(SharedWrite Write, ConflictReason Reason)> ToLog(
+        HeldSlot held, SlotState merged, SharedWrite? shown, SharedWrite[] doubted)
+    {
+        bool isLocked = merged.IsPurged
+            && held.Shown?.Record.Fields.AllowRemoval(engine.Environment.Time.GetUtcNow(), bypassesGovernance: true) == false;
+        return merged.Writes
+            .Where(write => !ReferenceEquals(write, shown) && !held.Hidden.Any(hidden => ReferenceEquals(hidden.Write, write)))
+            .Select(write => (write, ConflictReason.Concurrent))
+            .Concat(doubted.Select(write => (write, ConflictReason.Restored)))
+            .Concat(isLocked ? [(held.Shown!.Write, ConflictReason.Locked)] : []);
+    }
+
+    // (5)
+    private async ValueTask<MutationDecision> RemoveAsync(HeldSlot held, SlotState removal, CancellationToken token)
+    {
+        if (!held.Removal.Includes(removal))
+        {
+            new ObjectResult<bool>(await records.KeepRemovalAsync(removal, token), true).Demand();
+            _outcome = _outcome == MergeOutcome.Known ? MergeOutcome.Applied : _outcome;
+            if (held.Shown is null)
+            {
+                // Another node may have found no removal, and be about to write what it names. A new promise shuts that out.
+                return Later(static _ => ValueTask.CompletedTask);
+            }
+        }
+
+        return held.Shown is null
+            ? MutationDecision.Nothing
+            : MutationDecision.Accept(new RegisterDraft { Slot = _name.Slot, IsRemoval = true });
+    }
+
+    // (3) and (4)
+    private MutationDecision Show(BucketDescription bucket, HeldSlot held, SlotState merged, SharedWrite shown)
+    {
+        Lineage lineage = new()
+        {
+            Site = shown.Id.Site,
+            From = request.Source is { } source && _incoming.Includes(merged) ? source.Site : 0,
+            Vector = merged.Vector,
+            Hidden = [.. merged.Writes.Where(write => !ReferenceEquals(write, shown)).Select(write => write.Id).OrderBy(id => id.Birth)],
+            Amended = shown.Amended,
+        };
+        if (held.Shown is { } present && present.Value.Birth == shown.Id.Birth)
+        {
+            bool isSame = present.Lineage.Amended == shown.Amended
+                && present.Lineage.Hidden.SequenceEqual(lineage.Hidden)
+                && held.State.Vector.Knows(merged.Vector);
+            return isSame ? MutationDecision.Nothing : MutationDecision.Accept(Amend(present, shown, lineage));
+        }
+
+        RegisterKey register = RegisterNames.OfObject(bucket.Id, _name.Key);
+        _used = _staged.Find(staged => staged.Birth == shown.Id.Birth && staged.Register == register);
+        return _used is null
+            ? Later(async token => await StageAsync(register, shown, token))
+            : MutationDecision.Accept(_used.DraftOf(_name.Slot, shown, lineage));
+    }
+
+    private static RegisterDraft Amend(HeldWrite present, SharedWrite write, Lineage lineage)
+    {
+        (VersionRecord record, Amendments times) = present.Lineage.Amended.Merge(present.Record, write.Amended, write.Record);
+        lineage = lineage with { Amended = times };
+        return VersionDrafts.Change(present.Value, record with { Fields = record.Fields.WithLineage(lineage) });
+    }
+
+    private MutationDecision Later(Func<CancellationToken, ValueTask> step)
+    {
+        _next = step;
+        return MutationDecision.Nothing;
+    }
+
+    private async ValueTask ReadAgainAsync(CancellationToken cancellationToken)
+    {
+        _drops = (await records.DemandAsync(cancellationToken)).Drops;
+        _incoming = request.Source is { } source ? await source.ReadStateAsync(_name, cancellationToken) : new SlotState(_name);
+    }
+
+    /// <returns>Null: the write is gone, and the state was read again.</returns>
+    private async ValueTask<StagedWrite?> StageAsync(RegisterKey register, SharedWrite write, CancellationToken cancellationToken)
+    {
+        bool isForeign = _incoming.Find(write.Id.Birth) is not null;
+        bool isHere = !isForeign;
+        HeldWrite? kept = request.Intent is { } intent && intent.Intent.State.Find(write.Id.Birth) is not null ? intent.Held : null;
+        if (isForeign && write.Body is null && kept is null)
+        {
+            isHere = await reader.ReadAsync(_name, new PieceRange(write.Id.Birth, 0, 0, 0), cancellationToken) is not null;
+        }
+
+        StagedWrite staged = new(engine.Data, register, write.Id.Birth);
+        _staged.Add(staged);
+        if (await staged.TryFillAsync(write, ReadAsync, cancellationToken))
+        {
+            return staged;
+        }
+
+        _staged.Remove(staged);
+        await staged.DisposeAsync();
+        await (isForeign ? ReadAgainAsync(cancellationToken) : ValueTask.CompletedTask);
+        return null;
+
+        // A copy here may have lost some of its pieces already, and then the rest is fetched.
+        async Task<ReadOnlyMemory<byte>?> ReadAsync(PieceRange range) =>
+            write.Body is { } body ? (ReadOnlyMemory<byte>?)body.Slice((int)range.Offset, range.Count)
+            : isHere && await reader.ReadAsync(_name, range, cancellationToken) is { } own ? own
+            : kept is not null && await reader.ReadAsync(kept, range, cancellationToken) is { } bytes ? bytes
+            : isForeign && request.Source is { } source ? await source.ReadBytesAsync(_name, range, cancellationToken)
+            : (ReadOnlyMemory<byte>?)null;
+    }
+
+    // (2) An entry that is there already is written again, so that it does not expire just when it is needed.
+    private async ValueTask LogAsync(SharedWrite write, ConflictReason reason, CancellationToken cancellationToken)
+    {
+        RegisterKey register = await records.RegisterOfAsync(SiteRecords.ConflictPrefix, _name, cancellationToken);
+        bool isThere = await reader.FindConflictAsync(_name, write.Id.Birth, cancellationToken) is not null;
+        StagedWrite? staged = isThere ? null : await StageAsync(register, write, cancellationToken);
+        if (!isThere && staged is null)
+        {
+            return;
+        }
+
+        VersionId slot = new(write.Id.Birth);
+        Lineage lineage = new() { Site = write.Id.Site, Amended = write.Amended, Reason = reason };
+        engine.Clock.Observe(write.LatestStamp);
+        ObjectResult<RegisterValue?> written = await engine.Quorum.MutateAsync(
+            register,
+            slot,
+            state =>
+            {
+                staged?.IsKept = state.Slot is null;
+                return state.Slot is { } value ? MutationDecision.Accept(Amend(new HeldWrite(0, register, value), write, lineage))
+                    : staged is null ? MutationDecision.Stop(ObjectError.Conflict)
+                    : MutationDecision.Accept(staged.DraftOf(slot, write, lineage));
+            },
+            cancellationToken);
+        written.Demand();
+        _logged.Add((write.Id.Birth, write.Amended));
+        _outcome = staged?.IsKept == true ? MergeOutcome.Conflict : _outcome;
+    }
+}

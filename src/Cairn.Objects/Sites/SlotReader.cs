@@ -1,0 +1,153 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Records;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Sites;
+
+/// <summary>Reads what this site holds of a version, and its bytes as they are stored: encrypted data stays encrypted.</summary>
+/// <remarks>Failure: IOException where too few drives answer.</remarks>
+internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, SiteRecords records)
+{
+    /// <summary>Uploads that are being fetched. The record of 10,000 parts is as large as the run of bytes that one call gets.</summary>
+    private readonly HeldWrite?[] _recent = new HeldWrite?[31];
+
+    /// <returns>Null: there is none of that name.</returns>
+    public async ValueTask<BucketDescription?> FindBucketAsync(string name, CancellationToken cancellationToken)
+    {
+        ObjectResult<BucketDescription> found = await buckets.FindAsync(name, cancellationToken);
+        return found.Error == ObjectError.NoSuchBucket ? null : found.Demand();
+    }
+
+    public async ValueTask<RegisterValue?> ReadValueAsync(
+        BucketDescription? bucket, SlotName name, bool withInline, CancellationToken cancellationToken) => bucket is null
+        ? null
+        : (await engine.Quorum.ReadAsync(RegisterNames.OfObject(bucket.Id, name.Key), name.Slot, withInline, cancellationToken))
+            .Demand().Slot;
+
+    /// <summary>The version that a read of the key finds; null: none.</summary>
+    public async ValueTask<RegisterValue?> ReadCurrentAsync(SlotName name, CancellationToken cancellationToken) =>
+        await FindBucketAsync(name.Bucket, cancellationToken) is { } bucket
+            ? (await engine.Quorum.ReadAsync(RegisterNames.OfObject(bucket.Id, name.Key), null, false, cancellationToken)).Demand().Current
+            : null;
+
+    /// <summary>Completes the value of a register with what was removed and what is hidden.</summary>
+    public async ValueTask<HeldSlot> CompleteAsync(
+        BucketDescription? bucket, SlotName name, RegisterValue? value, CancellationToken cancellationToken) =>
+        await CompleteAsync(bucket, value, await records.ReadRemovalAsync(name, cancellationToken), cancellationToken);
+
+    public async ValueTask<HeldSlot> CompleteAsync(
+        BucketDescription? bucket, RegisterValue? value, SlotState removal, CancellationToken cancellationToken)
+    {
+        SlotName name = removal.Name;
+        if (bucket is null || value is null)
+        {
+            return new HeldSlot(null, [], removal, removal with { Owner = bucket?.Owner ?? "" });
+        }
+
+        ulong own = (await records.DemandAsync(cancellationToken)).Id;
+        HeldWrite shown = new(own, RegisterNames.OfObject(bucket.Id, name.Key), value);
+        List<HeldWrite> hidden = [];
+        foreach (WriteId id in shown.Lineage.Hidden)
+        {
+            hidden.AddRange(await FindConflictAsync(name, id.Birth, cancellationToken) is { } held ? [held] : []);
+        }
+
+        SlotState state = new(name)
+        {
+            Owner = bucket.Owner,
+            Writes = [shown.Write, .. hidden.Select(held => held.Write)],
+            Vector = name.Slot.IsNull ? ObjectWrites.VectorOf(own, value, shown.Lineage) : SiteVector.Empty,
+            From = removal.IsUnknown && hidden.Count == 0 ? shown.Lineage.From : 0,
+        };
+        return new HeldSlot(shown, hidden, removal, removal.IsUnknown ? state : state.Merge(removal));
+    }
+
+    public async ValueTask<HeldWrite?> FindConflictAsync(SlotName name, Ballot birth, CancellationToken cancellationToken)
+    {
+        RegisterKey register = await records.RegisterOfAsync(SiteRecords.ConflictPrefix, name, cancellationToken);
+        RegisterValue? value = (await engine.Quorum.ReadAsync(register, new VersionId(birth), true, cancellationToken)).Demand().Slot;
+        return value is null ? null : new HeldWrite((await records.DemandAsync(cancellationToken)).Id, register, value);
+    }
+
+    /// <summary>Reads a run of one piece of a write, wherever this site holds it now.</summary>
+    /// <returns>Null: it holds it no longer.</returns>
+    public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(SlotName name, PieceRange range, CancellationToken cancellationToken)
+    {
+        // A write never changes its bytes; where its data has gone meanwhile, it is looked for again.
+        if (Array.Find(_recent, known => known?.Value.Birth == range.Birth) is { } recent
+            && await ReadAsync(recent, range, cancellationToken) is { } bytes)
+        {
+            return bytes;
+        }
+
+        BucketDescription? bucket = await FindBucketAsync(name.Bucket, cancellationToken);
+        RegisterValue? value = await ReadValueAsync(bucket, name, withInline: true, cancellationToken);
+        HeldWrite? held = value?.Birth == range.Birth
+            ? new HeldWrite((await records.DemandAsync(cancellationToken)).Id, RegisterNames.OfObject(bucket!.Id, name.Key), value)
+            : await FindConflictAsync(name, range.Birth, cancellationToken);
+        if (held?.Record.Pieces.Count > 1)
+        {
+            _recent[(int)(range.Birth.Clock >> 16 & 0xFFFF) % _recent.Length] = held;
+        }
+
+        return held is null ? null : await ReadAsync(held, range, cancellationToken);
+    }
+
+    /// <returns>Null: the data is gone, or there is no such run.</returns>
+    public ValueTask<ReadOnlyMemory<byte>?> ReadAsync(HeldWrite held, PieceRange range, CancellationToken cancellationToken) =>
+        held.Record.Pieces.ElementAtOrDefault(range.Piece) is { } piece
+            ? ReadAsync(held.Register, held.Value, piece, range, cancellationToken)
+            : default;
+
+    /// <returns>Null: the data is gone, or there is no such run.</returns>
+    public async ValueTask<ReadOnlyMemory<byte>?> ReadAsync(
+        RegisterKey register, RegisterValue value, DataPiece piece, PieceRange range, CancellationToken cancellationToken)
+    {
+        if (range.Offset < 0 || range.Count < 0 || range.Offset > piece.Size - range.Count)
+        {
+            return null;
+        }
+
+        await using ObjectDataReader bytes = engine.Data.Open(register, value, [piece], encryption: null);
+        bytes.IsChecked = true;
+        if (!await bytes.TryHoldAsync(cancellationToken))
+        {
+            return null;
+        }
+
+        Collector collector = new(range.Count);
+        await bytes.CopyToAsync(collector, range.Offset, range.Count, cancellationToken);
+        return collector.Written;
+    }
+
+    private sealed class Collector(int size) : PipeWriter
+    {
+        private readonly ArrayBufferWriter<byte> _bytes = new(Math.Max(1, size));
+
+        public ReadOnlyMemory<byte> Written => _bytes.WrittenMemory;
+
+        public override void Advance(int bytes) => _bytes.Advance(bytes);
+
+        public override Memory<byte> GetMemory(int sizeHint = 0) => _bytes.GetMemory(sizeHint);
+
+        public override Span<byte> GetSpan(int sizeHint = 0) => _bytes.GetSpan(sizeHint);
+
+        public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default) => default;
+
+        public override void CancelPendingFlush()
+        {
+            // No flush ever waits.
+        }
+
+        public override void Complete(Exception? exception = null)
+        {
+            // Nobody reads at the other end.
+        }
+    }
+}

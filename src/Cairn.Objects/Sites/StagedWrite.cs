@@ -1,0 +1,66 @@
+using Cairn.Drives.Registers;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Records;
+using Cairn.Objects.Versions;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Sites;
+
+/// <summary>The bytes of a write, staged for one register. Disposing removes them, unless a version may name them.</summary>
+internal sealed class StagedWrite(DataStore data, RegisterKey register, Ballot birth) : IAsyncDisposable
+{
+    private readonly List<StagedData> _pieces = [];
+
+    public RegisterKey Register => register;
+
+    public Ballot Birth => birth;
+
+    /// <summary>A version names the bytes, or may.</summary>
+    public bool IsKept { get; set; }
+
+    /// <returns>False: the source holds the write no longer.</returns>
+    /// <exception cref="IOException">The bytes cannot be had or stored.</exception>
+    public async ValueTask<bool> TryFillAsync(
+        SharedWrite write, Func<PieceRange, Task<ReadOnlyMemory<byte>?>> read, CancellationToken cancellationToken)
+    {
+        int count = write.Record.Pieces.Count;
+        for (int piece = 0; piece < count; piece++)
+        {
+            await using PieceBody body = new(write, piece, read);
+            try
+            {
+                // Only one piece can travel inside the record.
+                _pieces.Add((await data.StageAsync(register, write.StorageClass, null, body, count == 1, cancellationToken)).Demand());
+            }
+            catch (IOException) when (body.IsGone)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    public RegisterDraft DraftOf(VersionId slot, SharedWrite write, Lineage lineage)
+    {
+        DataPiece[] pieces = [.. _pieces.Select(staged => staged.Piece)];
+        return new RegisterDraft
+        {
+            Slot = slot,
+            OwnBirth = birth,
+            Body = VersionRecordCodec.Encode(write.Record with { Pieces = pieces, Fields = write.Record.Fields.WithLineage(lineage) }),
+            Staged = pieces.Length == 1 ? _pieces[0] : null,
+            Data = pieces.Length == 1 ? [] : [.. pieces.Select(piece => piece.Id)],
+            DataShards = VersionDrafts.MostDataShards(pieces),
+        };
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (StagedData staged in IsKept ? [] : _pieces)
+        {
+            await data.DiscardAsync(staged);
+        }
+    }
+}

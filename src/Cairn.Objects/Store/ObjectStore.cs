@@ -1,0 +1,499 @@
+using Cairn.Cluster.Transport;
+using Cairn.Drives.Bays;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Buckets.Settings;
+using Cairn.Objects.Changes;
+using Cairn.Objects.Checks;
+using Cairn.Objects.Documents;
+using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Events;
+using Cairn.Objects.Layout;
+using Cairn.Objects.Lifecycle;
+using Cairn.Objects.Listing;
+using Cairn.Objects.Locks;
+using Cairn.Objects.Multipart;
+using Cairn.Objects.Passes;
+using Cairn.Objects.Records;
+using Cairn.Objects.Scanning;
+using Cairn.Objects.Scrub;
+using Cairn.Objects.Sites;
+using Cairn.Objects.Usage;
+using Cairn.Objects.Versions;
+using Cairn.Objects.Writes;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Store;
+
+/// <summary>The store: buckets, versions, uploads and listings over many drives. The only way for protocols to storage.</summary>
+/// <remarks>
+/// Durability: a success means that record and data are fsynced on the write quorum of drives.
+/// Consistency: linearizable per key; a listing that starts after a write's success shows it (docs/consistency.md).
+/// Failure: expected outcomes are ObjectError values; a request body's own exceptions pass through.
+/// Concurrency: any caller, any number at once.
+/// Cancellation: a write may or may not have taken effect.
+/// </remarks>
+public sealed class ObjectStore : IAsyncDisposable
+{
+    private readonly StoreEngine _engine;
+    private readonly VersionRequirement _requirement;
+    private readonly BucketCatalog _catalog;
+    private readonly ObjectKeys _keys;
+    private readonly BucketSettingsCatalog _settings;
+    private readonly BucketRemoval _bucketRemoval;
+    private readonly BucketWrites _buckets;
+    private readonly VersionReader _reader;
+    private readonly OriginWriter _origins;
+    private readonly OriginChanger _originChanger;
+    private readonly VersionWriter _writer;
+    private readonly VersionRemover _remover;
+    private readonly VersionCopier _copier;
+    private readonly VersionChanger _changer;
+    private readonly VersionLocker _locker;
+    private readonly ObjectLister _objectLister;
+    private readonly VersionLister _versionLister;
+    private readonly UploadLister _uploadLister;
+    private readonly UploadCatalog _uploads;
+    private readonly UploadReader _uploadReader;
+    private readonly PartWriter _parts;
+    private readonly UploadCompletion _completion;
+    private readonly UploadAbort _abort;
+    private readonly CrashSweep _sweep;
+    private readonly IReadOnlyList<DriveBay> _bays;
+
+    private ObjectStore(StoreEngine engine, ObjectStoreParts parts)
+    {
+        _engine = engine;
+        RegisterQuorum registers = engine.Quorum;
+        DataStore data = engine.Data;
+        UploadRemover uploadRemover = new(registers);
+        _catalog = new BucketCatalog(registers, engine.Environment, parts.Peers);
+        _requirement = new VersionRequirement(engine, parts.Register);
+        Documents = new DocumentCatalog(engine, parts.Peers, _requirement);
+        Changes = new ChangeLog(engine, Documents, _requirement, parts.Peers);
+        engine.Commits.KindOf = Changes.KindOf;
+        engine.Commits.IsFollowed = Changes.IsFollowedAsync;
+        _settings = new BucketSettingsCatalog(_catalog, Documents);
+        Usage = new UsageCatalog(engine, Documents, Changes, _catalog);
+        QuotaGuard quotas = new(engine, Usage);
+        Events = new EventCatalog(engine, Documents, Changes, _catalog, _settings);
+        _bucketRemoval = new BucketRemoval(
+            registers, _catalog, _settings, new BucketGates(engine), new VacancyCheck(engine), uploadRemover);
+        _buckets = new BucketWrites(_catalog, _bucketRemoval);
+        SiteRecords site = new(engine, Documents, _catalog, _requirement);
+        Replicas = new ReplicaCatalog(engine, Documents, _catalog, _buckets, _requirement, site)
+        {
+            Buckets = new BucketItems(engine, site, _catalog, _settings, _buckets, _bucketRemoval),
+        };
+        ObjectWrites writes = Replicas.ClientWrites;
+
+        _keys = new ObjectKeys(parts.MasterKeys, engine.Environment.Entropy, _requirement);
+        _reader = new VersionReader(registers, data, _catalog, _keys);
+        KeyVersions versions = new(registers);
+        _origins = new OriginWriter(registers, writes, versions, _buckets, _requirement, engine.Clock, engine.Environment.Time);
+        _writer = new VersionWriter(writes, data, _buckets, _keys, _origins, _requirement, quotas, engine.Clock);
+        _remover = new VersionRemover(writes, _buckets, engine.Environment.Time);
+        _copier = new VersionCopier(writes, _buckets, _reader, _writer, _keys, _requirement);
+        _changer = new VersionChanger(writes, _buckets);
+        _originChanger = new OriginChanger(_buckets, _changer, engine.Environment.Time);
+        _locker = new VersionLocker(_buckets, _changer, engine.Environment.Time);
+
+        _objectLister = new ObjectLister(registers, _catalog);
+        _versionLister = new VersionLister(registers, _catalog);
+        _uploadLister = new UploadLister(registers, _catalog);
+
+        _uploads = new UploadCatalog(registers, engine.Clock, _origins, _buckets, _keys, _requirement);
+        UploadWithdrawal withdrawal = new(registers, versions, _uploads, uploadRemover);
+        _uploadReader = new UploadReader(_catalog, _uploads, _keys);
+        _parts = new PartWriter(registers, data, _buckets, _uploads, _keys, quotas);
+        _completion = new UploadCompletion(writes, engine.Clock, _origins, _buckets, _uploads, withdrawal, uploadRemover, quotas)
+        {
+            SmallestPart = parts.SmallestPart,
+        };
+        _abort = new UploadAbort(_buckets, _uploads, withdrawal, uploadRemover);
+        _sweep = new CrashSweep(engine, _bucketRemoval, new UploadSweep(registers, _uploads, uploadRemover));
+        MasterKeys = parts.MasterKeys;
+        Transfers = new TransferMemory(engine, hasOtherNodes: parts.Peers is not null);
+        _bays = parts.Bays;
+        Healing = new HealingControl(engine, parts, _keys);
+        Jobs = new JobControl(
+            engine, new JobParts(Documents, _catalog, _settings, _buckets, Replicas.OwnWrites, _keys, _uploads, _abort, parts.HealPace));
+        Layouts = new LayoutControl(engine, parts, Healing, Jobs);
+    }
+
+    /// <summary>Composes a store over open drives, and ends in the background what a crash has left unfinished.</summary>
+    /// <exception cref="ArgumentException">A drive is not part of the layout.</exception>
+    public static ObjectStore Open(ObjectStoreParts parts)
+    {
+        ArgumentNullException.ThrowIfNull(parts);
+        StoreEngine engine = new(
+            parts.Layout, parts.Drives, new RecordPieces(), parts.Environment, parts.Options, parts.Logger);
+        Nearness.Measure(engine, parts.OwnDrives);
+        RecordNames names = new(new BucketWalk(engine.Quorum));
+        engine.Jobs.DescribeAsync = record => record is RegisterKey key ? names.DescribeAsync(key) : new($"{record}");
+        ObjectStore store = new(engine, parts);
+        engine.Background.Start(store._sweep.RunAsync);
+        engine.Background.Start(new PendingWatch(engine).RunAsync);
+        engine.Background.Start(new ChangeMerger(engine, store.Changes).RunAsync);
+        store.Healing.Follow(parts.Drives);
+        return store;
+    }
+
+    /// <summary>Hold this during a client request: rebuilds slow down while any is active.</summary>
+    public ClientTime Clients => _engine.Clients;
+
+    /// <summary>Null: this store has none, and encrypts nothing.</summary>
+    public IMasterKeys? MasterKeys { get; }
+
+    /// <summary>Users, policies and whatever else the system itself has to remember.</summary>
+    public DocumentCatalog Documents { get; }
+
+    /// <summary>What was written and removed, for those who follow the store.</summary>
+    public ChangeLog Changes { get; }
+
+    /// <summary>Sizes of buckets and prefixes.</summary>
+    public UsageCatalog Usage { get; }
+
+    /// <summary>Tells webhooks and listeners of new and removed objects.</summary>
+    public EventCatalog Events { get; }
+
+    /// <summary>Followers that copy objects to other S3 servers.</summary>
+    public TargetFollowers Targets => field ??= new(Changes, Documents, _requirement);
+
+    public HealingControl Healing { get; }
+
+    public LayoutControl Layouts { get; }
+
+    public JobControl Jobs { get; }
+
+    /// <summary>The store as other sites see it.</summary>
+    public ReplicaCatalog Replicas { get; }
+
+    /// <summary>Makes a bucket. BucketAlreadyExists carries the existing one.</summary>
+    public ValueTask<ObjectResult<BucketDescription>> CreateBucketAsync(
+        string bucket, CancellationToken cancellationToken) =>
+        CreateBucketAsync(new NewBucket(bucket), cancellationToken);
+
+    /// <summary>The same, with what the new bucket has from the start.</summary>
+    /// <returns>
+    /// Also NodesOutdated: a node does not know owners or object lock yet (<see cref="AllowOwnersAsync"/> and
+    /// <see cref="AllowLocksAsync"/> say which).
+    /// </returns>
+    public async ValueTask<ObjectResult<BucketDescription>> CreateBucketAsync(NewBucket bucket, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(bucket);
+        bool isKnown = (bucket.Owner.Length == 0 || await AllowOwnersAsync(cancellationToken) is null)
+            && (!bucket.HasLock || await AllowLocksAsync(cancellationToken) is null);
+        return isKnown
+            ? await ChangeBucketAsync(bucket.Name, () => _buckets.CreateAsync(bucket, cancellationToken), cancellationToken)
+            : ObjectError.NodesOutdated;
+    }
+
+    /// <summary>Has every node agree that buckets can belong to other accounts; there is no way back to programs that know none.</summary>
+    /// <returns>Null: they can. Otherwise, in a sentence, what is in the way and what to do.</returns>
+    public ValueTask<string?> AllowOwnersAsync(CancellationToken cancellationToken) =>
+        _requirement.EnsureAsync(ProtocolRange.WithOwners, cancellationToken);
+
+    /// <summary>A bucket with its versioning and tags. Cached in memory: cheap enough for every request.</summary>
+    public ValueTask<ObjectResult<BucketDescription>> GetBucketAsync(
+        BucketRef bucket, CancellationToken cancellationToken) =>
+        _buckets.FindAsync(bucket, cancellationToken);
+
+    /// <summary>Buckets by name, after a name, with a prefix.</summary>
+    /// <returns>Up to limit buckets, and the name to go on behind (null at the end).</returns>
+    public ValueTask<ObjectResult<BucketPage>> ListBucketsAsync(
+        string prefix, string after, int limit, CancellationToken cancellationToken) =>
+        _catalog.ListAsync(prefix, after, limit, cancellationToken);
+
+    /// <summary>Changes settings atomically. The change is pure and may be called again.</summary>
+    public ValueTask<ObjectResult<BucketDescription>> UpdateBucketAsync(
+        BucketRef bucket,
+        Func<BucketDescription, BucketDescription> change,
+        CancellationToken cancellationToken) =>
+        ChangeBucketAsync(bucket.Name, () => _buckets.UpdateAsync(bucket, change, cancellationToken), cancellationToken);
+
+    /// <summary>Lets versions of a bucket be locked from now on, or changes the retention that new ones get.</summary>
+    /// <returns>Also VersioningRequired, and NodesOutdated (<see cref="AllowLocksAsync"/> says which node).</returns>
+    public async ValueTask<ObjectResult<BucketDescription>> SetLockAsync(
+        BucketRef bucket, BucketLock bucketLock, CancellationToken cancellationToken)
+    {
+        // What is refused anyhow must not end the way back to older releases.
+        ObjectResult<BucketDescription> found = await _buckets.FindAsync(bucket, cancellationToken);
+        return !found.IsOk ? found
+            : found.Value.Versioning != BucketVersioning.Enabled ? ObjectError.VersioningRequired
+            : await AllowLocksAsync(cancellationToken) is not null ? ObjectError.NodesOutdated
+            : await UpdateBucketAsync(bucket, present => present with { Lock = bucketLock }, cancellationToken);
+    }
+
+    /// <summary>As AllowOwnersAsync, for object lock.</summary>
+    public ValueTask<string?> AllowLocksAsync(CancellationToken cancellationToken) =>
+        _requirement.EnsureAsync(ProtocolRange.WithLocks, cancellationToken);
+
+    /// <summary>As AllowOwnersAsync, for encrypted objects.</summary>
+    public ValueTask<string?> AllowEncryptionAsync(CancellationToken cancellationToken) =>
+        _requirement.EnsureAsync(ProtocolRange.WithEncryption, cancellationToken);
+
+    /// <summary>Whether this node can encrypt so.</summary>
+    /// <returns>None, NoMasterKey, UnknownMasterKey or a quorum error.</returns>
+    public ValueTask<ObjectError> CheckEncryptionAsync(EncryptionRequest request, CancellationToken cancellationToken) =>
+        _keys.CheckAsync(request, cancellationToken);
+
+    /// <summary>A bucket's other settings, as cheap; None where nothing is set.</summary>
+    /// <exception cref="RecordFormatException">A newer release wrote them.</exception>
+    public ValueTask<ObjectResult<BucketSettings>> GetBucketSettingsAsync(
+        BucketDescription bucket, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(bucket);
+        return _settings.FindAsync(bucket, cancellationToken);
+    }
+
+    /// <summary>Changes a bucket's other settings atomically. The change is pure and may be called again.</summary>
+    /// <returns>None, NoSuchBucket, NodesOutdated with the problem, or a quorum error.</returns>
+    public ValueTask<DocumentResult> UpdateBucketSettingsAsync(
+        BucketRef bucket, Func<BucketSettings, BucketSettings> change, CancellationToken cancellationToken) =>
+        Replicas.ClientWrites.ChangeBucketAsync<DocumentResult>(
+            bucket.Name,
+            () => _settings.UpdateAsync(bucket, change, cancellationToken),
+            (result => result.Error, error => new DocumentResult(error)),
+            cancellationToken);
+
+    /// <summary>Removes an empty bucket; unfinished uploads do not keep it. No acknowledged object can be lost to it.</summary>
+    /// <returns>None, NoSuchBucket, BucketNotEmpty or a quorum error.</returns>
+    public ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken cancellationToken) =>
+        Replicas.ClientWrites.ChangeBucketAsync<ObjectError>(
+            bucket.Name, () => _bucketRemoval.DeleteAsync(bucket, cancellationToken), (error => error, error => error), cancellationToken);
+
+    /// <summary>Puts a new version (or replaces the null version), conditionally if asked.</summary>
+    public ValueTask<ObjectResult<PutReceipt>> PutAsync(
+        PutRequest request, IObjectBody body, CancellationToken cancellationToken) =>
+        _writer.PutAsync(request, body, cancellationToken);
+
+    /// <summary>Puts a delete marker that was made in another store. One that is here already is a success.</summary>
+    /// <returns>Also VersioningRequired, DateAhead and NodesOutdated, as for a version of another store.</returns>
+    public ValueTask<ObjectResult<DeleteReceipt>> PutMarkerAsync(
+        BucketRef bucket, string key, VersionOrigin origin, CancellationToken cancellationToken) =>
+        _origins.PutMarkerAsync(bucket, key, origin, cancellationToken);
+
+    /// <summary>Gives a version the headers, tags, retention and legal hold that it has in the store which handed it over.</summary>
+    /// <param name="request">All of them.</param>
+    /// <param name="version">The version.</param>
+    /// <param name="endsRetention">Where the request has no retention: the other store says that there is none.</param>
+    /// <param name="bypassesGovernance">As for SetRetentionAsync.</param>
+    /// <param name="cancellationToken">The change may or may not take effect.</param>
+    /// <returns>As SetRetentionAsync.</returns>
+    public ValueTask<ObjectResult<ObjectDescription>> FollowChangeAsync(
+        PutRequest request, VersionId version, bool endsRetention, bool bypassesGovernance, CancellationToken cancellationToken) =>
+        _originChanger.ChangeAsync(request, version, endsRetention, bypassesGovernance, cancellationToken);
+
+    /// <summary>Finds a version by the id that another store gave it. Slow where the key has thousands of versions.</summary>
+    /// <returns>The id under which all other methods know it; or NoSuchVersion.</returns>
+    public ValueTask<ObjectResult<VersionId>> FindVersionAsync(
+        BucketRef bucket, string key, Guid origin, CancellationToken cancellationToken) =>
+        _origins.FindAsync(bucket, key, origin, cancellationToken);
+
+    /// <summary>As AllowOwnersAsync, for versions of another store.</summary>
+    public ValueTask<string?> AllowOriginsAsync(CancellationToken cancellationToken) =>
+        _requirement.EnsureAsync(ProtocolRange.WithOrigins, cancellationToken);
+
+    /// <summary>Copies on the server side; a self-copy that only replaces metadata does not move bytes.</summary>
+    public ValueTask<ObjectResult<PutReceipt>> CopyAsync(CopyRequest request, CancellationToken cancellationToken) =>
+        _copier.CopyAsync(request, cancellationToken);
+
+    /// <summary>Metadata of a version; null: of the current one.</summary>
+    /// <returns>NoSuchKey and VersionIsDeleteMarker carry the delete marker's description where there is one.</returns>
+    public ValueTask<ObjectResult<ObjectDescription>> DescribeAsync(
+        BucketRef bucket, string key, VersionId? version, CancellationToken cancellationToken) =>
+        _reader.DescribeAsync(bucket, key, version, cancellationToken);
+
+    /// <summary>Opens a version for reading; null: the current one. Dispose the reader.</summary>
+    /// <returns>As DescribeAsync; the delete marker is in the reader's description.</returns>
+    public ValueTask<ObjectResult<ObjectReader>> OpenAsync(
+        BucketRef bucket, string key, VersionId? version, CancellationToken cancellationToken) =>
+        _reader.OpenAsync(bucket, key, version, cancellationToken);
+
+    /// <summary>
+    /// Without a version: removes the null version (unversioned bucket) or puts a delete marker. With one: removes it.
+    /// What is not there is deleted successfully.
+    /// </summary>
+    public ValueTask<ObjectResult<DeleteReceipt>> DeleteAsync(
+        BucketRef bucket,
+        string key,
+        VersionId? version,
+        WriteCondition? condition,
+        CancellationToken cancellationToken) =>
+        DeleteAsync(bucket, key, version, condition, bypassesGovernance: false, cancellationToken);
+
+    /// <summary>The same, and if asked also of a version that is kept in governance mode.</summary>
+    /// <returns>Also VersionLocked.</returns>
+    public ValueTask<ObjectResult<DeleteReceipt>> DeleteAsync(
+        BucketRef bucket,
+        string key,
+        VersionId? version,
+        WriteCondition? condition,
+        bool bypassesGovernance,
+        CancellationToken cancellationToken) =>
+        _remover.DeleteAsync(bucket, key, version, condition, bypassesGovernance, cancellationToken);
+
+    /// <summary>Keeps a version (null: the current one) until a time; null: no longer.</summary>
+    /// <returns>As SetTagsAsync; NoObjectLock; NullVersion; or VersionLocked when it would be kept less than now.</returns>
+    public ValueTask<ObjectResult<ObjectDescription>> SetRetentionAsync(
+        BucketRef bucket,
+        string key,
+        VersionId? version,
+        Retention? retention,
+        bool bypassesGovernance,
+        CancellationToken cancellationToken) =>
+        _locker.SetRetentionAsync(bucket, key, version, retention, bypassesGovernance, cancellationToken);
+
+    /// <summary>Keeps a version (null: the current one) until the hold is lifted, or lifts it.</summary>
+    /// <returns>As SetTagsAsync; NoObjectLock; or NullVersion.</returns>
+    public ValueTask<ObjectResult<ObjectDescription>> SetLegalHoldAsync(
+        BucketRef bucket, string key, VersionId? version, bool isHeld, CancellationToken cancellationToken) =>
+        _locker.SetLegalHoldAsync(bucket, key, version, isHeld, cancellationToken);
+
+    /// <summary>Replaces the tags of a version (null: the current one); empty removes them.</summary>
+    public ValueTask<ObjectResult<ObjectDescription>> SetTagsAsync(
+        BucketRef bucket,
+        string key,
+        VersionId? version,
+        IReadOnlyList<KeyValuePair<string, string>> tags,
+        CancellationToken cancellationToken) =>
+        SetTagsAsync(bucket, key, version, tags, present: null, cancellationToken);
+
+    /// <summary>The same, if the version has certain tags now; else Conflict.</summary>
+    public ValueTask<ObjectResult<ObjectDescription>> SetTagsAsync(
+        BucketRef bucket,
+        string key,
+        VersionId? version,
+        IReadOnlyList<KeyValuePair<string, string>> tags,
+        IReadOnlyList<KeyValuePair<string, string>>? present,
+        CancellationToken cancellationToken) => _changer.ChangeAsync(
+            bucket,
+            key,
+            version,
+            record => present is null || record.Tags.SequenceEqual(present) ? record with { Tags = tags } : ObjectError.Conflict,
+            cancellationToken);
+
+    /// <summary>Gives a version (null: the current one) another access control list.</summary>
+    /// <returns>As SetTagsAsync; NodesOutdated; or Conflict when the version has another list than the change names.</returns>
+    public async ValueTask<ObjectResult<ObjectDescription>> SetAclAsync(
+        BucketRef bucket, string key, VersionId? version, AclChange change, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        return change.Acl is null || await _requirement.AllowsFieldsAsync(cancellationToken)
+            ? await _changer.ChangeAsync(bucket, key, version, record => record.With(change), cancellationToken)
+            : ObjectError.NodesOutdated;
+    }
+
+    /// <summary>As AllowOwnersAsync, for access control lists of objects.</summary>
+    public ValueTask<string?> AllowAclsAsync(CancellationToken cancellationToken) =>
+        _requirement.EnsureAsync(ProtocolRange.WithFields, cancellationToken);
+
+    public ValueTask<ObjectResult<ObjectPage>> ListAsync(ObjectQuery query, CancellationToken cancellationToken) =>
+        _objectLister.ListAsync(query, cancellationToken);
+
+    public ValueTask<ObjectResult<VersionPage>> ListVersionsAsync(
+        VersionQuery query, CancellationToken cancellationToken) =>
+        _versionLister.ListAsync(query, cancellationToken);
+
+    /// <summary>Begins a multipart upload. The request's condition is not used.</summary>
+    public ValueTask<ObjectResult<UploadDescription>> CreateUploadAsync(
+        PutRequest request,
+        ChecksumAlgorithm? checksum,
+        ChecksumType? checksumType,
+        CancellationToken cancellationToken) =>
+        _uploads.CreateAsync(request, checksum, checksumType, cancellationToken);
+
+    /// <summary>The upload, to know its checksum before a part's body is read.</summary>
+    public ValueTask<ObjectResult<UploadDescription>> GetUploadAsync(
+        BucketRef bucket, string key, string uploadId, CancellationToken cancellationToken) =>
+        _uploadReader.GetAsync(bucket, key, uploadId, cancellationToken);
+
+    /// <summary>Stores a part, replacing an earlier one of the number (1..10,000, checked by the caller).</summary>
+    public ValueTask<ObjectResult<ObjectPart>> PutPartAsync(
+        BucketRef bucket,
+        string key,
+        string uploadId,
+        int partNumber,
+        IObjectBody body,
+        CancellationToken cancellationToken) =>
+        PutPartAsync(new PartRequest(bucket, key, uploadId, partNumber), body, cancellationToken);
+
+    /// <summary>The same for an upload that is encrypted with a key of the client's.</summary>
+    /// <returns>Also CustomerKeyRequired, CustomerKeyWrong, CustomerKeyNotUsed and MasterKeyMissing.</returns>
+    public ValueTask<ObjectResult<ObjectPart>> PutPartAsync(
+        PartRequest request, IObjectBody body, CancellationToken cancellationToken) =>
+        _parts.PutAsync(request, body, cancellationToken);
+
+    /// <summary>
+    /// Turns parts into a version. Repeating a completion that succeeded answers its receipt again. After a failed
+    /// condition the upload stays.
+    /// </summary>
+    public ValueTask<ObjectResult<PutReceipt>> CompleteUploadAsync(
+        CompleteRequest request, CancellationToken cancellationToken) =>
+        _completion.CompleteAsync(request, cancellationToken);
+
+    /// <summary>Drops an upload and its parts. A completion and an abort at once leave one outcome.</summary>
+    public ValueTask<ObjectError> AbortUploadAsync(
+        BucketRef bucket, string key, string uploadId, CancellationToken cancellationToken) =>
+        _abort.AbortAsync(bucket, key, uploadId, cancellationToken);
+
+    /// <summary>Parts behind a number, at most limit.</summary>
+    public ValueTask<ObjectResult<PartPage>> ListPartsAsync(
+        BucketRef bucket, string key, string uploadId, int after, int limit, CancellationToken cancellationToken) =>
+        _uploadReader.ListPartsAsync(bucket, key, uploadId, after, limit, cancellationToken);
+
+    public ValueTask<ObjectResult<UploadPage>> ListUploadsAsync(
+        UploadQuery query, CancellationToken cancellationToken) =>
+        _uploadLister.ListAsync(query, cancellationToken);
+
+    /// <summary>Another node has changed a bucket or a document.</summary>
+    /// <param name="record">As ICachePeers was told.</param>
+    public void Forget(string record)
+    {
+        ArgumentNullException.ThrowIfNull(record);
+        if (record.StartsWith(DocumentCatalog.Mark))
+        {
+            string document = record[1..];
+            Documents.Forget(document);
+            Jobs.OnDocumentChanged(document);
+        }
+        else if (record == ChangeNews.Record)
+        {
+            Changes.News.Receive();
+        }
+        else
+        {
+            _catalog.Forget(record);
+        }
+    }
+
+    /// <summary>Whether reads and writes find their quorums now. Asks drives for their room, and waits half a second at most.</summary>
+    /// <param name="withoutOwnDrives">As if this node were away.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public async ValueTask<QuorumStatus> ReadQuorumStatusAsync(bool withoutOwnDrives, CancellationToken cancellationToken)
+    {
+        await _engine.Usages.RefreshAsync(cancellationToken);
+        return QuorumCount.Of(_engine, withoutOwnDrives);
+    }
+
+    /// <summary>Estimates the memory that reads and writes need.</summary>
+    public TransferMemory Transfers { get; }
+
+    /// <summary>The layout that this node works by.</summary>
+    public StoreLayout Layout => _engine.Layout;
+
+    /// <summary>A file of this node on its own drives.</summary>
+    public NodeDocument GetNodeDocument(string name) => new(name, _bays, _engine.Environment.Time);
+
+    /// <summary>Ends background work and closes the drives.</summary>
+    public ValueTask DisposeAsync() => _engine.DisposeAsync();
+
+    private ValueTask<ObjectResult<BucketDescription>> ChangeBucketAsync(
+        string bucket, Func<ValueTask<ObjectResult<BucketDescription>>> change, CancellationToken cancellationToken) =>
+        Replicas.ClientWrites.ChangeBucketAsync(bucket, change, (result => result.Error, error => error), cancellationToken);
+}

@@ -1,0 +1,41 @@
+using Cairn.Http.Bodies;
+using Cairn.Http.Errors;
+using Cairn.Objects;
+using Cairn.Objects.Versions;
+using Cairn.Primitives.Ids;
+using Cairn.S3.Objects;
+using Cairn.S3.Replication;
+using Cairn.S3.Requests;
+
+namespace Cairn.S3.Operations;
+
+internal static class GetObject
+{
+    public static async Task<S3Error?> HandleAsync(S3Call call)
+    {
+        if (call.ReadVersion(out VersionId? version) is { } versionError)
+        {
+            return versionError;
+        }
+
+        ObjectResult<ObjectReader> result = await call.Store.OpenAsync(
+            call.BucketRef, call.Key, version, call.Cancellation);
+        await using ObjectReader? reader = result.Value;
+        if (!result.IsOk)
+        {
+            return result.Error.ToS3(reader?.Description);
+        }
+
+        S3Error? error = ObjectReading.Prepare(call, reader!.Description, reader.Parts, out ByteRange range)
+            ?? await call.Memory.ReserveForDownloadAsync(call, range.Length);
+        if (error is null)
+        {
+            await ReplicationStatus.WriteAsync(call, reader.Description);
+        }
+
+        return error is null
+            && !await reader.CopyToAsync(call.Response.BodyWriter, range.Offset, range.Length, call.Cancellation)
+            ? S3Error.ClientDisconnected
+            : error;
+    }
+}

@@ -1,0 +1,70 @@
+using Cairn.Http.Bodies;
+using Cairn.Http.Errors;
+using Cairn.Primitives.Memory;
+
+namespace Cairn.S3.Requests;
+
+/// <summary>The memory that one S3 request has reserved in the budget of the node.</summary>
+/// <remarks>
+/// Invariants: a request holds one reservation at most, and none while it waits, so requests cannot deadlock. Only a request that is
+/// authorized, or whose policy has a condition on its body, reserves anything.
+/// Health checks and the admin API reserve nothing, so they work when the budget is used up.
+/// </remarks>
+public sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisposable
+{
+    /// <summary>The headers, the records that are read, and the block that the response is sent from.</summary>
+    private const long BaseBytes = 64 << 10;
+
+    /// <summary>A page of 1,000 keys, as the drives return it and as a document.</summary>
+    private const long ListingBytes = 896 << 10;
+
+    /// <summary>A document is held as bytes, as text, and as the objects that are read from it.</summary>
+    private const int DocumentFactor = 4;
+
+    private MemoryLease? _lease;
+
+    public static long? ForDocument(S3Call call) => DocumentFactor * Math.Min(BodyClaims.FindLength(call), BufferedBody.MaxSize);
+
+    public static long? ForUpload(S3Call call) => call.Store.Transfers.EstimateWrite(BodyClaims.FindLength(call));
+
+    public static long? ForCopy(S3Call call) => call.Store.Transfers.Copying;
+
+    public static long? ForOpening(S3Call call) => call.Store.Transfers.Opening;
+
+    public static long? ForListing(S3Call _) => ListingBytes;
+
+    /// <summary>For a request that reserves later by itself, or that stays open for hours and holds next to nothing.</summary>
+    public static long? None(S3Call _) => null;
+
+    /// <summary>Makes sure that at least this much is reserved beside what every request needs. Waits briefly if necessary.</summary>
+    /// <returns>SlowDown if the memory did not become free in time.</returns>
+    public ValueTask<S3Error?> ReserveAsync(S3Call call, long bytes)
+    {
+        // Small requests do not wait behind transfers, which may take minutes.
+        bool isSmall = bytes <= Math.Max(ListingBytes, call.Store.Transfers.LargestInlineWrite);
+        return ReserveAsync(isSmall ? budget.SmallRequests : budget.LargeRequests, bytes, call.Cancellation);
+    }
+
+    /// <summary>The same for the body of a response, once its length is known.</summary>
+    public ValueTask<S3Error?> ReserveForDownloadAsync(S3Call call, long length) =>
+        ReserveAsync(budget.Downloads, call.Store.Transfers.EstimateRead(length), call.Cancellation);
+
+    public void Dispose()
+    {
+        _lease?.Dispose();
+        _lease = null;
+    }
+
+    private async ValueTask<S3Error?> ReserveAsync(MemoryShare share, long bytes, CancellationToken cancellationToken)
+    {
+        bytes += BaseBytes;
+        if (_lease?.Bytes >= bytes)
+        {
+            return null;
+        }
+
+        Dispose();
+        _lease = await share.TryReserveAsync(bytes, maxWait, cancellationToken);
+        return _lease is null ? S3Error.NoMemory : null;
+    }
+}

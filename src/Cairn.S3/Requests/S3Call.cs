@@ -1,0 +1,246 @@
+using Cairn.Http.Authentication;
+using Cairn.Http.Calls;
+using Cairn.Http.Errors;
+using Cairn.Http.Xml;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Encryption;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Store;
+using Cairn.Objects.Versions;
+using Cairn.Primitives.Checksums;
+using Cairn.Primitives.Ids;
+using Cairn.S3.Settings;
+using Cairn.Security;
+using Cairn.Security.Identities;
+using Cairn.Security.Policies;
+using Cairn.Security.Policies.Acls;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Primitives;
+
+namespace Cairn.S3.Requests;
+
+/// <summary>One request on its way through routing, authentication, authorisation and its operation.</summary>
+public sealed class S3Call(S3Services services, HttpContext http, string requestId) : ApiCall(http, requestId, services.Time)
+{
+    private BucketId? _bucketId;
+    private BucketRef _otherBucket;
+
+    /// <summary>What the request has reserved in the memory budget.</summary>
+    public RequestMemory Memory { get; } = new(services.Memory, services.Options.MemoryWait);
+
+    public override S3Options Options => services.Options;
+
+    public ObjectStore Store => services.Store;
+
+    public KeyUses KeyUses => services.Meter.KeyUses;
+
+    public override Md5Combiner GetMd5(long? length) => services.GetMd5(length);
+
+    public Authenticator Authenticator => services.Authenticator;
+
+    public BucketListeners Listeners => services.Listeners;
+
+    /// <summary>Slows rebuilds down until the request ends.</summary>
+    public ClientTime.Use UseOfDrives { private get; set; }
+
+    /// <summary>What the operation table says of the request.</summary>
+    public OperationMatch Match { get; set; }
+
+    /// <summary>The operation of S3 that was asked for; null when there is none.</summary>
+    public OperationRow? Operation => Match.Row;
+
+    /// <summary>The requested operation of the token service or of an admin API; null for an S3 request.</summary>
+    public IApiOperation? OtherOperation { get; set; }
+
+    public override IApiOperation? Row => OtherOperation ?? Operation;
+
+    public override bool IsAuthorizedByKey => Operation is { IsAuthorizedByKey: true };
+
+    public override AuditEntry? Audit { get; } = services.Audit?.Begin(http);
+
+    /// <summary>What the settings of the addressed bucket say.</summary>
+    public BucketModel BucketModel { get; set; } = BucketModel.None;
+
+    /// <summary>Another bucket that the caller is authorised for: the source of a copy, or the next one of a list.</summary>
+    public (string Bucket, BucketModel Model) OtherBucket { get; set; } = ("", BucketModel.None);
+
+    /// <summary>What the object that the request names says of who may use it; null: not read.</summary>
+    public StoredObject? Stored { get; set; }
+
+    /// <summary>The same of the source of a copy.</summary>
+    public StoredObject? StoredSource { get; set; }
+
+    /// <summary>What the object says might turn the last refusal into a permission.</summary>
+    public bool LacksStored { get; private set; }
+
+    /// <summary>The version that the request names by an id of another store; null: it does not, or nobody has looked yet.</summary>
+    public VersionId? FoundVersion { get; set; }
+
+    /// <summary>Another store hands over what it did to one of its versions, by an operation that asks for the right to do so.</summary>
+    public bool IsReplication => Query.Has("versionId")
+        && Operation?.ReplicationAction is not null
+        && IsSet(S3Headers.ReplicationRequest);
+
+    /// <summary>How the upload is encrypted that the request adds to or ends; null: not at all, or not read.</summary>
+    public ObjectEncryption? UploadEncryption { get; set; }
+
+    /// <summary>Only where a policy asks for it.</summary>
+    public bool IsUploadRead { get; set; }
+
+    /// <summary>What the upload says might turn the last refusal into a permission.</summary>
+    public bool LacksUpload { get; private set; }
+
+    /// <summary>The last refusal came from a condition on what the body says.</summary>
+    public bool LacksDocument { get; private set; }
+
+    /// <summary>The account that the addressed bucket belongs to, or will belong to.</summary>
+    public Account BucketOwner => BucketModel.Owner ?? Signature.Identity.Account;
+
+    /// <summary>The addressed bucket as the store takes it: the one that was authorized, and no later one of its name.</summary>
+    public BucketRef BucketRef => new(Bucket, _bucketId);
+
+    /// <summary>A request by which clients find out what region to sign for.</summary>
+    public override bool IsRegionDiscovery => Operation?.Name is "GetBucketLocation" or "HeadBucket";
+
+    /// <summary>Binds the request to the addressed bucket, or to one other bucket.</summary>
+    public void Bind(BucketDescription bucket)
+    {
+        if (bucket.Name == Bucket)
+        {
+            _bucketId = bucket.Id;
+        }
+        else
+        {
+            _otherBucket = bucket.ToRef();
+        }
+    }
+
+    /// <summary>As BucketRef, for any bucket that the request names.</summary>
+    public BucketRef Locate(string bucket) => bucket == Bucket ? BucketRef : bucket == _otherBucket.Name ? _otherBucket : bucket;
+
+    /// <summary>The owner of an object or an upload of the addressed bucket, from the id in its record.</summary>
+    public Account FindOwner(string? stored) => BucketModel.FindOwner(stored, Options);
+
+    /// <summary>For a request that mostly waits from now on.</summary>
+    public void EndUseOfDrives()
+    {
+        UseOfDrives.Dispose();
+        UseOfDrives = default;
+    }
+
+    public override void Dispose()
+    {
+        EndUseOfDrives();
+        Memory.Dispose();
+        services.Audit?.End(this, Audit!);
+        base.Dispose();
+    }
+
+    /// <summary>An answer that says nothing yet but whose it is.</summary>
+    public void ResetResponse()
+    {
+        Response.Headers.Clear();
+        Response.Headers["x-amz-request-id"] = RequestId;
+        Response.Headers["x-amz-id-2"] = ErrorDocument.HostId;
+        CorsAnswer.Write(this);
+    }
+
+    /// <summary>Whether the signer may do something; every operation asks for its own action before it runs.</summary>
+    public S3Error? Authorize(string action, string bucket, string key) =>
+        Authorize(action, bucket, key, new AccessSubject(IsNamed: true) { Stored = key == Key && bucket == Bucket ? Stored : null });
+
+    /// <summary>Whether the signer may list the keys that begin with a prefix.</summary>
+    public S3Error? AuthorizeListing(string bucket, string prefix) =>
+        Authorize("s3:ListBucket", bucket, "", new AccessSubject(IsNamed: true) { Prefix = prefix });
+
+    /// <summary>Whether the signer may see more of the object; the audit log keeps what was decided about the operation itself.</summary>
+    public bool MaySee(string action, ObjectDescription? shown = null)
+    {
+        AccessDecision decision = Decision;
+        AccessSubject subject = new(IsNamed: true) { Stored = shown is null ? Stored : AccessInputs.ToStored(this, Bucket, shown) };
+        bool isAllowed = Authorize(action, Bucket, Key, subject) is null;
+        Decision = decision;
+        return isAllowed;
+    }
+
+    /// <summary>As Authorize, for a version that the request does not name in its address.</summary>
+    public S3Error? AuthorizeOther(string action, string bucket, string key, string? version) =>
+        Authorize(action, bucket, key, new AccessSubject(IsNamed: false) { Version = version, Stored = StoredSource });
+
+    public S3Error? Authorize(string action, string bucket, string key, AccessSubject subject)
+    {
+        CallerPolicies? policies = Signature.Signer?.Policies;
+        BucketAccess? access = BucketLookup.GetAccess(this, action, bucket);
+        StoredObject? stored = key.Length == 0 ? null : subject.Stored;
+        S3RequestContext? context =
+            policies is null && access?.Policy is null ? null : new S3RequestContext(this, bucket, key, subject);
+
+        // Several objects of one request are decided at a time: what others read there is for the audit log alone.
+        AccessDecision decision = AccessRules.Decide(new AccessRequest(Signature.Identity, action, bucket, key)
+        {
+            Policies = policies,
+            BucketAccess = stored is null ? access : stored.Open(access),
+            ObjectAcl = stored?.Acl,
+            IsNewObject = subject.IsNewObject,
+            IsAboutOwnKeys = subject.IsAboutOwnKeys,
+            Context = context,
+            TablesBucket = Options.TablesBucket,
+        });
+        Decision = decision;
+        LacksUpload = context is { LacksUpload: true };
+        LacksDocument = context is { LacksDocument: true };
+        if (context?.Unknown is not null)
+        {
+            LacksStored = context.LacksStored;
+            Decision = new AccessDecision(AccessReason.ValueIsNotKnown);
+            return context.Refuse();
+        }
+
+        if (decision.Verdict == AccessVerdict.Allowed)
+        {
+            return null;
+        }
+
+        LacksStored = stored is null
+            && !subject.IsNewObject
+            && decision.Reason != AccessReason.StatementDenies
+            && AclActions.OnObject(action) != AclPermission.None
+            && BucketLookup.GetModel(this, bucket).HasAcls(Options);
+        return S3Error.AccessDenied;
+    }
+
+    /// <summary>The version that the request names; null when it names none.</summary>
+    public S3Error? ReadVersion(out VersionId? version)
+    {
+        if (Query.Find("versionId") is not { } text || FoundVersion is not null)
+        {
+            version = FoundVersion;
+            return null;
+        }
+
+        // An empty one is refused too: taken for none, it would delete the current version.
+        version = null;
+        if (!VersionId.TryParse(text, out VersionId parsed))
+        {
+            return S3Error.InvalidArgument
+                .Because(text.Length == 0 ? "Version id cannot be the empty string" : "Invalid version id specified")
+                .With("ArgumentName", "versionId")
+                .With("ArgumentValue", text);
+        }
+
+        version = parsed;
+        return null;
+    }
+
+    /// <summary>The account that owns the object which a request creates.</summary>
+    /// <remarks>An anonymous upload belongs to the bucket's account. Otherwise everybody would have full control of it.</remarks>
+    public Account ChooseOwner() => (BucketModel.Ownership ?? Options.ObjectOwnership) switch
+    {
+        ObjectOwnership.Enforced => BucketOwner,
+        ObjectOwnership.Preferred when Header("x-amz-acl") == "bucket-owner-full-control" => BucketOwner,
+        _ => Signature.Signer?.Identity.Account ?? BucketOwner,
+    };
+
+    /// <summary>Whether a header has the value "true", in any case.</summary>
+    public bool IsSet(string header) => string.Equals(Request.Headers[header], "true", StringComparison.OrdinalIgnoreCase);
+}

@@ -1,0 +1,41 @@
+using Cairn.Http.Audit;
+using Cairn.Http.Authentication;
+using Cairn.Http.Calls;
+using Cairn.Http.Targets;
+using Cairn.Http.Tracing;
+using Cairn.Objects.Store;
+using Cairn.Primitives.Checksums;
+using Cairn.Primitives.Memory;
+using Cairn.S3.Settings;
+
+namespace Cairn.S3.Requests;
+
+/// <summary>What every request needs and none owns.</summary>
+public sealed record S3Services(
+    S3Options Options, ObjectStore Store, TimeProvider Time, Authenticator Authenticator, HostStyle Hosts)
+{
+    /// <summary>Up to this size in bytes, a body is hashed by the thread of its request, and not by those for large ones.</summary>
+    private const int SmallBody = 128 << 10;
+
+    private readonly Md5Combiner _small = new();
+    private readonly Md5Combiner _large = new() { IsForBulk = true };
+
+    /// <summary>
+    /// All bodies that come in at a time share the lanes of the processor's vector registers; but no small one waits for the
+    /// pieces of large ones, which are hashed when nobody else needs the processor.
+    /// </summary>
+    public Md5Combiner GetMd5(long? length) => length <= SmallBody ? _small : _large;
+
+    public BucketListeners Listeners { get; init; } = new(new ServingState(), identities: null);
+
+    public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(Time);
+
+    /// <summary>Counts requests.</summary>
+    public RequestMeter Meter { get; init; } = new(Time, []);
+
+    /// <summary>Shows requests to whoever watches the trace.</summary>
+    public RequestTracer? Tracer { get; init; }
+
+    /// <summary>Null when there is no audit log.</summary>
+    public AuditTrail? Audit { get; init; }
+}

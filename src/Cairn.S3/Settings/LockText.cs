@@ -1,0 +1,60 @@
+using System.Globalization;
+using Cairn.Http.Calls;
+using Cairn.Http.Errors;
+using Cairn.Objects.Locks;
+
+namespace Cairn.S3.Settings;
+
+/// <summary>Retention and legal hold as S3 writes them.</summary>
+internal static class LockText
+{
+    /// <summary>Where the day of an ISO date ends.</summary>
+    private const int TimeMark = 10;
+
+    public static string Format(RetentionMode mode) => mode == RetentionMode.Compliance ? "COMPLIANCE" : "GOVERNANCE";
+
+    public static string Format(DateTimeOffset until) =>
+        until.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    public static string FormatHold(bool isHeld) => isHeld ? "ON" : "OFF";
+
+    public static RetentionMode? FindMode(string? text) => text switch
+    {
+        "GOVERNANCE" => RetentionMode.Governance,
+        "COMPLIANCE" => RetentionMode.Compliance,
+        _ => null,
+    };
+
+    public static bool? FindHold(string? text) => text switch
+    {
+        "ON" => true,
+        "OFF" => false,
+        _ => null,
+    };
+
+    /// <summary>Reads an ISO 8601 date with any fraction of a second: clients write from none to nine digits.</summary>
+    public static bool TryParseDate(string text, out DateTimeOffset until)
+    {
+        until = default;
+        return text.Length > TimeMark
+            && text[TimeMark] == 'T'
+            && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out until);
+    }
+
+    /// <summary>Reads the date until which a version is to be kept. A version of another store may have one that has come.</summary>
+    /// <param name="call">The request.</param>
+    /// <param name="argument">The header or element that has the date.</param>
+    /// <param name="text">Its value.</param>
+    /// <param name="until">The date.</param>
+    public static S3Error? TryReadUntil(ApiCall call, string argument, string text, out DateTimeOffset until)
+    {
+        DateTimeOffset now = call.Time.GetUtcNow();
+        string? problem = !TryParseDate(text, out until) ? "The retain until date must be provided in ISO 8601 format"
+            : until <= now && !call.IsReplication ? "The retain until date must be in the future!"
+            : until > now.AddYears(DefaultRetention.MostYears) ? "The retain until date must be within 100 years"
+            : null;
+        return problem is null
+            ? null
+            : S3Error.InvalidArgument.Because(problem).With("ArgumentName", argument).With("ArgumentValue", text);
+    }
+}

@@ -1,0 +1,212 @@
+using System.Globalization;
+using Cairn.Objects.Engine;
+using Cairn.Security.Identities.Changes;
+using Cairn.Security.Keys;
+using Cairn.Security.Policies;
+using Cairn.Security.Policies.Documents;
+
+namespace Cairn.Security.Identities.Sessions;
+
+/// <summary>Issues temporary keys.</summary>
+/// <remarks>
+/// Purpose: the one place for it, whoever vouches for the user: an access key of the store, an identity provider, a directory.
+/// All that is known of a session travels in its token.
+/// Concurrency: any caller.
+/// See: docs/formats/identities.md.
+/// </remarks>
+public sealed class SessionIssuer
+{
+    /// <summary>AWS's figures for the policy and the name.</summary>
+    public const int MostPolicyLength = 2_048;
+
+    private const int MostNameLength = 64;
+
+    /// <summary>AWS's prefix: clients tell temporary keys by it.</summary>
+    private const string KeyPrefix = "ASIA";
+
+    /// <summary>80 random bits: no two sessions of the store's own account have the same key.</summary>
+    private const int RandomLetters = 16;
+
+    private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+
+    private readonly IdentityStore _identities;
+    private readonly StoreEnvironment _environment;
+
+    internal SessionIssuer(IdentityStore identities, StoreEnvironment environment)
+    {
+        _identities = identities;
+        _environment = environment;
+    }
+
+    public static TimeSpan ShortestDuration { get; } = TimeSpan.FromMinutes(15);
+
+    /// <summary>MinIO's figure. Revocations are kept a little longer than any session lasts.</summary>
+    public static TimeSpan LongestDuration { get; } = TimeSpan.FromDays(7);
+
+    public static TimeSpan UsualDuration { get; } = TimeSpan.FromHours(1);
+
+    /// <summary>The name of a user of a provider: no user of the store can have one with a slash.</summary>
+    public static string NameOf(FederatedUser user)
+    {
+        ArgumentNullException.ThrowIfNull(user);
+        return $"{user.Provider}/{user.Name}";
+    }
+
+    /// <summary>Issues keys to whoever signed a request.</summary>
+    /// <returns>The keys, or why there are none.</returns>
+    public async Task<(SessionKeys? Keys, IdentityProblem? Problem)> IssueAsync(
+        Signer caller, SessionRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(caller);
+        ArgumentNullException.ThrowIfNull(request);
+        if (caller.Identity.Session is not null)
+        {
+            return (null, new IdentityProblem(
+                IdentityError.ExceedsOwnRights, "Temporary credentials cannot be used to request new ones. Use a long-term access key."));
+        }
+
+        if (request.Policy is not null && caller.Policies?.Session is not null)
+        {
+            return (null, new IdentityProblem(
+                IdentityError.InvalidPolicy,
+                "The access key has its own policy, which also limits its temporary credentials. Omit the session policy."));
+        }
+
+        return await IssueAsync(
+            request,
+            (key, accessKey) => new SessionRecord
+            {
+                Parent = caller.Credential.AccessKey,
+                ParentProof = SessionCodec.ProveParent(key, accessKey, caller.Credential.SecretKey),
+            },
+            request.IsOfConsole && caller.IsUnlimited && _identities.Account.IsStore ? _identities.RootAlone : null,
+            cancellationToken);
+    }
+
+    /// <summary>Issues keys to a user of a provider, who has proved to it who he is.</summary>
+    /// <returns>The keys, or why there are none.</returns>
+    public async Task<(SessionKeys? Keys, IdentityProblem? Problem)> IssueAsync(
+        FederatedUser user, SessionRequest request, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(user);
+        ArgumentNullException.ThrowIfNull(request);
+        (IdentityDirectory? directory, IdentityProblem? problem) = await _identities.LoadAsync(cancellationToken);
+        if (directory is null)
+        {
+            return (null, problem);
+        }
+
+        FederatedUser known = user with { Policies = [.. user.Policies.Distinct().Where(name => directory.FindPolicy(name) is not null)] };
+        if (known.Policies.Count == 0 && !user.Groups.Any(directory.State.Groups.ContainsKey))
+        {
+            return (null, new IdentityProblem(
+                IdentityError.NoSuchPolicy,
+                $"{NameOf(user)} has no permissions in this store: none of the user's claims from {user.Provider} matches a policy "
+                + "or a group."));
+        }
+
+        return await IssueAsync(request, (_, _) => new SessionRecord { User = known }, rootAlone: null, cancellationToken);
+    }
+
+    private async Task<(SessionKeys? Keys, IdentityProblem? Problem)> IssueAsync(
+        SessionRequest request,
+        Func<SecretKey, string, SessionRecord> describe,
+        IdentityDirectory? rootAlone,
+        CancellationToken cancellationToken)
+    {
+        TimeSpan duration = request.Duration ?? UsualDuration;
+        IdentityProblem? wrong =
+            Check(request.Name, duration, request.Policy) ?? await _identities.AllowPolicyAsync(request.Policy, cancellationToken);
+        if (wrong is not null)
+        {
+            return (null, wrong);
+        }
+
+        (IdentityDirectory? directory, IdentityProblem? problem) = await _identities.LoadWithSessionKeyAsync(cancellationToken);
+        if (directory?.SessionKey is null && rootAlone is not null)
+        {
+            // Nobody can revoke it; so it is short.
+            (directory, duration) = (rootAlone, ShortestDuration);
+        }
+
+        if (directory?.SessionKey is not { } sessionKey)
+        {
+            return (null, problem);
+        }
+
+        // Answers name the end in whole seconds.
+        DateTimeOffset now = DateTimeOffset.FromUnixTimeSeconds(_identities.Now.ToUnixTimeSeconds());
+        string accessKey = DrawAccessKey();
+        SessionRecord record = describe(sessionKey, accessKey) with
+        {
+            Name = request.Name,
+            Started = now,
+            Expires = now + duration,
+            Revocation = directory.State.LastRevocation,
+            Policy = request.Policy,
+            IsOfConsole = request.IsOfConsole,
+        };
+        if (SessionCodec.Seal(sessionKey, accessKey, record, _environment.Entropy) is not { } token)
+        {
+            return (null, new IdentityProblem(
+                IdentityError.TooMany,
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The session token would have more than {SessionCodec.MostTokenLength:N0} characters. Shorten the session policy, or ")
+                + "have the identity provider send fewer claims about the user, such as fewer groups."));
+        }
+
+        if (token.Length > SessionCodec.EarlierTokenLength && await _identities.AllowLongTokensAsync(cancellationToken) is { } tooEarly)
+        {
+            return (null, tooEarly);
+        }
+
+        // As every node will see the session, which also tells whether the caller's key has ended meanwhile.
+        return directory.Sessions.Find(accessKey, token, _identities.Root, now, out Signer? signer) == KeyLookup.Found
+            ? (new SessionKeys(signer!.Credential, record.Expires, signer.Identity), null)
+            : (null, IdentityStore.SignerGone);
+    }
+
+    private string DrawAccessKey() => _identities.Account.IsStore
+        ? KeyPrefix + DrawLetters(Letters, RandomLetters)
+        : AccountKey.Create(_identities.Account, DrawLetters(AccountKey.Alphabet, AccountKey.RandomLength));
+
+    private string DrawLetters(string alphabet, int length)
+    {
+        Span<byte> random = stackalloc byte[length];
+        _environment.Entropy.Fill(random);
+        Span<char> letters = stackalloc char[length];
+        for (int index = 0; index < letters.Length; index++)
+        {
+            letters[index] = alphabet[random[index] % alphabet.Length];
+        }
+
+        return letters.ToString();
+    }
+
+    private static IdentityProblem? Check(string name, TimeSpan duration, string? policy)
+    {
+        if (name.Length is < 2 or > MostNameLength || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || "_=,.@+-".Contains(letter)))
+        {
+            return new IdentityProblem(
+                IdentityError.InvalidName,
+                $"The session name '{name}' is invalid; accepted: 2 to {MostNameLength} letters, digits and _=,.@+-");
+        }
+
+        if (duration < ShortestDuration || duration > LongestDuration)
+        {
+            return new IdentityProblem(IdentityError.InvalidExpiry, string.Create(
+                CultureInfo.InvariantCulture,
+                $"Temporary credentials cannot last {duration.TotalSeconds:0} seconds; accepted: {ShortestDuration.TotalSeconds:0} to "
+                + $"{LongestDuration.TotalSeconds:0}."));
+        }
+
+        return policy is null ? null
+            : policy.Length > MostPolicyLength ? new IdentityProblem(
+                IdentityError.TooMany,
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The session policy has {policy.Length:N0} characters; at most {MostPolicyLength:N0} are allowed."))
+            : IdentityRules.CheckPolicy("", PolicyKind.Session, policy);
+    }
+}

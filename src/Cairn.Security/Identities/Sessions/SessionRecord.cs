@@ -1,0 +1,33 @@
+using Cairn.Security.Policies;
+
+namespace Cairn.Security.Identities.Sessions;
+
+/// <summary>What is sealed in a session token.</summary>
+/// <remarks>Invariant: names either the parent's access key or a user of a provider.</remarks>
+internal sealed record SessionRecord
+{
+    /// <summary>What the session was named.</summary>
+    public string Name { get; init; } = "";
+
+    public DateTimeOffset Started { get; init; }
+
+    public DateTimeOffset Expires { get; init; }
+
+    /// <summary>The last revocation that its maker knew: only later ones end it.</summary>
+    public long Revocation { get; init; }
+
+    /// <summary>JSON of what the session may do at most; null: no limit.</summary>
+    public string? Policy { get; init; }
+
+    /// <summary>Its token is the cookie of a browser, and signs nothing.</summary>
+    public bool IsOfConsole { get; init; }
+
+    /// <summary>The access key that asked for it; null for a user of a provider.</summary>
+    public string? Parent { get; init; }
+
+    /// <summary>Follows from the parent's secret key, so that the session ends when that is changed.</summary>
+    public byte[]? ParentProof { get; init; }
+
+    /// <summary>Null where there is a parent.</summary>
+    public FederatedUser? User { get; init; }
+}

@@ -1,0 +1,86 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+using Cairn.Admin.Sites;
+using Cairn.Cluster.Security;
+using Cairn.Cluster.Sockets;
+using Cairn.Cluster.Transport;
+using Cairn.Federation;
+using Cairn.Federation.Running;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Store;
+using Cairn.Security.Identities;
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.Server.Composition;
+
+/// <summary>Starts a site on TCP, with what proves that other sites belong to the federation.</summary>
+public static class SiteOpening
+{
+    /// <summary>As for the store key: whoever records a handshake can try root passwords against it, and each try costs so much.</summary>
+    private const int Iterations = 210_000;
+
+    /// <summary>Precedes the secret, so that the secret of a cluster's nodes never lets a site in, nor the reverse.</summary>
+    private const string Mark = "sites ";
+
+    /// <exception cref="IOException">The port is taken.</exception>
+    /// <exception cref="CertificateException">The certificates are not usable.</exception>
+    public static Task<Site> StartAsync(
+        SiteModel model, CredentialDirectory credentials, ObjectStore store, StoreEnvironment environment, ILoggerFactory logs)
+    {
+        ArgumentNullException.ThrowIfNull(model);
+        ArgumentNullException.ThrowIfNull(credentials);
+        ArgumentNullException.ThrowIfNull(environment);
+        ArgumentNullException.ThrowIfNull(logs);
+        ILogger logger = logs.CreateLogger("Cairn.Sites");
+        ClusterSecurity security = model is { Certificates: null, Secret: null }
+            ? Follow(credentials)
+            : ClusterSecurity.From(Mark + model.Secret?.Trim(), model.Certificates, environment.Time, logger);
+        RefusalLog refusals = new(environment.Time, logger);
+        TcpOptions tcp = new();
+        IPAddress host = model.Listen.Host ?? (Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any);
+        try
+        {
+            return Site.StartAsync(new SiteParts
+            {
+                Options = model.Options,
+                Store = store,
+                Environment = environment,
+                Listener = TcpNodeListener.Listen(new IPEndPoint(host, model.Listen.Port), security, refusals, tcp),
+                Transport = new TcpTransport(security, tcp),
+                Refusals = refusals,
+                Logger = logger,
+                Items = [new IdentityItems(store, credentials.Identities!)],
+            });
+        }
+        catch (SocketException taken)
+        {
+            throw new IOException($"--site-port (CAIRN_SITE_PORT): cannot listen on {model.Listen}: {taken.Message}", taken);
+        }
+    }
+
+    /// <summary>Takes the secret from the root password, also from one that is changed while the node runs.</summary>
+    private static ClusterSecurity Follow(CredentialDirectory credentials)
+    {
+        Lock gate = new();
+        Credential root = credentials.Root;
+        string secret = Derive(root);
+        return ClusterSecurity.WithCurrentSecret(() =>
+        {
+            lock (gate)
+            {
+                if (!ReferenceEquals(root, credentials.Root))
+                {
+                    root = credentials.Root;
+                    secret = Derive(root);
+                }
+
+                return Mark + secret;
+            }
+        });
+    }
+
+    private static string Derive(Credential root) => Convert.ToHexString(Rfc2898DeriveBytes.Pbkdf2(
+        root.SecretKey, Encoding.UTF8.GetBytes("cairn sites 1 " + root.AccessKey), Iterations, HashAlgorithmName.SHA512, 32));
+}

@@ -1,0 +1,194 @@
+using Cairn.Admin.Calls;
+using Cairn.Admin.Health;
+using Cairn.Admin.Minio;
+using Cairn.Admin.Operations;
+using Cairn.Admin.Routing;
+using Cairn.Admin.Routing.Sessions;
+using Cairn.Admin.Status;
+using Cairn.Admin.Sts;
+using Cairn.Admin.Sts.OpenId;
+using Cairn.Admin.TableAccess;
+using Cairn.Admin.WebConsole;
+using Cairn.Cluster.Questions;
+using Cairn.Delivery.Replication;
+using Cairn.Http.Audit;
+using Cairn.Http.Authentication;
+using Cairn.Http.Calls;
+using Cairn.Http.Hosting;
+using Cairn.Http.Targets;
+using Cairn.Http.Tracing;
+using Cairn.Objects.Jobs;
+using Cairn.S3.Pipeline;
+using Cairn.S3.Requests;
+using Cairn.S3.Routing;
+using Cairn.Security.Keys;
+using Cairn.Telemetry.Metrics;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.Server.Http;
+
+/// <summary>The one way in: hands each request to health, the admin APIs, metrics, the token service or S3.</summary>
+/// <remarks>
+/// Invariant: what none of the others claims is for S3, where everything that is not known is refused. Concurrency:
+/// any number of requests.
+/// </remarks>
+public sealed class ApiEndpoint
+{
+    private readonly ServingState _serving;
+    private readonly TrustedProxies _proxies;
+    private readonly HealthEndpoint _health;
+    private readonly RequestPipeline _requests;
+    private readonly S3Endpoint _s3;
+    private readonly AdminEndpoint _admin;
+    private readonly AdminEndpoint _minio;
+    private readonly StsEndpoint _sts;
+    private readonly MetricsEndpoint _metrics;
+    private readonly CatalogEndpoint _catalog;
+    private readonly ClusterRoutes? _sites;
+    private readonly ConsoleEndpoint _console;
+
+    public ApiEndpoint(ApiParts parts)
+    {
+        ArgumentNullException.ThrowIfNull(parts);
+        (_serving, _proxies) = (parts.Serving, parts.Options.TrustedProxies);
+        S3Services services = CreateServices(parts);
+        if (services.Audit is { } audit)
+        {
+            parts.Tables?.UseAudit(audit.End);
+        }
+
+        ReadinessCheck readiness = new(parts.Store, parts.Cluster, parts.Serving, parts.Time);
+        _health = new HealthEndpoint(parts.Store, parts.Cluster, parts.Serving, services.Hosts, readiness, parts.Site);
+        _requests = new RequestPipeline(services, parts.Logs.CreateLogger<RequestPipeline>());
+        _s3 = new S3Endpoint(services.Hosts);
+        ClusterJobs jobs = parts.Cluster.Jobs ?? new ClusterJobs(parts.Store, parts.Cluster.OwnNode, static () => [], parts.Time);
+        ClusterQuestions questions = parts.Cluster.Questions ?? new ClusterQuestions(parts.Cluster.OwnNode, parts.Time);
+        ClusterReport cluster = new(parts.Cluster, parts.Store, parts.Serving);
+        OpenIdProviders providers = new(parts.OpenId, parts.Time, parts.Logs.CreateLogger<OpenIdProviders>());
+        SessionCookie cookie = new($"cairn-{parts.Cluster.Deployment}");
+        RemoteTargets targets = new RemoteTargets(parts.Store, parts.Credentials.Identities, parts.Time).Start();
+        AdminServices administration = new(parts.Store, jobs, cluster, readiness, parts.Serving, parts.Cluster.Administration)
+        {
+            Questions = questions,
+            Targets = targets,
+            Tables = parts.Tables,
+            Site = parts.Site,
+            Identities = parts.Credentials.Identities,
+            PublicAddress = parts.PublicAddress,
+            SignIn = new ConsoleSignIn(parts.Credentials, parts.Ldap, cookie, parts.Time) { Providers = providers.All },
+            StoreName = parts.StoreName,
+            Rotation = new MasterKeyRotation(parts.Store, parts.Time),
+            Metrics = new MetricSource(services.Meter, parts.Store, jobs, cluster, readiness, parts.Time)
+            {
+                Memory = parts.Memory,
+                Audit = parts.Audit,
+                Targets = targets,
+                Site = parts.Site,
+                Devices = new OwnDevices(parts.Setup?.FindMount),
+                CertificateEnd = parts.CertificateEnd,
+                ClusterCertificateEnd = parts.Cluster.CertificateEnd,
+            },
+        };
+        AutoDrain.Start(administration, parts.Cluster.AutoDrainAfter, parts.Time);
+        _metrics = new MetricsEndpoint(services.Hosts, administration, parts.Credentials, parts.AreMetricsOpen);
+        TopicHandlers.Register(parts, administration, services.Tracer!, services.Meter.KeyUses);
+        _admin = new AdminEndpoint(services.Hosts, administration, AdminTable.Protocol);
+        _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
+        _catalog = new CatalogEndpoint(services.Hosts, administration);
+        _sites = parts.Site is null ? null : new ClusterRoutes(services.Hosts, administration, parts);
+        Telemetry = new NodeTelemetry(parts, administration);
+        _sts = new StsEndpoint(services.Hosts, parts.Credentials.Identities is { } identities
+            ? new StsServices(identities, providers, parts.Ldap)
+            : null);
+        S3Services ofConsole = services with
+        {
+            Authenticator = new Authenticator(parts.Options, parts.Credentials, parts.Time) { Cookie = cookie },
+        };
+        _console = new ConsoleEndpoint(
+            new RequestPipeline(ofConsole, parts.Logs.CreateLogger<RequestPipeline>()),
+            administration,
+            parts.ConsolePage,
+            parts.Options.ConsoleRoot);
+    }
+
+    /// <summary>The host starts and disposes it.</summary>
+    public NodeTelemetry Telemetry { get; }
+
+    /// <summary>Answers one request.</summary>
+    public Task HandleAsync(HttpContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        _proxies.Apply(context);
+
+        // A connection that is kept would be cut when a node that leaves has gone, maybe under the next request.
+        if (_serving.IsLeaving || IsWaitingForNothing(context))
+        {
+            context.Response.OnStarting(static state => CloseAfter((HttpContext)state), context);
+        }
+
+        if (_health.Matches(context.Request))
+        {
+            return _health.HandleAsync(context);
+        }
+
+        return _sites?.Matches(context) == true ? HandleSitesAsync(_sites, context) : _requests.HandleAsync(
+            context,
+            _admin.Matches(context) ? _admin
+            : _minio.Matches(context) ? _minio
+            : _metrics.Matches(context) ? _metrics
+            : _sts.Matches(context) ? _sts
+            : _catalog.Matches(context) ? _catalog
+            : _s3);
+    }
+
+    /// <summary>Answers one request that came to the port for metrics, where there is nothing else.</summary>
+    public Task HandleMetricsAsync(HttpContext context) => _requests.HandleAsync(context, _metrics);
+
+    /// <summary>Answers one request that came to the port of the web console.</summary>
+    public Task HandleConsoleAsync(HttpContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        _proxies.Apply(context);
+        return _console.HandleAsync(context);
+    }
+
+    private static (string Api, IApiOperation Row)[] ListOperations() =>
+    [
+        .. OperationTable.Rows.Select(row => ("s3", (IApiOperation)row)),
+        .. StsTable.Rows.Select(row => ("sts", (IApiOperation)row)),
+        .. AdminTable.Rows.Concat(SessionTable.Rows).Concat(TableOperations.Rows).Select(row => ("admin", (IApiOperation)row)),
+        .. MinioTable.Rows.Select(row => ("minio", (IApiOperation)row)),
+        .. MetricsTable.Rows.Select(row => ("metrics", (IApiOperation)row)),
+    ];
+
+    private async Task HandleSitesAsync(ClusterRoutes sites, HttpContext context) =>
+        await _requests.HandleAsync(context, await sites.ChooseAsync(context) ?? _s3);
+
+    // An empty body with "Expect: 100-continue" gets no 100 here, which RFC 9110 (10.1.1) leaves to the server. botocore 1.29
+    // keeps what it got in its place for the next such request of the connection, and hangs there until it gives up.
+    private static bool IsWaitingForNothing(HttpContext context) =>
+        context.Request.Headers.Expect.Count > 0
+        && context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false };
+
+    private static Task CloseAfter(HttpContext context)
+    {
+        context.Response.Headers.Connection = "close";
+        return Task.CompletedTask;
+    }
+
+    private static S3Services CreateServices(ApiParts parts) => new(
+        parts.Options,
+        parts.Store,
+        parts.Time,
+        new Authenticator(parts.Options, parts.Credentials, parts.Time),
+        new HostStyle(parts.Options.Domains))
+    {
+        Memory = parts.Memory,
+        Listeners = new BucketListeners(parts.Serving, parts.Credentials.Identities),
+        Tracer = new RequestTracer(parts.Cluster.OwnNode, parts.Cluster.Layout, parts.Time),
+        Meter = new RequestMeter(parts.Time, ListOperations()),
+        Audit = parts.Audit is null ? null : new AuditTrail(parts.Audit, parts.Cluster.Deployment, parts.Cluster.OwnNode, parts.Time),
+    };
+}

@@ -1,0 +1,190 @@
+using System.Diagnostics;
+using Cairn.Sql.Files;
+using Cairn.Sql.Parquet;
+using Cairn.Sql.Safety;
+using Cairn.Sql.Scans;
+using Cairn.Sql.Worker;
+using Cairn.Sql.Workers;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Sql.Engine;
+
+/// <summary>
+/// Runs SQL with DuckDB in worker processes, which have neither credentials nor a network and read local copies of files.
+/// </summary>
+/// <remarks>
+/// Purpose: DuckDB treats SQL as code, and one internal error stops a whole instance. Neither may reach the process that owns drives.
+/// Nothing is started or written before the first statement.
+/// </remarks>
+public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
+{
+    private const int Writers = 2;
+    private const int ChangeTimeouts = 10;
+    private const long MaxUnpackedBytes = 12L << 30;
+
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromMinutes(30);
+
+    private readonly SqlEngineOptions _options;
+    private readonly ITableStore _store;
+    private readonly ScratchFolder _folder;
+    private readonly FileCache _cache;
+    private readonly IdleWorkers _workers;
+    private readonly WorkerPool _readers;
+    private readonly WorkerPool _writers;
+
+    public SqlEngine(SqlEngineOptions options, ITableStore store)
+    {
+        (_options, _store) = (options, store);
+        _folder = new ScratchFolder(options.Folder ?? Path.GetTempPath());
+        _cache = new FileCache(_folder, store, options.CacheBytes, options.Budget);
+        _workers = new IdleWorkers(options, _folder);
+        _readers = new WorkerPool(_workers, Plan(options.MemoryBytes), options.Workers, options.MemoryWait);
+        _writers = new WorkerPool(_workers, Plan(Math.Max(options.MemoryBytes, TableLimits.WriterBytes)), Writers, WriteTimeout);
+
+        WorkerLimits Plan(long wantedBytes) => WorkerLimits.Plan(wantedBytes, _workers.Share.CapacityBytes, options.Workers + Writers);
+    }
+
+    /// <summary>The memory that a flush or a compaction gets.</summary>
+    public long WriterBytes => _writers.Limits.StatementBytes;
+
+    public Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken) => OnLocalFilesAsync(() =>
+        _readers.RunAsync(
+            _options.QueryTimeout, (worker, stop) => Inspection.RunAsync(sql, worker.ReadTextAsync, stop), cancellationToken));
+
+    public Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken) =>
+        FetchAndRunAsync(job, _options.QueryTimeout, async (worker, pruned, files, stop) =>
+        {
+            await worker.Views.DefineAsync(pruned, files, hasPositions: false, stop);
+            bool isPlain = !job.Statement.IsExplain && job.Parameters.Count == 0;
+            WorkerRequest request = new(job.Statement.IsExplain ? WorkerAction.Explain : WorkerAction.Query, job.Statement.Sql)
+            {
+                Columns = isPlain && worker.Views.Described is var (sql, columns) && sql == job.Statement.Sql ? columns : null,
+                Parameters = job.Parameters,
+                Format = job.Format,
+                IsSorted = job.Statement.IsSorted,
+                MaxRows = job.MaxRows,
+                MaxBytes = job.MaxBytes,
+            };
+            QueryOutput output = await worker.ReadResultAsync(request, stop);
+            worker.Views.Described = isPlain ? (job.Statement.Sql, output.Columns) : null;
+            return output;
+        }, cancellationToken);
+
+    public Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
+    {
+        TableScan replaced = job.Rows with { Files = job.Replaced, Log = [], HasUniqueIds = false };
+        using FileLease files = await _cache.LeaseAsync([job.Rows], null, cancellationToken);
+        using FileLease ids = await _cache.LeaseAsync([replaced], [FixedColumns.Id.Name], cancellationToken);
+        IReadOnlyList<DataFile> written = await _writers.RunAsync(
+            WriteTimeout,
+            (worker, stop) => new FileWriter(worker, _cache, _store, job.Target).WriteAsync(job.Rows, files, replaced, ids, stop),
+            cancellationToken);
+
+        // Files that were compacted would fill the cache, although only queries of the past read them again.
+        files.Dispose();
+        _cache.Forget(job.Rows.Files.Select(rows => rows.File));
+        return written;
+    });
+
+    public Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => FetchAndRunAsync(
+        job.Query,
+        _options.QueryTimeout * ChangeTimeouts,
+        (worker, pruned, files, stop) =>
+            new FileWriter(worker, _cache, _store, job.Target).ChangeAsync(job with { Query = pruned }, files, stop),
+        cancellationToken);
+
+    public async Task<QueryOutput> ReadParquetAsync(Stream file, CancellationToken cancellationToken)
+    {
+        await using FileStream copy = await OpenTemporaryAsync();
+        await file.CopyToAsync(copy, cancellationToken);
+        RefuseWideDecimals(copy);
+        WorkerRequest request = new(WorkerAction.Query, $"SELECT * FROM {ScanSql.Read([copy.Name])}") { MaxBytes = MaxUnpackedBytes };
+        return await OnLocalFilesAsync(() =>
+            _readers.RunAsync(WriteTimeout, (worker, stop) => worker.ReadResultAsync(request, stop), cancellationToken));
+    }
+
+    /// <summary>A new file in the engine's folder, without a buffer. It is deleted when it is closed.</summary>
+    public Task<FileStream> OpenTemporaryAsync() => OnLocalFilesAsync(() => Task.FromResult(new FileStream(
+        _folder.NewCachePath(), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Read, 0, FileOptions.DeleteOnClose)));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _readers.DisposeAsync();
+        await _writers.DisposeAsync();
+        await _workers.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    private static void RefuseWideDecimals(FileStream file)
+    {
+        string? column;
+        try
+        {
+            column = ParquetFooter.FindWideDecimal(ParquetFooter.ReadFields(file.SafeFileHandle, file.Length));
+        }
+        catch (InvalidDataException failure)
+        {
+            throw TableException.Invalid($"The Parquet file cannot be read. {failure.Message}");
+        }
+
+        if (column is not null)
+        {
+            throw TableException.Invalid(
+                $"The column {column} is a decimal of more than {ColumnTypes.MaxPrecision} digits, which cannot be read exactly. "
+                + "Export it as a narrower decimal or as text.");
+        }
+    }
+
+    private static async Task<T> OnLocalFilesAsync<T>(Func<Task<T>> work)
+    {
+        try
+        {
+            return await work();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or System.ComponentModel.Win32Exception)
+        {
+            throw new TableException(TableError.Unavailable, $"SQL cannot use its directory or start a worker: {failure.Message}", failure);
+        }
+    }
+
+    /// <summary>The limit is for both together. No worker waits while files are fetched.</summary>
+    private Task<T> FetchAndRunAsync<T>(
+        QueryJob job, TimeSpan limit, Func<WorkerProcess, QueryJob, FileLease, CancellationToken, Task<T>> work,
+        CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
+    {
+        long began = Stopwatch.GetTimestamp();
+        using FileLease files = new(_cache, job.Statement.Columns);
+        QueryJob pruned = await FetchAsync(job, files, limit, cancellationToken);
+        return await _readers.RunAsync(
+            limit, Stopwatch.GetElapsedTime(began), (worker, stop) => work(worker, pruned, files, stop), cancellationToken);
+    });
+
+    /// <returns>The job with only those files and rows that were fetched.</returns>
+    private async Task<QueryJob> FetchAsync(QueryJob job, FileLease files, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        stop.CancelAfter(limit);
+        try
+        {
+            ScanPruning pruning = new(
+                _cache, files, (request, token) => _readers.RunAsync(limit, (worker, end) => worker.CallAsync(request, end), token));
+            List<TableScan> scans = [];
+            foreach (TableScan scan in job.Scans)
+            {
+                scans.Add(await pruning.PruneAsync(scan, stop.Token));
+            }
+
+            await files.FetchAsync(scans, stop.Token);
+            return job with { Scans = scans };
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            throw new TableException(TableError.Stopped, $"The statement was stopped after {limit.TotalSeconds:0.#} s while fetching "
+                + "files. The fetched files stay cached: run it again, narrow it down, or raise the node's query timeout.");
+        }
+    }
+}

@@ -1,0 +1,6 @@
+namespace Cairn.Tables.Catalog;
+
+/// <summary>Where and how new files of a table are written.</summary>
+/// <param name="Location">The table's location, as an s3 address.</param>
+/// <param name="SortBy">Columns that order the rows of a file.</param>
+public sealed record FileTarget(string Location, IReadOnlyList<string> SortBy);

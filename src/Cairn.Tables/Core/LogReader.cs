@@ -1,0 +1,85 @@
+using Cairn.Primitives.Memory;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Log;
+using Cairn.Tables.Rows;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Core;
+
+/// <summary>Reads a table together with its log, so that each acknowledged row is in exactly one of them.</summary>
+/// <remarks>
+/// Invariant: the log is listed first and the root is read after. A row that was acknowledged before the listing is in it, or was
+/// folded and removed before it; then the later root has it. The root also says which listed objects are in the files already.
+/// In the other order a fold between the two reads would hide its rows.
+/// </remarks>
+internal sealed class LogReader(ITableStore store, TableNames names, TableRoots roots, MemoryBudget memory)
+{
+    private const long CacheBytes = 128 << 20;
+
+    // Estimates of memory beside an object's content: for its header, and for each column in that.
+    private const int HeaderBytes = 320;
+    private const int ColumnBytes = 80;
+
+    private readonly LruCache<LogObject> _objects = new(memory.ScaleCache(CacheBytes));
+
+    public async Task<TableView> ReadAsync(TableName name, CancellationToken cancellationToken)
+    {
+        for (string? id = names.FindCachedId(name); ; id = null)
+        {
+            id ??= (await names.ReadAsync(name, cancellationToken)).Id;
+            if (await FindAsync(id, cancellationToken) is { } view && view.State.IsCalled(name))
+            {
+                return view;
+            }
+        }
+    }
+
+    /// <summary>Null: the table has no root.</summary>
+    public async Task<TableView?> FindAsync(string id, CancellationToken cancellationToken)
+    {
+        for (IEnumerable<LogEntry> confirmed = []; ;)
+        {
+            List<LogEntry> listed = await LogEntry.ListAsync(store, StoreKeys.LogOf(id), cancellationToken);
+            if (await roots.ReadAsync(id, cancellationToken) is not { } state)
+            {
+                return null;
+            }
+
+            // What precedes an object of one listing was put before it, so the next listing has it unless it is folded.
+            TableView view = new(state, listed);
+            if (!view.LateStarts.Except(confirmed).Any())
+            {
+                return view;
+            }
+
+            confirmed = view.LateStarts;
+        }
+    }
+
+    /// <exception cref="FileGoneException">An object was folded in the meantime.</exception>
+    public Task<List<LogObject>> LoadAsync(IEnumerable<LogEntry> entries, CancellationToken cancellationToken) =>
+        StoreCalls.MapAsync(entries, async entry => _objects.Find(entry.Identity) ?? Remember(LogObject.Decode(
+            entry.Identity, (await store.ReadAsync(entry.Key, cancellationToken) ?? throw new FileGoneException(entry.Key)).Content)));
+
+    /// <summary>The time to give a new log object.</summary>
+    /// <remarks>With unique ids it decides which row counts, so there it is later than all of the log, whatever the clocks say.</remarks>
+    public async Task<long> ReadNextTimeAsync(string id, RowBatch rows, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        List<LogObject> last = !rows.HasUniqueIds ? [] : await TableCore.PlanAsync(async () => await LoadAsync(
+            (await FindAsync(id, cancellationToken))?.Unfolded.GroupBy(entry => entry.Lane).Select(lane => lane.Last()) ?? [],
+            cancellationToken));
+        return last.Select(item => item.Written + 1).Append(TimeText.ToMicroseconds(now)).Max();
+    }
+
+    public LogObject Remember(LogObject item) =>
+        _objects.Put(item.Identity, item, item.Content.Length + HeaderBytes + (item.Header.Kinds.Count * ColumnBytes));
+
+    /// <summary>Removes objects whose rows are in the files.</summary>
+    public Task RemoveAsync(IEnumerable<LogEntry> folded, CancellationToken cancellationToken)
+    {
+        LogEntry[] entries = [.. folded];
+        Array.ForEach(entries, entry => _objects.Remove(entry.Identity));
+        return roots.TidyAsync(entries.Select(entry => entry.Key), cancellationToken);
+    }
+}

@@ -1,0 +1,12 @@
+using Cairn.Primitives;
+using Cairn.Primitives.Memory;
+using Cairn.Primitives.Scheduling;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Core;
+
+/// <summary>The dependencies of the table service: its environment and the SQL engine.</summary>
+public sealed record TableServiceParts(
+    ITableStore Store, ISqlEngine Engine, TableOptions Options, TimeProvider Time, IEntropy Entropy, IWorkScheduler Work)
+    : TableEnvironment(Store, Options, Time, Entropy, Work);

@@ -1,0 +1,120 @@
+using System.IO.Enumeration;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Folding;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
+using Cairn.Tables.Maintenance;
+using Cairn.Tables.Queries;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Definitions;
+
+/// <summary>Makes, describes, changes and drops tables.</summary>
+public sealed class TableDefinitions
+{
+    private readonly TableCore _core;
+    private readonly Folder _folder;
+
+    internal TableDefinitions(TableCore core, Folder folder) => (_core, _folder) = (core, folder);
+
+    /// <returns>False: the table was there, and nothing was changed.</returns>
+    public async Task<bool> CreateAsync(
+        string name, TableSettings settings, IReadOnlyList<ColumnDeclaration> columns, bool ifNotExists,
+        CancellationToken cancellationToken)
+    {
+        (_, bool isNew) = await _core.EnsureTableAsync(TableName.Parse(name), settings, columns, cancellationToken);
+        return isNew || ifNotExists
+            ? isNew
+            : throw new TableException(TableError.Exists, $"The table {name} already exists. Choose another name, or set if_not_exists.");
+    }
+
+    /// <param name="pattern">Names, with * and ?; null for all.</param>
+    /// <param name="cancellationToken">Stops the listing.</param>
+    public async Task<IReadOnlyList<TableDescription>> ListAsync(string? pattern, CancellationToken cancellationToken)
+    {
+        List<TableState> tables = await _core.Names.ListAsync(
+            null, name => string.IsNullOrEmpty(pattern) || FileSystemName.MatchesSimpleExpression(pattern, $"{name}"), cancellationToken);
+        return [.. (await StoreCalls.MapAsync(tables, FindAsync)).OfType<TableDescription>()];
+
+        async Task<TableDescription?> FindAsync(TableState table)
+        {
+            try
+            {
+                return await DescribeAsync(table.Name.ToString(), cancellationToken);
+            }
+            catch (TableException failure) when (failure.Error == TableError.NotFound)
+            {
+                return null;
+            }
+        }
+    }
+
+    public Task<TableDescription> DescribeAsync(string name, CancellationToken cancellationToken) => TableCore.PlanAsync(async () =>
+    {
+        TableView view = await _core.Log.ReadAsync(TableName.Parse(name), cancellationToken);
+        List<LogObject> log = await _core.Log.LoadAsync(view.Unfolded, cancellationToken);
+        TableMetadata metadata = view.State.Metadata;
+        return new TableDescription(
+            view.State.Name.ToString(),
+            view.State.Settings,
+            [.. SchemaPlan.Extend(metadata, log).Select(column => new ColumnDeclaration(column.Name, column.Type))],
+            view.State.Created,
+            Count(metadata, await _core.ReadFilesAsync(view.State, cancellationToken), log),
+            [.. metadata.Snapshots.Select(snapshot => new SnapshotDescription(
+                snapshot.Id, DateTimeOffset.FromUnixTimeMilliseconds(snapshot.TimeMs), snapshot.Operation,
+                snapshot.Rows))],
+            _core.Roots.AddressOf(view.State.Root.Metadata));
+    });
+
+    /// <summary>Drops a table. Without cascade its files stay as long as backups do, and a restore brings it back.</summary>
+    /// <returns>The number of Parquet files that were deleted.</returns>
+    public async Task<int> DropAsync(string name, bool cascade, CancellationToken cancellationToken)
+    {
+        TableState dropped = await _core.Names.DropAsync(TableName.Parse(name), cascade, cancellationToken);
+        return cascade ? await Purge.RunAsync(_core.Store, dropped, cancellationToken) : 0;
+    }
+
+    /// <summary>Changes columns, all or nothing. No file is rewritten.</summary>
+    public async Task AlterAsync(string name, IReadOnlyList<SchemaChange> changes, CancellationToken cancellationToken)
+    {
+        // Rows in the log may bring columns that the changes name, and would bring back one that is dropped.
+        TableState table = await _folder.FoldAllAsync(TableName.Parse(name), cancellationToken);
+        await _core.Roots.EditAsync(
+            table.RequireManaged().Id,
+            state => _core.Roots.Edit(state).SetColumns(SchemaPlan.Change(state.Metadata, changes)),
+            cancellationToken);
+    }
+
+    /// <summary>Changes the settings. The change is pure and may be called again.</summary>
+    public async Task ConfigureAsync(string name, Func<TableSettings, TableSettings> change, CancellationToken cancellationToken)
+    {
+        TableState table = await _core.Names.ReadAsync(TableName.Parse(name), cancellationToken);
+        await _core.Roots.EditAsync(
+            table.RequireManaged().Id,
+            state => change(state.Settings) is var next && next.HasUniqueIds == state.Settings.HasUniqueIds
+                ? _core.Roots.Edit(state).SetProperty(TableProperties.Settings, SettingRules.Encode(next))
+                : throw TableException.Invalid("unique_id can be set only when a table is created. Load the rows into a new table."),
+            cancellationToken);
+    }
+
+    private static TableStatistics Count(TableMetadata metadata, SnapshotFiles files, List<LogObject> log)
+    {
+        int? timeId = metadata.Columns.FirstOrDefault(column => column is { Name: "timestamp", Type: "timestamptz" })?.Id;
+        long? Bound(IReadOnlyDictionary<int, byte[]> bounds) => FileFilter.ReadWhole(bounds.GetValueOrDefault(timeId ?? -1));
+        static DateTimeOffset? Time(long? microseconds) => microseconds is { } known ? TimeText.FromMicroseconds(known) : null;
+
+        long logRows = log.Sum(item => (long)item.Header.Rows);
+        return new TableStatistics
+        {
+            Rows = logRows + files.Live.Sum(entry => entry.File.IsDeletes ? -entry.File.Rows : entry.File.Rows),
+            LogRows = logRows,
+            Files = files.Scans.Count,
+            SizeBytes = files.Live.Sum(entry => entry.File.SizeBytes),
+            OldestRow = Time(files.Scans.Select(scan => Bound(scan.File.LowerBounds)).Append(log.Min(i => (long?)i.Header.Oldest)).Min()),
+            NewestRow = Time(files.Scans.Select(scan => Bound(scan.File.UpperBounds)).Append(log.Max(i => (long?)i.Header.Newest)).Max()),
+            LastWrite = Time(log.Max(item => (long?)item.Header.Written) ?? metadata.Current?.TimeMs * 1000),
+        };
+    }
+}

@@ -1,6 +1,0 @@
-namespace Cairn.Tables.Engine;
-
-/// <summary>Where and how new files of a table are written.</summary>
-/// <param name="Location">The table's location, as an s3 address.</param>
-/// <param name="SortBy">Columns that order the rows of a file.</param>
-public sealed record FileTarget(string Location, IReadOnlyList<string> SortBy);

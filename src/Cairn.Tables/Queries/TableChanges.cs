@@ -1,0 +1,130 @@
+using System.Text.Json;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Folding;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
+using Cairn.Tables.Rows;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Queries;
+
+/// <summary>Finds, updates and deletes rows.</summary>
+/// <remarks>
+/// A change folds the log, so that every row has a position in a file, and commits files that delete these positions and hold the
+/// new rows. If another commit has touched the same files in the meantime, it begins again.
+/// </remarks>
+public sealed class TableChanges
+{
+    private const int Tries = 12;
+
+    private readonly TableCore _core;
+    private readonly QueryPlanner _planner;
+    private readonly Folder _folder;
+    private readonly RowIds _ids;
+
+    internal TableChanges(TableCore core, QueryPlanner planner, Folder folder, RowIds ids) =>
+        (_core, _planner, _folder, _ids) = (core, planner, folder, ids);
+
+    /// <summary>The row with this id as a JSON object; of several, the one with the latest timestamp.</summary>
+    public Task<ReadOnlyMemory<byte>?> FindAsync(string table, string id, CancellationToken cancellationToken) => TableCore.PlanAsync(
+        async () => await FindAsync(await _core.Log.ReadAsync(TableName.Parse(table), cancellationToken), id, cancellationToken));
+
+    /// <summary>Replaces all rows with the id by one. It keeps their timestamp unless the row has one.</summary>
+    /// <param name="table">The table.</param>
+    /// <param name="row">The id and the new payload.</param>
+    /// <param name="isPartial">Columns that the payload does not name keep their values.</param>
+    /// <param name="cancellationToken">The change may or may not take effect.</param>
+    public Task UpdateAsync(string table, RowInput row, bool isPartial, CancellationToken cancellationToken)
+    {
+        string id = string.IsNullOrEmpty(row.Id) ? throw TableException.Invalid("Specify the ID of the row to update.") : row.Id;
+        return ChangeAsync(TableName.Parse(table), async state =>
+        {
+            // A payload is checked before it is merged.
+            new RowBatch(state.Outline, _ids).Add(row, _core.Time.GetUtcNow());
+            ReadOnlyMemory<byte> old = await FindAsync(new TableView(state, []), id, cancellationToken)
+                ?? throw new TableException(TableError.NotFound, $"The table {table} has no row with this ID. Write a new row instead.");
+            RowBatch batch = new(state.Outline, _ids);
+            batch.Add(RowMerge.Apply(old, row, isPartial), _core.Time.GetUtcNow());
+            LogObject[] rows = [LogObject.Hold(_core.Parts.NewId(), batch, state.Metadata.SchemaId)];
+            IReadOnlyList<ScanFile> files = FileFilter.Apply(
+                (await _core.ReadFilesAsync(state, cancellationToken)).Scans, state.Metadata.Columns, [new("id", "=", "text", id)]);
+            return await _folder.WriteAsync(await _core.EnsureColumnsAsync(state, rows, cancellationToken), rows, files, cancellationToken);
+        }, cancellationToken);
+    }
+
+    /// <returns>The number of rows that were deleted.</returns>
+    public Task<long> DeleteAsync(string table, IReadOnlyList<string> ids, CancellationToken cancellationToken)
+    {
+        if (ids.Count is 0 or > TableLimits.BatchRows)
+        {
+            throw TableException.Invalid($"Specify 1 to {TableLimits.BatchRows} IDs, or use DELETE FROM with a condition.");
+        }
+
+        TableName name = TableName.Parse(table);
+        string condition = ids.Count == 1 ? "id = $1" : "id IN (SELECT unnest(from_json($1, '[\"VARCHAR\"]')))";
+        return RunAsync(
+            new ChangeStatement(name, $"SELECT {ChangeStatement.Places} FROM {ChangeStatement.Quote(name)} WHERE {condition}", []),
+            [JsonSerializer.SerializeToElement(ids.Count == 1 ? ids[0] : JsonText.EncodeText(ids))],
+            cancellationToken);
+    }
+
+    /// <returns>The number of rows that were changed.</returns>
+    internal async Task<long> RunAsync(ChangeStatement change, IReadOnlyList<JsonElement> parameters, CancellationToken cancellationToken)
+    {
+        Statement statement = await _planner.InspectAsync(change.Select, cancellationToken);
+        TableReference target = statement.Tables.First(table => table is { Snapshot: null, Time: null } && table.Name == $"{change.Table}");
+        statement = statement with { Tables = [target, .. statement.Tables.Where(table => table != target)] };
+        return await ChangeAsync(change.Table, async state =>
+        {
+            if (state.Settings.HasUniqueIds && change.Assigned.Contains("id"))
+            {
+                throw TableException.Invalid("UPDATE cannot change IDs in a table with unique_id. Write a new row and delete the old one.");
+            }
+
+            List<TableView> others =
+                await _planner.ReadViewsAsync(statement with { Tables = [.. statement.Tables.Skip(1)] }, cancellationToken);
+            QueryJob query = await _planner.PlanAsync(statement, [new TableView(state, []), .. others], parameters, cancellationToken);
+            return await _core.Parts.Engine.ChangeAsync(new ChangeJob(query, state.Target, change.IsUpdate), cancellationToken);
+        }, cancellationToken);
+    }
+
+    private async Task<long> ChangeAsync(
+        TableName name, Func<TableState, Task<IReadOnlyList<DataFile>>> write, CancellationToken cancellationToken)
+    {
+        for (int attempt = 0; attempt < Tries; attempt++)
+        {
+            if (await TableCore.PlanAsync(TryAsync) is { } count)
+            {
+                return count;
+            }
+
+            await _core.Parts.BackOffAsync(attempt + 2, cancellationToken);
+        }
+
+        throw new TableException(TableError.Busy,
+            $"Other writers keep changing the same files of the table {name}. Nothing was changed; try again.");
+
+        async Task<long?> TryAsync()
+        {
+            TableState state = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
+            IReadOnlyList<DataFile> files = await write(state);
+            return files.Count == 0
+                || await _core.CommitFilesAsync(state, FileChange.Of(files), _core.Roots.Edit, cancellationToken) is not null
+                ? files.Where(file => file.IsDeletes).Sum(file => file.Rows)
+                : null;
+        }
+    }
+
+    private async Task<ReadOnlyMemory<byte>?> FindAsync(TableView view, string id, CancellationToken cancellationToken)
+    {
+        Statement statement = await _planner.InspectAsync(
+            $"SELECT * FROM {ChangeStatement.Quote(view.State.Name)} WHERE id = $1 ORDER BY \"timestamp\" DESC LIMIT 1", cancellationToken);
+        QueryJob job = await _planner.PlanAsync(statement, [view], [JsonSerializer.SerializeToElement(id)], cancellationToken);
+        using QueryOutput output = await _core.Parts.Engine.QueryAsync(job, cancellationToken);
+        byte[] line = new byte[output.Content.Length];
+        await output.Content.ReadExactlyAsync(line, cancellationToken);
+        return line.Length == 0 ? default(ReadOnlyMemory<byte>?) : line.AsMemory(..^1);
+    }
+}

@@ -1,0 +1,234 @@
+using System.Buffers;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Rows;
+
+/// <summary>Checks rows and collects them as lines of the log.</summary>
+/// <remarks>Invariant: every line is valid JSON in valid UTF-8. The worker could not read any other, and the log would be stuck.</remarks>
+internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter<byte>? buffer = null)
+{
+    // The id's key, the timestamp with its key, and the end of the line.
+    private const int FrameBytes = 48;
+
+    // An id of only these needs no escapes. Any other is ASCII once it is escaped.
+    private static readonly SearchValues<char> PlainIdCharacters =
+        SearchValues.Create("-_0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz");
+
+    private readonly ArrayBufferWriter<byte> _lines = buffer ?? new();
+    private readonly HashSet<string> _taken = [];
+    private readonly List<PayloadKey> _keys = [];
+    private readonly List<(PayloadKey Key, ValueKinds Kind)> _newKinds = [];
+    private Dictionary<string, string>? _cleaned;
+    private JsonMembers? _members;
+
+    public ReadOnlyMemory<byte> Lines => _lines.WrittenMemory;
+
+    public Dictionary<string, ValueKinds> Kinds { get; } = [];
+
+    public bool HasUniqueIds => table.Settings.HasUniqueIds;
+
+    public int Rows { get; private set; }
+
+    /// <summary>How many of the rows' columns the table does not have yet.</summary>
+    public int NewColumns { get; private set; }
+
+    public long Oldest { get; private set; } = long.MaxValue;
+
+    public long Newest { get; private set; } = long.MinValue;
+
+    /// <summary>No row has an earlier timestamp than the row before.</summary>
+    public bool IsInTimeOrder { get; private set; } = true;
+
+    /// <summary>Adds a row, or nothing if it is refused.</summary>
+    /// <returns>The row's id, and a sentence if one of its values goes to the column _rest.</returns>
+    /// <exception cref="TableException">Invalid: the row is refused.</exception>
+    public (string Id, string? Misfit) Add(RowInput row, DateTimeOffset now)
+    {
+        CheckSize(row.Payload.Length);
+        string id = ids.Take(row.Id, table.Settings, now);
+        long time = TimeText.ToMicroseconds(row.Timestamp ?? now);
+        (int length, string? misfit) = WriteLine(row, id, time);
+        CheckSize(length);
+        if (misfit is not null && table.Settings.RejectsMisfits)
+        {
+            throw TableException.Invalid($"{misfit}. Send a value of that type.");
+        }
+
+        _lines.Advance(length);
+        foreach ((PayloadKey key, ValueKinds kind) in _newKinds)
+        {
+            key.Kinds |= kind;
+            CollectionsMarshal.GetValueRefOrAddDefault(Kinds, key.Name, out bool isKnown) |= kind;
+            NewColumns += isKnown || key.Column is not null ? 0 : 1;
+        }
+
+        IsInTimeOrder &= time >= Newest;
+        (Rows, Oldest, Newest) = (Rows + 1, Math.Min(Oldest, time), Math.Max(Newest, time));
+        return (id, misfit is null ? null : $"{misfit}, so it is stored in the column {FixedColumns.Rest}.");
+    }
+
+    private static void CheckSize(int sizeBytes)
+    {
+        if (sizeBytes > TableLimits.RowBytes)
+        {
+            throw TableException.Invalid($"A row must not exceed {TableLimits.RowBytes >> 20} MiB. Store large values as S3 objects.");
+        }
+    }
+
+    private static int Put(ReadOnlySpan<byte> text, Span<byte> line)
+    {
+        text.CopyTo(line);
+        return text.Length;
+    }
+
+    /// <summary>Reads a value strictly. Decoding its escapes finds halves of surrogate pairs, which are no text.</summary>
+    private static void CheckValue(ReadOnlySpan<byte> value)
+    {
+        for (Utf8JsonReader reader = new(value); reader.Read();)
+        {
+            if (reader.ValueIsEscaped)
+            {
+                reader.GetString();
+            }
+        }
+    }
+
+    /// <summary>An object or a list becomes a text without white space. Its numbers keep every digit, as no parser sees them.</summary>
+    private static int PutChecked(ReadOnlySpan<byte> value, bool isChecked, Span<byte> text)
+    {
+        if (!isChecked)
+        {
+            CheckValue(value);
+        }
+
+        if (value[0] == '"')
+        {
+            return Put(value, text);
+        }
+
+        (int length, bool isQuoted, bool isEscaped) = (1, false, false);
+        foreach (byte next in value)
+        {
+            if (next is (byte)'"' or (byte)'\\')
+            {
+                text[length++] = (byte)'\\';
+            }
+
+            if (isQuoted || next > ' ')
+            {
+                text[length++] = next;
+            }
+
+            (isQuoted, isEscaped) = (isQuoted ^ (next == '"' && !isEscaped), next == '\\' && !isEscaped);
+        }
+
+        text[0] = text[length++] = (byte)'"';
+        return length;
+    }
+
+    private static TableException NoObject() =>
+        TableException.Invalid("The payload must be a JSON object in UTF-8, such as {\"temperature\": 21.5}.");
+
+    /// <summary>Writes a line behind the others. It does not count before the buffer is advanced.</summary>
+    private (int Length, string? Misfit) WriteLine(RowInput row, string id, long time)
+    {
+        _newKinds.Clear();
+        string? misfit = null;
+        ReadOnlySpan<byte> payload = row.Payload.Span;
+        string idText = id.AsSpan().ContainsAnyExcept(PlainIdCharacters) ? JsonEncodedText.Encode(id).Value : id;
+        try
+        {
+            JsonMembers members = !Utf8.IsValid(payload) ? throw NoObject() : row.Members ?? ReadMembers(payload);
+            Span<byte> line = _lines.GetSpan(FrameBytes + idText.Length + ReadKeys(payload, members) + (2 * payload.Length));
+            int length = Put("{\"id\":\""u8, line);
+            length += Encoding.ASCII.GetBytes(idText, line[length..]);
+            length += Put("\",\"timestamp\":"u8, line[length..]);
+            time.TryFormat(line[length..], out int digits, provider: CultureInfo.InvariantCulture);
+            length += digits;
+            int place = 0;
+            foreach (ref readonly JsonMember member in members.Items)
+            {
+                PayloadKey key = _keys[place++];
+                if (member.Kind != ValueKinds.None)
+                {
+                    int start = length + Put(key.Start, line[length..]);
+                    ReadOnlySpan<byte> value = member.ValueIn(payload);
+                    length = start + (member.IsPlain ? Put(value, line[start..]) : PutChecked(value, member.IsChecked, line[start..]));
+                    misfit ??= key.FindMisfit(member.Kind, line[start..length]);
+                    if ((key.Kinds & member.Kind) == 0)
+                    {
+                        _newKinds.Add((key, member.Kind));
+                    }
+                }
+            }
+
+            return (length + Put("}\n"u8, line[length..]), misfit);
+        }
+        catch (Exception failure) when (failure is JsonException or InvalidOperationException)
+        {
+            throw TableException.Invalid($"The payload is not valid JSON: {failure.Message}");
+        }
+    }
+
+    private JsonMembers ReadMembers(ReadOnlySpan<byte> payload)
+    {
+        _members ??= new();
+        if (_members.TryScan(payload) is > 0 and var length && length == payload.Length)
+        {
+            return _members;
+        }
+
+        Utf8JsonReader reader = new(payload);
+        // The last Read throws if anything follows the object.
+        return reader.Read() && reader.TokenType == JsonTokenType.StartObject && _members.TryRead(ref reader) && !reader.Read()
+            ? _members
+            : throw NoObject();
+    }
+
+    /// <summary>Most rows have the keys of the row before, in the same order. A key's name depends only on the keys before it.</summary>
+    /// <returns>The bytes that the keys take in a line.</returns>
+    private int ReadKeys(ReadOnlySpan<byte> payload, JsonMembers members)
+    {
+        if (members.IsCut || members.Items.Length > TableLimits.Columns)
+        {
+            throw TableException.Invalid($"A row can have at most {TableLimits.Columns} keys. Put rare values in one JSON object.");
+        }
+
+        (int place, int sizeBytes) = (0, 0);
+        foreach (ref readonly JsonMember member in members.Items)
+        {
+            if (place == _keys.Count || !member.KeyIn(payload).SequenceEqual(_keys[place].Raw))
+            {
+                SetKey(place, member.KeyIn(payload), member.DecodeKey(payload));
+            }
+
+            sizeBytes += _keys[place++].Start.Length;
+        }
+
+        return sizeBytes;
+    }
+
+    private void SetKey(int place, ReadOnlySpan<byte> raw, string key)
+    {
+        foreach (PayloadKey former in CollectionsMarshal.AsSpan(_keys)[place..])
+        {
+            _taken.Remove(former.Name);
+        }
+
+        _keys.RemoveRange(place, _keys.Count - place);
+        string clean = _cleaned?.GetValueOrDefault(key) ?? ColumnName.Clean(key);
+        if (clean != key)
+        {
+            (_cleaned ??= [])[key] = clean;
+        }
+
+        string name = ColumnName.Claim(clean, _taken);
+        _keys.Add(new PayloadKey(raw.ToArray(), name, table.Shape.Find(name)));
+    }
+}

@@ -1,0 +1,30 @@
+using Cairn.Primitives;
+using Cairn.Primitives.Memory;
+using Cairn.Primitives.Scheduling;
+
+namespace Cairn.Tables.Storage;
+
+/// <summary>The store, the clock and the limits that all parts of the table service use.</summary>
+public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProvider Time, IEntropy Entropy, IWorkScheduler Work)
+{
+    private static readonly TimeSpan MemoryWait = TimeSpan.FromSeconds(5);
+
+    /// <summary>The memory budget of the process.</summary>
+    public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(Time);
+
+    /// <summary>The memory that the engine has for a flush or a compaction.</summary>
+    public long WriterBytes { get; init; } = TableLimits.WriterBytes;
+
+    /// <summary>Takes the description of a feature that earlier releases lack. Says why it cannot be used yet; null if it can.</summary>
+    public Func<string, CancellationToken, ValueTask<string?>> AllowWiderTablesAsync { get; init; } = static (_, _) => default;
+
+    /// <summary>Reserves memory for a large body or result, and waits briefly for it.</summary>
+    /// <exception cref="TableException">Unavailable: other requests have it.</exception>
+    public async ValueTask<MemoryLease> ReserveAsync(long bytes, CancellationToken cancellationToken) =>
+        await Memory.LargeRequests.TryReserveAsync(bytes, MemoryWait, cancellationToken) ?? throw new TableException(
+            TableError.Unavailable, "The node has too little free memory for this request. Nothing was changed; try again in a moment.");
+
+    /// <summary>The size of a job whose rows pass through both the heap and a worker.</summary>
+    /// <param name="full">Its bytes or cells when memory is plentiful.</param>
+    internal long ScaleJob(long full) => Math.Min(Memory.ScaleCache(full), (long)(full * ((double)WriterBytes / TableLimits.WriterBytes)));
+}

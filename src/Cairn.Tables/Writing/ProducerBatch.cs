@@ -1,4 +1,0 @@
-namespace Cairn.Tables.Writing;
-
-/// <summary>Names a batch so that it is written once, however often it is sent. Sequences count from 1 without gaps.</summary>
-public sealed record ProducerBatch(string Producer, long Sequence);

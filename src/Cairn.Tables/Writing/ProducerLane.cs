@@ -1,0 +1,54 @@
+using System.Text.RegularExpressions;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Log;
+using Cairn.Tables.Rows;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Writing;
+
+/// <summary>Writes the numbered batches of a producer. The store decides between repeats, so any node may get any of them.</summary>
+internal static partial class ProducerLane
+{
+    private const long MaxSequence = 999_999_999_999;
+
+    /// <returns>The table as it was during the call, and whether the batch had been written before.</returns>
+    public static async Task<(TableOutline? State, bool IsRepeat)> AppendAsync(
+        TableCore core, string tableId, ProducerBatch producer, RowBatch batch, CancellationToken cancellationToken)
+    {
+        if (!ValidName().IsMatch(producer.Producer) || producer.Sequence is < 1 or > MaxSequence)
+        {
+            throw TableException.Invalid("A producer name must be 1 to 64 letters, digits, - or _, and its sequence must start at 1.");
+        }
+
+        // As for a query, the log comes before the root.
+        LogEntry entry = new(tableId, LogEntry.ProducerPrefix + producer.Producer, producer.Sequence);
+        bool follows = entry.Number == 1
+            || await core.Store.CopyToAsync((entry with { Number = entry.Number - 1 }).Key, 0, 1, Stream.Null, cancellationToken);
+        TableOutline? state = await core.Roots.ReadOutlineAsync(tableId, cancellationToken);
+        long folded = state?.Folded.GetValueOrDefault(entry.Lane) ?? 0;
+        if (state is not { Dropped: null } || entry.Number <= folded)
+        {
+            return (state, true);
+        }
+
+        if (!follows && entry.Number != folded + 1)
+        {
+            throw new TableException(TableError.Conflict, $"The producer {producer.Producer} has no batch {entry.Number - 1} in this "
+                + "table. Send batches in order, or start at 1 with a new producer name.");
+        }
+
+        if (folded == 0 && entry.Number == 1 && state.Folded.Count >= TableLimits.Lanes)
+        {
+            throw new TableException(
+                TableError.Busy, $"The table has reached its limit of {TableLimits.Lanes} producers in a day. Reuse a producer name.");
+        }
+
+        long written = await core.Log.ReadNextTimeAsync(tableId, batch, core.Time.GetUtcNow(), cancellationToken);
+        LogObject item = LogObject.Encode(entry.Key, [batch], written, state.SchemaId);
+        return (state, await core.Parts.PutPatientlyAsync(entry.Key, item.Content, PutCondition.Absent, cancellationToken) is null);
+    }
+
+    [GeneratedRegex(@"^[A-Za-z0-9_-]{1,64}\z")]
+    private static partial Regex ValidName();
+}

@@ -1,0 +1,89 @@
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.Telemetry.Audit;
+
+/// <summary>The audit log of a node: one line for each request, to each destination that the options name.</summary>
+/// <remarks>
+/// Failure: a destination that fails at the start stops the node, since nobody would notice what is missing; later it costs
+/// no request anything. See: <see cref="AuditWriter"/>.
+/// </remarks>
+public sealed class AuditLog : IAsyncDisposable
+{
+    private readonly List<AuditWriter> _writers = [];
+    private AuditQueue? _queue;
+    private AuditWebhook? _webhook;
+
+    private AuditLog()
+    {
+    }
+
+    /// <summary>Begins to write.</summary>
+    /// <returns>Null where there are no options.</returns>
+    /// <exception cref="IOException">A destination cannot be written to.</exception>
+    public static AuditLog? Open(AuditOptions? options, TimeProvider time, ILogger logger)
+    {
+        if (options is null)
+        {
+            return null;
+        }
+
+        var log = new AuditLog();
+        if (options.File is not null)
+        {
+            var file = new AuditFile(options.File, options.Rotation, time);
+            Check(file.Check, options.File);
+            log.File = file;
+            log._writers.Add(new AuditWriter(file, time, logger));
+        }
+
+        if (options.Webhook is { } webhook)
+        {
+            Check(() => log._queue = new AuditQueue(webhook.QueueFolder), webhook.QueueFolder);
+            log._webhook = new AuditWebhook(webhook, log._queue!, time, logger);
+            log._writers.Add(new AuditWriter(log._queue!, time, logger));
+        }
+
+        return log;
+    }
+
+    /// <summary>Bytes that wait for the webhook; null: there is none.</summary>
+    public long? QueuedBytes => _queue?.WaitingBytes;
+
+    /// <summary>Null if records go only to a webhook.</summary>
+    public AuditFile? File { get; private set; }
+
+    /// <summary>Writes what waits; to be called when no request is under way any more.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        foreach (AuditWriter writer in _writers)
+        {
+            await writer.DisposeAsync();
+        }
+
+        if (_webhook is not null)
+        {
+            await _webhook.DisposeAsync();
+            _queue!.Dispose();
+        }
+    }
+
+    public void Append(ReadOnlySpan<byte> line)
+    {
+        foreach (AuditWriter writer in _writers)
+        {
+            writer.Append(line);
+        }
+    }
+
+    private static void Check(Action open, string path)
+    {
+        try
+        {
+            open();
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new IOException($"The audit log cannot be written to {path}: {failure.Message}", failure);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using System.Diagnostics;
+
+namespace Cairn.Telemetry.Metrics;
+
+/// <summary>What the operating system and the runtime say of this process.</summary>
+public sealed record ProcessReading
+{
+    private const string Descriptors = "/proc/self/fd";
+
+    /// <summary>In the kernel and outside.</summary>
+    public required TimeSpan ProcessorTime { get; init; }
+
+    public required long ResidentBytes { get; init; }
+
+    public required int Threads { get; init; }
+
+    public required DateTimeOffset Started { get; init; }
+
+    /// <summary>Files, sockets and the like; null where the system does not tell.</summary>
+    public int? OpenFiles { get; init; }
+
+    /// <summary>Managed memory that is in use, or was until the next collection.</summary>
+    public required long ManagedBytes { get; init; }
+
+    /// <summary>Collections of garbage by generation.</summary>
+    public required IReadOnlyList<int> Collections { get; init; }
+
+    /// <summary>Bytes sent to other nodes.</summary>
+    public long LinkSentBytes { get; init; }
+
+    /// <summary>Bytes received from other nodes.</summary>
+    public long LinkReceivedBytes { get; init; }
+
+    public static ProcessReading Take()
+    {
+        using Process process = Process.GetCurrentProcess();
+        return new ProcessReading
+        {
+            ProcessorTime = process.TotalProcessorTime,
+            ResidentBytes = process.WorkingSet64,
+            Threads = process.Threads.Count,
+            Started = process.StartTime,
+            OpenFiles = Directory.Exists(Descriptors) ? Directory.EnumerateFileSystemEntries(Descriptors).Count() : null,
+            ManagedBytes = GC.GetTotalMemory(forceFullCollection: false),
+            Collections = [.. Enumerable.Range(0, GC.MaxGeneration + 1).Select(GC.CollectionCount)],
+            LinkSentBytes = LinkTraffic.SentBytes,
+            LinkReceivedBytes = LinkTraffic.ReceivedBytes,
+        };
+    }
+}
