@@ -38,7 +38,8 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
         ?? throw new S3Exception(S3Error.NotImplemented.Because("This server has only the root user."));
 
     /// <summary>The rest of the path, for an operation whose row has a parameter.</summary>
-    public string Subject => Uri.UnescapeDataString(request.Target.Path[(AdminPaths.Root.Length + AdminOperation.Of(request).Path.Length)..]);
+    public string Subject =>
+        Uri.UnescapeDataString(request.Target.Path[(AdminPaths.Root.Length + AdminOperation.Of(request).Path.Length)..]);
 
     /// <summary>The caller lacks the action, and was let in only to manage their own access keys.</summary>
     public bool IsLimitedToOwnKeys { get; private set; } = request.Decision.Reason == AccessReason.OwnKeys;
@@ -47,7 +48,10 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
 
     /// <summary>Asks for the action of the request's operation.</summary>
     public static S3Error? Authorize(S3Call call, string action) => call.Authorize(
-        action, bucket: "", key: "", new AccessSubject(IsNamed: true) { IsAboutOwnKeys = call.Row is AdminOperation { IsSelfService: true } });
+        action,
+        bucket: "",
+        key: "",
+        new AccessSubject(IsNamed: true) { IsAboutOwnKeys = call.Row is AdminOperation { IsSelfService: true } });
 
     /// <summary>What a bucket and an object say of who may use them; null where they say nothing, or are not there.</summary>
     /// <exception cref="S3Exception">Nobody can know it now, or it is not for the caller to know.</exception>

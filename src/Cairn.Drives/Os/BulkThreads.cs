@@ -79,7 +79,7 @@ public sealed class BulkThreads : TaskScheduler
         }
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "Whatever the work throws belongs to whoever awaits it.")]
+    [SuppressMessage("Design", "CA1031", Justification = "The caller that awaits the work receives its exception.")]
     private async Task RunAsync(Func<Task> work, TaskCompletionSource ended)
     {
         try

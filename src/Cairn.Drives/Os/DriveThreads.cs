@@ -78,7 +78,7 @@ internal sealed class DriveThreads : IDisposable
         }
     }
 
-    [SuppressMessage("Design", "CA1031", Justification = "Whatever the work throws belongs to whoever awaits it.")]
+    [SuppressMessage("Design", "CA1031", Justification = "The caller that awaits the work receives its exception.")]
     private static void Answer<T>(Func<T> work, TaskCompletionSource<T> answer)
     {
         try

@@ -16,7 +16,7 @@ namespace Cairn.Http.Calls;
 /// <remarks>Authentication, request bodies, the audit log, metrics and the trace need nothing else from a request.</remarks>
 public abstract class ApiCall(HttpContext http, string requestId, TimeProvider time) : IDisposable
 {
-    /// <summary>The service for which requests of S3 and of the admin APIs are signed.</summary>
+    /// <summary>The service name in the signatures of S3 and admin requests.</summary>
     public const string OwnService = "s3";
 
     private HeaderList? _headers;
@@ -31,41 +31,41 @@ public abstract class ApiCall(HttpContext http, string requestId, TimeProvider t
 
     public RawTarget Target { get; set; }
 
-    /// <summary>Bucket and key; empty where the request is about none.</summary>
+    /// <summary>The bucket and the key; each is empty if the request names none.</summary>
     public S3Address Address { get; set; } = new("", "", IsVirtualHost: false);
 
     public S3Query Query { get; set; } = S3Query.Empty;
 
     public RequestSignature Signature { get; set; } = RequestSignature.Anonymous;
 
-    /// <summary>The service for which the signature must be.</summary>
+    /// <summary>The service name that the signature must contain.</summary>
     public string SignedService { get; set; } = OwnService;
 
-    /// <summary>SHA-256 of the body in hexadecimal digits, where it was read before its signature is verified; else null.</summary>
+    /// <summary>The body's SHA-256 in hexadecimal if the body was read before the signature was verified; otherwise null.</summary>
     public string? BodyHash { get; set; }
 
-    /// <summary>The users as they were loaded for this request; null: as they are in memory.</summary>
+    /// <summary>The users that were loaded for this request; null if the cached ones are used.</summary>
     public IdentityDirectory? Identities { get; set; }
 
-    /// <summary>An access key whose users have to be loaded.</summary>
+    /// <summary>An access key that cannot be verified until its users have been loaded.</summary>
     public string KeyToLoad { get; set; } = "";
 
     /// <summary>The body, once it has been read as a document; null until then.</summary>
     public ReadOnlyMemory<byte>? Document { get; set; }
 
-    /// <summary>The last answer of authorisation, with the policy and statement that decided.</summary>
+    /// <summary>The most recent authorization decision, with the policy and statement that decided it.</summary>
     public AccessDecision Decision { get; set; }
 
-    /// <summary>What the request ended in; null: success, or not yet known.</summary>
+    /// <summary>The error that the request ended with; null if it succeeded or is still running.</summary>
     public S3Error? Error { get; set; }
 
-    /// <summary>When the first byte of the answer was sent, by the clock of durations; 0: not yet.</summary>
+    /// <summary>The timestamp at which the first byte of the response was sent; 0 until then.</summary>
     public long AnsweredAt { get; set; }
 
-    /// <summary>Of the body, without its framing.</summary>
+    /// <summary>The number of body bytes received, without chunk framing.</summary>
     public long ReceivedBytes { get; set; }
 
-    /// <summary>Nothing of the request is left on the connection.</summary>
+    /// <summary>The whole body has been read from the connection.</summary>
     public bool IsBodyRead { get; set; }
 
     public string Bucket => Address.Bucket;

@@ -66,7 +66,7 @@ internal sealed class SharedCache<TValue>(
     public TValue? FindLast(string name) => _records.TryGetValue(name, out Entry? entry) ? entry.Value : null;
 
     /// <summary>Has a record read again, which offers it.</summary>
-    [SuppressMessage("Design", "CA1031", Justification = "Whoever asks when the record has expired reads it, and gets the failure.")]
+    [SuppressMessage("Design", "CA1031", Justification = "The next caller after the record expires reads it again and gets the failure.")]
     public void Renew(Func<Task> read) => environment.Work.Start(async () =>
     {
         try

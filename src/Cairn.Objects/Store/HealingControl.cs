@@ -36,19 +36,19 @@ public sealed class HealingControl
         _bays = parts.Bays;
     }
 
-    /// <summary>Called when healing of a drive begins and ends; the handler must return at once.</summary>
-    public event Action<DriveHealStatus>? Healing
+    /// <summary>Raised when the healing of a drive starts or ends. The handler must not block.</summary>
+    public event Action<DriveHealStatus>? Changed
     {
         add => _healer.Changed += value;
         remove => _healer.Changed -= value;
     }
 
-    /// <summary>A drive came, returned or went: what it missed is brought.</summary>
+    /// <summary>Reports that a drive was added, came back or went offline, so that it receives the writes it missed.</summary>
     public void OnDriveChanged() => _healer.OnDriveChanged();
 
     /// <summary>
-    /// Drives whose nodes were found silent, or are about to go: until the next call all others are asked first, and a
-    /// write that has its quorum without them counts as missed by them. Never changes what a quorum is.
+    /// Marks the drives whose nodes are silent or about to stop. Until the next call, requests prefer other drives, and a write that
+    /// reaches its quorum without them is recorded as missed by them. The quorum sizes do not change.
     /// </summary>
     public void SetDoubted(IReadOnlyCollection<DriveId> drives)
     {
@@ -59,28 +59,25 @@ public sealed class HealingControl
         }
     }
 
-    /// <summary>Has a version looked at on every drive and repaired where it is damaged. Takes no time.</summary>
+    /// <summary>Queues a version to be checked on every drive and repaired where it is damaged. Returns immediately.</summary>
     public void RequestRepair(RegisterKey key, VersionId slot) => _engine.Repairs.Add(new RepairTicket(key, slot));
 
     /// <summary>
-    /// Told once when a drive is set aside because it lags or is silent, as far as this node can tell, and once (None) when
-    /// it has answered in time again; must return at once.
+    /// Called when this node quarantines a slow or silent drive, and with None when the drive responds in time again. The handler
+    /// must not block.
     /// </summary>
     public Action<DriveId, AsideReason> AsideChanged
     {
         set => _engine.AsideChanged = value;
     }
 
-    /// <summary>
-    /// Told of each drive on which something damaged or lost was replaced, and of the object that it belongs to; must return
-    /// at once.
-    /// </summary>
+    /// <summary>Called with the drive and the object for each repair of damaged or lost data. The handler must not block.</summary>
     public Action<DriveId, string> Repaired
     {
         set => _engine.Repaired = value;
     }
 
-    /// <summary>Reads the drives of this node through once in a while, until the store is closed.</summary>
+    /// <summary>Scrubs this node's drives periodically until the store is closed.</summary>
     public void StartScrubbing(IEnumerable<DriveBay> bays, ScrubOptions options)
     {
         ArgumentNullException.ThrowIfNull(bays);
@@ -94,25 +91,25 @@ public sealed class HealingControl
         }
     }
 
-    /// <summary>Has the drives of this node looked through now, unless that goes on already.</summary>
-    /// <returns>The check that goes on.</returns>
+    /// <summary>Starts a check of this node's drives, unless one is already running.</summary>
+    /// <returns>The running check.</returns>
     public CheckReport StartCheck(CheckRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
         return _check.Start(request);
     }
 
-    /// <summary>The check that goes on, or the last one; null when there was none since the start.</summary>
+    /// <summary>The running check, or the last one; null if there has been none since the node started.</summary>
     public CheckReport? GetCheck() => _check.GetReport();
 
-    /// <summary>This node's drives by their places, also those that cannot be opened.</summary>
+    /// <summary>Lists this node's drives by path, including those that cannot be opened.</summary>
     public IReadOnlyList<OwnDriveStatus> GetOwnDrives() =>
         [.. _bays.Select(bay => new OwnDriveStatus(bay.Id.ToString(), bay.Name, bay.Problem))];
 
-    /// <summary>How healing stands.</summary>
+    /// <summary>Returns the progress of healing.</summary>
     public HealStatus GetStatus() => _healer.GetStatus();
 
-    // Followed first: what changes while they are looked at is told as well.
+    // Subscribe before the first scan, so that a change during the scan is not missed.
     internal void Follow(IReadOnlyList<IDrive> drives)
     {
         foreach (IDrive drive in drives)

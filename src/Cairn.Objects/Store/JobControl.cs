@@ -34,16 +34,16 @@ public sealed class JobControl
         _parts = parts;
     }
 
-    /// <summary>Does steps in the background until one finds nothing left, or the store is closed.</summary>
+    /// <summary>Runs steps in the background until one returns null, or the store is closed.</summary>
     /// <param name="name">The kind of work, in one word for operators and their scripts.</param>
-    /// <param name="step">Returns the pause before the next step; null: nothing is left. What it throws has it tried again.</param>
+    /// <param name="step">Returns the delay before the next step, or null when done. If it throws, it is retried.</param>
     public void Start(string name, Func<CancellationToken, ValueTask<TimeSpan?>> step)
     {
         Job job = _engine.Jobs.Add(name);
         _engine.Background.Start(stopping => job.RunAsync(step, stopping));
     }
 
-    /// <summary>Does a step each time a wait ends, until the store is closed. The job is idle while it waits.</summary>
+    /// <summary>Runs a step each time a wait ends, until the store is closed. The job is idle while it waits.</summary>
     internal void StartWatch(string name, Func<CancellationToken, Task> wait, Func<CancellationToken, ValueTask> step)
     {
         Job job = _engine.Jobs.Add(name);
@@ -63,7 +63,7 @@ public sealed class JobControl
         }
     }
 
-    /// <summary>Lets objects go by the rules of their buckets, every day after midnight UTC, until the store is closed.</summary>
+    /// <summary>Applies the lifecycle rules of all buckets every day after midnight UTC, until the store is closed.</summary>
     public void StartLifecycle(LifecycleParts parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
@@ -71,42 +71,42 @@ public sealed class JobControl
         _lifecycle = new LifecycleWork(_engine, parts, _parts.Catalog, _parts.Settings, expiry, _parts.Abort, AddPass);
     }
 
-    /// <summary>Tells what would go from a bucket at the next midnight, a part of the bucket at a time.</summary>
+    /// <summary>Reports what the lifecycle rules would delete from a bucket at the next midnight, one page at a time.</summary>
     /// <param name="bucket">The bucket.</param>
-    /// <param name="from">The Next of the last part; empty for the first one.</param>
-    /// <param name="draft">Rules to judge by instead of the bucket's own, which stay as they are.</param>
-    /// <param name="cancellationToken">Nothing is changed in any case.</param>
-    /// <exception cref="FormatException">That was the Next of no part.</exception>
-    /// <exception cref="IOException">Too few drives answer.</exception>
+    /// <param name="from">The Next value of the previous page; empty for the first page.</param>
+    /// <param name="draft">Rules to evaluate instead of the bucket's own rules.</param>
+    /// <param name="cancellationToken">Cancels the forecast, which never changes anything.</param>
+    /// <exception cref="FormatException">The position was not returned by an earlier page.</exception>
+    /// <exception cref="IOException">Too few drives respond.</exception>
     public ValueTask<ObjectResult<LifecycleForecast>> ForecastLifecycleAsync(
         BucketRef bucket, string from, LifecycleRules? draft, CancellationToken cancellationToken) => _lifecycle is { } lifecycle
             ? lifecycle.ForecastAsync(bucket, from, draft, cancellationToken)
             : throw new InvalidOperationException("Lifecycle processing was not started.");
 
-    /// <summary>Takes part in rotations of master keys, also in one that goes on, until the store is closed.</summary>
-    /// <param name="clockDeviation">As LifecycleParts.ClockDeviation.</param>
+    /// <summary>Lets this node work on master key rotations, including one that is already running.</summary>
+    /// <param name="clockDeviation">See LifecycleParts.ClockDeviation.</param>
     public void StartRotations(Func<TimeSpan?>? clockDeviation = null) =>
         _rotations = AddPass(new RotationVisitor(
             _parts.Keys, new VersionChanger(_parts.Writes, _parts.Buckets), _parts.Uploads, new ClockGuard(_engine, clockDeviation)));
 
-    /// <summary>Has all nodes encrypt data keys with another master key, unless a rotation goes on. It ends whoever is killed.</summary>
-    /// <returns>The rotation that there is now; or as a change of a document.</returns>
+    /// <summary>Starts re-encrypting all data keys with another master key, unless a rotation is running. It survives restarts.</summary>
+    /// <returns>The current rotation, or the error from updating its document.</returns>
     public ValueTask<ObjectResult<PassStatus>> RotateAsync(RotationPlan plan, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(plan);
         return Rotations.StartAsync(plan.ToString(), cancellationToken);
     }
 
-    /// <summary>The rotation that goes on, or the last one; its Run is a RotationPlan.</summary>
-    /// <remarks>Also before this node takes part: it looks at its master keys first.</remarks>
-    /// <returns>Also NoSuchDocument: there was none.</returns>
+    /// <summary>Reads the running rotation, or the last one. Its Run property holds a RotationPlan.</summary>
+    /// <remarks>This also works before StartRotations, because a node checks its master keys first.</remarks>
+    /// <returns>NoSuchDocument if there has never been a rotation.</returns>
     public ValueTask<ObjectResult<PassStatus>> ReadRotationAsync(CancellationToken cancellationToken) =>
         VersionPass.ReadStatusAsync(_parts.Documents, RotationVisitor.PassName, cancellationToken);
 
-    /// <summary>Everything that goes on in the background on this node, and how it stands.</summary>
+    /// <summary>Returns the status of every background job on this node.</summary>
     public IReadOnlyList<JobStatus> GetStatus() => _engine.Jobs.GetStatus();
 
-    /// <summary>Lets this node take part in the passes of a kind, also in one that goes on. Called while the store is composed.</summary>
+    /// <summary>Registers a kind of pass over all versions, and joins one that is already running. Call it during startup.</summary>
     internal VersionPass AddPass(IPassVisitor visitor)
     {
         VersionPass pass = new(_engine, _parts.Documents, _parts.Catalog, visitor, new PassPace(), _parts.HealPace);

@@ -37,12 +37,12 @@ public sealed class LayoutControl
         _jobs = jobs;
     }
 
-    /// <summary>Works by a newer layout from now on.</summary>
-    /// <param name="layout">The new one.</param>
-    /// <param name="arrived">The drives that are new in it; the store disposes them, and those that left.</param>
-    /// <returns>When operations that began by the former layout have ended, or a limit is over.</returns>
+    /// <summary>Switches the store to a newer layout.</summary>
+    /// <param name="layout">The new layout.</param>
+    /// <param name="arrived">The drives that the layout adds. The store disposes them, and also the drives that have left.</param>
+    /// <returns>Completes when the operations that started under the previous layout have ended, or after a timeout.</returns>
     /// <exception cref="ArgumentException">
-    /// Something else than drives and placement has changed, or a drive was not given.
+    /// The layout changes more than drives and placement, or one of its new drives is missing.
     /// </exception>
     public async ValueTask TakeLayoutAsync(StoreLayout layout, IReadOnlyList<IDrive> arrived)
     {
@@ -55,7 +55,7 @@ public sealed class LayoutControl
         }
         catch (TimeoutException)
         {
-            // They will be refused by drives that have shut their layout out, as if these were away.
+            // Drives reject the remaining calls from the old epoch, and the callers treat those drives as offline.
         }
 
         foreach (IDrive drive in left)
@@ -64,15 +64,15 @@ public sealed class LayoutControl
         }
     }
 
-    /// <summary>Called when a drive refused a call because the call was made by a layout that is over; must return at once.</summary>
+    /// <summary>Called when a drive rejects a call that was made under an outdated layout. The handler must not block.</summary>
     public Action Outdated
     {
         set => _engine.Outdated = value;
     }
 
-    /// <summary>Takes part in moving partitions to where the layout wants them, until the store is closed.</summary>
-    /// <param name="node">This node, as the layout calls it.</param>
-    /// <param name="pace">How much of the store's strength the moves may take.</param>
+    /// <summary>Starts the job that moves partitions to the drives that the layout assigns them to.</summary>
+    /// <param name="node">The name of this node in the layout.</param>
+    /// <param name="pace">Limits the load that the moves cause.</param>
     public void StartMoving(string node, MovePace pace)
     {
         ILayoutRegister register = _register ?? throw new InvalidOperationException("The layout of this store never changes.");
@@ -80,6 +80,6 @@ public sealed class LayoutControl
         _jobs.Start("move", _mover.TakeTurnAsync);
     }
 
-    /// <summary>What this node has moved since it began with the present change.</summary>
+    /// <summary>The data that this node has moved during the current layout change.</summary>
     public MoveCounts MoveCounts => _mover?.Progress.Counts ?? default;
 }

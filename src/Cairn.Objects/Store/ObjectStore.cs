@@ -29,7 +29,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Store;
 
-/// <summary>The store: buckets, versions, uploads and listings over many drives. The only way for protocols to storage.</summary>
+/// <summary>Buckets, versions, uploads and listings across many drives. Protocols reach storage only through this class.</summary>
 /// <remarks>
 /// Durability: a success means that record and data are fsynced on the write quorum of drives.
 /// Consistency: linearizable per key; a listing that starts after a write's success shows it (docs/consistency.md).
@@ -125,7 +125,7 @@ public sealed class ObjectStore : IAsyncDisposable
         Layouts = new LayoutControl(engine, parts, Healing, Jobs);
     }
 
-    /// <summary>Composes a store over open drives, and ends in the background what a crash has left unfinished.</summary>
+    /// <summary>Creates a store on open drives, and finishes in the background the work that a crash interrupted.</summary>
     /// <exception cref="ArgumentException">A drive is not part of the layout.</exception>
     public static ObjectStore Open(ObjectStoreParts parts)
     {
@@ -146,19 +146,19 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Hold this during a client request: rebuilds slow down while any is active.</summary>
     public ClientTime Clients => _engine.Clients;
 
-    /// <summary>Null: this store has none, and encrypts nothing.</summary>
+    /// <summary>The master keys; null if the store has none and cannot encrypt.</summary>
     public IMasterKeys? MasterKeys { get; }
 
-    /// <summary>Users, policies and whatever else the system itself has to remember.</summary>
+    /// <summary>System state, such as users and policies.</summary>
     public DocumentCatalog Documents { get; }
 
-    /// <summary>What was written and removed, for those who follow the store.</summary>
+    /// <summary>The log of written and deleted versions.</summary>
     public ChangeLog Changes { get; }
 
     /// <summary>Sizes of buckets and prefixes.</summary>
     public UsageCatalog Usage { get; }
 
-    /// <summary>Tells webhooks and listeners of new and removed objects.</summary>
+    /// <summary>Notifies event targets and listeners of new and deleted objects.</summary>
     public EventCatalog Events { get; }
 
     /// <summary>Followers that copy objects to other S3 servers.</summary>
@@ -170,18 +170,18 @@ public sealed class ObjectStore : IAsyncDisposable
 
     public JobControl Jobs { get; }
 
-    /// <summary>The store as other sites see it.</summary>
+    /// <summary>The state that the store shares with other sites.</summary>
     public ReplicaCatalog Replicas { get; }
 
-    /// <summary>Makes a bucket. BucketAlreadyExists carries the existing one.</summary>
+    /// <summary>Creates a bucket. The error BucketAlreadyExists carries the existing bucket.</summary>
     public ValueTask<ObjectResult<BucketDescription>> CreateBucketAsync(
         string bucket, CancellationToken cancellationToken) =>
         CreateBucketAsync(new NewBucket(bucket), cancellationToken);
 
-    /// <summary>The same, with what the new bucket has from the start.</summary>
+    /// <summary>Creates a bucket with an owner or other initial properties.</summary>
     /// <returns>
-    /// Also NodesOutdated: a node does not know owners or object lock yet (<see cref="AllowOwnersAsync"/> and
-    /// <see cref="AllowLocksAsync"/> say which).
+    /// NodesOutdated if a node does not support owners or object lock; <see cref="AllowOwnersAsync"/> and <see
+    /// cref="AllowLocksAsync"/> name that node.
     /// </returns>
     public async ValueTask<ObjectResult<BucketDescription>> CreateBucketAsync(NewBucket bucket, CancellationToken cancellationToken)
     {
@@ -193,8 +193,8 @@ public sealed class ObjectStore : IAsyncDisposable
             : ObjectError.NodesOutdated;
     }
 
-    /// <summary>Has every node agree that buckets can belong to other accounts; there is no way back to programs that know none.</summary>
-    /// <returns>Null: they can. Otherwise, in a sentence, what is in the way and what to do.</returns>
+    /// <summary>Enables buckets that belong to other accounts. This prevents a rollback to releases without that feature.</summary>
+    /// <returns>Null on success; otherwise a sentence with the obstacle and the remedy.</returns>
     public ValueTask<string?> AllowOwnersAsync(CancellationToken cancellationToken) =>
         _requirement.EnsureAsync(ProtocolRange.WithOwners, cancellationToken);
 
@@ -203,8 +203,8 @@ public sealed class ObjectStore : IAsyncDisposable
         BucketRef bucket, CancellationToken cancellationToken) =>
         _buckets.FindAsync(bucket, cancellationToken);
 
-    /// <summary>Buckets by name, after a name, with a prefix.</summary>
-    /// <returns>Up to limit buckets, and the name to go on behind (null at the end).</returns>
+    /// <summary>Lists the buckets that have a prefix and sort after a name.</summary>
+    /// <returns>Up to limit buckets, and the name to continue after, which is null on the last page.</returns>
     public ValueTask<ObjectResult<BucketPage>> ListBucketsAsync(
         string prefix, string after, int limit, CancellationToken cancellationToken) =>
         _catalog.ListAsync(prefix, after, limit, cancellationToken);
@@ -216,12 +216,12 @@ public sealed class ObjectStore : IAsyncDisposable
         CancellationToken cancellationToken) =>
         ChangeBucketAsync(bucket.Name, () => _buckets.UpdateAsync(bucket, change, cancellationToken), cancellationToken);
 
-    /// <summary>Lets versions of a bucket be locked from now on, or changes the retention that new ones get.</summary>
+    /// <summary>Enables object lock for a bucket, or changes its default retention.</summary>
     /// <returns>Also VersioningRequired, and NodesOutdated (<see cref="AllowLocksAsync"/> says which node).</returns>
     public async ValueTask<ObjectResult<BucketDescription>> SetLockAsync(
         BucketRef bucket, BucketLock bucketLock, CancellationToken cancellationToken)
     {
-        // What is refused anyhow must not end the way back to older releases.
+        // Check the bucket first, because enabling locks prevents a rollback even if the request is then rejected.
         ObjectResult<BucketDescription> found = await _buckets.FindAsync(bucket, cancellationToken);
         return !found.IsOk ? found
             : found.Value.Versioning != BucketVersioning.Enabled ? ObjectError.VersioningRequired
@@ -237,12 +237,12 @@ public sealed class ObjectStore : IAsyncDisposable
     public ValueTask<string?> AllowEncryptionAsync(CancellationToken cancellationToken) =>
         _requirement.EnsureAsync(ProtocolRange.WithEncryption, cancellationToken);
 
-    /// <summary>Whether this node can encrypt so.</summary>
+    /// <summary>Checks that this node has the master key that the request needs.</summary>
     /// <returns>None, NoMasterKey, UnknownMasterKey or a quorum error.</returns>
     public ValueTask<ObjectError> CheckEncryptionAsync(EncryptionRequest request, CancellationToken cancellationToken) =>
         _keys.CheckAsync(request, cancellationToken);
 
-    /// <summary>A bucket's other settings, as cheap; None where nothing is set.</summary>
+    /// <summary>Returns a bucket's remaining settings from the cache; None if nothing is set.</summary>
     /// <exception cref="RecordFormatException">A newer release wrote them.</exception>
     public ValueTask<ObjectResult<BucketSettings>> GetBucketSettingsAsync(
         BucketDescription bucket, CancellationToken cancellationToken)
@@ -261,7 +261,7 @@ public sealed class ObjectStore : IAsyncDisposable
             (result => result.Error, error => new DocumentResult(error)),
             cancellationToken);
 
-    /// <summary>Removes an empty bucket; unfinished uploads do not keep it. No acknowledged object can be lost to it.</summary>
+    /// <summary>Deletes an empty bucket, even if it has unfinished uploads. It never deletes an acknowledged object.</summary>
     /// <returns>None, NoSuchBucket, BucketNotEmpty or a quorum error.</returns>
     public ValueTask<ObjectError> DeleteBucketAsync(BucketRef bucket, CancellationToken cancellationToken) =>
         Replicas.ClientWrites.ChangeBucketAsync<ObjectError>(
@@ -272,16 +272,16 @@ public sealed class ObjectStore : IAsyncDisposable
         PutRequest request, IObjectBody body, CancellationToken cancellationToken) =>
         _writer.PutAsync(request, body, cancellationToken);
 
-    /// <summary>Puts a delete marker that was made in another store. One that is here already is a success.</summary>
+    /// <summary>Stores a delete marker from another store. It succeeds if the marker already exists.</summary>
     /// <returns>Also VersioningRequired, DateAhead and NodesOutdated, as for a version of another store.</returns>
     public ValueTask<ObjectResult<DeleteReceipt>> PutMarkerAsync(
         BucketRef bucket, string key, VersionOrigin origin, CancellationToken cancellationToken) =>
         _origins.PutMarkerAsync(bucket, key, origin, cancellationToken);
 
-    /// <summary>Gives a version the headers, tags, retention and legal hold that it has in the store which handed it over.</summary>
-    /// <param name="request">All of them.</param>
+    /// <summary>Applies the headers, tags, retention and legal hold that a version has in its source store.</summary>
+    /// <param name="request">The new properties.</param>
     /// <param name="version">The version.</param>
-    /// <param name="endsRetention">Where the request has no retention: the other store says that there is none.</param>
+    /// <param name="endsRetention">If the request has no retention, removes the existing one.</param>
     /// <param name="bypassesGovernance">As for SetRetentionAsync.</param>
     /// <param name="cancellationToken">The change may or may not take effect.</param>
     /// <returns>As SetRetentionAsync.</returns>
@@ -290,7 +290,7 @@ public sealed class ObjectStore : IAsyncDisposable
         _originChanger.ChangeAsync(request, version, endsRetention, bypassesGovernance, cancellationToken);
 
     /// <summary>Finds a version by the id that another store gave it. Slow where the key has thousands of versions.</summary>
-    /// <returns>The id under which all other methods know it; or NoSuchVersion.</returns>
+    /// <returns>The local id of the version, or NoSuchVersion.</returns>
     public ValueTask<ObjectResult<VersionId>> FindVersionAsync(
         BucketRef bucket, string key, Guid origin, CancellationToken cancellationToken) =>
         _origins.FindAsync(bucket, key, origin, cancellationToken);
@@ -303,21 +303,21 @@ public sealed class ObjectStore : IAsyncDisposable
     public ValueTask<ObjectResult<PutReceipt>> CopyAsync(CopyRequest request, CancellationToken cancellationToken) =>
         _copier.CopyAsync(request, cancellationToken);
 
-    /// <summary>Metadata of a version; null: of the current one.</summary>
+    /// <summary>Returns the metadata of a version, or of the current version if none is given.</summary>
     /// <returns>NoSuchKey and VersionIsDeleteMarker carry the delete marker's description where there is one.</returns>
     public ValueTask<ObjectResult<ObjectDescription>> DescribeAsync(
         BucketRef bucket, string key, VersionId? version, CancellationToken cancellationToken) =>
         _reader.DescribeAsync(bucket, key, version, cancellationToken);
 
-    /// <summary>Opens a version for reading; null: the current one. Dispose the reader.</summary>
+    /// <summary>Opens a version for reading, or the current version if none is given. Dispose the reader.</summary>
     /// <returns>As DescribeAsync; the delete marker is in the reader's description.</returns>
     public ValueTask<ObjectResult<ObjectReader>> OpenAsync(
         BucketRef bucket, string key, VersionId? version, CancellationToken cancellationToken) =>
         _reader.OpenAsync(bucket, key, version, cancellationToken);
 
     /// <summary>
-    /// Without a version: removes the null version (unversioned bucket) or puts a delete marker. With one: removes it.
-    /// What is not there is deleted successfully.
+    /// Deletes the given version. Without one, deletes the null version of an unversioned bucket, or else adds a delete marker.
+    /// Deleting something that does not exist succeeds.
     /// </summary>
     public ValueTask<ObjectResult<DeleteReceipt>> DeleteAsync(
         BucketRef bucket,
@@ -327,7 +327,7 @@ public sealed class ObjectStore : IAsyncDisposable
         CancellationToken cancellationToken) =>
         DeleteAsync(bucket, key, version, condition, bypassesGovernance: false, cancellationToken);
 
-    /// <summary>The same, and if asked also of a version that is kept in governance mode.</summary>
+    /// <summary>Deletes like the other overload, and can bypass a retention in governance mode.</summary>
     /// <returns>Also VersionLocked.</returns>
     public ValueTask<ObjectResult<DeleteReceipt>> DeleteAsync(
         BucketRef bucket,
@@ -338,8 +338,8 @@ public sealed class ObjectStore : IAsyncDisposable
         CancellationToken cancellationToken) =>
         _remover.DeleteAsync(bucket, key, version, condition, bypassesGovernance, cancellationToken);
 
-    /// <summary>Keeps a version (null: the current one) until a time; null: no longer.</summary>
-    /// <returns>As SetTagsAsync; NoObjectLock; NullVersion; or VersionLocked when it would be kept less than now.</returns>
+    /// <summary>Sets the retention of a version (null: the current one). A null retention removes it.</summary>
+    /// <returns>As SetTagsAsync; NoObjectLock; NullVersion; or VersionLocked if the retention would become shorter.</returns>
     public ValueTask<ObjectResult<ObjectDescription>> SetRetentionAsync(
         BucketRef bucket,
         string key,
@@ -349,7 +349,7 @@ public sealed class ObjectStore : IAsyncDisposable
         CancellationToken cancellationToken) =>
         _locker.SetRetentionAsync(bucket, key, version, retention, bypassesGovernance, cancellationToken);
 
-    /// <summary>Keeps a version (null: the current one) until the hold is lifted, or lifts it.</summary>
+    /// <summary>Places or lifts the legal hold of a version (null: the current one).</summary>
     /// <returns>As SetTagsAsync; NoObjectLock; or NullVersion.</returns>
     public ValueTask<ObjectResult<ObjectDescription>> SetLegalHoldAsync(
         BucketRef bucket, string key, VersionId? version, bool isHeld, CancellationToken cancellationToken) =>
@@ -364,7 +364,7 @@ public sealed class ObjectStore : IAsyncDisposable
         CancellationToken cancellationToken) =>
         SetTagsAsync(bucket, key, version, tags, present: null, cancellationToken);
 
-    /// <summary>The same, if the version has certain tags now; else Conflict.</summary>
+    /// <summary>Replaces the tags only if the version has the expected ones; otherwise returns Conflict.</summary>
     public ValueTask<ObjectResult<ObjectDescription>> SetTagsAsync(
         BucketRef bucket,
         string key,
@@ -378,8 +378,8 @@ public sealed class ObjectStore : IAsyncDisposable
             record => present is null || record.Tags.SequenceEqual(present) ? record with { Tags = tags } : ObjectError.Conflict,
             cancellationToken);
 
-    /// <summary>Gives a version (null: the current one) another access control list.</summary>
-    /// <returns>As SetTagsAsync; NodesOutdated; or Conflict when the version has another list than the change names.</returns>
+    /// <summary>Replaces the ACL of a version (null: the current one).</summary>
+    /// <returns>As SetTagsAsync; NodesOutdated; or Conflict if the version's ACL is not the expected one.</returns>
     public async ValueTask<ObjectResult<ObjectDescription>> SetAclAsync(
         BucketRef bucket, string key, VersionId? version, AclChange change, CancellationToken cancellationToken)
     {
@@ -408,7 +408,7 @@ public sealed class ObjectStore : IAsyncDisposable
         CancellationToken cancellationToken) =>
         _uploads.CreateAsync(request, checksum, checksumType, cancellationToken);
 
-    /// <summary>The upload, to know its checksum before a part's body is read.</summary>
+    /// <summary>Returns an upload, so that the caller knows its checksum algorithm before it reads a part.</summary>
     public ValueTask<ObjectResult<UploadDescription>> GetUploadAsync(
         BucketRef bucket, string key, string uploadId, CancellationToken cancellationToken) =>
         _uploadReader.GetAsync(bucket, key, uploadId, cancellationToken);
@@ -423,26 +423,26 @@ public sealed class ObjectStore : IAsyncDisposable
         CancellationToken cancellationToken) =>
         PutPartAsync(new PartRequest(bucket, key, uploadId, partNumber), body, cancellationToken);
 
-    /// <summary>The same for an upload that is encrypted with a key of the client's.</summary>
+    /// <summary>Stores a part of an upload that is encrypted with a customer key.</summary>
     /// <returns>Also CustomerKeyRequired, CustomerKeyWrong, CustomerKeyNotUsed and MasterKeyMissing.</returns>
     public ValueTask<ObjectResult<ObjectPart>> PutPartAsync(
         PartRequest request, IObjectBody body, CancellationToken cancellationToken) =>
         _parts.PutAsync(request, body, cancellationToken);
 
     /// <summary>
-    /// Turns parts into a version. Repeating a completion that succeeded answers its receipt again. After a failed
-    /// condition the upload stays.
+    /// Assembles parts into a version. Repeating a successful completion returns the same receipt. If a condition fails, the upload
+    /// remains.
     /// </summary>
     public ValueTask<ObjectResult<PutReceipt>> CompleteUploadAsync(
         CompleteRequest request, CancellationToken cancellationToken) =>
         _completion.CompleteAsync(request, cancellationToken);
 
-    /// <summary>Drops an upload and its parts. A completion and an abort at once leave one outcome.</summary>
+    /// <summary>Deletes an upload and its parts. If it races with a completion, exactly one of them takes effect.</summary>
     public ValueTask<ObjectError> AbortUploadAsync(
         BucketRef bucket, string key, string uploadId, CancellationToken cancellationToken) =>
         _abort.AbortAsync(bucket, key, uploadId, cancellationToken);
 
-    /// <summary>Parts behind a number, at most limit.</summary>
+    /// <summary>Lists up to limit parts after a part number.</summary>
     public ValueTask<ObjectResult<PartPage>> ListPartsAsync(
         BucketRef bucket, string key, string uploadId, int after, int limit, CancellationToken cancellationToken) =>
         _uploadReader.ListPartsAsync(bucket, key, uploadId, after, limit, cancellationToken);
@@ -451,8 +451,8 @@ public sealed class ObjectStore : IAsyncDisposable
         UploadQuery query, CancellationToken cancellationToken) =>
         _uploadLister.ListAsync(query, cancellationToken);
 
-    /// <summary>Another node has changed a bucket or a document.</summary>
-    /// <param name="record">As ICachePeers was told.</param>
+    /// <summary>Invalidates a cached bucket or document that another node has changed.</summary>
+    /// <param name="record">The name that the other node passed to ICachePeers.</param>
     public void Forget(string record)
     {
         ArgumentNullException.ThrowIfNull(record);
@@ -472,8 +472,8 @@ public sealed class ObjectStore : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether reads and writes find their quorums now. Asks drives for their room, and waits half a second at most.</summary>
-    /// <param name="withoutOwnDrives">As if this node were away.</param>
+    /// <summary>Reports whether reads and writes have a quorum. Waits up to half a second for the drives' free space.</summary>
+    /// <param name="withoutOwnDrives">Ignores this node's drives, as if the node were offline.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public async ValueTask<QuorumStatus> ReadQuorumStatusAsync(bool withoutOwnDrives, CancellationToken cancellationToken)
     {
@@ -484,10 +484,10 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>Estimates the memory that reads and writes need.</summary>
     public TransferMemory Transfers { get; }
 
-    /// <summary>The layout that this node works by.</summary>
+    /// <summary>The layout that this node currently uses.</summary>
     public StoreLayout Layout => _engine.Layout;
 
-    /// <summary>A file of this node on its own drives.</summary>
+    /// <summary>Returns a file that this node keeps on its own drives.</summary>
     public NodeDocument GetNodeDocument(string name) => new(name, _bays, _engine.Environment.Time);
 
     /// <summary>Ends background work and closes the drives.</summary>

@@ -44,7 +44,8 @@ public static class EncryptionHeaders
         {
             request = new EncryptionRequest(EncryptionKind.SseC) { CustomerKey = customerKey };
             return method is null && kmsKey is null && context is null ? null : CustomerKeyHeaders.Refuse(
-                S3Headers.Encryption, "Server Side Encryption with Customer provided key is incompatible with the encryption method specified");
+                S3Headers.Encryption,
+                "Server Side Encryption with Customer provided key is incompatible with the encryption method specified");
         }
 
         if (method is null && kmsKey is null && context is null)

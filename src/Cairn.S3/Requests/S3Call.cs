@@ -19,13 +19,13 @@ using Microsoft.Extensions.Primitives;
 
 namespace Cairn.S3.Requests;
 
-/// <summary>One request on its way through routing, authentication, authorisation and its operation.</summary>
+/// <summary>One request as it passes through routing, authentication, authorization and its operation.</summary>
 public sealed class S3Call(S3Services services, HttpContext http, string requestId) : ApiCall(http, requestId, services.Time)
 {
     private BucketId? _bucketId;
     private BucketRef _otherBucket;
 
-    /// <summary>What the request has reserved in the memory budget.</summary>
+    /// <summary>The request's reservation in the memory budget.</summary>
     public RequestMemory Memory { get; } = new(services.Memory, services.Options.MemoryWait);
 
     public override S3Options Options => services.Options;
@@ -43,10 +43,10 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
     /// <summary>Slows rebuilds down until the request ends.</summary>
     public ClientTime.Use UseOfDrives { private get; set; }
 
-    /// <summary>What the operation table says of the request.</summary>
+    /// <summary>The result of looking the request up in the operation table.</summary>
     public OperationMatch Match { get; set; }
 
-    /// <summary>The operation of S3 that was asked for; null when there is none.</summary>
+    /// <summary>The requested S3 operation; null if the request matches none.</summary>
     public OperationRow? Operation => Match.Row;
 
     /// <summary>The requested operation of the token service or of an admin API; null for an S3 request.</summary>
@@ -58,48 +58,48 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
 
     public override AuditEntry? Audit { get; } = services.Audit?.Begin(http);
 
-    /// <summary>What the settings of the addressed bucket say.</summary>
+    /// <summary>The parsed settings of the addressed bucket.</summary>
     public BucketModel BucketModel { get; set; } = BucketModel.None;
 
-    /// <summary>Another bucket that the caller is authorised for: the source of a copy, or the next one of a list.</summary>
+    /// <summary>A second bucket that is being authorized: the source of a copy, or the current entry of a bucket listing.</summary>
     public (string Bucket, BucketModel Model) OtherBucket { get; set; } = ("", BucketModel.None);
 
-    /// <summary>What the object that the request names says of who may use it; null: not read.</summary>
+    /// <summary>The tags and ACL of the addressed object; null until they have been read.</summary>
     public StoredObject? Stored { get; set; }
 
-    /// <summary>The same of the source of a copy.</summary>
+    /// <summary>The tags and ACL of the source of a copy; null until they have been read.</summary>
     public StoredObject? StoredSource { get; set; }
 
-    /// <summary>What the object says might turn the last refusal into a permission.</summary>
+    /// <summary>The last denial might become a permission once the object's tags and ACL have been read.</summary>
     public bool LacksStored { get; private set; }
 
-    /// <summary>The version that the request names by an id of another store; null: it does not, or nobody has looked yet.</summary>
+    /// <summary>The local id of a version that the request names by another store's id; null if not looked up.</summary>
     public VersionId? FoundVersion { get; set; }
 
-    /// <summary>Another store hands over what it did to one of its versions, by an operation that asks for the right to do so.</summary>
+    /// <summary>The request replicates a change to a version from another store, which requires a replication permission.</summary>
     public bool IsReplication => Query.Has("versionId")
         && Operation?.ReplicationAction is not null
         && IsSet(S3Headers.ReplicationRequest);
 
-    /// <summary>How the upload is encrypted that the request adds to or ends; null: not at all, or not read.</summary>
+    /// <summary>The encryption of the addressed multipart upload; null if it is not encrypted or has not been read.</summary>
     public ObjectEncryption? UploadEncryption { get; set; }
 
-    /// <summary>Only where a policy asks for it.</summary>
+    /// <summary>The multipart upload has been read. This happens only if a policy has a condition on it.</summary>
     public bool IsUploadRead { get; set; }
 
-    /// <summary>What the upload says might turn the last refusal into a permission.</summary>
+    /// <summary>The last denial might become a permission once the multipart upload has been read.</summary>
     public bool LacksUpload { get; private set; }
 
-    /// <summary>The last refusal came from a condition on what the body says.</summary>
+    /// <summary>The last denial came from a condition on the request body, which has not been read.</summary>
     public bool LacksDocument { get; private set; }
 
     /// <summary>The account that the addressed bucket belongs to, or will belong to.</summary>
     public Account BucketOwner => BucketModel.Owner ?? Signature.Identity.Account;
 
-    /// <summary>The addressed bucket as the store takes it: the one that was authorized, and no later one of its name.</summary>
+    /// <summary>The bucket that was authorized, identified by its id so that a later bucket with the same name does not match.</summary>
     public BucketRef BucketRef => new(Bucket, _bucketId);
 
-    /// <summary>A request by which clients find out what region to sign for.</summary>
+    /// <summary>Clients use these requests to find out which region to sign for.</summary>
     public override bool IsRegionDiscovery => Operation?.Name is "GetBucketLocation" or "HeadBucket";
 
     /// <summary>Binds the request to the addressed bucket, or to one other bucket.</summary>
@@ -121,7 +121,7 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
     /// <summary>The owner of an object or an upload of the addressed bucket, from the id in its record.</summary>
     public Account FindOwner(string? stored) => BucketModel.FindOwner(stored, Options);
 
-    /// <summary>For a request that mostly waits from now on.</summary>
+    /// <summary>Stops slowing down rebuilds. Call this when the request will mostly wait from now on.</summary>
     public void EndUseOfDrives()
     {
         UseOfDrives.Dispose();
@@ -136,7 +136,7 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
         base.Dispose();
     }
 
-    /// <summary>An answer that says nothing yet but whose it is.</summary>
+    /// <summary>Clears the response headers, and sets only the request id and the CORS headers.</summary>
     public void ResetResponse()
     {
         Response.Headers.Clear();
@@ -145,7 +145,7 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
         CorsAnswer.Write(this);
     }
 
-    /// <summary>Whether the signer may do something; every operation asks for its own action before it runs.</summary>
+    /// <summary>Checks that the caller may perform an action. Every operation checks its own action before it runs.</summary>
     public S3Error? Authorize(string action, string bucket, string key) =>
         Authorize(action, bucket, key, new AccessSubject(IsNamed: true) { Stored = key == Key && bucket == Bucket ? Stored : null });
 
@@ -153,7 +153,7 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
     public S3Error? AuthorizeListing(string bucket, string prefix) =>
         Authorize("s3:ListBucket", bucket, "", new AccessSubject(IsNamed: true) { Prefix = prefix });
 
-    /// <summary>Whether the signer may see more of the object; the audit log keeps what was decided about the operation itself.</summary>
+    /// <summary>Checks an additional permission without changing the decision that the audit log records.</summary>
     public bool MaySee(string action, ObjectDescription? shown = null)
     {
         AccessDecision decision = Decision;
@@ -175,7 +175,7 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
         S3RequestContext? context =
             policies is null && access?.Policy is null ? null : new S3RequestContext(this, bucket, key, subject);
 
-        // Several objects of one request are decided at a time: what others read there is for the audit log alone.
+        // The objects of one request can be authorized concurrently, so only the audit log may rely on Decision.
         AccessDecision decision = AccessRules.Decide(new AccessRequest(Signature.Identity, action, bucket, key)
         {
             Policies = policies,
@@ -218,7 +218,7 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
             return null;
         }
 
-        // An empty one is refused too: taken for none, it would delete the current version.
+        // Reject an empty id too: treating it as absent would delete the current version.
         version = null;
         if (!VersionId.TryParse(text, out VersionId parsed))
         {

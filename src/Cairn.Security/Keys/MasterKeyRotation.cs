@@ -66,7 +66,8 @@ public sealed class MasterKeyRotation(ObjectStore store, TimeProvider time)
 
         UsedMasterKeys used = found.Document.Decode(UsedMasterKeys.Decode);
         if (used.Keys.All(key => key.Leaving is null)
-            || await store.Jobs.ReadRotationAsync(cancellationToken) is not { IsOk: true, Value: { Ended: { } ended, Counts.Failed: 0 } last })
+            || await store.Jobs.ReadRotationAsync(cancellationToken)
+                is not { IsOk: true, Value: { Ended: { } ended, Counts.Failed: 0 } last })
         {
             return used;
         }

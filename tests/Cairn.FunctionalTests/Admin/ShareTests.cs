@@ -4,6 +4,7 @@ using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.FunctionalTests.Sessions;
 using Cairn.FunctionalTests.WebConsole;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Admin;
@@ -155,7 +156,7 @@ public sealed class ShareTests(S3Server server) : IDisposable
     /// <summary>A node whose links begin with the address of another one.</summary>
     private async Task<AdminClient> ConnectAsync(TestUser user) => new(new Cairn.Client.S3.S3ClientOptions
     {
-        Endpoint = await server.StartAsync(new Cairn.S3.Settings.S3Options(), change: parts => parts with { PublicAddress = server.Address }),
+        Endpoint = await server.StartAsync(new S3Options(), change: parts => parts with { PublicAddress = server.Address }),
         AccessKey = user.AccessKey,
         SecretKey = user.SecretKey,
     });

@@ -3,13 +3,12 @@ using Xunit;
 
 namespace Cairn.UnitTests.Tidy;
 
-/// <summary>Documents and messages use the words of the field, so that users find them by searching. STYLE.md lists the words.</summary>
+/// <summary>Documents and messages use the words of the field, so that users find them by searching.</summary>
 public sealed partial class VocabularyTests
 {
     [Fact]
     public void Documents_use_standard_words() => TidyAssert.None(
         from path in Repository.Files(".md")
-        where path != "STYLE.md"
         from Match word in ReplacedWord().Matches(NotProse().Replace(Repository.Read(path), " "))
         select $"{path} says \"{word.Value}\"");
 

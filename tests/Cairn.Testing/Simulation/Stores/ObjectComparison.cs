@@ -24,7 +24,7 @@ internal sealed class ObjectComparison(World world, SimRandom random, Contents c
         return (ObjectError.None, content);
     }
 
-    /// <exception cref="Cairn.Objects.Engine.Data.DataUnavailableException">As the reader throws it; what came before was right.</exception>
+    /// <exception cref="Cairn.Objects.Engine.Data.DataUnavailableException">The bytes before the failure were right.</exception>
     public async Task CompareAsync(string key, ObjectReader reader, Content content, int offset, int length)
     {
         var pipe = new Pipe(new PipeOptions(
