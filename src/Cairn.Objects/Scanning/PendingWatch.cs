@@ -61,7 +61,7 @@ internal sealed class PendingWatch(StoreEngine engine)
         // An attempt in vain gives the value a new ballot, and with it another age: it is not forgotten at once.
         foreach ((PendingSlot pending, Attempt attempt) in _attempts.ToArray())
         {
-            if (!seen.Contains(pending) && engine.Environment.Time.GetElapsedTime(attempt.Since) > LastPause)
+            if (!seen.Contains(pending) && engine.Environment.Time.GetElapsedTime(attempt.Since) > Retries.Max)
             {
                 _attempts.Remove(pending);
             }

@@ -210,7 +210,7 @@ internal static class CopyObject
         }
     }
 
-    private static void Render(Xml.XmlOutput xml, PutReceipt receipt)
+    private static void Render(XmlOutput xml, PutReceipt receipt)
     {
         xml.OpenResult("CopyObjectResult"u8);
         xml.Element("LastModified"u8, receipt.LastModified);

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cairn.Cluster.Sockets;
 
 namespace Cairn.Telemetry.Metrics;
 

@@ -1,8 +1,8 @@
+using System.IO.Hashing;
 using System.Numerics;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Quorum;
-using Cairn.Primitives.Checksums;
 
 namespace Cairn.Objects.Engine.Commit.Listing;
 
@@ -16,7 +16,7 @@ internal static class DrivePreference
 {
     public static DriveHandle[] Order(IReadOnlyList<DriveHandle> drives, ListRequest request)
     {
-        ulong page = XxHash64.Compute(request.Prefix.Span) ^ XxHash64.Compute(request.From.Span) ^ request.Bucket.Value;
+        ulong page = XxHash64.HashToUInt64(request.Prefix.Span) ^ XxHash64.HashToUInt64(request.From.Span) ^ request.Bucket.Value;
         int first = (int)(page % (uint)drives.Count);
         List<DriveHandle> online = new(drives.Count);
         for (int i = 0; i < drives.Count; i++)
