@@ -1,6 +1,7 @@
 using Cairn.Http;
 using Cairn.Http.Bodies;
 using Cairn.Http.Errors;
+using Cairn.Http.Xml;
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Records;
