@@ -1,13 +1,14 @@
 using System.Globalization;
 using System.Text.Json;
 using Cairn.Client.Admin;
+using Cairn.Http.Audit;
 using Cairn.Http.Tracing;
 using Cairn.Security.Policies.Documents;
 using Cairn.Telemetry;
 
 namespace Cairn.Admin.Live;
 
-/// <summary>Reads a line that <see cref="Audit.AuditRecord"/> wrote. Failure: a damaged line counts as one lost record.</summary>
+/// <summary>Reads a line that the audit log wrote. A damaged line counts as one lost record.</summary>
 internal static class AuditLineReader
 {
     /// <summary>Only a deletion of many objects has a longer record. It is found and listed, but not passed on whole.</summary>

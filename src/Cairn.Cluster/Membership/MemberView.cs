@@ -30,9 +30,6 @@ public sealed record MemberView
 
     public required ReadOnlyMemory<byte> Metadata { get; init; }
 
-    /// <summary>A hint: serves, and nothing speaks against sending it a request.</summary>
-    public bool IsRoutable => State == NodeState.Active && !IsSuspect && IsDirect;
-
     internal static MemberView Of(MemberRecord record) => new()
     {
         Id = record.Id,

@@ -26,7 +26,7 @@ public sealed record RemoteTarget(
     /// <summary>Requests go to BUCKET.HOST, and not to HOST/BUCKET.</summary>
     public bool IsVirtualHost { get; init; }
 
-    internal string Arn => $"arn:minio:replication::{Id}:{TargetBucket}";
+    public string Arn => $"arn:minio:replication::{Id}:{TargetBucket}";
 
     internal string Address => $"{Endpoint}/{TargetBucket}";
 

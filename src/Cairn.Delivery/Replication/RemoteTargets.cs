@@ -90,7 +90,7 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
 
         await ProbeAsync(target, request.SecretKey, cancellationToken);
         target = target with { Id = present?.Id ?? target.Id, Resyncs = present?.Resyncs ?? 0 };
-        string? problem = target.IsVirtualHost ? await store.Documents.AllowVirtualHostsAsync(cancellationToken) : null;
+        string? problem = target.IsVirtualHost ? await store.RequireAsync(StoreFeature.VirtualHosts, cancellationToken) : null;
         problem ??= await store.Targets.EnsureAsync(target.Id, cancellationToken);
         if (problem is not null)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Cairn.Objects.Documents;
 
 namespace Cairn.Delivery.Replication;
@@ -46,7 +47,8 @@ public sealed record ReplicationCheckpoint
 
     public long SentDeletes { get; init; }
 
-    internal bool IsListing => ListedKey is not null || ListedTargetKey is not null;
+    [JsonIgnore]
+    public bool IsListing => ListedKey is not null || ListedTargetKey is not null;
 
     public static string NameOf(string target) => "replication/state/" + target;
 

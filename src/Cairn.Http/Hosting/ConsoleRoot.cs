@@ -29,7 +29,7 @@ public sealed partial class ConsoleRoot
     }
 
     /// <summary>Removes the path from a request, unless the proxy has done so.</summary>
-    internal void Strip(HttpContext context)
+    public void Strip(HttpContext context)
     {
         IHttpRequestFeature request = context.Features.GetRequiredFeature<IHttpRequestFeature>();
         if (Path.Length > 0
@@ -44,7 +44,7 @@ public sealed partial class ConsoleRoot
     }
 
     /// <summary>Points the page at its files, and tells its scripts the path.</summary>
-    internal byte[] Rewrite(byte[] page) => Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(page)
+    public byte[] Rewrite(byte[] page) => Encoding.UTF8.GetBytes(Encoding.UTF8.GetString(page)
         .Replace("=\"/assets/", $"=\"{Path}/assets/", StringComparison.Ordinal)
         .Replace("data-root=\"\"", $"data-root=\"{Path}\"", StringComparison.Ordinal));
 

@@ -39,11 +39,16 @@ public sealed class TrustedProxies
     }
 
     /// <summary>The scheme for a link in a response. Any peer may choose it, because it affects only that peer's own response.</summary>
-    internal static string GetLinkScheme(HttpRequest request) => FindForwardedScheme(request) == "https" ? "https" : request.Scheme;
+    public static string GetLinkScheme(HttpRequest request)
+    {
+        ArgumentNullException.ThrowIfNull(request);
+        return FindForwardedScheme(request) == "https" ? "https" : request.Scheme;
+    }
 
     /// <summary>Gives a request the address and the scheme of the client, if it came through a trusted proxy.</summary>
-    internal void Apply(HttpContext context)
+    public void Apply(HttpContext context)
     {
+        ArgumentNullException.ThrowIfNull(context);
         if (_networks.Length == 0 || !IsTrusted(context.Connection.RemoteIpAddress))
         {
             return;

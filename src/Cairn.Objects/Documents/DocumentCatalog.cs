@@ -67,11 +67,6 @@ public sealed class DocumentCatalog
             ? $"Not every node can read {subject} yet. {obstacle}"
             : null;
 
-    /// <summary>Makes sure that every node can address a replication target as a virtual host.</summary>
-    /// <returns>Null if they can; otherwise a sentence that names the obstacle.</returns>
-    public ValueTask<string?> AllowVirtualHostsAsync(CancellationToken cancellationToken) =>
-        _requirement.EnsureAsync(ProtocolRange.WithVirtualHosts, cancellationToken);
-
     /// <summary>As SharedCache.Changed.</summary>
     internal Action<string> Changed
     {

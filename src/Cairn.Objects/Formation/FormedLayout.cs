@@ -3,9 +3,13 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Formation;
 
-/// <summary>What a node comes to when it starts.</summary>
-/// <param name="Deployment">Of the store: the same on all nodes.</param>
-/// <param name="Layout">Agreed; all drives of this node have their places in it.</param>
-/// <param name="Watch">For what is agreed later.</param>
-/// <param name="Register">For what is to be changed.</param>
-public sealed record FormedLayout(DeploymentId Deployment, StoreLayout Layout, LayoutWatch Watch, ILayoutRegister Register);
+/// <summary>The agreed layout with which a node starts.</summary>
+/// <param name="Deployment">The id of the store, which is the same on all nodes.</param>
+/// <param name="Layout">The layout, in which every drive of this node has a place.</param>
+/// <param name="Watch">Reports later layouts.</param>
+/// <param name="Register">Changes the layout.</param>
+public sealed record FormedLayout(DeploymentId Deployment, StoreLayout Layout, LayoutWatch Watch, ILayoutRegister Register)
+{
+    /// <summary>Whether this node has just created the store by proposing its first layout.</summary>
+    public bool IsNewStore { get; init; }
+}

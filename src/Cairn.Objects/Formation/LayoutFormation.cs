@@ -40,6 +40,7 @@ public sealed class LayoutFormation
     private long _version;
     private DeploymentId _deployment;
     private int _turn;
+    private bool _hasProposedFirst;
 
     private LayoutFormation(
         IFormationNodes nodes, AgreementAcceptor acceptor, TimeProvider time, IEntropy entropy, Action<string> waiting)
@@ -83,7 +84,7 @@ public sealed class LayoutFormation
                 VoterEntry entry = new(nodes.Names[nodes.Self], formation._entry!, layout);
                 LayoutWatch watch = new(formation._agreement!, formation._version, entry, time);
                 AgreedLayout register = new(formation._agreement!, nodes);
-                return new FormedLayout(formation._deployment, layout, watch, register);
+                return new FormedLayout(formation._deployment, layout, watch, register) { IsNewStore = formation._hasProposedFirst };
             }
 
             await Task.Delay(Pause, time, cancellationToken);
@@ -182,6 +183,8 @@ public sealed class LayoutFormation
         }
 
         AgreedDocument first = new(DeploymentId.New(_entropy), 1, LayoutCodec.Encode(layout));
+        _hasProposedFirst = true;
+
         // If another node came first, the next round reads its layout.
         _ = await _agreement!.TryChangeAsync(first, cancellationToken);
         return null;

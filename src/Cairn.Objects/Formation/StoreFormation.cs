@@ -27,9 +27,25 @@ public sealed class StoreFormation : IAsyncDisposable
     // Calls of a drive that hangs do not end. The other drives are closed all the same, and their calls end at once.
     private static readonly TimeSpan CloseLimit = TimeSpan.FromSeconds(3);
 
+    private static readonly TimeSpan UsageRetryDelay = TimeSpan.FromMilliseconds(200);
+
     private readonly ILogger _logger;
     private readonly OwnDrives _own;
+    private readonly FormedLayout _formed;
     private readonly TimeProvider _time;
+
+    /// <returns>The delay before the next attempt, or null if no further attempt is needed.</returns>
+    private async ValueTask<TimeSpan?> TryTrackUsageAsync(CancellationToken stop)
+    {
+        IReadOnlyList<NodeStanding> nodes = await _formed.Register.AskAsync(stop);
+        if (nodes.Any(node => node.Version is > 0 and < ProtocolRange.WithUsage))
+        {
+            // The store began with an older release, so updating that node later must not prevent a rollback.
+            return null;
+        }
+
+        return await Store.Usage.KeepAsync(stop) is null ? null : UsageRetryDelay;
+    }
 
     private StoreFormation(
         FormedLayout formed, ObjectStore store, OwnDrives own, ClusterConnections? connections, StoreFormationParts parts)
@@ -39,6 +55,7 @@ public sealed class StoreFormation : IAsyncDisposable
         Store = store;
         Connections = connections;
         _own = own;
+        _formed = formed;
         _logger = parts.Logger;
         _time = parts.Environment.Time;
     }
@@ -128,6 +145,19 @@ public sealed class StoreFormation : IAsyncDisposable
             }
 
             throw;
+        }
+    }
+
+    /// <summary>Turns on usage tracking if this node has just created the store, which has no older release to roll back to.</summary>
+    /// <remarks>
+    /// A single node does this before it serves. In a cluster the other nodes must open the store first, so a job waits for them. If this
+    /// node stops before then, the store stays without tracking until an administrator turns it on.
+    /// </remarks>
+    public async Task TrackUsageOfNewStoreAsync(CancellationToken stop)
+    {
+        if (_formed.IsNewStore && (Connections is not null || await TryTrackUsageAsync(stop) is not null))
+        {
+            Store.Jobs.Start("usage-setup", TryTrackUsageAsync);
         }
     }
 

@@ -173,30 +173,27 @@ public sealed class ObjectStore : IAsyncDisposable
     /// <summary>The state that the store shares with other sites.</summary>
     public ReplicaCatalog Replicas { get; }
 
+    /// <summary>Enables a feature if every node supports it. This prevents a rollback to releases without that feature.</summary>
+    /// <returns>Null on success; otherwise a sentence with the obstacle and the remedy.</returns>
+    public ValueTask<string?> RequireAsync(StoreFeature feature, CancellationToken cancellationToken) =>
+        _requirement.EnsureAsync((byte)feature, cancellationToken);
+
     /// <summary>Creates a bucket. The error BucketAlreadyExists carries the existing bucket.</summary>
     public ValueTask<ObjectResult<BucketDescription>> CreateBucketAsync(
         string bucket, CancellationToken cancellationToken) =>
         CreateBucketAsync(new NewBucket(bucket), cancellationToken);
 
     /// <summary>Creates a bucket with an owner or other initial properties.</summary>
-    /// <returns>
-    /// NodesOutdated if a node does not support owners or object lock; <see cref="AllowOwnersAsync"/> and <see
-    /// cref="AllowLocksAsync"/> name that node.
-    /// </returns>
+    /// <returns>NodesOutdated if a node does not support owners or object lock; <see cref="RequireAsync"/> names that node.</returns>
     public async ValueTask<ObjectResult<BucketDescription>> CreateBucketAsync(NewBucket bucket, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(bucket);
-        bool isKnown = (bucket.Owner.Length == 0 || await AllowOwnersAsync(cancellationToken) is null)
-            && (!bucket.HasLock || await AllowLocksAsync(cancellationToken) is null);
+        bool isKnown = (bucket.Owner.Length == 0 || await RequireAsync(StoreFeature.Owners, cancellationToken) is null)
+            && (!bucket.HasLock || await RequireAsync(StoreFeature.Locks, cancellationToken) is null);
         return isKnown
             ? await ChangeBucketAsync(bucket.Name, () => _buckets.CreateAsync(bucket, cancellationToken), cancellationToken)
             : ObjectError.NodesOutdated;
     }
-
-    /// <summary>Enables buckets that belong to other accounts. This prevents a rollback to releases without that feature.</summary>
-    /// <returns>Null on success; otherwise a sentence with the obstacle and the remedy.</returns>
-    public ValueTask<string?> AllowOwnersAsync(CancellationToken cancellationToken) =>
-        _requirement.EnsureAsync(ProtocolRange.WithOwners, cancellationToken);
 
     /// <summary>A bucket with its versioning and tags. Cached in memory: cheap enough for every request.</summary>
     public ValueTask<ObjectResult<BucketDescription>> GetBucketAsync(
@@ -217,7 +214,7 @@ public sealed class ObjectStore : IAsyncDisposable
         ChangeBucketAsync(bucket.Name, () => _buckets.UpdateAsync(bucket, change, cancellationToken), cancellationToken);
 
     /// <summary>Enables object lock for a bucket, or changes its default retention.</summary>
-    /// <returns>Also VersioningRequired, and NodesOutdated (<see cref="AllowLocksAsync"/> says which node).</returns>
+    /// <returns>Also VersioningRequired, and NodesOutdated (<see cref="RequireAsync"/> says which node).</returns>
     public async ValueTask<ObjectResult<BucketDescription>> SetLockAsync(
         BucketRef bucket, BucketLock bucketLock, CancellationToken cancellationToken)
     {
@@ -225,17 +222,9 @@ public sealed class ObjectStore : IAsyncDisposable
         ObjectResult<BucketDescription> found = await _buckets.FindAsync(bucket, cancellationToken);
         return !found.IsOk ? found
             : found.Value.Versioning != BucketVersioning.Enabled ? ObjectError.VersioningRequired
-            : await AllowLocksAsync(cancellationToken) is not null ? ObjectError.NodesOutdated
+            : await RequireAsync(StoreFeature.Locks, cancellationToken) is not null ? ObjectError.NodesOutdated
             : await UpdateBucketAsync(bucket, present => present with { Lock = bucketLock }, cancellationToken);
     }
-
-    /// <summary>As AllowOwnersAsync, for object lock.</summary>
-    public ValueTask<string?> AllowLocksAsync(CancellationToken cancellationToken) =>
-        _requirement.EnsureAsync(ProtocolRange.WithLocks, cancellationToken);
-
-    /// <summary>As AllowOwnersAsync, for encrypted objects.</summary>
-    public ValueTask<string?> AllowEncryptionAsync(CancellationToken cancellationToken) =>
-        _requirement.EnsureAsync(ProtocolRange.WithEncryption, cancellationToken);
 
     /// <summary>Checks that this node has the master key that the request needs.</summary>
     /// <returns>None, NoMasterKey, UnknownMasterKey or a quorum error.</returns>
@@ -294,10 +283,6 @@ public sealed class ObjectStore : IAsyncDisposable
     public ValueTask<ObjectResult<VersionId>> FindVersionAsync(
         BucketRef bucket, string key, Guid origin, CancellationToken cancellationToken) =>
         _origins.FindAsync(bucket, key, origin, cancellationToken);
-
-    /// <summary>As AllowOwnersAsync, for versions of another store.</summary>
-    public ValueTask<string?> AllowOriginsAsync(CancellationToken cancellationToken) =>
-        _requirement.EnsureAsync(ProtocolRange.WithOrigins, cancellationToken);
 
     /// <summary>Copies on the server side; a self-copy that only replaces metadata does not move bytes.</summary>
     public ValueTask<ObjectResult<PutReceipt>> CopyAsync(CopyRequest request, CancellationToken cancellationToken) =>
@@ -388,10 +373,6 @@ public sealed class ObjectStore : IAsyncDisposable
             ? await _changer.ChangeAsync(bucket, key, version, record => record.With(change), cancellationToken)
             : ObjectError.NodesOutdated;
     }
-
-    /// <summary>As AllowOwnersAsync, for access control lists of objects.</summary>
-    public ValueTask<string?> AllowAclsAsync(CancellationToken cancellationToken) =>
-        _requirement.EnsureAsync(ProtocolRange.WithFields, cancellationToken);
 
     public ValueTask<ObjectResult<ObjectPage>> ListAsync(ObjectQuery query, CancellationToken cancellationToken) =>
         _objectLister.ListAsync(query, cancellationToken);

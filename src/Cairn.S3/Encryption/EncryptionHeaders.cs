@@ -2,6 +2,7 @@ using System.Text.Json;
 using Cairn.Http.Errors;
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.S3.Requests;
 using Cairn.S3.Settings;
@@ -84,9 +85,9 @@ public static class EncryptionHeaders
 
         // A header that is set to null is left out.
         IHeaderDictionary headers = call.Response.Headers;
-        headers[S3Headers.Encryption] = Find(S3Headers.Encryption, encryption);
-        headers[S3Headers.KmsKey] = Find(S3Headers.KmsKey, encryption);
-        headers[S3Headers.CustomerAlgorithm] = Find(S3Headers.CustomerAlgorithm, encryption);
+        headers[S3Headers.Encryption] = S3RequestContext.FindEncryptionHeader(S3Headers.Encryption, encryption);
+        headers[S3Headers.KmsKey] = S3RequestContext.FindEncryptionHeader(S3Headers.KmsKey, encryption);
+        headers[S3Headers.CustomerAlgorithm] = S3RequestContext.FindEncryptionHeader(S3Headers.CustomerAlgorithm, encryption);
         if (encryption.Kind == EncryptionKind.SseC)
         {
             headers[CustomerKeyHeaders.KeyMd5] = call.Header(CustomerKeyHeaders.KeyMd5);
@@ -115,7 +116,7 @@ public static class EncryptionHeaders
 
     /// <summary>Why nothing can be encrypted yet; null: all nodes know encryption.</summary>
     public static async ValueTask<S3Error?> RequireSupportAsync(S3Call call) =>
-        await call.Store.AllowEncryptionAsync(call.Cancellation) is { } problem
+        await call.Store.RequireAsync(StoreFeature.Encryption, call.Cancellation) is { } problem
             ? S3Error.ServiceUnavailable.Because($"Not all nodes support encryption yet. {problem}")
             : null;
 

@@ -53,6 +53,23 @@ internal static class LockHeaders
         }
     }
 
+    /// <summary>Reads the date until which a version is to be kept. A version of another store may have one that has come.</summary>
+    /// <param name="call">The request.</param>
+    /// <param name="argument">The header or element that has the date.</param>
+    /// <param name="text">Its value.</param>
+    /// <param name="until">The date.</param>
+    public static S3Error? TryReadUntil(S3Call call, string argument, string text, out DateTimeOffset until)
+    {
+        DateTimeOffset now = call.Time.GetUtcNow();
+        string? problem = !LockText.TryParseDate(text, out until) ? "The retain until date must be provided in ISO 8601 format"
+            : until <= now && !call.IsReplication ? "The retain until date must be in the future!"
+            : until > now.AddYears(DefaultRetention.MostYears) ? "The retain until date must be within 100 years"
+            : null;
+        return problem is null
+            ? null
+            : S3Error.InvalidArgument.Because(problem).With("ArgumentName", argument).With("ArgumentValue", text);
+    }
+
     private static S3Error? TryReadRetention(S3Call call, out Retention? retention)
     {
         retention = null;
@@ -75,7 +92,7 @@ internal static class LockHeaders
             return Refuse(S3Headers.LockMode, modeText, "Unknown wormMode directive.");
         }
 
-        S3Error? error = LockText.TryReadUntil(call, S3Headers.RetainUntil, untilText, out DateTimeOffset until);
+        S3Error? error = TryReadUntil(call, S3Headers.RetainUntil, untilText, out DateTimeOffset until);
         retention = new Retention(mode, until);
         return error;
     }

@@ -1,5 +1,6 @@
 using Cairn.Http.Errors;
 using Cairn.Objects;
+using Cairn.Objects.Store;
 using Cairn.S3.Buckets;
 using Cairn.S3.Requests;
 using Cairn.S3.Settings;
@@ -61,7 +62,7 @@ internal static class ObjectAcl
             return error.ToS3();
         }
 
-        return await call.Store.AllowAclsAsync(call.Cancellation) is { } obstacle
+        return await call.Store.RequireAsync(StoreFeature.Acls, call.Cancellation) is { } obstacle
             ? S3Error.ServiceUnavailable.Because($"Not all nodes support object ACLs yet. {obstacle}")
             : error.ToS3();
     }

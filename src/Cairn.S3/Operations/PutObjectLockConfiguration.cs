@@ -2,6 +2,7 @@ using Cairn.Http.Bodies;
 using Cairn.Http.Errors;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Store;
 using Cairn.S3.Locks;
 using Cairn.S3.Requests;
 
@@ -31,7 +32,7 @@ internal static class PutObjectLockConfiguration
 
     /// <summary>The S3 error for a store error of a request that wanted object lock for a bucket.</summary>
     public static async ValueTask<S3Error> ToErrorAsync(S3Call call, ObjectError error) =>
-        error == ObjectError.NodesOutdated && await call.Store.AllowLocksAsync(call.Cancellation) is { } obstacle
+        error == ObjectError.NodesOutdated && await call.Store.RequireAsync(StoreFeature.Locks, call.Cancellation) is { } obstacle
             ? S3Error.ServiceUnavailable.Because($"Not all nodes support object lock yet. {obstacle}")
             : error.ToS3();
 }

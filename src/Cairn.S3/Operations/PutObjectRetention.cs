@@ -63,7 +63,7 @@ internal static class PutObjectRetention
                 "Specify a Mode (GOVERNANCE or COMPLIANCE) and a RetainUntilDate.");
         }
 
-        S3Error? error = LockText.TryReadUntil(call, "RetainUntilDate", until, out DateTimeOffset date);
+        S3Error? error = LockHeaders.TryReadUntil(call, "RetainUntilDate", until, out DateTimeOffset date);
         retention = new Retention(mode, date);
         return error;
     }

@@ -3,6 +3,7 @@ using Cairn.Http.Errors;
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.S3.Requests;
 
@@ -91,7 +92,7 @@ internal static class ReplicationHeaders
     /// <summary>The S3 error for a store error of a version that another store hands over.</summary>
     public static async ValueTask<S3Error> ToErrorAsync(S3Call call, ObjectError error) => error switch
     {
-        ObjectError.NodesOutdated when await call.Store.AllowOriginsAsync(call.Cancellation) is { } obstacle =>
+        ObjectError.NodesOutdated when await call.Store.RequireAsync(StoreFeature.Origins, call.Cancellation) is { } obstacle =>
             S3Error.ServiceUnavailable.Because($"Not all nodes support versions replicated from another store yet. {obstacle}"),
         ObjectError.VersioningRequired => S3Error.InvalidBucketState.Because(
             "Versions replicated from another store keep their IDs, which requires versioning. Enable versioning on the bucket."),

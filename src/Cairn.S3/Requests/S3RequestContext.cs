@@ -100,7 +100,7 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, A
     };
 
     /// <summary>What a request would have sent for an object that is encrypted so.</summary>
-    private static string? FindEncryptionHeader(string header, ObjectEncryption? encryption) => (header, encryption?.Kind) switch
+    internal static string? FindEncryptionHeader(string header, ObjectEncryption? encryption) => (header, encryption?.Kind) switch
     {
         (S3Headers.Encryption, EncryptionKind.SseS3) => ServerSideEncryption.Aes256,
         (S3Headers.Encryption, EncryptionKind.SseKms) => ServerSideEncryption.Kms,

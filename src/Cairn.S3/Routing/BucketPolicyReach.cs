@@ -22,8 +22,6 @@ internal static class BucketPolicyReach
            select (action, row.Level == ResourceLevel.Object),
     ];
 
-    /// <param name="bucket">The bucket that the policy belongs to.</param>
-    /// <param name="policy">A document that the parser has accepted.</param>
     /// <summary>Parses a policy that a client wants to store.</summary>
     /// <exception cref="S3Exception">MalformedPolicy, with the reason.</exception>
     public static string Parse(S3Call call, ReadOnlyMemory<byte> document)
@@ -32,6 +30,8 @@ internal static class BucketPolicyReach
         return FindProblem(call.Bucket, document) is { } problem ? throw new S3Exception(S3Error.MalformedPolicy.Because(problem)) : text;
     }
 
+    /// <param name="bucket">The bucket that the policy belongs to.</param>
+    /// <param name="policy">A document that the parser has accepted.</param>
     /// <returns>A sentence about the first such statement; null if there is none.</returns>
     private static string? FindProblem(string bucket, ReadOnlyMemory<byte> policy)
     {

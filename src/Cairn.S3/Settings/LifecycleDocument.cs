@@ -40,7 +40,7 @@ public static class LifecycleDocument
 
     /// <summary>The rules of a document that nobody has set for a bucket yet.</summary>
     /// <exception cref="S3Exception">As for <see cref="Parse"/>.</exception>
-    internal static LifecycleRules ReadDraft(ReadOnlyMemory<byte> document) => Read(WithIds(XmlInput.Parse(document, Root)));
+    public static LifecycleRules ReadDraft(ReadOnlyMemory<byte> document) => Read(WithIds(XmlInput.Parse(document, Root)));
 
     /// <summary>The rules that were set for a bucket; null when there are none.</summary>
     /// <exception cref="S3Exception">A newer release wrote them.</exception>

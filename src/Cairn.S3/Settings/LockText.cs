@@ -40,21 +40,4 @@ internal static class LockText
             && text[TimeMark] == 'T'
             && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out until);
     }
-
-    /// <summary>Reads the date until which a version is to be kept. A version of another store may have one that has come.</summary>
-    /// <param name="call">The request.</param>
-    /// <param name="argument">The header or element that has the date.</param>
-    /// <param name="text">Its value.</param>
-    /// <param name="until">The date.</param>
-    public static S3Error? TryReadUntil(ApiCall call, string argument, string text, out DateTimeOffset until)
-    {
-        DateTimeOffset now = call.Time.GetUtcNow();
-        string? problem = !TryParseDate(text, out until) ? "The retain until date must be provided in ISO 8601 format"
-            : until <= now && !call.IsReplication ? "The retain until date must be in the future!"
-            : until > now.AddYears(DefaultRetention.MostYears) ? "The retain until date must be within 100 years"
-            : null;
-        return problem is null
-            ? null
-            : S3Error.InvalidArgument.Because(problem).With("ArgumentName", argument).With("ArgumentValue", text);
-    }
 }

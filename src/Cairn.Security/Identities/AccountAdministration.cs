@@ -38,7 +38,7 @@ public sealed class AccountAdministration(ObjectStore store, AccountDirectory ac
             return wrong;
         }
 
-        return await store.AllowOwnersAsync(cancellationToken) is { } obstacle
+        return await store.RequireAsync(StoreFeature.Owners, cancellationToken) is { } obstacle
             ? new IdentityProblem(IdentityError.Unavailable, $"Not all nodes support accounts yet. {obstacle}")
             : await accounts.Open(account).AdministerAsync(
                 edit =>

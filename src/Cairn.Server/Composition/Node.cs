@@ -72,13 +72,14 @@ internal sealed class Node : IAsyncDisposable
     public TableHost? Tables { get; private init; }
 
     /// <summary>Null: the store is no site.</summary>
-    public Site? Site { get; private init; }
+    public Site? Site => Parts.Site;
 
-    private AuditLog? Audit { get; init; }
+    /// <summary>The services that the node's APIs use.</summary>
+    public required ApiParts Parts { get; init; }
 
     public required NodeTelemetry Telemetry { private get; init; }
 
-    public required MemoryBudget Memory { get; init; }
+    public MemoryBudget Memory => Parts.Memory;
 
     public StoreLayout Layout => _formation.Layout;
 
@@ -118,6 +119,7 @@ internal sealed class Node : IAsyncDisposable
             await OwnDriveOpening.RememberAsync(drives, known, logger); // (4)
             (ObjectStore store, DriveLog driveLog) = (formation.Store, new(logger, drives.Bays));
             driveLog.Follow(store);
+            await formation.TrackUsageOfNewStoreAsync(stop);
             store.Events.Start(model.EventTargets, NotificationDocument.Find);
             MasterKeyWatch watch = WatchOf(model, masterKeys, formation, environment, logger);
             await StartAsync(watch, store, () => ClockDeviationOf(own, formation), stop);
@@ -129,7 +131,7 @@ internal sealed class Node : IAsyncDisposable
             RootPasswordRenewal.Start(model, root, credentials, logger, stop);
             ServingState serving = new();
             TableHost? tables = TablesOf(model, root, addresses, own, (store, environment), logs);
-            ApiEndpoint api = new(new ApiParts
+            ApiParts parts = new()
             {
                 Serving = serving,
                 Memory = environment.Memory,
@@ -151,7 +153,8 @@ internal sealed class Node : IAsyncDisposable
                 CertificateEnd = addresses.CertificateEnd,
                 Time = environment.Time,
                 Logs = logs,
-            });
+            };
+            ApiEndpoint api = new(parts);
             api.Telemetry.Start(model.Otlp);
             ClientEndpoints endpoints = await ClientEndpoints.StartAsync(addresses, api, environment.Memory, logs); // (5)
             formation.Connections?.Membership.Agent.Activate();
@@ -159,7 +162,7 @@ internal sealed class Node : IAsyncDisposable
             store.Jobs.StartLifecycle(LifecycleOf(model, own, formation));
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
             return new(drives, formation, endpoints, serving, driveLog, logger)
-                { Audit = audit, Memory = environment.Memory, Telemetry = api.Telemetry, Tables = tables, Site = site };
+                { Parts = parts, Telemetry = api.Telemetry, Tables = tables };
         }
         catch
         {
@@ -200,7 +203,7 @@ internal sealed class Node : IAsyncDisposable
         // These are disposed from the last to the first, and each of them even if an earlier one throws.
         await using (Drives)
         await using (_formation)
-        await using (Audit)
+        await using (Parts.Audit)
         await using (Site)
         await using (Telemetry)
         await using (Tables)
@@ -240,7 +243,7 @@ internal sealed class Node : IAsyncDisposable
         }
         catch (Exception failure) when (failure is InvalidDataException or IOException)
         {
-            // Nor do other objects have to wait for what the job finds again, and tells.
+            // Start anyway: unencrypted objects need no key, and the job retries and reports the error.
         }
 
         store.Jobs.StartRotations(clockDeviation);

@@ -100,7 +100,7 @@ public sealed class TableHost : IAsyncDisposable
     /// <summary>True once requests are served; false if the store or the memory is not fit for tables, or after disposal.</summary>
     public Task<bool> Started { get; private set; } = Task.FromResult(false);
 
-    internal string NodeId => _model.Tables.NodeId;
+    public string NodeId => _model.Tables.NodeId;
 
     internal TablePorts Ports { get; }
 

@@ -73,15 +73,17 @@ public sealed class AdminApiTests(S3Server server)
     {
         using AdminClient client = new(Options(S3Server.SecretKey));
         IMasterKeys keys = server.Store.MasterKeys!;
-        string needed = TempStore.MasterKeyNames[1];
+        string needed = S3Server.MasterKeyNames[1];
         Assert.Equal(ObjectError.None, await keys.PrepareAsync(needed, TestContext.Current.CancellationToken));
         EncryptionStatus status = await client.GetEncryptionAsync(TestContext.Current.CancellationToken);
         EncryptionNode node = Assert.Single(status.Nodes);
         Assert.Equal(
-            (TempStore.Node, TempStore.MasterKeyNames[0], "memory", null), (node.Name, node.Current, node.Source, node.Problem));
-        Assert.Equal(TempStore.MasterKeyNames, status.Keys.Select(key => key.Name));
+            (server.NodeName, S3Server.MasterKeyNames[0], server.MasterKeyFile, null),
+            (node.Name, node.Current, node.Source, node.Problem));
+        Assert.Equal(S3Server.MasterKeyNames, status.Keys.Select(key => key.Name));
         Assert.Equal(keys.GetReport().Keys.Select(key => key.Fingerprint), status.Keys.Select(key => key.Fingerprint));
-        Assert.True(status.Keys[1] is { UsedSince: not null, UnusedSince: null, Nodes: [TempStore.Node], MissingOn: [] });
+        Assert.True(status.Keys[1] is { UsedSince: not null, UnusedSince: null, MissingOn: [] });
+        Assert.Equal([server.NodeName], status.Keys[1].Nodes);
     }
 
     // Other tests' objects have the other keys: they are not replaced here.
@@ -89,7 +91,7 @@ public sealed class AdminApiTests(S3Server server)
     public async Task Root_has_master_keys_replaced_and_sees_how_far_that_is()
     {
         using AdminClient client = new(Options(S3Server.SecretKey));
-        (string current, string key) = (TempStore.MasterKeyNames[0], TempStore.MasterKeyNames[2]);
+        (string current, string key) = (S3Server.MasterKeyNames[0], S3Server.MasterKeyNames[2]);
         Assert.Equal(ObjectError.None, await server.Store.MasterKeys!.PrepareAsync(key, TestContext.Current.CancellationToken));
         foreach (string wrong in new[] { "unheard-of", current })
         {

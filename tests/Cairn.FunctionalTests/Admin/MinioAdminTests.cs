@@ -130,13 +130,13 @@ public sealed class MinioAdminTests(S3Server server)
     public async Task Master_keys_are_shown_as_those_of_a_key_service()
     {
         JsonElement status = await ReadAsync("key/status", "key-id=", Kms);
-        Assert.Equal(TempStore.MasterKeyNames[0], status.GetProperty("key-id").GetString());
+        Assert.Equal(S3Server.MasterKeyNames[0], status.GetProperty("key-id").GetString());
         Assert.False(status.TryGetProperty("encryption-error", out _));
         status = await ReadAsync("key/status", "key-id=unheard-of", Kms);
         Assert.Contains("no master key unheard-of", status.GetProperty("encryption-error").GetString(), StringComparison.Ordinal);
 
         Assert.Equal(
-            TempStore.MasterKeyNames,
+            S3Server.MasterKeyNames,
             (await ReadAsync("key/list", "pattern=%2A", Kms)).EnumerateArray().Select(key => key.GetProperty("name").GetString()));
         Assert.Equal(
             "older/key",

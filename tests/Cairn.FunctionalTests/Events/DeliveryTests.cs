@@ -21,15 +21,14 @@ public sealed class DeliveryTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        await _server.InitializeAsync();
-        _bucket = await _server.NewBucketAsync();
-        Uri address = await _server.StartAsync(new S3Options(), port: _ => async context =>
+        Uri address = await _server.ListenAsync(async context =>
         {
             JsonNode body = (await JsonNode.ParseAsync(context.Request.Body, cancellationToken: context.RequestAborted))!;
             string line = $"{body["EventName"]} {body["Key"]}".Replace($"{_bucket}/", "", StringComparison.Ordinal);
             context.Response.StatusCode = !line.Contains("poison", StringComparison.Ordinal) && _received.Writer.TryWrite(line) ? 200 : 400;
         });
-        _server.Store.Events.Start([new EventWebhook("hook", address, null, "us-east-1")], NotificationDocument.Find);
+        await _server.InitializeAsync([new EventWebhook("hook", address, null, "us-east-1")]);
+        _bucket = await _server.NewBucketAsync();
     }
 
     public ValueTask DisposeAsync() => _server.DisposeAsync();

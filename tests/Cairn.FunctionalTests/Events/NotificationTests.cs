@@ -10,7 +10,7 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Events;
 
-/// <summary>Rules, webhooks and listeners. The store is this class's own, because it has targets.</summary>
+/// <summary>Rules, webhooks and listeners. The store is this class's own, because listeners affect the whole store.</summary>
 public sealed class NotificationTests(S3Server server) : IClassFixture<S3Server>
 {
     private const string Queue = "<Queue>arn:minio:sqs::PRIMARY:webhook</Queue>";
@@ -24,18 +24,19 @@ public sealed class NotificationTests(S3Server server) : IClassFixture<S3Server>
     {
         Channel<(string Authorization, JsonNode Body)> received = Channel.CreateUnbounded<(string, JsonNode)>();
         int requests = 0;
-        Uri address = await server.StartAsync(new S3Options(), port: _ => async context =>
+        await using S3Server node = new();
+        Uri address = await node.ListenAsync(async context =>
         {
             context.Response.StatusCode = Interlocked.Increment(ref requests) == 1 ? 500 : 200;
             JsonNode body = (await JsonNode.ParseAsync(context.Request.Body, cancellationToken: context.RequestAborted))!;
             received.Writer.TryWrite((context.Request.Headers.Authorization.ToString(), body));
         });
-        server.Store.Events.Start([new EventWebhook("primary", address, "secret", "us-east-1")], NotificationDocument.Find);
-        string bucket = await server.NewBucketAsync();
-        Assert.Equal(200, (await server.Raw.SendAsync(Put(bucket, Queue + Created + Filter))).Status);
-        Assert.Contains(Queue + Created + Filter, (await server.Raw.GetAsync($"/{bucket}", "notification")).Text, StringComparison.Ordinal);
-        await server.Raw.PutAsync($"/{bucket}/other.txt", "x");
-        await server.Raw.PutAsync($"/{bucket}/a/b%20c%2B.jpg", "123", ("x-amz-meta-made-by", "me"));
+        await node.InitializeAsync([new EventWebhook("primary", address, "secret", "us-east-1")]);
+        string bucket = await node.NewBucketAsync();
+        Assert.Equal(200, (await node.Raw.SendAsync(Put(bucket, Queue + Created + Filter))).Status);
+        Assert.Contains(Queue + Created + Filter, (await node.Raw.GetAsync($"/{bucket}", "notification")).Text, StringComparison.Ordinal);
+        await node.Raw.PutAsync($"/{bucket}/other.txt", "x");
+        await node.Raw.PutAsync($"/{bucket}/a/b%20c%2B.jpg", "123", ("x-amz-meta-made-by", "me"));
 
         (string authorization, JsonNode first) = await received.Reader.ReadAsync(Token);
         Assert.True(JsonNode.DeepEquals(first, (await received.Reader.ReadAsync(Token)).Body));
@@ -45,17 +46,17 @@ public sealed class NotificationTests(S3Server server) : IClassFixture<S3Server>
         JsonNode made = first["Records"]![0]!["s3"]!["object"]!;
         Assert.Equal(
             ("a%2Fb+c%2B.jpg", 3, "me"), ((string?)made["key"], (int)made["size"]!, (string?)made["userMetadata"]!["X-Amz-Meta-Made-By"]));
-        using TestUser root = TestUser.Root(server);
+        using TestUser root = TestUser.Root(node);
         while (await root.Admin.ListEventTargetsAsync(Token) is not [{ State: "ok", Sent: > 0, WaitingSince: null }])
         {
             await Task.Delay(TimeSpan.FromMilliseconds(50), Token);
         }
 
-        Assert.Equal(200, (await server.Raw.SendAsync(Put(bucket, "").WithText("<NotificationConfiguration/>"))).Status);
-        Assert.Empty((await server.Raw.GetAsync($"/{bucket}", "notification")).Xml.Elements());
-        using TestTenant tenant = await TestTenant.AddAsync(server);
+        Assert.Equal(200, (await node.Raw.SendAsync(Put(bucket, "").WithText("<NotificationConfiguration/>"))).Status);
+        Assert.Empty((await node.Raw.GetAsync($"/{bucket}", "notification")).Xml.Elements());
+        using TestTenant tenant = await TestTenant.AddAsync(node);
         RawRequest foreign = Put(await tenant.AddBucketAsync(), Queue + Created) with { Signer = tenant.Root.Signer };
-        Assert.Equal("AccessDenied", (await server.Raw.SendAsync(foreign)).Code);
+        Assert.Equal("AccessDenied", (await node.Raw.SendAsync(foreign)).Code);
     }
 
     [Fact]

@@ -32,7 +32,7 @@ public sealed class HealthTests(S3Server server)
     [Fact]
     public async Task Full_store_is_ready_and_says_that_it_refuses_writes()
     {
-        await using TempStore full = await TempStore.StartAsync(new LocalDriveOptions { ReserveBytes = 1L << 60 });
+        await using FullStore full = await FullStore.StartAsync();
         ServingState serving = new();
         ReadinessCheck readiness = new(full.Store, full.Cluster, serving, TimeProvider.System);
         ReadinessReport report = await readiness.RunAsync(TestContext.Current.CancellationToken);

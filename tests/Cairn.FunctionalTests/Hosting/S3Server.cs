@@ -1,5 +1,6 @@
+using System.Collections.Concurrent;
 using System.Net;
-using System.Reflection;
+using System.Security.Cryptography;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
@@ -9,20 +10,18 @@ using Cairn.Http.Calls;
 using Cairn.Http.Hosting;
 using Cairn.Http.Targets;
 using Cairn.Objects.Engine;
+using Cairn.Objects.Events;
+using Cairn.Objects.Store;
 using Cairn.Primitives.SigV4;
 using Cairn.S3.Settings;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
+using Cairn.Server.Composition;
 using Cairn.Server.Http;
+using Cairn.Server.Options;
 using Cairn.Telemetry.Audit;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -30,17 +29,20 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Hosting;
 
-/// <summary>
-/// One S3 API on a real Kestrel and a real store, shared by all tests; each takes a bucket of its own.
-/// </summary>
+/// <summary>The same node that <c>cairn server</c> starts, on four temporary drives. Tests share it, each with its own bucket.</summary>
 public sealed class S3Server : IAsyncLifetime
 {
     public const string AccessKey = "functionaltestkey";
     public const string SecretKey = "functional test secret / with + odd = characters";
     public const string Domain = "s3.cairn.test";
 
-    private readonly List<WebApplication> _applications = [];
-    private TempStore? _store;
+    /// <summary>New objects use the first one.</summary>
+    internal static readonly string[] MasterKeyNames = ["test-key", "older/key", "spare-key"];
+
+    private const int SecretKeyBytes = 32;
+
+    private readonly ConcurrentQueue<HttpEndpoint> _endpoints = [];
+    private readonly string _root = Directory.CreateTempSubdirectory("cairn-functional-").FullName;
     private int _lastBucket;
 
     /// <summary>Where the API listens.</summary>
@@ -54,18 +56,55 @@ public sealed class S3Server : IAsyncLifetime
     /// <summary>Raw requests, signed unless a test says otherwise.</summary>
     public RawS3 Raw { get; private set; } = null!;
 
-    internal Cairn.Objects.Store.ObjectStore Store => _store!.Store;
+    internal ObjectStore Store => Node.Parts.Store;
 
-    public async ValueTask InitializeAsync()
+    internal string NodeName => Node.Parts.Cluster.OwnNode;
+
+    internal string MasterKeyFile => Path.Combine(_root, "master-keys");
+
+    private Node Node { get; set; } = null!;
+
+    public ValueTask InitializeAsync() => InitializeAsync([]);
+
+    /// <summary>Starts the node with event targets.</summary>
+    public async ValueTask InitializeAsync(IReadOnlyList<IEventTarget> targets)
     {
-        _store = await TempStore.StartAsync();
-        Address = await StartAsync(new S3Options { Domains = [Domain] });
+        await File.WriteAllLinesAsync(
+            MasterKeyFile,
+            MasterKeyNames.Select(name => $"{name}:{Convert.ToBase64String(RandomNumberGenerator.GetBytes(SecretKeyBytes))}"));
+        Dictionary<string, string> variables = new()
+        {
+            ["CAIRN_ADDRESS"] = "127.0.0.1:0",
+            ["CAIRN_CONSOLE_ADDRESS"] = "off",
+            ["CAIRN_ROOT_USER"] = AccessKey,
+            ["CAIRN_ROOT_PASSWORD"] = SecretKey,
+            ["CAIRN_DOMAIN"] = Domain,
+            ["CAIRN_MASTER_KEY_FILE"] = MasterKeyFile,
+            ["CAIRN_LIFECYCLE_DAY_SECONDS"] = "2",
+        };
+        ServerOptions options = ServerOptions.Read([$"{_root}/drive{{1...4}}"], _ => null, variables.GetValueOrDefault, variables.Keys);
+        Assert.Empty(ServerOptionsValidator.Validate(options, out ServerModel? model));
+
+        // The tests of tables start their own host, with a bucket and settings of their own.
+        model = model! with { EventTargets = targets, Tables = null };
+        Node = await Node.StartAsync(model, model.RootCredential!, NullLoggerFactory.Instance, CancellationToken.None);
+        Address = new Uri(Node.Addresses.First());
         Client = CreateClient(Address);
         Raw = new RawS3(Address, Signer);
     }
 
-    /// <summary>Another API with other options over the same store, and something that sees each request before it.</summary>
-    public async Task<Uri> StartAsync(
+    /// <summary>Listens on another port, which stays open until the node stops.</summary>
+    public async Task<Uri> ListenAsync(RequestDelegate handler, HttpProtocols protocols = HttpProtocols.Http1)
+    {
+        using ReservedAddress address = ReservedAddress.Take("address", new ListenAddress(IPAddress.Loopback, 0), https: null);
+        HttpEndpoint endpoint = await HttpEndpoint.StartAsync(
+            address, handler, NullLoggerFactory.Instance, listen => listen.Protocols = protocols);
+        _endpoints.Enqueue(endpoint);
+        return new Uri(endpoint.Addresses.First());
+    }
+
+    /// <summary>Serves the node's store on another port with other options, which is much faster than starting another node.</summary>
+    public Task<Uri> StartAsync(
         S3Options options,
         ServingState? serving = null,
         HttpProtocols protocols = HttpProtocols.Http1,
@@ -76,52 +115,27 @@ public sealed class S3Server : IAsyncLifetime
         Func<ApiParts, ApiParts>? change = null,
         Func<ApiEndpoint, RequestDelegate>? port = null)
     {
-        StoreEnvironment environment = _store!.Environment with { Time = identityTime ?? TimeProvider.System };
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.ConfigureKestrel(kestrel =>
-        {
-            kestrel.ConfigureForS3();
-            kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = protocols);
-        });
-        WebApplication application = builder.Build();
-        if (watch is not null)
-        {
-            application.Use((context, next) =>
-            {
-                watch(context);
-                return next(context);
-            });
-        }
-
-        ApiParts parts = new()
+        StoreEnvironment environment = new(identityTime ?? TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler());
+        ApiParts parts = Node.Parts with
         {
             Options = options,
             Serving = serving ?? new ServingState(),
-            Store = _store.Store,
             Credentials = new CredentialDirectory(
                 new Credential(AccessKey, SecretKey),
-                new IdentityStore(_store.Store.Documents, environment, new StoreKeyring(SecretKey, null, environment), AccessKey)),
-            Cluster = _store.Cluster,
+                new IdentityStore(Store.Documents, environment, new StoreKeyring(SecretKey, null, environment), AccessKey)),
+            Cluster = Node.Parts.Cluster with { Questions = null, AutoDrainAfter = TimeSpan.Zero },
             Audit = audit,
             OpenId = openId ?? [],
-            Time = TimeProvider.System,
-            Logs = NullLoggerFactory.Instance,
         };
         ApiEndpoint endpoint = new(change?.Invoke(parts) ?? parts);
-        if (port is null)
-        {
-            application.Run(endpoint.HandleAsync);
-        }
-        else
-        {
-            application.Run(port(endpoint));
-        }
-
-        await application.StartAsync();
-        _applications.Add(application);
-        IServer server = application.Services.GetRequiredService<IServer>();
-        return new Uri(server.Features.Get<IServerAddressesFeature>()!.Addresses.First());
+        RequestDelegate handler = port?.Invoke(endpoint) ?? endpoint.HandleAsync;
+        return ListenAsync(
+            context =>
+            {
+                watch?.Invoke(context);
+                return handler(context);
+            },
+            protocols);
     }
 
     /// <summary>The port of the web console over the same store.</summary>
@@ -130,7 +144,7 @@ public sealed class S3Server : IAsyncLifetime
         new S3Options { Domains = [Domain] },
         identityTime: identityTime,
         audit: audit,
-        change: parts => (change?.Invoke(parts) ?? parts) with { ConsolePage = Assembly.Load("Cairn.Console") },
+        change: change,
         port: endpoint => endpoint.HandleConsoleAsync);
 
     public static AmazonS3Client CreateClient(Uri address, Action<AmazonS3Config>? configure = null)
@@ -164,19 +178,38 @@ public sealed class S3Server : IAsyncLifetime
     }
 
     /// <summary>All files of the drives.</summary>
-    public string[] DriveFiles => _store!.Files;
+    public string[] DriveFiles => Directory.GetFiles(_root, "*", SearchOption.AllDirectories);
 
-    /// <summary>Files of the drives that hold these bytes.</summary>
-    public int CountFilesWith(byte[] bytes) => _store!.CountFilesWith(bytes);
+    /// <summary>Counts the files of the drives that hold these bytes.</summary>
+    public int CountFilesWith(byte[] bytes) => Directory.EnumerateFiles(_root, "*", SearchOption.AllDirectories).Count(path =>
+    {
+        if (Path.GetFileName(path) == "lock")
+        {
+            return false;
+        }
+
+        try
+        {
+            using FileStream file = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            byte[] content = new byte[file.Length];
+            return content.AsSpan(0, file.ReadAtLeast(content, content.Length, throwOnEndOfStream: false)).IndexOf(bytes) >= 0;
+        }
+        catch (FileNotFoundException)
+        {
+            // Another test, or a flush of the index, has removed it since the folder was listed.
+            return false;
+        }
+    });
 
     public async ValueTask DisposeAsync()
     {
         Client.Dispose();
-        foreach (WebApplication application in _applications)
+        foreach (HttpEndpoint endpoint in _endpoints)
         {
-            await application.DisposeAsync();
+            await endpoint.DisposeAsync();
         }
 
-        await _store!.DisposeAsync();
+        await Node.DisposeAsync();
+        Directory.Delete(_root, recursive: true);
     }
 }

@@ -105,7 +105,7 @@ public sealed class TableStoreTests(S3Server server)
     [Fact]
     public async Task A_store_that_ignores_conditions_is_not_used()
     {
-        Uri address = await server.StartAsync(new(), port: _ => context =>
+        Uri address = await server.ListenAsync(context =>
         {
             context.Response.Headers.ETag = "\"1\"";
             return Task.CompletedTask;

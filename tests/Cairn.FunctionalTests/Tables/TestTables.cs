@@ -69,7 +69,7 @@ internal sealed class TestTables : IAsyncDisposable
         Assert.Empty(problems);
         model =
             model with { Engine = model.Engine with { WorkerCommand = [Path.Combine(AppContext.BaseDirectory, "cairn"), "sql-worker"] } };
-        TableHost host = new(new TableHostParts(model, new SystemEntropy(), new PoolWork(), Errors)
+        TableHost host = new(new TableHostParts(model, new SystemEntropy(), new ThreadPoolScheduler(), Errors)
         {
             Store = server.Store, RootPassword = () => S3Server.SecretKey, StoreAddress = server.Address, Host = IPAddress.Loopback,
             Memory = memory ?? MemoryBudget.CreateAmple(TimeProvider.System),

@@ -93,7 +93,8 @@ public sealed class LinkedMembershipTests
         public IEnumerable<LinkedMember> Up => Members.Where(member => member.IsUp);
 
         public bool Agree() => Up.All(observer => Up.All(subject =>
-            observer.View.Find(subject.Id) is { IsRoutable: true } seen && seen.Run == subject.View.Self.Run));
+            observer.View.Find(subject.Id) is { State: NodeState.Active, IsSuspect: false, IsDirect: true } seen
+            && seen.Run == subject.View.Self.Run));
 
         public async Task<TimeSpan> AwaitAsync(string what, TimeSpan limit, Func<bool> holds)
         {

@@ -76,7 +76,9 @@ public sealed class PartitionTests
                 () => !s[0].View.Find(s[1].Id)!.IsDirect && !s[1].View.Find(s[0].Id)!.IsDirect);
             await s.World.DelayAsync(TimeSpan.FromMinutes(5));
             s.Demand(!s.Told(MembershipChangeKind.Failed, start).Any(), "nobody is called failed");
-            s.Demand(s[2].View.Members.All(seen => seen.IsRoutable), "the others route to everybody");
+            s.Demand(
+                s[2].View.Members.All(seen => seen is { State: NodeState.Active, IsSuspect: false, IsDirect: true }),
+                "the others route to everybody");
             s.Faults.Clear();
             await s.AwaitAsync("all agree again", Healed, s.Agree);
         }));

@@ -200,7 +200,8 @@ public sealed class ObjectEncryptionTests
                 nodes!.Versions = node => node == "node2" ? ProtocolRange.WithLocks : ProtocolRange.WithEncryption;
                 Assert.Equal(ObjectError.NodesOutdated, await TryPutAsync(fixture, SseS3));
                 Assert.Equal(ObjectError.NodesOutdated, await TryPutAsync(fixture, SseC));
-                Assert.Equal("node2 runs an older version: update it first.", await fixture.Store.AllowEncryptionAsync(default));
+                Assert.Equal(
+                    "node2 runs an older version: update it first.", await fixture.Store.RequireAsync(StoreFeature.Encryption, default));
                 nodes.Versions = _ => ProtocolRange.WithEncryption;
                 Assert.Equal(ObjectError.UnknownMasterKey, await TryPutAsync(fixture, SseKms with { MasterKey = "third" }));
                 Assert.NotEqual(ProtocolRange.WithEncryption, nodes.Layout.LeastVersion);

@@ -236,7 +236,8 @@ public sealed class VersionLockTests
                 NewBucket locked = new("locked") { HasLock = true };
                 Assert.Equal(ObjectError.NodesOutdated, (await fixture.Store.CreateBucketAsync(locked, default)).Error);
                 Assert.Equal(ObjectError.NodesOutdated, (await fixture.Store.SetLockAsync(Bucket, new BucketLock(null), default)).Error);
-                Assert.Equal("node2 runs an older version: update it first.", await fixture.Store.AllowLocksAsync(default));
+                Assert.Equal(
+                    "node2 runs an older version: update it first.", await fixture.Store.RequireAsync(StoreFeature.Locks, default));
 
                 nodes.Versions = _ => ProtocolRange.WithLocks;
                 Assert.True((await fixture.Store.CreateBucketAsync(locked, default)).IsOk);

@@ -41,7 +41,7 @@ public sealed class VersionRequirementTests
     public void Bucket_of_another_account_is_refused_until_every_node_knows_owners() => Run(async (store, nodes) =>
     {
         nodes.Versions = node => node == "node2" ? ProtocolRange.WithDocuments : ProtocolRange.Current.Newest;
-        Assert.Equal("node2 runs an older version: update it first.", await store.Store.AllowOwnersAsync(default));
+        Assert.Equal("node2 runs an older version: update it first.", await store.Store.RequireAsync(StoreFeature.Owners, default));
         NewBucket theirs = new("theirs") { Owner = "123456789012" };
         Assert.Equal(ObjectError.NodesOutdated, (await store.Store.CreateBucketAsync(theirs, default)).Error);
         Assert.Equal(ObjectError.NoSuchBucket, (await store.Store.GetBucketAsync("theirs", default)).Error);

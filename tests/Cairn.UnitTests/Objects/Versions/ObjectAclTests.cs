@@ -91,7 +91,7 @@ public sealed class ObjectAclTests
                         (await store.CreateUploadAsync(request, null, null, default)).Error,
                         (await store.SetAclAsync(StoreFixture.Bucket, "a", null, new AclChange(List), default)).Error,
                     ]);
-                Assert.Equal("node2 runs an older version: update it first.", await store.AllowAclsAsync(default));
+                Assert.Equal("node2 runs an older version: update it first.", await store.RequireAsync(StoreFeature.Acls, default));
                 Assert.True((await store.SetAclAsync(StoreFixture.Bucket, "a", null, new AclChange(null), default)).IsOk);
                 Assert.Equal(0, nodes.Layout.LeastVersion);
 

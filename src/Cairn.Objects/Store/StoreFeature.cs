@@ -1,0 +1,25 @@
+using Cairn.Cluster.Transport;
+
+namespace Cairn.Objects.Store;
+
+/// <summary>A feature that stores records which older releases cannot read. Its value is the first protocol version that has it.</summary>
+public enum StoreFeature
+{
+    /// <summary>Buckets that belong to an account other than root.</summary>
+    Owners = ProtocolRange.WithOwners,
+
+    /// <summary>Access control lists of objects.</summary>
+    Acls = ProtocolRange.WithFields,
+
+    /// <summary>Object lock.</summary>
+    Locks = ProtocolRange.WithLocks,
+
+    /// <summary>Encrypted objects.</summary>
+    Encryption = ProtocolRange.WithEncryption,
+
+    /// <summary>Versions that keep the id which another store gave them.</summary>
+    Origins = ProtocolRange.WithOrigins,
+
+    /// <summary>Replication targets that are addressed as virtual hosts.</summary>
+    VirtualHosts = ProtocolRange.WithVirtualHosts,
+}
