@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Cairn.Cluster.Transport;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.Questions;
 
@@ -75,7 +76,7 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
             }
 
             Frame frame = Frame.To(ServiceNumbers.Questions, Ask);
-            MessageWriter writer = new(frame);
+            ByteWriter writer = new(frame);
             writer.Text(topic);
             writer.Raw(request.Span);
             using CallReply reply = await link.CallAsync(frame, cancellationToken);
@@ -113,7 +114,7 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
                 return CallReply.Of(CallStatus.Unknown);
             }
 
-            MessageReader reader = new(request);
+            ByteReader reader = MessageFormat.Reader(request);
             Outcome outcome = await questions.AnswerAsync(reader.Text(MaxTopicBytes), reader.Rest(), cancellationToken);
             if (outcome.Status != CallStatus.Ok)
             {
@@ -121,7 +122,7 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
             }
 
             Frame frame = Frame.Rent(FrameKind.Response, outcome.Answer.Length);
-            new MessageWriter(frame).Raw(outcome.Answer);
+            new ByteWriter(frame).Raw(outcome.Answer);
             return CallReply.Of(frame);
         }
 

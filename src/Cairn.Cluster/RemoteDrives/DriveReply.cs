@@ -1,6 +1,7 @@
 using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.RemoteDrives;
 
@@ -19,7 +20,7 @@ internal readonly struct DriveReply : IDisposable
     }
 
     /// <summary>Takes the body off a reply.</summary>
-    public delegate T BodyReader<T>(ref MessageReader reader);
+    public delegate T BodyReader<T>(ref ByteReader reader);
 
     public DriveFault Fault { get; }
 
@@ -43,7 +44,7 @@ internal readonly struct DriveReply : IDisposable
             return new DriveReply(DriveFault.Io);
         }
 
-        MessageReader reader = new(reply.Payload);
+        ByteReader reader = MessageFormat.Reader(reply.Payload);
         (DriveFault fault, DriveState state) = DriveReplyCodec.ReadHeader(ref reader);
         return new DriveReply(reply, fault, state);
     }
@@ -61,7 +62,7 @@ internal readonly struct DriveReply : IDisposable
     {
         try
         {
-            MessageReader reader = new(body);
+            ByteReader reader = MessageFormat.Reader(body);
             T value = read(ref reader);
             reader.End();
             return new DriveResult<T>(DriveFault.None, value);

@@ -1,6 +1,7 @@
 using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives;
@@ -30,7 +31,7 @@ internal sealed partial class DriveSession
         CancellationToken token)
     {
         (ulong handle, DataId data, long size) = Read(
-            body, static (ref MessageReader reader) => (reader.Number(), reader.DataId(), reader.Size()));
+            body, static (ref ByteReader reader) => (reader.Number64(), reader.DataId(), reader.Number()));
         ServedWriter writer = new();
         if (!TryAdd(_writers, handle, writer))
         {
@@ -57,7 +58,7 @@ internal sealed partial class DriveSession
     private async ValueTask<CallReply> WriteShardAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         (ulong handle, long offset, ReadOnlyMemory<byte> bytes) = Read(
-            body, static (ref MessageReader reader) => (reader.Number(), reader.Size(), reader.Rest()));
+            body, static (ref ByteReader reader) => (reader.Number64(), reader.Number(), reader.Rest()));
         DriveFault fault = Find(_writers, handle) is { } writer
             ? await writer.WriteAsync(offset, bytes, token)
             : DriveFault.NotFound;
@@ -67,7 +68,7 @@ internal sealed partial class DriveSession
     private async ValueTask<CallReply> SealShardAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         (ulong handle, long length, ulong? checksum) = Read(
-            body, static (ref MessageReader reader) => (reader.Number(), reader.Size(), DriveRequestCodec.ReadChecksum(ref reader)));
+            body, static (ref ByteReader reader) => (reader.Number64(), reader.Number(), DriveRequestCodec.ReadChecksum(ref reader)));
         DriveFault fault = Find(_writers, handle) is { } writer
             ? await writer.SealAsync(length, checksum, token)
             : DriveFault.NotFound;
@@ -81,14 +82,14 @@ internal sealed partial class DriveSession
 
     private async ValueTask<CallReply> DiscardShardAsync(IDrive drive, ReadOnlyMemory<byte> body)
     {
-        await DiscardAsync(Read(body, static (ref MessageReader reader) => reader.Number()));
+        await DiscardAsync(Read(body, static (ref ByteReader reader) => reader.Number64()));
         return Answer(DriveFault.None, drive.State);
     }
 
     private async ValueTask<CallReply> OpenShardAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         (ulong handle, DataId data) = Read(
-            body, static (ref MessageReader reader) => (reader.Number(), reader.DataId()));
+            body, static (ref ByteReader reader) => (reader.Number64(), reader.DataId()));
         ServedReader served = new();
         if (!TryAdd(_readers, handle, served))
         {
@@ -116,7 +117,7 @@ internal sealed partial class DriveSession
     private async ValueTask<CallReply> ReadShardAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         (ulong handle, long offset, int length) = Read(
-            body, static (ref MessageReader reader) => (reader.Number(), reader.Size(), reader.Number32()));
+            body, static (ref ByteReader reader) => (reader.Number64(), reader.Number(), reader.Number32()));
         if (length > MaxReadBytes)
         {
             throw new MessageFormatException($"A shard read has an invalid length of {length} bytes.");
@@ -131,7 +132,7 @@ internal sealed partial class DriveSession
         DriveFault fault = DriveFault.Io;
         try
         {
-            DriveReplyCodec.WriteHeader(new MessageWriter(frame), DriveFault.None, drive.State);
+            DriveReplyCodec.WriteHeader(frame, DriveFault.None, drive.State);
             DriveResult<int> read = await reader.ReadAsync(offset, frame.Reserve(length)[..length], token);
             fault = read.Fault;
             frame.Advance(read.Value);
@@ -149,14 +150,14 @@ internal sealed partial class DriveSession
 
     private ValueTask<CallReply> CloseShardAsync(IDrive drive, ReadOnlyMemory<byte> body)
     {
-        CloseReader(Read(body, static (ref MessageReader reader) => reader.Number()));
+        CloseReader(Read(body, static (ref ByteReader reader) => reader.Number64()));
         return ValueTask.FromResult(Answer(DriveFault.None, drive.State));
     }
 
     private async ValueTask<CallReply> HoldShardsAsync(IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         (ulong handle, DataId[] data) = Read(
-            body, static (ref MessageReader reader) => (reader.Number(), reader.DataIds()));
+            body, static (ref ByteReader reader) => (reader.Number64(), reader.DataIds()));
         ServedHold served = new();
         if (!TryAdd(_holds, handle, served))
         {
@@ -178,27 +179,27 @@ internal sealed partial class DriveSession
         }
 
         DriveResult<DataId[]> held = taken.IsOk ? Array.FindAll(data, taken.Value.Holds) : taken.Fault;
-        return Answer(drive, held, static (writer, value) => writer.DataIds(value));
+        return Answer(drive, held, DriveRequestCodec.WriteDataIds);
     }
 
     private async ValueTask<CallReply> ReleaseShardsAsync(IDrive drive, ReadOnlyMemory<byte> body)
     {
-        await ReleaseAsync(Read(body, static (ref MessageReader reader) => reader.Number()));
+        await ReleaseAsync(Read(body, static (ref ByteReader reader) => reader.Number64()));
         return Answer(DriveFault.None, drive.State);
     }
 
     private static int ReadLengthOf(ReadOnlyMemory<byte> body)
     {
-        MessageReader reader = new(body);
+        ByteReader reader = MessageFormat.Reader(body);
+        reader.Number64();
         reader.Number();
-        reader.Size();
         return Math.Min(reader.Number32(), MaxReadBytes);
     }
 
     private static CallReply AnswerOpened(IDrive drive, DriveFault fault, long length) => Answer(
         drive,
         fault == DriveFault.None ? length : new DriveResult<long>(fault, 0),
-        static (writer, value) => writer.Count(value));
+        static (frame, value) => new ByteWriter(frame).Number(value));
 
     private bool TryAdd<T>(Dictionary<ulong, T> shards, ulong handle, T shard)
     {

@@ -2,6 +2,7 @@ using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives;
@@ -54,12 +55,12 @@ internal sealed partial class DriveSession : IServiceSession
         byte operation, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
     {
         DriveCallKind kind = (DriveCallKind)operation;
-        MessageReader reader = new(request);
+        ByteReader reader = MessageFormat.Reader(request);
         DriveId id = reader.Drive();
         long epoch = 0;
         if (kind == DriveCallKind.AtEpoch)
         {
-            epoch = reader.Size();
+            epoch = reader.Number();
             kind = InNameOfEpoch(reader.Byte());
         }
 
@@ -92,9 +93,9 @@ internal sealed partial class DriveSession : IServiceSession
 
     public void Receive(byte operation, ReadOnlyMemory<byte> message)
     {
-        MessageReader reader = new(message);
+        ByteReader reader = MessageFormat.Reader(message);
         reader.Drive();
-        ulong handle = reader.Number();
+        ulong handle = reader.Number64();
         reader.End();
         switch ((DriveCallKind)operation)
         {
@@ -274,13 +275,13 @@ internal sealed partial class DriveSession : IServiceSession
 
     private static T Read<T>(ReadOnlyMemory<byte> body, DriveReply.BodyReader<T> read)
     {
-        MessageReader reader = new(body);
+        ByteReader reader = MessageFormat.Reader(body);
         T value = read(ref reader);
         reader.End();
         return value;
     }
 
-    private static CallReply Answer<T>(IDrive drive, DriveResult<T> result, Action<MessageWriter, T> write)
+    private static CallReply Answer<T>(IDrive drive, DriveResult<T> result, Action<Frame, T> write)
     {
         if (!result.IsOk)
         {
@@ -288,9 +289,8 @@ internal sealed partial class DriveSession : IServiceSession
         }
 
         Frame frame = Frame.Rent(FrameKind.Response, ReplyAllowance);
-        MessageWriter writer = new(frame);
-        DriveReplyCodec.WriteHeader(writer, DriveFault.None, drive.State);
-        write(writer, result.Value);
+        DriveReplyCodec.WriteHeader(frame, DriveFault.None, drive.State);
+        write(frame, result.Value);
         if (frame.PayloadLength <= Frame.MaxPayload)
         {
             return CallReply.Of(frame);
@@ -303,7 +303,7 @@ internal sealed partial class DriveSession : IServiceSession
     private static CallReply Answer(DriveFault fault, DriveState state)
     {
         Frame frame = Frame.Rent(FrameKind.Response, DriveReplyCodec.HeaderSize);
-        DriveReplyCodec.WriteHeader(new MessageWriter(frame), fault, state);
+        DriveReplyCodec.WriteHeader(frame, fault, state);
         return CallReply.Of(frame);
     }
 
@@ -318,7 +318,7 @@ internal sealed partial class DriveSession : IServiceSession
         try
         {
             Frame frame = Frame.To(ServiceNumbers.Drives, (byte)DriveCallKind.States, 17 * states.Length);
-            DriveReplyCodec.WriteStates(new MessageWriter(frame), states);
+            DriveReplyCodec.WriteStates(frame, states);
             if (_peer.TryPost(frame))
             {
                 _told = states;

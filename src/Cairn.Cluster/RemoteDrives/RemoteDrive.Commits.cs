@@ -27,11 +27,11 @@ public sealed partial class RemoteDrive
             isNoted ? DriveCallKind.NotedCommits : DriveCallKind.Commits, requests.Sum(static request => CommitCapacity(request)));
         if (isNoted)
         {
-            DriveRequestCodec.WriteNotedCommits(new MessageWriter(frame), requests);
+            DriveRequestCodec.WriteNotedCommits(frame, requests);
         }
         else
         {
-            DriveRequestCodec.WriteCommits(new MessageWriter(frame), requests);
+            DriveRequestCodec.WriteCommits(frame, requests);
         }
 
         using DriveReply reply = await CallAsync(session, frame, cancellationToken);
@@ -47,7 +47,7 @@ public sealed partial class RemoteDrive
         ValueTask<DriveFault>[] calls = [.. requests.Select(request =>
         {
             Frame frame = Request(DriveCallKind.Commit, CommitCapacity(request));
-            DriveRequestCodec.WriteCommit(new MessageWriter(frame), request);
+            DriveRequestCodec.WriteCommit(frame, request);
             return CallForFaultAsync(session, frame, cancellationToken);
         })];
         for (int i = 0; i < faults.Length; i++)

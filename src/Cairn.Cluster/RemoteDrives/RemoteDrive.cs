@@ -2,6 +2,7 @@ using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives;
@@ -80,10 +81,10 @@ public sealed partial class RemoteDrive : IDrive
 
         int capacity = request.Inline.Length + request.Entry.Body.Length + request.Key.Encoded.Length;
         Frame frame = Request(DriveCallKind.Accept, capacity, epoch);
-        DriveRequestCodec.WriteAccept(new MessageWriter(frame), request);
+        DriveRequestCodec.WriteAccept(frame, request);
         if (request.HasInline)
         {
-            DriveRequestCodec.WriteInlineChecksum(new MessageWriter(frame), request.Inline.Span, session.Version);
+            DriveRequestCodec.WriteInlineChecksum(frame, request.Inline.Span, session.Version);
         }
 
         using DriveReply reply = await CallAsync(session, frame, cancellationToken);
@@ -98,7 +99,7 @@ public sealed partial class RemoteDrive : IDrive
         RegisterKey key, Ballot ballot, VersionId? slot, long epoch, CancellationToken cancellationToken)
     {
         Frame frame = Request(DriveCallKind.Prepare, key.Encoded.Length, epoch);
-        DriveRequestCodec.WritePrepare(new MessageWriter(frame), key, ballot, slot);
+        DriveRequestCodec.WritePrepare(frame, key, ballot, slot);
         using DriveReply reply = await CallAsync(LinkLane.Calls, frame, cancellationToken);
         return reply.ReadCopy(DriveReplyCodec.ReadPrepare);
     }
@@ -113,7 +114,7 @@ public sealed partial class RemoteDrive : IDrive
         RegisterKey key, VersionId slot, Ballot ballot, CancellationToken cancellationToken)
     {
         Frame frame = Request(DriveCallKind.Forget, key.Encoded.Length);
-        DriveRequestCodec.WriteForget(new MessageWriter(frame), key, slot, ballot);
+        DriveRequestCodec.WriteForget(frame, key, slot, ballot);
         return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
     }
 
@@ -125,7 +126,8 @@ public sealed partial class RemoteDrive : IDrive
         // Nodes of the version before know no epoch with it.
         bool isKnown = _node.Link.Session(LinkLane.Calls)?.Version >= ProtocolRange.WithFencedDrops;
         Frame frame = Request(DriveCallKind.Evict, key.Encoded.Length, isKnown ? epoch : 0);
-        new MessageWriter(frame).Key(key);
+        ByteWriter writer = new(frame);
+        writer.Key(key);
         return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
     }
 
@@ -137,7 +139,7 @@ public sealed partial class RemoteDrive : IDrive
         RegisterKey key, VersionId? slot, bool withInline, long epoch, CancellationToken cancellationToken)
     {
         Frame frame = Request(DriveCallKind.Read, key.Encoded.Length, epoch);
-        DriveRequestCodec.WriteRead(new MessageWriter(frame), key, slot, withInline);
+        DriveRequestCodec.WriteRead(frame, key, slot, withInline);
         using DriveReply reply = await CallAsync(LinkLane.Calls, frame, cancellationToken);
         return reply.ReadCopy(DriveReplyCodec.ReadView);
     }
@@ -160,11 +162,11 @@ public sealed partial class RemoteDrive : IDrive
             partitions is null ? DriveCallKind.List : DriveCallKind.ListSome, request.Prefix.Length + request.From.Length, epoch);
         if (partitions is null)
         {
-            DriveRequestCodec.WriteList(new MessageWriter(frame), request);
+            DriveRequestCodec.WriteList(frame, request);
         }
         else
         {
-            DriveRequestCodec.WriteListSome(new MessageWriter(frame), request, partitions);
+            DriveRequestCodec.WriteListSome(frame, request, partitions);
         }
 
         using DriveReply reply = await CallAsync(session, frame, cancellationToken);
@@ -198,9 +200,9 @@ public sealed partial class RemoteDrive : IDrive
 
         ShardHandle handle = new(this, session);
         Frame frame = handle.Request(kind);
-        MessageWriter writer = new(frame);
+        ByteWriter writer = new(frame);
         writer.DataId(data);
-        writer.Count(Math.Max(0, size));
+        writer.Number(Math.Max(0, size));
         DriveResult<long> begun = await handle.OpenAsync(
             frame, DriveCallKind.DiscardShard, ReadLength, cancellationToken);
         return begun.IsOk
@@ -217,7 +219,8 @@ public sealed partial class RemoteDrive : IDrive
 
         ShardHandle handle = new(this, session);
         Frame frame = handle.Request(DriveCallKind.OpenShard);
-        new MessageWriter(frame).DataId(data);
+        ByteWriter writer = new(frame);
+        writer.DataId(data);
         DriveResult<long> opened = await handle.OpenAsync(
             frame, DriveCallKind.CloseShard, ReadLength, cancellationToken);
         return opened.IsOk
@@ -237,7 +240,7 @@ public sealed partial class RemoteDrive : IDrive
 
         ShardHandle handle = new(this, session);
         Frame frame = handle.Request(DriveCallKind.HoldShards, DataId.Size * data.Count);
-        new MessageWriter(frame).DataIds(data);
+        DriveRequestCodec.WriteDataIds(frame, data);
         DriveResult<DataId[]> held = await handle.OpenAsync(
             frame, DriveCallKind.ReleaseShards, RegisterFields.DataIds, cancellationToken);
         return held.IsOk
@@ -255,8 +258,8 @@ public sealed partial class RemoteDrive : IDrive
         }
 
         Frame frame = Request(DriveCallKind.RestoreInline, shard.Length + key.Encoded.Length);
-        DriveRequestCodec.WriteRestoreInline(new MessageWriter(frame), key, data, shard.Span);
-        DriveRequestCodec.WriteInlineChecksum(new MessageWriter(frame), shard.Span, session.Version);
+        DriveRequestCodec.WriteRestoreInline(frame, key, data, shard.Span);
+        DriveRequestCodec.WriteInlineChecksum(frame, shard.Span, session.Version);
         return await CallForFaultAsync(session, frame, cancellationToken);
     }
 
@@ -264,14 +267,15 @@ public sealed partial class RemoteDrive : IDrive
     {
         // On the lane of the shards, where it cannot overtake or be overtaken by what else is done to the shard.
         Frame frame = Request(DriveCallKind.DropShard, 0);
-        new MessageWriter(frame).DataId(data);
+        ByteWriter writer = new(frame);
+        writer.DataId(data);
         return await CallForFaultAsync(LinkLane.Bulk, frame, cancellationToken);
     }
 
     public async ValueTask<DriveFault> SetBucketGateAsync(BucketGate gate, CancellationToken cancellationToken)
     {
         Frame frame = Request(DriveCallKind.SetBucketGate, 0);
-        DriveRequestCodec.WriteGate(new MessageWriter(frame), gate);
+        DriveRequestCodec.WriteGate(frame, gate);
         return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
     }
 
@@ -289,7 +293,7 @@ public sealed partial class RemoteDrive : IDrive
         Frame frame = Request(hasPages ? DriveCallKind.ListBucketGatesFrom : DriveCallKind.ListBucketGates, 0);
         if (hasPages)
         {
-            DriveRequestCodec.WriteListGates(new MessageWriter(frame), after, limit);
+            DriveRequestCodec.WriteListGates(frame, after, limit);
         }
 
         using DriveReply reply = await CallAsync(session, frame, cancellationToken);
@@ -303,7 +307,7 @@ public sealed partial class RemoteDrive : IDrive
         DriveId missing, RegisterKey? after, int limit, CancellationToken cancellationToken)
     {
         Frame frame = Request(DriveCallKind.ListMissed, 0);
-        DriveRequestCodec.WriteListMissed(new MessageWriter(frame), missing, after, limit);
+        DriveRequestCodec.WriteListMissed(frame, missing, after, limit);
         using DriveReply reply = await CallAsync(LinkLane.Calls, frame, cancellationToken);
         DriveResult<MissedWrite[]> lines = reply.Read(DriveRequestCodec.ReadMissed);
         return lines.IsOk ? lines.Value : lines.Fault;
@@ -314,7 +318,7 @@ public sealed partial class RemoteDrive : IDrive
     {
         ArgumentNullException.ThrowIfNull(repaired);
         Frame frame = Request(DriveCallKind.ClearMissed, repaired.Count * RequestCapacity / 4);
-        DriveRequestCodec.WriteMissed(new MessageWriter(frame), repaired);
+        DriveRequestCodec.WriteMissed(frame, repaired);
         return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
     }
 
@@ -327,7 +331,7 @@ public sealed partial class RemoteDrive : IDrive
         }
 
         Frame frame = Request(DriveCallKind.ListNotes, 0);
-        DriveRequestCodec.WriteListNotes(new MessageWriter(frame), after, limit);
+        DriveRequestCodec.WriteListNotes(frame, after, limit);
         using DriveReply reply = await CallAsync(LinkLane.Calls, frame, cancellationToken);
         DriveResult<ChangeNote[]> notes = reply.Read(DriveRequestCodec.ReadNotes);
         return notes.IsOk ? notes.Value : notes.Fault;
@@ -342,7 +346,7 @@ public sealed partial class RemoteDrive : IDrive
         }
 
         Frame frame = Request(DriveCallKind.AddNotes, notes.Count * RequestCapacity / 4);
-        DriveRequestCodec.WriteNotes(new MessageWriter(frame), notes);
+        DriveRequestCodec.WriteNotes(frame, notes);
         return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
     }
 
@@ -355,7 +359,7 @@ public sealed partial class RemoteDrive : IDrive
         }
 
         Frame frame = Request(DriveCallKind.ClearNotes, changes.Count * Ballot.Size);
-        DriveRequestCodec.WriteClearNotes(new MessageWriter(frame), changes);
+        DriveRequestCodec.WriteClearNotes(frame, changes);
         return await CallForFaultAsync(LinkLane.Calls, frame, cancellationToken);
     }
 
@@ -384,11 +388,11 @@ public sealed partial class RemoteDrive : IDrive
     {
         byte operation = (byte)(epoch == 0 ? kind : DriveCallKind.AtEpoch);
         Frame frame = Frame.To(ServiceNumbers.Drives, operation, RequestCapacity + capacity);
-        MessageWriter writer = new(frame);
+        ByteWriter writer = new(frame);
         writer.Drive(Id);
         if (epoch != 0)
         {
-            writer.Number((ulong)epoch);
+            writer.Number64((ulong)epoch);
             writer.Byte((byte)kind);
         }
 
@@ -432,7 +436,7 @@ public sealed partial class RemoteDrive : IDrive
         }
     }
 
-    private static long ReadLength(ref MessageReader reader) => reader.Size();
+    private static long ReadLength(ref ByteReader reader) => reader.Number();
 
     private ValueTask<DriveReply> CallAsync(LinkLane lane, Frame request, CancellationToken cancellationToken)
     {

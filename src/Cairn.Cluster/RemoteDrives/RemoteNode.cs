@@ -1,6 +1,7 @@
 using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives;
@@ -98,7 +99,7 @@ public sealed class RemoteNode
             return;
         }
 
-        MessageReader reader = new(message);
+        ByteReader reader = MessageFormat.Reader(message);
         Dictionary<DriveId, ToldState> told = DriveReplyCodec.ReadStates(ref reader).ToDictionary(state => state.Drive);
         RemoteDrive[] drives;
         Interlocked.Increment(ref _tellings);

@@ -1,6 +1,7 @@
 using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.RemoteDrives;
 
@@ -60,9 +61,9 @@ internal sealed class RemoteShardReader(ShardHandle handle, long length) : IShar
         long offset, Memory<byte> destination, CancellationToken cancellationToken)
     {
         Frame frame = handle.Request(DriveCallKind.ReadShard);
-        MessageWriter writer = new(frame);
-        writer.Count(offset);
-        writer.Count(destination.Length);
+        ByteWriter writer = new(frame);
+        writer.Number(offset);
+        writer.Number(destination.Length);
         using DriveReply reply = await handle.CallAsync(frame, cancellationToken);
         if (reply.Fault != DriveFault.None)
         {

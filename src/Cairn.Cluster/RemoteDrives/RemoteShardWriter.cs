@@ -1,6 +1,7 @@
 using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.RemoteDrives;
 
@@ -61,11 +62,11 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
 
         // Sent behind the chunks without waiting for them: the other end takes it when they are all there.
         Frame frame = handle.Request(DriveCallKind.SealShard);
-        MessageWriter writer = new(frame);
-        writer.Count(_sent);
+        ByteWriter writer = new(frame);
+        writer.Number(_sent);
         if (checksum is { } expected && handle.Version >= ProtocolRange.WithShardChecksums)
         {
-            writer.Fixed64(expected);
+            writer.LittleEndian64(expected);
         }
 
         DriveFault sealing = await handle.CallForFaultAsync(frame, cancellationToken);
@@ -128,8 +129,8 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
     {
         int size = chunk.Length;
         Frame frame = handle.Request(DriveCallKind.WriteShard, size);
-        MessageWriter writer = new(frame);
-        writer.Count(_sent);
+        ByteWriter writer = new(frame);
+        writer.Number(_sent);
         writer.Raw(chunk.Span);
         _sent += size;
         lock (_gate)

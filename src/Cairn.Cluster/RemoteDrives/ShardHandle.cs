@@ -1,6 +1,7 @@
 using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cluster.RemoteDrives;
 
@@ -20,7 +21,7 @@ internal sealed class ShardHandle(RemoteDrive drive, LinkSession session)
     public Frame Request(DriveCallKind kind, int capacity = 0)
     {
         Frame frame = drive.Request(kind, capacity);
-        new MessageWriter(frame).Number(_number);
+        new ByteWriter(frame).Number64(_number);
         return frame;
     }
 

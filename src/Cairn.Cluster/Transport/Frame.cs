@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using Cairn.Primitives.Memory;
 
@@ -10,7 +11,7 @@ namespace Cairn.Cluster.Transport;
 /// Ownership: one owner, who disposes it or passes it on; the buffer goes back to the pool then, so nothing may keep
 /// slices of it. Concurrency: one at a time.
 /// </remarks>
-public sealed class Frame : IDisposable
+public sealed class Frame : IBufferWriter<byte>, IDisposable
 {
     public const int HeaderSize = 16;
 
@@ -98,18 +99,21 @@ public sealed class Frame : IDisposable
     /// <summary>Room for so many bytes behind the payload; <see cref="Advance"/> takes it.</summary>
     internal Memory<byte> Reserve(int size)
     {
-        if (_buffer.Length - _length < size)
-        {
-            PooledBuffer<byte> larger = BufferPool.Rent(Math.Max(checked(_length + size), Math.Min(_length * 2, MaxPayload)));
-            Buffer[.._length].CopyTo(larger.Span);
-            _buffer.Dispose();
-            _buffer = larger;
-        }
-
+        EnsureCapacity(size);
         return _buffer.Memory[_length..];
     }
 
     internal void Advance(int size) => _length += size;
+
+    Memory<byte> IBufferWriter<byte>.GetMemory(int sizeHint) => Reserve(Math.Max(sizeHint, 1));
+
+    Span<byte> IBufferWriter<byte>.GetSpan(int sizeHint)
+    {
+        EnsureCapacity(Math.Max(sizeHint, 1));
+        return Buffer[_length..];
+    }
+
+    void IBufferWriter<byte>.Advance(int count) => Advance(count);
 
     /// <summary>Forgets the payload behind a length.</summary>
     internal void Truncate(int payloadLength) => _length = HeaderSize + payloadLength;
@@ -130,4 +134,15 @@ public sealed class Frame : IDisposable
     internal void Finish() => BinaryPrimitives.WriteInt32LittleEndian(Buffer, PayloadLength);
 
     public void Dispose() => _buffer.Dispose();
+
+    private void EnsureCapacity(int size)
+    {
+        if (_buffer.Length - _length < size)
+        {
+            PooledBuffer<byte> larger = BufferPool.Rent(Math.Max(checked(_length + size), Math.Min(_length * 2, MaxPayload)));
+            Buffer[.._length].CopyTo(larger.Span);
+            _buffer.Dispose();
+            _buffer = larger;
+        }
+    }
 }

@@ -1,3 +1,5 @@
+using Cairn.Primitives.Codecs;
+
 namespace Cairn.Cluster.Transport;
 
 /// <summary>The first message of who connected.</summary>
@@ -20,10 +22,10 @@ internal sealed record Hello(NodeIdentity Sender, LinkLane Lane, ulong Number)
     public Frame Encode()
     {
         Frame frame = Frame.Rent(FrameKind.Hello, 64);
-        MessageWriter writer = new(frame);
-        WriteSender(writer, Sender);
+        ByteWriter writer = new(frame);
+        WriteSender(frame, Sender);
         writer.Byte((byte)Lane);
-        writer.Number(Number);
+        writer.Number64(Number);
         if (Wanted is not null)
         {
             writer.Text(Wanted);
@@ -35,8 +37,8 @@ internal sealed record Hello(NodeIdentity Sender, LinkLane Lane, ulong Number)
     /// <exception cref="MessageFormatException">Not a hello.</exception>
     public static Hello Decode(Frame frame)
     {
-        MessageReader reader = Expect(frame, FrameKind.Hello);
-        return new Hello(ReadSender(ref reader), (LinkLane)reader.Byte(), reader.Number())
+        ByteReader reader = Expect(frame, FrameKind.Hello);
+        return new Hello(ReadSender(ref reader), (LinkLane)reader.Byte(), reader.Number64())
         {
             Wanted = reader.Remaining > 0 ? reader.Text(MaxNameBytes) : null,
         };
@@ -46,8 +48,8 @@ internal sealed record Hello(NodeIdentity Sender, LinkLane Lane, ulong Number)
     public static Frame EncodeWelcome(NodeIdentity sender, byte version)
     {
         Frame frame = Frame.Rent(FrameKind.Welcome, 64);
-        MessageWriter writer = new(frame);
-        WriteSender(writer, sender);
+        ByteWriter writer = new(frame);
+        WriteSender(frame, sender);
         writer.Byte(version);
         return frame;
     }
@@ -55,39 +57,40 @@ internal sealed record Hello(NodeIdentity Sender, LinkLane Lane, ulong Number)
     /// <exception cref="MessageFormatException">Not a welcome.</exception>
     public static (NodeIdentity Sender, byte Version) DecodeWelcome(Frame frame)
     {
-        MessageReader reader = Expect(frame, FrameKind.Welcome);
+        ByteReader reader = Expect(frame, FrameKind.Welcome);
         return (ReadSender(ref reader), reader.Byte());
     }
 
     public static Frame EncodeRefusal(string reason)
     {
         Frame frame = Frame.Rent(FrameKind.Refusal, 256);
-        new MessageWriter(frame).Text(reason);
+        new ByteWriter(frame).Text(reason);
         return frame;
     }
 
     public static string DecodeRefusal(Frame frame)
     {
-        MessageReader reader = Expect(frame, FrameKind.Refusal);
+        ByteReader reader = Expect(frame, FrameKind.Refusal);
         return reader.Text(4 * MaxNameBytes);
     }
 
-    private static MessageReader Expect(Frame frame, FrameKind kind) => frame.Kind == kind
-        ? new MessageReader(frame.Payload)
+    private static ByteReader Expect(Frame frame, FrameKind kind) => frame.Kind == kind
+        ? MessageFormat.Reader(frame.Payload)
         : throw new MessageFormatException($"Received a frame of kind {(byte)frame.Kind} instead of {kind}.");
 
-    private static void WriteSender(MessageWriter writer, NodeIdentity sender)
+    private static void WriteSender(Frame frame, NodeIdentity sender)
     {
+        ByteWriter writer = new(frame);
         writer.Byte(sender.Versions.Oldest);
         writer.Byte(sender.Versions.Newest);
-        writer.Fixed64(sender.Instance);
+        writer.LittleEndian64(sender.Instance);
         writer.Text(sender.Name);
     }
 
-    private static NodeIdentity ReadSender(ref MessageReader reader)
+    private static NodeIdentity ReadSender(ref ByteReader reader)
     {
         ProtocolRange versions = new(reader.Byte(), reader.Byte());
-        ulong instance = reader.Fixed64();
+        ulong instance = reader.LittleEndian64();
         return new NodeIdentity(reader.Text(MaxNameBytes), instance, versions);
     }
 }

@@ -2,7 +2,7 @@ namespace Cairn.Cluster.Transport;
 
 /// <summary>The versions of the messages between nodes that a release speaks.</summary>
 /// <remarks>
-/// A release speaks its own version and the one before, so that nodes can be updated one by one. Both ends of a connection
+/// A release speaks every version from the oldest to its own, so that nodes can be upgraded one by one. Both ends of a connection
 /// use the highest version that both know.
 /// </remarks>
 public readonly record struct ProtocolRange(byte Oldest, byte Newest)

@@ -1,5 +1,6 @@
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
@@ -18,7 +19,7 @@ internal sealed class EntryValue
     private EntryValue(ReadOnlyMemory<byte> encoded)
     {
         Encoded = encoded;
-        RowReader reader = new(encoded);
+        ByteReader reader = RowFormat.Reader(encoded);
         byte flags = reader.Byte();
         ShardIndex = reader.Byte();
         Birth = reader.Ballot();
@@ -47,10 +48,10 @@ internal sealed class EntryValue
 
     public static EntryValue Of(RegisterEntry entry)
     {
-        int size = 2 + Ballot.Size + RowWriter.SizeOfNumber(entry.Data.Count)
+        int size = 2 + Ballot.Size + ByteWriter.SizeOfNumber(entry.Data.Count)
             + entry.Data.Count * DataId.Size + entry.Body.Length;
         byte[] encoded = new byte[size];
-        RowWriter writer = new(encoded);
+        ByteWriter writer = new(encoded);
         writer.Byte((byte)((entry.IsRemoved ? RemovedFlag : 0) | (entry.Slot.IsNull ? NullSlotFlag : 0)));
         writer.Byte(entry.ShardIndex);
         writer.Ballot(entry.Birth);
@@ -60,13 +61,13 @@ internal sealed class EntryValue
             writer.DataId(id);
         }
 
-        writer.Bytes(entry.Body.Span);
+        writer.Raw(entry.Body.Span);
         return new EntryValue(encoded);
     }
 
     public bool IsSameAs(EntryValue other) => Encoded.Span.SequenceEqual(other.Encoded.Span);
 
-    private static DataId[] ReadIds(ref RowReader reader)
+    private static DataId[] ReadIds(ref ByteReader reader)
     {
         int count = reader.Count();
         if (count == 0)

@@ -1,5 +1,6 @@
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
@@ -49,7 +50,7 @@ internal static class JournalRow
 
     public static Ballot DecodeBallot(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
-        RowReader reader = new(RowSeal.Open(IndexFamily.Journal, key, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.Journal, key, row));
         reader.ExpectVersion(Layout);
         return reader.Ballot();
     }
@@ -57,7 +58,7 @@ internal static class JournalRow
     public static byte[] Encode(ReadOnlySpan<byte> key, Ballot ballot)
     {
         byte[] row = new byte[1 + Ballot.Size + RowSeal.Size];
-        RowWriter writer = new(row);
+        ByteWriter writer = new(row);
         writer.Byte(Layout);
         writer.Ballot(ballot);
         RowSeal.Write(IndexFamily.Journal, key, row);

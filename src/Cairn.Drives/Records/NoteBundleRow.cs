@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
@@ -30,18 +31,17 @@ internal static class NoteBundleRow
         int size = 1 + RowSeal.Size;
         foreach (ChangeNote note in notes)
         {
-            size += 1 + (2 * Ballot.Size) + RowWriter.SizeOfNumber(note.Key.Encoded.Length) + note.Key.Encoded.Length;
+            size += 1 + (2 * Ballot.Size) + ByteWriter.SizeOfNumber(note.Key.Encoded.Length) + note.Key.Encoded.Length;
         }
 
         byte[] row = new byte[size];
-        RowWriter writer = new(row);
+        ByteWriter writer = new(row);
         writer.Byte(Layout);
         foreach (ChangeNote note in notes)
         {
             writer.Byte((byte)note.Kind);
             writer.Ballot(note.Ballot);
             writer.Ballot(note.Slot.Birth);
-            writer.Number(note.Key.Encoded.Length);
             writer.Bytes(note.Key.Encoded.Span);
         }
 
@@ -51,13 +51,13 @@ internal static class NoteBundleRow
 
     public static List<ChangeNote> Decode(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
-        RowReader reader = new(RowSeal.Open(IndexFamily.System, key, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.System, key, row));
         reader.ExpectVersion(Layout);
         List<ChangeNote> notes = [];
         while (!reader.IsAtEnd)
         {
             (ChangeKind kind, Ballot ballot, VersionId slot) = ((ChangeKind)reader.Byte(), reader.Ballot(), new VersionId(reader.Ballot()));
-            notes.Add(new ChangeNote(RegisterKey.FromEncoded(reader.Bytes(reader.Count()).ToArray()), slot, ballot, kind));
+            notes.Add(new ChangeNote(RegisterKey.FromEncoded(reader.Bytes().ToArray()), slot, ballot, kind));
         }
 
         return notes;

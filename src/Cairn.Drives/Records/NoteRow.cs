@@ -1,5 +1,6 @@
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
@@ -32,18 +33,18 @@ internal static class NoteRow
     public static byte[] Encode(ReadOnlySpan<byte> key, ChangeNote note)
     {
         byte[] row = new byte[2 + Ballot.Size + note.Key.Encoded.Length + RowSeal.Size];
-        RowWriter writer = new(row);
+        ByteWriter writer = new(row);
         writer.Byte(Layout);
         writer.Byte((byte)note.Kind);
         writer.Ballot(note.Slot.Birth);
-        writer.Bytes(note.Key.Encoded.Span);
+        writer.Raw(note.Key.Encoded.Span);
         RowSeal.Write(IndexFamily.System, key, row);
         return row;
     }
 
     public static ChangeNote Decode(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
-        RowReader reader = new(RowSeal.Open(IndexFamily.System, key, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.System, key, row));
         reader.ExpectVersion(Layout);
         ChangeKind kind = (ChangeKind)reader.Byte();
         VersionId slot = new(reader.Ballot());

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
@@ -63,8 +64,8 @@ internal sealed record RegisterHead
     {
         get
         {
-            int size = 2 + Ballot.Size + (NullBirth != Ballot.Zero ? Ballot.Size : 0) + RowWriter.SizeOfNumber(VersionCount)
-                + RowWriter.SizeOfNumber(Entries.Length) + RowSeal.Size;
+            int size = 2 + Ballot.Size + (NullBirth != Ballot.Zero ? Ballot.Size : 0) + ByteWriter.SizeOfNumber(VersionCount)
+                + ByteWriter.SizeOfNumber(Entries.Length) + RowSeal.Size;
             foreach (StoredEntry entry in Entries)
             {
                 size += entry.EncodedSize;
@@ -94,7 +95,7 @@ internal sealed record RegisterHead
     /// <exception cref="Os.DriveIoException">Corrupt, or written by a newer release.</exception>
     public static RegisterHead Decode(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
-        RowReader reader = new(RowSeal.Open(Index.IndexFamily.Heads, key, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(Index.IndexFamily.Heads, key, row));
         reader.ExpectVersion(Layout);
         byte flags = reader.Byte();
         Ballot promised = reader.Ballot();
@@ -120,7 +121,7 @@ internal sealed record RegisterHead
     {
         bool hasNullBirth = NullBirth != Ballot.Zero;
         byte[] row = new byte[EncodedSize];
-        RowWriter writer = new(row);
+        ByteWriter writer = new(row);
         writer.Byte(Layout);
         writer.Byte((byte)((hasNullBirth ? NullBirthFlag : 0) | (IsDamaged ? DamagedFlag : 0)));
         writer.Ballot(Promised);

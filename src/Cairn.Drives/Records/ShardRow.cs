@@ -1,5 +1,6 @@
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
@@ -33,29 +34,28 @@ internal sealed record ShardRow
 
     public byte[] Encode(ReadOnlySpan<byte> key)
     {
-        int size = 2 + RowWriter.SizeOfNumber(Referrers.Count) + RowSeal.Size
-            + (IsInline ? Inline.Length : RowWriter.SizeOfNumber(FileLength));
+        int size = 2 + ByteWriter.SizeOfNumber(Referrers.Count) + RowSeal.Size
+            + (IsInline ? Inline.Length : ByteWriter.SizeOfNumber(FileLength));
         foreach (ShardReferrer referrer in Referrers)
         {
             int length = referrer.Key.Encoded.Length;
-            size += RowWriter.SizeOfNumber(length) + length + Ballot.Size;
+            size += ByteWriter.SizeOfNumber(length) + length + Ballot.Size;
         }
 
         byte[] row = GC.AllocateUninitializedArray<byte>(size);
-        RowWriter writer = new(row);
+        ByteWriter writer = new(row);
         writer.Byte(Layout);
         writer.Byte(IsInline ? InlineKind : FileKind);
         writer.Number(Referrers.Count);
         foreach (ShardReferrer referrer in Referrers)
         {
-            writer.Number(referrer.Key.Encoded.Length);
             writer.Bytes(referrer.Key.Encoded.Span);
             writer.Ballot(referrer.Slot.Birth);
         }
 
         if (IsInline)
         {
-            writer.Bytes(Inline.Span);
+            writer.Raw(Inline.Span);
         }
         else
         {
@@ -69,13 +69,13 @@ internal sealed record ShardRow
     /// <exception cref="Os.DriveIoException">Corrupt, or written by a newer release.</exception>
     public static ShardRow Decode(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
-        RowReader reader = new(RowSeal.Open(IndexFamily.Shards, key, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.Shards, key, row));
         reader.ExpectVersion(Layout);
         bool isInline = reader.Byte() == InlineKind;
         ShardReferrer[] referrers = new ShardReferrer[reader.Count()];
         for (int i = 0; i < referrers.Length; i++)
         {
-            RegisterKey register = RegisterKey.FromEncoded(reader.Bytes(reader.Count()).ToArray());
+            RegisterKey register = RegisterKey.FromEncoded(reader.Bytes().ToArray());
             referrers[i] = new ShardReferrer(register, new VersionId(reader.Ballot()));
         }
 
@@ -88,13 +88,13 @@ internal sealed record ShardRow
     /// <returns>False when the shard is in a file.</returns>
     public static bool TryGetInline(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row, out ReadOnlyMemory<byte> inline)
     {
-        RowReader reader = new(RowSeal.Open(IndexFamily.Shards, key, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.Shards, key, row));
         reader.ExpectVersion(Layout);
         bool isInline = reader.Byte() == InlineKind;
         for (int left = reader.Count(); left > 0; left--)
         {
-            reader.Bytes(reader.Count());
-            reader.Bytes(Ballot.Size);
+            reader.Bytes();
+            reader.Raw(Ballot.Size);
         }
 
         inline = isInline ? reader.Rest() : default;
@@ -106,12 +106,12 @@ internal sealed record ShardRow
     {
         try
         {
-            RowReader reader = new(row);
+            ByteReader reader = RowFormat.Reader(row);
             reader.ExpectVersion(Layout);
             reader.Byte();
             return reader.Count() == 0
                 ? null
-                : new ShardReferrer(RegisterKey.FromEncoded(reader.Bytes(reader.Count()).ToArray()), new VersionId(reader.Ballot()));
+                : new ShardReferrer(RegisterKey.FromEncoded(reader.Bytes().ToArray()), new VersionId(reader.Ballot()));
         }
         catch (Exception e) when (e is Os.DriveIoException or ArgumentException)
         {

@@ -1,5 +1,5 @@
-using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
@@ -29,7 +29,7 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
     public bool IsLive => IsCommitted && !Value.IsRemoved;
 
     public int EncodedSize =>
-        1 + Ballot.Size + (AloneSince is null ? 0 : Ballot.Size) + RowWriter.SizeOfNumber(Value.Encoded.Length) + Value.Encoded.Length;
+        1 + Ballot.Size + (AloneSince is null ? 0 : Ballot.Size) + ByteWriter.SizeOfNumber(Value.Encoded.Length) + Value.Encoded.Length;
 
     /// <summary>Newest first: by birth, then by ballot.</summary>
     public static int CompareNewestFirst(StoredEntry left, StoredEntry right)
@@ -38,12 +38,12 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
         return byBirth != 0 ? byBirth : right.Ballot.CompareTo(left.Ballot);
     }
 
-    public static StoredEntry Read(ref RowReader reader)
+    public static StoredEntry Read(ref ByteReader reader)
     {
         byte flags = reader.Byte();
         Ballot ballot = reader.Ballot();
         Ballot? aloneSince = (flags & AloneFlag) != 0 ? reader.Ballot() : null;
-        EntryValue value = EntryValue.Decode(reader.Bytes(reader.Count()));
+        EntryValue value = EntryValue.Decode(reader.BytesMemory());
         return new StoredEntry(ballot, (flags & CommittedFlag) != 0, (flags & InlineFlag) != 0, value)
         {
             ExcludesYounger = (flags & ExcludingFlag) != 0,
@@ -51,7 +51,7 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
         };
     }
 
-    public void Write(ref RowWriter writer)
+    public void Write(ref ByteWriter writer)
     {
         writer.Byte((byte)(
             (IsCommitted ? CommittedFlag : 0) | (HasInline ? InlineFlag : 0)
@@ -62,7 +62,6 @@ internal sealed record StoredEntry(Ballot Ballot, bool IsCommitted, bool HasInli
             writer.Ballot(aloneSince);
         }
 
-        writer.Number(Value.Encoded.Length);
         writer.Bytes(Value.Encoded.Span);
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
@@ -56,10 +57,10 @@ internal static class SystemRow
 
     public static BucketGate DecodeGate(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
-        RowReader reader = new(RowSeal.Open(IndexFamily.System, key, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.System, key, row));
         reader.ExpectVersion(Layout);
         bool isClosed = (reader.Byte() & ClosedFlag) != 0;
-        ulong attempt = BinaryPrimitives.ReadUInt64BigEndian(reader.Bytes(sizeof(ulong)).Span);
+        ulong attempt = reader.BigEndian64();
         BucketId bucket = new(BinaryPrimitives.ReadUInt64BigEndian(key[1..]));
         return new BucketGate(bucket, attempt, isClosed);
     }
@@ -76,16 +77,16 @@ internal static class SystemRow
 
     public static (DriveId Drive, bool IsRecovering) DecodeIdentity(ReadOnlyMemory<byte> row)
     {
-        RowReader reader = new(RowSeal.Open(IndexFamily.System, IdentityKey, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.System, IdentityKey, row));
         reader.ExpectVersion(Layout);
         bool isRecovering = (reader.Byte() & RecoveringFlag) != 0;
-        return (new DriveId(new Guid(reader.Bytes(16).Span, bigEndian: true)), isRecovering);
+        return (new DriveId(reader.Uuid()), isRecovering);
     }
 
     public static byte[] EncodeBallot(ReadOnlySpan<byte> key, Ballot ballot)
     {
         byte[] row = new byte[1 + Ballot.Size + RowSeal.Size];
-        RowWriter writer = new(row);
+        ByteWriter writer = new(row);
         writer.Byte(Layout);
         writer.Ballot(ballot);
         RowSeal.Write(IndexFamily.System, key, row);
@@ -94,7 +95,7 @@ internal static class SystemRow
 
     public static Ballot DecodeBallot(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
-        RowReader reader = new(RowSeal.Open(IndexFamily.System, key, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.System, key, row));
         reader.ExpectVersion(Layout);
         return reader.Ballot();
     }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Records;
@@ -51,7 +52,7 @@ internal static class VersionRow
     public static byte[] Encode(ReadOnlySpan<byte> key, StoredEntry entry)
     {
         byte[] row = new byte[1 + entry.EncodedSize + RowSeal.Size];
-        RowWriter writer = new(row);
+        ByteWriter writer = new(row);
         writer.Byte(Layout);
         entry.Write(ref writer);
         RowSeal.Write(IndexFamily.Versions, key, row);
@@ -61,7 +62,7 @@ internal static class VersionRow
     /// <exception cref="Os.DriveIoException">Corrupt, or written by a newer release.</exception>
     public static StoredEntry Decode(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
-        RowReader reader = new(RowSeal.Open(IndexFamily.Versions, key, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.Versions, key, row));
         reader.ExpectVersion(Layout);
         return StoredEntry.Read(ref reader);
     }

@@ -6,6 +6,7 @@ using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Sites;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Federation.Items;
 
@@ -33,7 +34,7 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
     /// <summary>News of a change on another node can get lost.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    private readonly Turns _turn = new(1);
+    private readonly AsyncLock _turn = new(1);
     private Dictionary<string, Row> _rows = [];
     private (long Changes, long Time)? _read;
 

@@ -4,6 +4,7 @@ using Cairn.Federation.Items;
 using Cairn.Federation.Members;
 using Cairn.Federation.Wire;
 using Cairn.Objects.Sites;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Federation.Streams;
 
@@ -122,7 +123,7 @@ internal sealed class ItemExchange(SiteContext site, Membership members, SiteLin
 
     private sealed class Partner
     {
-        public Turns Turn { get; } = new(1);
+        public AsyncLock Turn { get; } = new(1);
 
         public string? Digest { get; set; }
 

@@ -5,6 +5,7 @@ using Cairn.Federation.Rules;
 using Cairn.Federation.Wire;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Sites.Intents;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Federation.Streams;
 
@@ -21,7 +22,7 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
     /// <summary>A transfer goes on where it was if its link is back within this time.</summary>
     private static readonly TimeSpan ResumePatience = TimeSpan.FromMinutes(1);
 
-    private readonly ConcurrentDictionary<(ulong Site, bool IsLarge, bool IsForClient), Turns> _turns = new();
+    private readonly ConcurrentDictionary<(ulong Site, bool IsLarge, bool IsForClient), AsyncLock> _turns = new();
     private readonly ConcurrentDictionary<ConflictStrategy, long> _conflicts = new();
     private readonly OrderedDictionary<object, (ulong Site, Exception Cause)> _stuck = [];
     private readonly Lock _gate = new();
@@ -57,9 +58,9 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
                 token),
             token);
 
-    private Turns TurnsOf(SiteMember from, SlotState state, bool isForClient) => _turns.GetOrAdd(
+    private AsyncLock TurnsOf(SiteMember from, SlotState state, bool isForClient) => _turns.GetOrAdd(
         (from.Id, state.Writes.Any(write => write.Size > PieceRange.MostBytes), isForClient),
-        static (kind, large) => new Turns(kind.IsLarge ? large : SmallAtOnce),
+        static (kind, large) => new AsyncLock(kind.IsLarge ? large : SmallAtOnce),
         _largeAtOnce);
 
     private async ValueTask<MergeOutcome> MergeNowAsync(

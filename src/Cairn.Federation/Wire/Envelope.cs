@@ -2,6 +2,7 @@ using System.IO.Compression;
 using System.Text.Json;
 using Cairn.Cluster.Transport;
 using Cairn.Federation.Formats;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Federation.Wire;
 
@@ -27,16 +28,16 @@ internal sealed record Envelope(Greeting Greeting, ReadOnlyMemory<byte> Body, IR
     /// <returns>Bytes that compression has saved.</returns>
     public int WriteTo(Frame frame, bool mayCompress)
     {
-        MessageWriter writer = new(frame);
+        ByteWriter writer = new(frame);
         if (!mayCompress || Runs.Sum(run => run.Length) + Body.Length < Sample)
         {
             writer.Byte(Plain);
-            WritePlain(writer);
+            WritePlain(frame);
             return 0;
         }
 
         using Frame plain = Frame.Rent(FrameKind.Request);
-        WritePlain(new MessageWriter(plain));
+        WritePlain(plain);
         ReadOnlySpan<byte> bytes = plain.Payload.Span;
         byte[] packed = new byte[bytes.Length];
         bool shrinks = BrotliEncoder.TryCompress(bytes[^Sample..], packed.AsSpan(0, Sample - (Sample / 16)), out int size, Quality, Window)
@@ -44,7 +45,7 @@ internal sealed record Envelope(Greeting Greeting, ReadOnlyMemory<byte> Body, IR
         writer.Byte(shrinks ? Brotli : Plain);
         if (shrinks)
         {
-            writer.Count(bytes.Length);
+            writer.Number(bytes.Length);
         }
 
         writer.Raw(shrinks ? packed.AsSpan(0, size) : bytes);
@@ -57,19 +58,19 @@ internal sealed record Envelope(Greeting Greeting, ReadOnlyMemory<byte> Body, IR
     {
         try
         {
-            MessageReader reader = new(payload);
-            reader = new MessageReader(reader.Byte() switch
+            ByteReader reader = MessageFormat.Reader(payload);
+            reader = MessageFormat.Reader(reader.Byte() switch
             {
                 Plain => reader.Rest().ToArray(),
                 Brotli => Unpack(reader.Number32(), reader.Rest().Span),
                 _ => throw new MessageFormatException("Its encoding is unknown."),
             });
-            Greeting? greeting = JsonSerializer.Deserialize(reader.Bytes().Span, SiteJson.Default.Greeting);
-            ReadOnlyMemory<byte> body = reader.Bytes();
-            ReadOnlyMemory<byte>[] runs = new ReadOnlyMemory<byte>[reader.Count(1)];
+            Greeting? greeting = JsonSerializer.Deserialize(reader.Bytes(), SiteJson.Default.Greeting);
+            ReadOnlyMemory<byte> body = reader.BytesMemory();
+            ReadOnlyMemory<byte>[] runs = new ReadOnlyMemory<byte>[reader.Count()];
             for (int i = 0; i < runs.Length; i++)
             {
-                runs[i] = reader.Bytes();
+                runs[i] = reader.BytesMemory();
             }
 
             return greeting is { From: { Name: not null, Addresses: not null, Region: not null }, Standing.Forgotten: not null,
@@ -91,11 +92,12 @@ internal sealed record Envelope(Greeting Greeting, ReadOnlyMemory<byte> Body, IR
             : throw new MessageFormatException("It cannot be decompressed.");
     }
 
-    private void WritePlain(MessageWriter writer)
+    private void WritePlain(Frame frame)
     {
+        ByteWriter writer = new(frame);
         writer.Bytes(JsonSerializer.SerializeToUtf8Bytes(Greeting, SiteJson.Default.Greeting));
         writer.Bytes(Body.Span);
-        writer.Count(Runs.Count);
+        writer.Number(Runs.Count);
         foreach (ReadOnlyMemory<byte> run in Runs)
         {
             writer.Bytes(run.Span);

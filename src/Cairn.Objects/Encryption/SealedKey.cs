@@ -1,4 +1,5 @@
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Encryption;
@@ -15,7 +16,7 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
     /// <exception cref="RecordFormatException">Malformed, or of a kind that this release does not know.</exception>
     public static SealedKey Read(ReadOnlySpan<byte> field)
     {
-        RecordReader reader = new(field);
+        ByteReader reader = RecordFormat.Reader(field);
         EncryptionKind kind = (EncryptionKind)reader.Byte();
         if (kind is not (EncryptionKind.SseS3 or EncryptionKind.SseKms or EncryptionKind.SseC))
         {
@@ -23,7 +24,7 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
         }
 
         string masterKey = reader.Text();
-        byte[] box = reader.Run().ToArray();
+        byte[] box = reader.Bytes().ToArray();
         SealedKey key = new(kind, new WrappedKey(masterKey, box), reader.Text());
         if (reader.IsAtEnd)
         {
@@ -34,7 +35,7 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
         DataId[] pieces = new DataId[reader.Count()];
         for (int i = 0; i < pieces.Length; i++)
         {
-            pieces[i] = new DataId(reader.UInt64(), reader.UInt64());
+            pieces[i] = new DataId(reader.BigEndian64(), reader.BigEndian64());
         }
 
         return key with { Home = new SealedHome(place, pieces) };
@@ -45,10 +46,10 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
 
     public byte[] Encode()
     {
-        RecordWriter writer = new(stackalloc byte[256]);
+        ByteWriter writer = new(stackalloc byte[256], canGrow: true);
         writer.Byte((byte)Kind);
         writer.Text(Wrapped.MasterKey);
-        writer.Run(Wrapped.Box.Span);
+        writer.Bytes(Wrapped.Box.Span);
         writer.Text(Context);
         if (Home is not null)
         {
@@ -56,8 +57,8 @@ internal sealed record SealedKey(EncryptionKind Kind, WrappedKey Wrapped, string
             writer.Number(Home.Pieces.Count);
             foreach (DataId piece in Home.Pieces)
             {
-                writer.UInt64(piece.Clock);
-                writer.UInt64(piece.Random);
+                writer.BigEndian64(piece.Clock);
+                writer.BigEndian64(piece.Random);
             }
         }
 

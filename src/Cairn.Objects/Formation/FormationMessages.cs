@@ -3,6 +3,7 @@ using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Layout;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Formation;
@@ -34,34 +35,35 @@ internal static class FormationMessages
     public static Frame EncodeDescription(NodeDescription description)
     {
         Frame frame = Frame.Rent(FrameKind.Response);
-        Write(new MessageWriter(frame), description);
+        Write(frame, description);
         return frame;
     }
 
     public static Frame EncodeIntroduction(NodeDescription description)
     {
         Frame frame = Frame.To(ServiceNumbers.Layout, Introduce);
-        Write(new MessageWriter(frame), description);
+        Write(frame, description);
         return frame;
     }
 
-    private static void Write(MessageWriter writer, NodeDescription description)
+    private static void Write(Frame frame, NodeDescription description)
     {
+        ByteWriter writer = new(frame);
         writer.Text(description.Name);
-        writer.Count(description.Arguments.Endpoints.Count);
+        writer.Number(description.Arguments.Endpoints.Count);
         foreach (string endpoint in description.Arguments.Endpoints)
         {
             writer.Text(endpoint);
         }
 
-        writer.Count(description.Arguments.Settings.Count);
+        writer.Number(description.Arguments.Settings.Count);
         foreach ((string name, string value) in description.Arguments.Settings)
         {
             writer.Text(name);
             writer.Text(value);
         }
 
-        writer.Count(description.Drives.Count);
+        writer.Number(description.Drives.Count);
         foreach (DriveId drive in description.Drives)
         {
             writer.Uuid(drive.Value);
@@ -71,9 +73,9 @@ internal static class FormationMessages
     /// <exception cref="MessageFormatException">Not a description.</exception>
     public static NodeDescription DecodeDescription(ReadOnlyMemory<byte> message)
     {
-        MessageReader reader = new(message);
+        ByteReader reader = MessageFormat.Reader(message);
         string name = reader.Text(MaxNameBytes);
-        string[] endpoints = new string[reader.Count(1)];
+        string[] endpoints = new string[reader.Count()];
         for (int i = 0; i < endpoints.Length; i++)
         {
             endpoints[i] = reader.Text(MaxNameBytes);
@@ -104,14 +106,14 @@ internal static class FormationMessages
     public static Frame EncodeForget(string record)
     {
         Frame frame = Frame.To(ServiceNumbers.Layout, Forget);
-        new MessageWriter(frame).Text(record);
+        new ByteWriter(frame).Text(record);
         return frame;
     }
 
     /// <exception cref="MessageFormatException">Not the name of a record.</exception>
     public static string DecodeForget(ReadOnlyMemory<byte> message)
     {
-        MessageReader reader = new(message);
+        ByteReader reader = MessageFormat.Reader(message);
         string record = reader.Text(MaxRecordBytes);
         reader.End();
         return record;
@@ -120,8 +122,8 @@ internal static class FormationMessages
     public static Frame EncodeVoters(IReadOnlyList<string> voters)
     {
         Frame frame = Frame.Rent(FrameKind.Response);
-        MessageWriter writer = new(frame);
-        writer.Count(voters.Count);
+        ByteWriter writer = new(frame);
+        writer.Number(voters.Count);
         foreach (string voter in voters)
         {
             writer.Text(voter);
@@ -133,8 +135,8 @@ internal static class FormationMessages
     /// <exception cref="MessageFormatException">Not names.</exception>
     public static IReadOnlyList<string> DecodeVoters(ReadOnlyMemory<byte> message)
     {
-        MessageReader reader = new(message);
-        string[] voters = new string[reader.Count(1)];
+        ByteReader reader = MessageFormat.Reader(message);
+        string[] voters = new string[reader.Count()];
         for (int i = 0; i < voters.Length; i++)
         {
             voters[i] = reader.Text(MaxNameBytes);
@@ -147,15 +149,15 @@ internal static class FormationMessages
     public static Frame EncodeStandingRequest(long epoch)
     {
         Frame frame = Frame.To(ServiceNumbers.Layout, Standing);
-        new MessageWriter(frame).Count(epoch);
+        new ByteWriter(frame).Number(epoch);
         return frame;
     }
 
     /// <exception cref="MessageFormatException">Not an epoch.</exception>
     public static long DecodeStandingRequest(ReadOnlyMemory<byte> message)
     {
-        MessageReader reader = new(message);
-        long epoch = reader.Size();
+        ByteReader reader = MessageFormat.Reader(message);
+        long epoch = reader.Number();
         reader.End();
         return epoch;
     }
@@ -163,33 +165,33 @@ internal static class FormationMessages
     public static Frame EncodeStanding(NodeStanding standing)
     {
         Frame frame = Frame.Rent(FrameKind.Response);
-        MessageWriter writer = new(frame);
+        ByteWriter writer = new(frame);
         writer.Text(standing.Node);
-        writer.Count(standing.Epoch);
-        writer.Count(standing.Floor);
-        writer.Count(standing.Progress.Positions);
-        writer.Count(standing.Progress.Objects);
-        writer.Count(standing.Progress.Bytes);
-        writer.Count((long)standing.Progress.Elapsed.TotalMilliseconds);
+        writer.Number(standing.Epoch);
+        writer.Number(standing.Floor);
+        writer.Number(standing.Progress.Positions);
+        writer.Number(standing.Progress.Objects);
+        writer.Number(standing.Progress.Bytes);
+        writer.Number((long)standing.Progress.Elapsed.TotalMilliseconds);
         return frame;
     }
 
     /// <exception cref="MessageFormatException">Not a standing.</exception>
     public static NodeStanding DecodeStanding(ReadOnlyMemory<byte> message)
     {
-        MessageReader reader = new(message);
+        ByteReader reader = MessageFormat.Reader(message);
         string node = reader.Text(MaxNameBytes);
-        long epoch = reader.Size();
-        long floor = reader.Size();
+        long epoch = reader.Number();
+        long floor = reader.Number();
         MoveCounts progress = new(
-            reader.Size(), reader.Size(), reader.Size(), TimeSpan.FromMilliseconds(reader.Size()));
+            reader.Number(), reader.Number(), reader.Number(), TimeSpan.FromMilliseconds(reader.Number()));
         reader.End();
         return new NodeStanding(node, epoch, floor, progress);
     }
 
     private static Frame Put(Frame frame, byte[] bytes)
     {
-        new MessageWriter(frame).Raw(bytes);
+        new ByteWriter(frame).Raw(bytes);
         return frame;
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Cairn.Cluster.Transport;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Objects.Jobs;
 
@@ -15,7 +16,7 @@ internal static class JobMessages
 
     public static Frame Encode<T>(Frame frame, T document, JsonTypeInfo<T> type)
     {
-        new MessageWriter(frame).Raw(JsonSerializer.SerializeToUtf8Bytes(document, type));
+        new ByteWriter(frame).Raw(JsonSerializer.SerializeToUtf8Bytes(document, type));
         return frame;
     }
 

@@ -1,4 +1,5 @@
 using Cairn.Objects.Locks;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
@@ -38,10 +39,10 @@ internal readonly record struct Amendments(Ballot Tags, Ballot Acl, Ballot Reten
             Max(Tags, times.Tags), Max(Acl, times.Acl), takesRetention ? times.Retention : Retention, Max(LegalHold, times.LegalHold)));
     }
 
-    public static Amendments Read(ref RecordReader reader) =>
+    public static Amendments Read(ref ByteReader reader) =>
         reader.Byte() == 0 ? default : new(reader.Ballot(), reader.Ballot(), reader.Ballot(), reader.Ballot());
 
-    public void Write(ref RecordWriter writer)
+    public void Write(ref ByteWriter writer)
     {
         writer.Byte(this == default ? (byte)0 : (byte)1);
         foreach (Ballot time in this == default ? [] : (ReadOnlySpan<Ballot>)[Tags, Acl, Retention, LegalHold])

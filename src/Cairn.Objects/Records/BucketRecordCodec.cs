@@ -1,4 +1,5 @@
 using Cairn.Objects.Locks;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
@@ -14,19 +15,19 @@ internal static class BucketRecordCodec
 
     public static byte[] Encode(BucketRecord record)
     {
-        RecordWriter writer = new(stackalloc byte[256]);
+        ByteWriter writer = new(stackalloc byte[256], canGrow: true);
         byte format = record.Lock is not null ? Format
             : record.Owner.Length > 0 ? FormatWithOwner
             : record.Attempt != 0 ? FormatWithAttempt
             : FormatWithoutAttempt;
         writer.Byte(format);
         writer.Byte((byte)record.State);
-        writer.UInt64(record.Id.Value);
+        writer.BigEndian64(record.Id.Value);
         writer.Byte((byte)record.Versioning);
         writer.Pairs(record.Tags);
         if (format >= FormatWithAttempt)
         {
-            writer.UInt64(record.Attempt);
+            writer.BigEndian64(record.Attempt);
         }
 
         if (format >= FormatWithOwner)
@@ -47,24 +48,24 @@ internal static class BucketRecordCodec
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
     public static BucketRecord Decode(ReadOnlySpan<byte> record)
     {
-        RecordReader reader = new(record);
+        ByteReader reader = RecordFormat.Reader(record);
         byte format = reader.Format("bucket", Format);
         return new BucketRecord
         {
             State = (BucketState)reader.Byte(),
-            Id = new BucketId(reader.UInt64()),
+            Id = new BucketId(reader.BigEndian64()),
             Versioning = (BucketVersioning)reader.Byte(),
             Tags = reader.Pairs(),
-            Attempt = format >= FormatWithAttempt ? reader.UInt64() : 0,
+            Attempt = format >= FormatWithAttempt ? reader.BigEndian64() : 0,
             Owner = format >= FormatWithOwner ? reader.Text() : "",
             Lock = format >= Format ? ReadLock(ref reader) : null,
         };
     }
 
-    private static BucketLock ReadLock(ref RecordReader reader)
+    private static BucketLock ReadLock(ref ByteReader reader)
     {
         RetentionMode mode = (RetentionMode)reader.Byte();
-        DefaultRetention rule = new(mode, reader.Int32(), reader.Int32());
+        DefaultRetention rule = new(mode, reader.Number32(), reader.Number32());
         return mode switch
         {
             0 => new BucketLock(null),

@@ -1,5 +1,6 @@
 using System.IO.Compression;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
@@ -22,7 +23,7 @@ internal static class ChangeSegmentCodec
 
     public static byte[] Encode(IReadOnlyList<ChangeNote> changes)
     {
-        RecordWriter writer = new(stackalloc byte[512]);
+        ByteWriter writer = new(stackalloc byte[512], canGrow: true);
         writer.Byte(Format);
         writer.Number(changes.Count);
         foreach (ChangeNote change in changes)
@@ -30,7 +31,7 @@ internal static class ChangeSegmentCodec
             writer.Byte((byte)change.Kind);
             writer.Ballot(change.Ballot);
             writer.Ballot(change.Slot.Birth);
-            writer.Run(change.Key.Encoded.Span);
+            writer.Bytes(change.Key.Encoded.Span);
         }
 
         return writer.Detach();
@@ -46,18 +47,18 @@ internal static class ChangeSegmentCodec
             return plain;
         }
 
-        RecordWriter writer = new(stackalloc byte[512]);
+        ByteWriter writer = new(stackalloc byte[512], canGrow: true);
         writer.Byte(PackedFormat);
         writer.Number(plain.Length);
-        writer.Run(packed.AsSpan(0, size));
+        writer.Bytes(packed.AsSpan(0, size));
         return writer.Detach();
     }
 
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
     public static IReadOnlyList<ChangeNote> Decode(ReadOnlySpan<byte> record)
     {
-        RecordReader reader = new(record);
-        return DecodePlain(reader.Format(Name, PackedFormat) == PackedFormat ? Unpack(reader.Number(), reader.Run()) : record);
+        ByteReader reader = RecordFormat.Reader(record);
+        return DecodePlain(reader.Format(Name, PackedFormat) == PackedFormat ? Unpack(reader.Number(), reader.Bytes()) : record);
     }
 
     private static byte[] Unpack(long size, ReadOnlySpan<byte> packed)
@@ -70,7 +71,7 @@ internal static class ChangeSegmentCodec
 
     private static ChangeNote[] DecodePlain(ReadOnlySpan<byte> record)
     {
-        RecordReader reader = new(record);
+        ByteReader reader = RecordFormat.Reader(record);
         reader.Format(Name, Format);
         ChangeNote[] changes = new ChangeNote[reader.Count()];
         for (int index = 0; index < changes.Length; index++)
@@ -78,7 +79,7 @@ internal static class ChangeSegmentCodec
             ChangeKind kind = (ChangeKind)reader.Byte();
             Ballot ballot = reader.Ballot();
             VersionId slot = new(reader.Ballot());
-            byte[] key = reader.Run().ToArray();
+            byte[] key = reader.Bytes().ToArray();
             changes[index] = key.Length >= RegisterKey.HeaderSize
                 ? new ChangeNote(RegisterKey.FromEncoded(key), slot, ballot, kind)
                 : throw RecordFormatException.Malformed("a register key is too short");

@@ -1,11 +1,12 @@
 using Cairn.Primitives;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Objects.Records;
 
 /// <summary>An optional checksum: algorithm (0: none), type, length, value.</summary>
 internal static class ChecksumCodec
 {
-    public static void Write(ref RecordWriter writer, ObjectChecksum? checksum)
+    public static void Write(ref ByteWriter writer, ObjectChecksum? checksum)
     {
         if (checksum is null)
         {
@@ -17,10 +18,10 @@ internal static class ChecksumCodec
         writer.Byte((byte)checksum.Algorithm);
         writer.Byte((byte)checksum.Type);
         writer.Byte((byte)checksum.Value.Length);
-        writer.Bytes(checksum.Value.Span);
+        writer.Raw(checksum.Value.Span);
     }
 
-    public static ObjectChecksum? Read(ref RecordReader reader)
+    public static ObjectChecksum? Read(ref ByteReader reader)
     {
         byte algorithm = reader.Byte();
         if (algorithm == 0)
@@ -29,6 +30,6 @@ internal static class ChecksumCodec
         }
 
         ChecksumType type = (ChecksumType)reader.Byte();
-        return new ObjectChecksum((ChecksumAlgorithm)algorithm, type, reader.Bytes(reader.Byte()));
+        return new ObjectChecksum((ChecksumAlgorithm)algorithm, type, reader.Raw(reader.Byte()).ToArray());
     }
 }

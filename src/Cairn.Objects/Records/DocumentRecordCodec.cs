@@ -1,3 +1,4 @@
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
@@ -9,18 +10,18 @@ internal static class DocumentRecordCodec
 
     public static byte[] Encode(DocumentRecord record)
     {
-        RecordWriter writer = new(stackalloc byte[512]);
+        ByteWriter writer = new(stackalloc byte[512], canGrow: true);
         writer.Byte(Format);
         writer.Ballot(record.Version.Birth);
-        writer.Run(record.Content.Span);
+        writer.Bytes(record.Content.Span);
         return writer.Detach();
     }
 
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
     public static DocumentRecord Decode(ReadOnlySpan<byte> record)
     {
-        RecordReader reader = new(record);
+        ByteReader reader = RecordFormat.Reader(record);
         reader.Format("document", Format);
-        return new DocumentRecord(new VersionId(reader.Ballot()), reader.Bytes(reader.Count()));
+        return new DocumentRecord(new VersionId(reader.Ballot()), reader.Bytes().ToArray());
     }
 }

@@ -1,3 +1,5 @@
+using Cairn.Primitives.Codecs;
+
 namespace Cairn.Objects.Records;
 
 /// <summary>What a record says for other sites. A version that only this site has ever written needs none.</summary>
@@ -28,31 +30,31 @@ internal sealed record Lineage
     /// <exception cref="RecordFormatException">Malformed.</exception>
     public static Lineage Read(ReadOnlySpan<byte> field)
     {
-        RecordReader reader = new(field);
+        ByteReader reader = RecordFormat.Reader(field);
         return new Lineage
         {
-            Site = reader.UInt64(),
-            From = reader.UInt64(),
+            Site = reader.BigEndian64(),
+            From = reader.BigEndian64(),
             Vector = SiteVector.Read(ref reader),
             Hidden = SiteVector.ReadIds(ref reader),
             Amended = Amendments.Read(ref reader),
             Reason = (ConflictReason)reader.Byte(),
-            Intent = reader.IsAtEnd ? default : reader.Run().ToArray(),
+            Intent = reader.IsAtEnd ? default : reader.Bytes().ToArray(),
         };
     }
 
     public byte[] Encode()
     {
-        RecordWriter writer = new(stackalloc byte[256]);
-        writer.UInt64(Site);
-        writer.UInt64(From);
+        ByteWriter writer = new(stackalloc byte[256], canGrow: true);
+        writer.BigEndian64(Site);
+        writer.BigEndian64(From);
         SiteVector.Write(ref writer, Vector.Latest);
         SiteVector.Write(ref writer, Hidden);
         Amended.Write(ref writer);
         writer.Byte((byte)Reason);
         if (!Intent.IsEmpty)
         {
-            writer.Run(Intent.Span);
+            writer.Bytes(Intent.Span);
         }
 
         return writer.Detach();

@@ -1,5 +1,6 @@
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
@@ -11,9 +12,9 @@ internal static class PartRecordCodec
 
     public static byte[] Encode(PartRecord record)
     {
-        RecordWriter writer = new(stackalloc byte[128]);
+        ByteWriter writer = new(stackalloc byte[128], canGrow: true);
         writer.Byte(Format);
-        writer.UInt128(record.ETag.Md5);
+        writer.BigEndian128(record.ETag.Md5);
         PieceCodec.Write(ref writer, record.Piece);
         ChecksumCodec.Write(ref writer, record.Checksum);
         return writer.Detach();
@@ -37,9 +38,9 @@ internal static class PartRecordCodec
 
     private static PartRecord Decode(ReadOnlySpan<byte> record, DataId id)
     {
-        RecordReader reader = new(record);
+        ByteReader reader = RecordFormat.Reader(record);
         reader.Format("part", Format);
-        ETag etag = new(reader.UInt128(), 0);
+        ETag etag = new(reader.BigEndian128(), 0);
         return new PartRecord(etag, PieceCodec.Read(ref reader, id), ChecksumCodec.Read(ref reader));
     }
 }

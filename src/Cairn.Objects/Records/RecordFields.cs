@@ -1,6 +1,7 @@
 using System.Text;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Locks;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
@@ -48,7 +49,8 @@ internal sealed class RecordFields
 
     /// <summary>Of an upload that is being completed: the birth of the version to be, if another store made it.</summary>
     /// <exception cref="RecordFormatException">Malformed.</exception>
-    public Ballot? Birth => TryFind(BirthNumber, out ReadOnlySpan<byte> birth) ? new RecordReader(birth).Ballot() : null;
+    public Ballot? Birth =>
+        TryFind(BirthNumber, out ReadOnlySpan<byte> birth) ? Ballot.Read(RecordFormat.Reader(birth).Raw(Ballot.Size)) : null;
 
     /// <summary>What other sites need to know of the version.</summary>
     /// <exception cref="RecordFormatException">Malformed.</exception>
@@ -72,7 +74,7 @@ internal sealed class RecordFields
 
     /// <summary>Whether the version is kept until somebody lifts the hold; null: nobody has ever said so.</summary>
     /// <exception cref="RecordFormatException">As Retention.</exception>
-    public bool? LegalHold => TryFind(LegalHoldNumber, out ReadOnlySpan<byte> hold) ? new RecordReader(hold).Byte() != 0 : null;
+    public bool? LegalHold => TryFind(LegalHoldNumber, out ReadOnlySpan<byte> hold) ? RecordFormat.Reader(hold).Byte() != 0 : null;
 
     /// <summary>How the data is encrypted; null: it is not.</summary>
     /// <exception cref="RecordFormatException">Malformed.</exception>
@@ -89,11 +91,11 @@ internal sealed class RecordFields
     /// <exception cref="RecordFormatException">As Read.</exception>
     public static void Check(ReadOnlySpan<byte> encoded)
     {
-        RecordReader reader = new(encoded);
+        ByteReader reader = RecordFormat.Reader(encoded);
         int previous = 0;
         while (!reader.IsAtEnd)
         {
-            int number = reader.Int32();
+            int number = reader.Number32();
             if (number <= previous)
             {
                 throw RecordFormatException.Malformed($"field {number} comes after field {previous}");
@@ -105,7 +107,7 @@ internal sealed class RecordFields
             }
 
             previous = number;
-            reader.Run();
+            reader.Bytes();
         }
     }
 
@@ -114,13 +116,13 @@ internal sealed class RecordFields
     public static Guid? FindOrigin(ReadOnlySpan<byte> encoded)
     {
         // The lowest number of all, so that it comes first.
-        RecordReader reader = new(encoded);
-        if (reader.IsAtEnd || reader.Int32() != OriginNumber)
+        ByteReader reader = RecordFormat.Reader(encoded);
+        if (reader.IsAtEnd || reader.Number32() != OriginNumber)
         {
             return null;
         }
 
-        ReadOnlySpan<byte> id = reader.Run();
+        ReadOnlySpan<byte> id = reader.Bytes();
         return id.Length == 16
             ? new Guid(id, bigEndian: true)
             : throw RecordFormatException.Malformed("the version ID assigned by another store is not 16 bytes long");
@@ -156,7 +158,7 @@ internal sealed class RecordFields
             return With(RetentionNumber, null);
         }
 
-        RecordWriter writer = new(stackalloc byte[16]);
+        ByteWriter writer = new(stackalloc byte[16], canGrow: true);
         writer.Byte((byte)retention.Mode);
         writer.Number(retention.Until.ToUnixTimeMilliseconds());
         return With(RetentionNumber, writer.Detach());
@@ -187,13 +189,13 @@ internal sealed class RecordFields
     public RecordFields With(int number, byte[]? value)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(number);
-        RecordWriter writer = new(stackalloc byte[256]);
-        RecordReader reader = new(_encoded);
+        ByteWriter writer = new(stackalloc byte[256], canGrow: true);
+        ByteReader reader = RecordFormat.Reader(_encoded);
         bool isPlaced = value is null;
         while (!reader.IsAtEnd)
         {
-            int present = reader.Int32();
-            ReadOnlySpan<byte> kept = reader.Run();
+            int present = reader.Number32();
+            ReadOnlySpan<byte> kept = reader.Bytes();
             if (!isPlaced && present >= number)
             {
                 Write(ref writer, number, value);
@@ -217,11 +219,11 @@ internal sealed class RecordFields
 
     private static bool TryFind(ReadOnlySpan<byte> encoded, int number, out ReadOnlySpan<byte> value)
     {
-        RecordReader reader = new(encoded);
+        ByteReader reader = RecordFormat.Reader(encoded);
         while (!reader.IsAtEnd)
         {
-            int found = reader.Int32();
-            value = reader.Run();
+            int found = reader.Number32();
+            value = reader.Bytes();
             if (found == number)
             {
                 return true;
@@ -239,7 +241,7 @@ internal sealed class RecordFields
 
     private static Retention ReadRetention(ReadOnlySpan<byte> bytes)
     {
-        RecordReader reader = new(bytes);
+        ByteReader reader = RecordFormat.Reader(bytes);
         RetentionMode mode = (RetentionMode)reader.Byte();
         long untilMs = reader.Number();
         return mode is RetentionMode.Governance or RetentionMode.Compliance && untilMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
@@ -247,9 +249,9 @@ internal sealed class RecordFields
             : throw RecordFormatException.Malformed("the retention of a version has no known mode, or no date");
     }
 
-    private static void Write(ref RecordWriter writer, int number, ReadOnlySpan<byte> value)
+    private static void Write(ref ByteWriter writer, int number, ReadOnlySpan<byte> value)
     {
         writer.Number(number);
-        writer.Run(value);
+        writer.Bytes(value);
     }
 }

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
@@ -35,27 +36,27 @@ public sealed class SiteVector
         return IsEmpty ? other : other._latest.Aggregate(this, static (vector, write) => vector.With(write));
     }
 
-    internal static SiteVector Read(ref RecordReader reader) =>
+    internal static SiteVector Read(ref ByteReader reader) =>
         ReadIds(ref reader).Aggregate(Empty, static (vector, write) => vector.With(write));
 
-    internal static WriteId[] ReadIds(ref RecordReader reader)
+    internal static WriteId[] ReadIds(ref ByteReader reader)
     {
         int count = reader.Count();
         WriteId[] ids = count == 0 ? [] : new WriteId[count];
         for (int i = 0; i < ids.Length; i++)
         {
-            ids[i] = new WriteId(reader.UInt64(), reader.Ballot());
+            ids[i] = new WriteId(reader.BigEndian64(), reader.Ballot());
         }
 
         return ids;
     }
 
-    internal static void Write(ref RecordWriter writer, IReadOnlyList<WriteId> ids)
+    internal static void Write(ref ByteWriter writer, IReadOnlyList<WriteId> ids)
     {
         writer.Number(ids.Count);
         foreach ((ulong site, Ballot birth) in ids)
         {
-            writer.UInt64(site);
+            writer.BigEndian64(site);
             writer.Ballot(birth);
         }
     }

@@ -1,3 +1,5 @@
+using Cairn.Primitives.Codecs;
+
 namespace Cairn.Objects.Records;
 
 /// <summary>A storage class in one byte where its name is one of S3's; any other is spelled out.</summary>
@@ -7,7 +9,7 @@ internal static class StorageClassCodec
     private const byte Standard = 1;
     private const byte ReducedRedundancy = 2;
 
-    public static void Write(ref RecordWriter writer, string storageClass)
+    public static void Write(ref ByteWriter writer, string storageClass)
     {
         switch (storageClass)
         {
@@ -24,7 +26,7 @@ internal static class StorageClassCodec
         }
     }
 
-    public static string Read(ref RecordReader reader)
+    public static string Read(ref ByteReader reader)
     {
         byte code = reader.Byte();
         return code switch

@@ -1,5 +1,6 @@
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
@@ -15,12 +16,12 @@ internal static class UploadRecordCodec
     /// <summary>Without the ids of the attempt's data, which are in the register's entry.</summary>
     public static byte[] Encode(UploadRecord record)
     {
-        RecordWriter writer = new(stackalloc byte[512]);
+        ByteWriter writer = new(stackalloc byte[512], canGrow: true);
         writer.Byte(record.Fields.IsEmpty ? FormatWithoutFields : Format);
         writer.Byte((byte)record.State);
         if (!record.Fields.IsEmpty)
         {
-            writer.Run(record.Fields.Encoded);
+            writer.Bytes(record.Fields.Encoded);
         }
 
         StorageClassCodec.Write(ref writer, record.StorageClass);
@@ -46,10 +47,10 @@ internal static class UploadRecordCodec
 
     private static UploadRecord Decode(ReadOnlySpan<byte> record, IReadOnlyList<DataId>? data)
     {
-        RecordReader reader = new(record);
+        ByteReader reader = RecordFormat.Reader(record);
         byte format = reader.Format("upload", Format);
         UploadState state = (UploadState)reader.Byte();
-        ReadOnlySpan<byte> fields = format == FormatWithoutFields ? default : reader.Run();
+        ReadOnlySpan<byte> fields = format == FormatWithoutFields ? default : reader.Bytes();
         UploadRecord open = new()
         {
             State = state,

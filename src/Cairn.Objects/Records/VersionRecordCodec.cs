@@ -1,6 +1,7 @@
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
 using Cairn.Primitives;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Records;
@@ -32,11 +33,11 @@ internal static class VersionRecordCodec
         bool isMultipart = record.ETag.PartCount > 0;
         Check.Invariant(record.Parts.Count == record.ETag.PartCount);
         Check.Invariant(!isMultipart || (record.Parts.Count == record.Pieces.Count && record.Upload is not null));
-        RecordWriter writer = new(stackalloc byte[512]);
+        ByteWriter writer = new(stackalloc byte[512], canGrow: true);
         WriteStart(ref writer, isMultipart ? MultipartFlag : (byte)0, record.Fields);
         writer.Number(record.Size);
         StorageClassCodec.Write(ref writer, record.StorageClass);
-        writer.UInt128(record.ETag.Md5);
+        writer.BigEndian128(record.ETag.Md5);
         if (isMultipart)
         {
             writer.Number(record.ETag.PartCount);
@@ -54,7 +55,7 @@ internal static class VersionRecordCodec
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
     public static VersionHead DecodeHead(ReadOnlySpan<byte> record)
     {
-        RecordReader reader = new(record);
+        ByteReader reader = RecordFormat.Reader(record);
         VersionHead head = ReadHead(ref reader, out ReadOnlySpan<byte> fields);
         if (fields.IsEmpty)
         {
@@ -69,7 +70,7 @@ internal static class VersionRecordCodec
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
     public static RecordFields DecodeFields(ReadOnlySpan<byte> record)
     {
-        RecordReader reader = new(record);
+        ByteReader reader = RecordFormat.Reader(record);
         ReadHead(ref reader, out ReadOnlySpan<byte> fields);
         return RecordFields.Read(fields);
     }
@@ -82,7 +83,7 @@ internal static class VersionRecordCodec
     /// <summary>The same from a record's bytes; without the ids of its data where these are null.</summary>
     public static VersionRecord Decode(ReadOnlySpan<byte> record, IReadOnlyList<DataId>? data, bool withParts)
     {
-        RecordReader reader = new(record);
+        ByteReader reader = RecordFormat.Reader(record);
         VersionHead head = ReadHead(ref reader, out ReadOnlySpan<byte> encoded);
         RecordFields fields = RecordFields.Read(encoded);
         if (head.IsDeleteMarker)
@@ -114,7 +115,7 @@ internal static class VersionRecordCodec
     /// <exception cref="RecordFormatException">Written by a newer release, or malformed.</exception>
     public static IReadOnlyList<DataPiece> DecodePieces(ReadOnlySpan<byte> record)
     {
-        RecordReader reader = new(record);
+        ByteReader reader = RecordFormat.Reader(record);
         return ReadHead(ref reader, out _).IsDeleteMarker ? [] : PieceCodec.ReadAll(ref reader, data: null);
     }
 
@@ -123,7 +124,7 @@ internal static class VersionRecordCodec
     public static (IReadOnlyList<KeyValuePair<string, string>> Metadata, IReadOnlyList<KeyValuePair<string, string>> Tags)
         DecodeMetadata(ReadOnlySpan<byte> record)
     {
-        RecordReader reader = new(record);
+        ByteReader reader = RecordFormat.Reader(record);
         ReadHead(ref reader, out _);
         PieceCodec.ReadAll(ref reader, data: null);
         return (reader.Pairs(), reader.Pairs());
@@ -131,22 +132,22 @@ internal static class VersionRecordCodec
 
     private static byte[] EncodeDeleteMarker(RecordFields fields)
     {
-        RecordWriter writer = new(stackalloc byte[64]);
+        ByteWriter writer = new(stackalloc byte[64], canGrow: true);
         WriteStart(ref writer, DeleteMarkerFlag, fields);
         return writer.Detach();
     }
 
-    private static void WriteStart(ref RecordWriter writer, byte flags, RecordFields fields)
+    private static void WriteStart(ref ByteWriter writer, byte flags, RecordFields fields)
     {
         writer.Byte(fields.IsEmpty ? FormatWithoutFields : Format);
         writer.Byte(flags);
         if (!fields.IsEmpty)
         {
-            writer.Run(fields.Encoded);
+            writer.Bytes(fields.Encoded);
         }
     }
 
-    private static void WriteTail(ref RecordWriter writer, VersionRecord record, bool isMultipart)
+    private static void WriteTail(ref ByteWriter writer, VersionRecord record, bool isMultipart)
     {
         PieceCodec.WriteAll(ref writer, record.Pieces);
         writer.Pairs(record.Metadata);
@@ -164,17 +165,17 @@ internal static class VersionRecordCodec
             Check.Invariant(part.Number > previous);
             writer.Number(part.Number - previous);
             previous = part.Number;
-            writer.UInt128(part.ETag.Md5);
+            writer.BigEndian128(part.ETag.Md5);
             writer.Number(part.UploadedMs);
             ChecksumCodec.Write(ref writer, part.Checksum);
         }
     }
 
-    private static VersionHead ReadHead(ref RecordReader reader, out ReadOnlySpan<byte> fields)
+    private static VersionHead ReadHead(ref ByteReader reader, out ReadOnlySpan<byte> fields)
     {
         byte format = reader.Format(RecordName, Format);
         byte flags = reader.Byte();
-        fields = format == FormatWithoutFields ? default : reader.Run();
+        fields = format == FormatWithoutFields ? default : reader.Bytes();
         if ((flags & DeleteMarkerFlag) != 0)
         {
             return new VersionHead(true, 0, "STANDARD", default, null);
@@ -182,21 +183,21 @@ internal static class VersionRecordCodec
 
         long size = reader.Number();
         string storageClass = StorageClassCodec.Read(ref reader);
-        UInt128 md5 = reader.UInt128();
+        UInt128 md5 = reader.BigEndian128();
         int partCount = (flags & MultipartFlag) != 0 ? reader.Count() : 0;
         ETag etag = new(md5, partCount);
         return new VersionHead(false, size, storageClass, etag, ChecksumCodec.Read(ref reader));
     }
 
-    private static PartEntry[] ReadParts(ref RecordReader reader, int count)
+    private static PartEntry[] ReadParts(ref ByteReader reader, int count)
     {
         PartEntry[] parts = new PartEntry[count];
         int number = 0;
         for (int i = 0; i < parts.Length; i++)
         {
-            int step = reader.Int32();
+            int step = reader.Number32();
             number = step <= int.MaxValue - number ? number + step : throw RecordFormatException.Malformed("a part number overflows");
-            ETag etag = new(reader.UInt128(), 0);
+            ETag etag = new(reader.BigEndian128(), 0);
             long uploadedMs = reader.Number();
             parts[i] = new PartEntry(number, etag, ChecksumCodec.Read(ref reader), uploadedMs);
         }

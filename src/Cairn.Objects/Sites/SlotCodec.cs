@@ -1,5 +1,6 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Sites;
@@ -16,7 +17,7 @@ public static class SlotCodec
     public static byte[] Encode(SlotState state)
     {
         ArgumentNullException.ThrowIfNull(state);
-        RecordWriter writer = new(stackalloc byte[512]);
+        ByteWriter writer = new(stackalloc byte[512], canGrow: true);
         writer.Byte(Format);
         writer.Text(state.Name.Bucket);
         writer.Text(state.Name.Key);
@@ -27,12 +28,12 @@ public static class SlotCodec
         writer.Number(state.Writes.Count);
         foreach (SharedWrite write in state.Writes)
         {
-            writer.UInt64(write.Id.Site);
+            writer.BigEndian64(write.Id.Site);
             writer.Ballot(write.Id.Birth);
             write.Amended.Write(ref writer);
-            writer.Run(VersionRecordCodec.Encode(write.Record));
+            writer.Bytes(VersionRecordCodec.Encode(write.Record));
             writer.Byte(write.Body is null ? (byte)0 : (byte)1);
-            writer.Run(write.Body.GetValueOrDefault().Span);
+            writer.Bytes(write.Body.GetValueOrDefault().Span);
         }
 
         return writer.Detach();
@@ -43,7 +44,7 @@ public static class SlotCodec
     {
         try
         {
-            RecordReader reader = new(bytes);
+            ByteReader reader = RecordFormat.Reader(bytes);
             reader.Format("version state", Format);
             SlotState state = new(new SlotName(reader.Text(), reader.Text(), new VersionId(reader.Ballot())))
             {
@@ -60,16 +61,16 @@ public static class SlotCodec
         }
     }
 
-    private static SharedWrite[] ReadWrites(ref RecordReader reader)
+    private static SharedWrite[] ReadWrites(ref ByteReader reader)
     {
         SharedWrite[] writes = new SharedWrite[reader.Count()];
         for (int i = 0; i < writes.Length; i++)
         {
-            WriteId id = new(reader.UInt64(), reader.Ballot());
+            WriteId id = new(reader.BigEndian64(), reader.Ballot());
             Amendments amended = Amendments.Read(ref reader);
-            VersionRecord record = VersionRecordCodec.Decode(reader.Run(), data: null, withParts: true);
+            VersionRecord record = VersionRecordCodec.Decode(reader.Bytes(), data: null, withParts: true);
             bool hasBody = reader.Byte() != 0;
-            byte[] body = reader.Run().ToArray();
+            byte[] body = reader.Bytes().ToArray();
             writes[i] = new SharedWrite(id, record, amended) { Body = hasBody ? body : (ReadOnlyMemory<byte>?)null };
         }
 

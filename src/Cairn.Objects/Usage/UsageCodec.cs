@@ -1,3 +1,5 @@
+using Cairn.Primitives.Codecs;
+
 namespace Cairn.Objects.Usage;
 
 /// <summary>Range tables and summaries to the content of documents and back.</summary>
@@ -9,15 +11,15 @@ internal static class UsageCodec
 
     public static byte[] Encode(RangeTable table)
     {
-        RecordWriter writer = new(stackalloc byte[ScratchBytes]);
+        ByteWriter writer = new(stackalloc byte[ScratchBytes], canGrow: true);
         writer.Byte(Format);
         writer.Number(table.Generation);
         writer.Number(table.Epoch);
-        writer.Run(table.Cursor);
+        writer.Bytes(table.Cursor);
         writer.Number(table.Ranges.Count);
         foreach (KeyRange range in table.Ranges)
         {
-            writer.Run(range.From);
+            writer.Bytes(range.From);
             Write(ref writer, range.Totals);
             Write(ref writer, range.Written);
             writer.Ballot(range.Counted);
@@ -29,7 +31,7 @@ internal static class UsageCodec
 
     public static byte[] Encode(UsageSummary summary)
     {
-        RecordWriter writer = new(stackalloc byte[ScratchBytes]);
+        ByteWriter writer = new(stackalloc byte[ScratchBytes], canGrow: true);
         writer.Byte(Format);
         writer.Number(summary.Generation);
         writer.Number(summary.Epoch);
@@ -41,14 +43,14 @@ internal static class UsageCodec
 
     public static RangeTable DecodeTable(ReadOnlyMemory<byte> content)
     {
-        RecordReader reader = new(content.Span);
+        ByteReader reader = RecordFormat.Reader(content.Span);
         reader.Format("range table", Format);
-        (long generation, long epoch, byte[] cursor) = (reader.Number(), reader.Number(), reader.Run().ToArray());
+        (long generation, long epoch, byte[] cursor) = (reader.Number(), reader.Number(), reader.Bytes().ToArray());
         var ranges = new KeyRange[reader.Count()];
         for (int index = 0; index < ranges.Length; index++)
         {
             ranges[index] = new KeyRange(
-                reader.Run().ToArray(), ReadTotals(ref reader), ReadDays(ref reader), reader.Ballot(), reader.Number() != 0);
+                reader.Bytes().ToArray(), ReadTotals(ref reader), ReadDays(ref reader), reader.Ballot(), reader.Number() != 0);
         }
 
         return ranges is [{ From: [] }, ..]
@@ -58,12 +60,12 @@ internal static class UsageCodec
 
     public static UsageSummary DecodeSummary(ReadOnlyMemory<byte> content)
     {
-        RecordReader reader = new(content.Span);
+        ByteReader reader = RecordFormat.Reader(content.Span);
         reader.Format("usage summary", Format);
         return new UsageSummary(reader.Number(), reader.Number(), ReadTotals(ref reader), reader.Number() != 0, ReadDays(ref reader));
     }
 
-    private static void Write(ref RecordWriter writer, UsageTotals totals)
+    private static void Write(ref ByteWriter writer, UsageTotals totals)
     {
         writer.Number(totals.Bytes);
         writer.Number(totals.CurrentBytes);
@@ -72,7 +74,7 @@ internal static class UsageCodec
         writer.Number(totals.DeleteMarkers);
     }
 
-    private static void Write(ref RecordWriter writer, DayBytes[] days)
+    private static void Write(ref ByteWriter writer, DayBytes[] days)
     {
         writer.Number(days.Length);
         foreach (DayBytes day in days)
@@ -82,15 +84,15 @@ internal static class UsageCodec
         }
     }
 
-    private static UsageTotals ReadTotals(ref RecordReader reader) =>
+    private static UsageTotals ReadTotals(ref ByteReader reader) =>
         new(reader.Number(), reader.Number(), reader.Number(), reader.Number(), reader.Number());
 
-    private static DayBytes[] ReadDays(ref RecordReader reader)
+    private static DayBytes[] ReadDays(ref ByteReader reader)
     {
         var days = new DayBytes[reader.Count()];
         for (int index = 0; index < days.Length; index++)
         {
-            days[index] = new DayBytes(reader.Int32(), reader.Number());
+            days[index] = new DayBytes(reader.Number32(), reader.Number());
         }
 
         return days;

@@ -1,27 +1,28 @@
 namespace Cairn.Primitives.Scheduling;
 
-/// <summary>Mutual exclusion across awaits, first come first served.</summary>
+/// <summary>A lock that can be held across awaits, by one caller or by a fixed number of them. Waiters get it in arrival order.</summary>
 /// <remarks>
-/// Purpose: SemaphoreSlim with a token resumes on a thread of its own and would leave the simulator's scheduler.
-/// Concurrency: any caller; a waiter resumes asynchronously on its own context.
+/// Purpose: SemaphoreSlim resumes its waiters on the thread pool, where the simulator cannot schedule them.
+/// Concurrency: the lock is thread-safe. A waiter resumes asynchronously on its own synchronization context.
 /// </remarks>
-public sealed class AsyncLock
+/// <param name="maxHolders">How many callers may hold the lock at the same time.</param>
+public sealed class AsyncLock(int maxHolders = 1)
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<TaskCompletionSource> _waiters = new();
-    private bool _isHeld;
+    private int _free = maxHolders;
 
-    /// <summary>Waits for the lock; dispose the result to release it.</summary>
-    /// <exception cref="OperationCanceledException">Cancelled before the lock was taken; it is not held.</exception>
+    /// <summary>Waits for the lock. Dispose the result to release it.</summary>
+    /// <exception cref="OperationCanceledException">The wait was cancelled, and the caller does not hold the lock.</exception>
     public async ValueTask<Holder> AcquireAsync(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         LinkedListNode<TaskCompletionSource> node;
         lock (_gate)
         {
-            if (!_isHeld)
+            if (_free > 0)
             {
-                _isHeld = true;
+                _free--;
                 return new Holder(this);
             }
 
@@ -34,11 +35,19 @@ public sealed class AsyncLock
         return new Holder(this);
     }
 
+    /// <summary>Runs the work while holding the lock. The work does not start once the token is cancelled.</summary>
+    public async ValueTask<T> RunAsync<T>(Func<ValueTask<T>> work, CancellationToken cancellationToken)
+    {
+        using Holder holder = await AcquireAsync(cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        return await work();
+    }
+
     private void Abandon(LinkedListNode<TaskCompletionSource> node, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
-            // A node without a list has been handed the lock already: the waiter owns it and must go on.
+            // A waiter that has left the list already holds the lock. It must continue, or the lock is never released.
             if (node.List is null)
             {
                 return;
@@ -57,7 +66,7 @@ public sealed class AsyncLock
         {
             if (_waiters.First is not { } first)
             {
-                _isHeld = false;
+                _free++;
                 return;
             }
 
@@ -68,7 +77,7 @@ public sealed class AsyncLock
         next.SetResult();
     }
 
-    /// <summary>Proof of the lock; releases it once.</summary>
+    /// <summary>Releases the lock when it is disposed. Dispose it exactly once.</summary>
     public readonly struct Holder : IDisposable, IEquatable<Holder>
     {
         private readonly AsyncLock _owner;

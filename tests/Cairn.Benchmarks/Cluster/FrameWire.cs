@@ -5,6 +5,7 @@ using Cairn.Cluster.Security;
 using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Transport;
 using Cairn.Primitives;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Scheduling;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -65,7 +66,7 @@ internal sealed class FrameWire : IWire
     public async Task CallAsync(ReadOnlyMemory<byte> body)
     {
         Frame request = Frame.To(Service, 1, body.Length);
-        new MessageWriter(request).Raw(body.Span);
+        new ByteWriter(request).Raw(body.Span);
         using CallReply reply = await _link.CallAsync(request, CancellationToken.None);
         if (!reply.IsOk)
         {
@@ -101,7 +102,7 @@ internal sealed class FrameWire : IWire
             byte operation, ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
         {
             Frame answer = Frame.Rent(FrameKind.Response, 32);
-            new MessageWriter(answer).Raw(request.Span[..Math.Min(32, request.Length)]);
+            new ByteWriter(answer).Raw(request.Span[..Math.Min(32, request.Length)]);
             return ValueTask.FromResult(CallReply.Of(answer));
         }
 

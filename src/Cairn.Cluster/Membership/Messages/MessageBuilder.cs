@@ -1,3 +1,5 @@
+using Cairn.Primitives.Codecs;
+
 namespace Cairn.Cluster.Membership.Messages;
 
 /// <summary>Puts a message together: a header, then as many updates as a budget of bytes holds.</summary>
@@ -10,7 +12,7 @@ internal sealed class MessageBuilder
     /// <summary>Begins a message and forgets the one before.</summary>
     public void Begin(Message header)
     {
-        var writer = new WireWriter(_message);
+        var writer = new ByteWriter(_message);
         MessageCodec.Write(ref writer, header);
         _length = writer.Length;
     }
@@ -20,7 +22,7 @@ internal sealed class MessageBuilder
     /// <param name="limitBytes">Of the whole message.</param>
     public bool TryAdd(MemberUpdate update, int limitBytes)
     {
-        var writer = new WireWriter(_update);
+        var writer = new ByteWriter(_update);
         UpdateCodec.Write(ref writer, update);
         if (_length + writer.Length > limitBytes)
         {

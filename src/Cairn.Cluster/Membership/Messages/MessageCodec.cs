@@ -1,3 +1,4 @@
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership.Messages;
@@ -22,22 +23,22 @@ internal static class MessageCodec
     private const long EarliestMs = -62_135_596_800_000;
     private const long LatestMs = 253_402_300_799_999;
 
-    public static void Write(ref WireWriter writer, Message message)
+    public static void Write(ref ByteWriter writer, Message message)
     {
         writer.Byte(Version);
         writer.Byte((byte)message.Kind);
-        writer.Cluster(message.Cluster);
+        writer.Uuid(message.Cluster);
         writer.Node(message.Sender);
-        writer.UInt64(message.Run);
-        writer.Number(message.Incarnation);
-        writer.Text(message.SenderAddress);
+        writer.BigEndian64(message.Run);
+        writer.Number64(message.Incarnation);
+        writer.ShortText(message.SenderAddress);
         writer.Node(message.Target);
-        writer.Number(message.Sequence);
-        writer.Int64(message.WallClockMs);
+        writer.Number64(message.Sequence);
+        writer.BigEndian64(unchecked((ulong)message.WallClockMs));
         if (message.Kind == MessageKind.PingRequest)
         {
             writer.Node(message.Subject);
-            writer.Text(message.SubjectAddress);
+            writer.ShortText(message.SubjectAddress);
         }
         else if (message.Kind == MessageKind.Sync)
         {
@@ -55,7 +56,8 @@ internal static class MessageCodec
             return MessageRefusal.Oversized;
         }
 
-        var reader = new WireReader(bytes);
+        // This reader does not throw, so a flood of invalid datagrams costs no exceptions.
+        ByteReader reader = new(bytes, createException: null);
         byte version = reader.Byte();
         if (version is < OldestVersion or > Version)
         {
@@ -68,22 +70,22 @@ internal static class MessageCodec
             updates.Add(UpdateCodec.Read(ref reader));
         }
 
-        return reader.IsBroken ? MessageRefusal.Malformed : MessageRefusal.None;
+        return reader.HasFailed ? MessageRefusal.Malformed : MessageRefusal.None;
     }
 
-    private static Message ReadHeader(ref WireReader reader)
+    private static Message ReadHeader(ref ByteReader reader)
     {
         var header = new Message
         {
             Kind = (MessageKind)reader.Byte(),
-            Cluster = reader.Cluster(),
+            Cluster = reader.Uuid(),
             Sender = reader.Node(),
-            Run = reader.UInt64(),
-            Incarnation = reader.Number(MembershipLimits.MaxIncarnation),
-            SenderAddress = reader.Text(),
+            Run = reader.BigEndian64(),
+            Incarnation = reader.Number64(MembershipLimits.MaxIncarnation),
+            SenderAddress = reader.ShortText(),
             Target = reader.Node(),
-            Sequence = (uint)reader.Number(uint.MaxValue),
-            WallClockMs = reader.Int64(),
+            Sequence = (uint)reader.Number64(uint.MaxValue),
+            WallClockMs = unchecked((long)reader.BigEndian64()),
         };
         if (header.Kind is < MessageKind.Ping or > MessageKind.Sync
             || header.Sender == default
@@ -91,14 +93,14 @@ internal static class MessageCodec
             || header.SenderAddress.Length == 0
             || header.WallClockMs is < EarliestMs or > LatestMs)
         {
-            reader.Break();
+            reader.Fail("the header has an invalid field");
         }
         else if (header.Kind == MessageKind.PingRequest)
         {
-            header = header with { Subject = reader.Node(), SubjectAddress = reader.Text() };
+            header = header with { Subject = reader.Node(), SubjectAddress = reader.ShortText() };
             if (header.Subject == default || header.SubjectAddress.Length == 0)
             {
-                reader.Break();
+                reader.Fail("the subject is missing");
             }
         }
         else if (header.Kind == MessageKind.Sync)
@@ -107,7 +109,7 @@ internal static class MessageCodec
             header = header with { WantsReply = flags == 1 };
             if (flags > 1)
             {
-                reader.Break();
+                reader.Fail("a flag is neither 0 nor 1");
             }
         }
 

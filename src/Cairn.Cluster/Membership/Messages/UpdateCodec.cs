@@ -1,3 +1,4 @@
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.Membership.Messages;
@@ -13,22 +14,21 @@ internal static class UpdateCodec
     // About a century: what an honest sender never exceeds, and no arithmetic overflows.
     private const ulong MaxAgeSeconds = uint.MaxValue;
 
-    public static void Write(ref WireWriter writer, MemberUpdate update)
+    public static void Write(ref ByteWriter writer, MemberUpdate update)
     {
         MemberRecord record = update.Record;
         writer.Node(record.Id);
-        writer.UInt64(record.Run);
-        writer.Number(record.Incarnation);
+        writer.BigEndian64(record.Run);
+        writer.Number64(record.Incarnation);
         writer.Byte((byte)record.State);
         writer.Byte(record.Protocol);
-        writer.Text(record.Address);
-        writer.Text(record.PublicAddress);
-        writer.Text(record.Zone);
-        writer.Text(record.ProgramVersion);
-        writer.Number((ulong)record.Metadata.Length);
+        writer.ShortText(record.Address);
+        writer.ShortText(record.PublicAddress);
+        writer.ShortText(record.Zone);
+        writer.ShortText(record.ProgramVersion);
         writer.Bytes(record.Metadata.Span);
         writer.Byte((byte)update.Liveness);
-        writer.Number(Math.Min((ulong)update.Age.TotalSeconds, MaxAgeSeconds));
+        writer.Number64(Math.Min((ulong)update.Age.TotalSeconds, MaxAgeSeconds));
         writer.Byte((byte)update.Accusers.Count);
         foreach (NodeId accuser in update.Accusers)
         {
@@ -36,24 +36,24 @@ internal static class UpdateCodec
         }
     }
 
-    /// <summary>Reads one; look at the reader's IsBroken before believing it.</summary>
-    public static MemberUpdate Read(ref WireReader reader)
+    /// <summary>Reads one update. The result is meaningless if the reader has failed afterwards.</summary>
+    public static MemberUpdate Read(ref ByteReader reader)
     {
         var record = new MemberRecord
         {
             Id = reader.Node(),
-            Run = reader.UInt64(),
-            Incarnation = reader.Number(MembershipLimits.MaxIncarnation),
+            Run = reader.BigEndian64(),
+            Incarnation = reader.Number64(MembershipLimits.MaxIncarnation),
             State = (NodeState)reader.Byte(),
             Protocol = reader.Byte(),
-            Address = reader.Text(),
-            PublicAddress = reader.Text(),
-            Zone = reader.Text(),
-            ProgramVersion = reader.Text(),
-            Metadata = reader.Take((int)reader.Number(MembershipLimits.MaxMetadataBytes)).ToArray(),
+            Address = reader.ShortText(),
+            PublicAddress = reader.ShortText(),
+            Zone = reader.ShortText(),
+            ProgramVersion = reader.ShortText(),
+            Metadata = reader.Raw((int)reader.Number64(MembershipLimits.MaxMetadataBytes)).ToArray(),
         };
         var liveness = (Liveness)reader.Byte();
-        TimeSpan age = TimeSpan.FromSeconds((long)reader.Number(MaxAgeSeconds));
+        TimeSpan age = TimeSpan.FromSeconds((long)reader.Number64(MaxAgeSeconds));
         int accusers = reader.Byte();
         if (record.Id == default
             || record.Address.Length == 0
@@ -64,7 +64,7 @@ internal static class UpdateCodec
             || (liveness != Liveness.Alive && record.State == NodeState.Leaving)
             || accusers > MembershipLimits.MaxAccusers)
         {
-            reader.Break();
+            reader.Fail("an update has an invalid field");
             accusers = 0;
         }
 

@@ -1,12 +1,13 @@
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives.Messages;
 
-/// <summary>Answers of a drive: fault, state of the drive, and what was asked for unless there is a fault. Version 1.</summary>
-/// <remarks>Fields of bytes are slices of the answer.</remarks>
+/// <summary>Encodes and decodes the responses of a drive: a fault code, the drive's state and, on success, the result.</summary>
+/// <remarks>Decoded byte fields are slices of the response.</remarks>
 internal static class DriveReplyCodec
 {
     /// <summary>Fault and state.</summary>
@@ -21,42 +22,45 @@ internal static class DriveReplyCodec
     // Length of the name, count of entries, mark of a cut, floor.
     private const int MinRowSize = 3 + Ballot.Size;
 
-    public static void WriteHeader(MessageWriter writer, DriveFault fault, DriveState state)
+    public static void WriteHeader(Frame frame, DriveFault fault, DriveState state)
     {
+        ByteWriter writer = new(frame);
         writer.Byte((byte)fault);
         writer.Byte((byte)state);
     }
 
-    public static (DriveFault Fault, DriveState State) ReadHeader(ref MessageReader reader) =>
+    public static (DriveFault Fault, DriveState State) ReadHeader(ref ByteReader reader) =>
         (FaultOf(reader.Byte()), StateOf(reader.Byte()));
 
-    public static void WriteAccept(MessageWriter writer, AcceptReply reply)
+    public static void WriteAccept(Frame frame, AcceptReply reply)
     {
+        ByteWriter writer = new(frame);
         int flags = (reply.IsAccepted ? IsAccepted : 0) | (reply.IsVoting ? IsVoting : 0)
             | (reply.IsBucketClosed ? IsBucketClosed : 0);
         writer.Byte((byte)flags);
         writer.Ballot(reply.Highest);
     }
 
-    public static AcceptReply ReadAccept(ref MessageReader reader)
+    public static AcceptReply ReadAccept(ref ByteReader reader)
     {
         byte flags = reader.Byte();
         return new AcceptReply(
             (flags & IsAccepted) != 0, (flags & IsVoting) != 0, reader.Ballot(), (flags & IsBucketClosed) != 0);
     }
 
-    public static void WriteFaults(MessageWriter writer, DriveFault[] faults)
+    public static void WriteFaults(Frame frame, DriveFault[] faults)
     {
-        writer.Count(faults.Length);
+        ByteWriter writer = new(frame);
+        writer.Number(faults.Length);
         foreach (DriveFault fault in faults)
         {
             writer.Byte((byte)fault);
         }
     }
 
-    public static DriveFault[] ReadFaults(ref MessageReader reader)
+    public static DriveFault[] ReadFaults(ref ByteReader reader)
     {
-        DriveFault[] faults = new DriveFault[reader.Count(1)];
+        DriveFault[] faults = new DriveFault[reader.Count()];
         for (int i = 0; i < faults.Length; i++)
         {
             faults[i] = FaultOf(reader.Byte());
@@ -65,22 +69,24 @@ internal static class DriveReplyCodec
         return faults;
     }
 
-    public static void WritePrepare(MessageWriter writer, PrepareReply reply)
+    public static void WritePrepare(Frame frame, PrepareReply reply)
     {
+        ByteWriter writer = new(frame);
         writer.Flag(reply.IsPromised);
         writer.Ballot(reply.Highest);
         writer.Flag(reply.View is not null);
         if (reply.View is { } view)
         {
-            WriteView(writer, view);
+            WriteView(frame, view);
         }
     }
 
-    public static PrepareReply ReadPrepare(ref MessageReader reader) =>
+    public static PrepareReply ReadPrepare(ref ByteReader reader) =>
         new(reader.Flag(), reader.Ballot(), reader.Flag() ? ReadView(ref reader) : null);
 
-    public static void WriteView(MessageWriter writer, RegisterView view)
+    public static void WriteView(Frame frame, RegisterView view)
     {
+        ByteWriter writer = new(frame);
         writer.Flag(view.IsVoting);
         writer.Ballot(view.Promised);
         writer.Ballot(view.Floor);
@@ -92,24 +98,25 @@ internal static class DriveReplyCodec
         }
     }
 
-    public static RegisterView ReadView(ref MessageReader reader)
+    public static RegisterView ReadView(ref ByteReader reader)
     {
         bool isVoting = reader.Flag();
         Ballot promised = reader.Ballot();
         Ballot floor = reader.Ballot();
         RegisterEntry[] entries = reader.Entries();
         bool hasInline = reader.Flag();
-        return new RegisterView(isVoting, promised, entries, hasInline ? reader.Bytes() : default, hasInline)
+        return new RegisterView(isVoting, promised, entries, hasInline ? reader.BytesMemory() : default, hasInline)
         {
             Floor = floor,
         };
     }
 
-    public static void WriteList(MessageWriter writer, ListReply reply)
+    public static void WriteList(Frame frame, ListReply reply)
     {
+        ByteWriter writer = new(frame);
         writer.Flag(reply.IsVoting);
         writer.Flag(reply.IsEnd);
-        writer.Count(reply.Rows.Count);
+        writer.Number(reply.Rows.Count);
         foreach (ListRow row in reply.Rows)
         {
             writer.Bytes(row.Name.Span);
@@ -121,30 +128,32 @@ internal static class DriveReplyCodec
         writer.Ballot(reply.Floor);
     }
 
-    public static ListReply ReadList(ref MessageReader reader)
+    public static ListReply ReadList(ref ByteReader reader)
     {
         bool isVoting = reader.Flag();
         bool isEnd = reader.Flag();
         ListRow[] rows = new ListRow[reader.Count(MinRowSize)];
         for (int i = 0; i < rows.Length; i++)
         {
-            rows[i] = new ListRow(reader.Bytes(), reader.Entries(), reader.Flag()) { Floor = reader.Ballot() };
+            rows[i] = new ListRow(reader.BytesMemory(), reader.Entries(), reader.Flag()) { Floor = reader.Ballot() };
         }
 
         return new ListReply(isVoting, rows, isEnd) { Floor = reader.Ballot() };
     }
 
-    public static void WriteUsage(MessageWriter writer, DriveUsage usage)
+    public static void WriteUsage(Frame frame, DriveUsage usage)
     {
-        writer.Count(usage.TotalBytes);
-        writer.Count(usage.FreeBytes);
+        ByteWriter writer = new(frame);
+        writer.Number(usage.TotalBytes);
+        writer.Number(usage.FreeBytes);
     }
 
-    public static DriveUsage ReadUsage(ref MessageReader reader) => new(reader.Size(), reader.Size());
+    public static DriveUsage ReadUsage(ref ByteReader reader) => new(reader.Number(), reader.Number());
 
-    public static void WriteStates(MessageWriter writer, IReadOnlyList<ToldState> states)
+    public static void WriteStates(Frame frame, IReadOnlyList<ToldState> states)
     {
-        writer.Count(states.Count);
+        ByteWriter writer = new(frame);
+        writer.Number(states.Count);
         foreach (ToldState told in states)
         {
             writer.Drive(told.Drive);
@@ -152,7 +161,7 @@ internal static class DriveReplyCodec
         }
     }
 
-    public static ToldState[] ReadStates(ref MessageReader reader)
+    public static ToldState[] ReadStates(ref ByteReader reader)
     {
         ToldState[] states = new ToldState[reader.Count(17)];
         for (int i = 0; i < states.Length; i++)
@@ -165,7 +174,7 @@ internal static class DriveReplyCodec
         return states;
     }
 
-    // What a newer release may say and this one does not know is taken for the nearest thing that is safe.
+    // A newer release may send values that this one does not know. They are mapped to the nearest safe value.
     private static DriveFault FaultOf(byte value) => value <= (byte)DriveFault.Fenced ? (DriveFault)value : DriveFault.Io;
 
     private static DriveState StateOf(byte value) =>

@@ -1,12 +1,13 @@
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Checksums;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives.Messages;
 
-/// <summary>Requests to a drive: what stands behind the id of the drive. Version 1.</summary>
-/// <remarks>Fields of bytes are slices of the request, valid as long as it is.</remarks>
+/// <summary>Encodes and decodes the part of a drive request that follows the ID of the drive.</summary>
+/// <remarks>Decoded byte fields are slices of the request, so they are valid only as long as its buffer is.</remarks>
 internal static class DriveRequestCodec
 {
     // Drive, key with its length, slot, ballot.
@@ -18,8 +19,9 @@ internal static class DriveRequestCodec
     // Key with its length, slot, ballot, count of drives.
     private const int MinCommitSize = 1 + RegisterKey.HeaderSize + (2 * Ballot.Size) + 1;
 
-    public static void WriteAccept(MessageWriter writer, AcceptRequest request)
+    public static void WriteAccept(Frame frame, AcceptRequest request)
     {
+        ByteWriter writer = new(frame);
         writer.Key(request.Key);
         writer.Entry(request.Entry);
         writer.Flag(request.HasInline);
@@ -29,61 +31,63 @@ internal static class DriveRequestCodec
         }
     }
 
-    public static AcceptRequest ReadAccept(ref MessageReader reader)
+    public static AcceptRequest ReadAccept(ref ByteReader reader)
     {
         RegisterKey key = reader.Key();
         RegisterEntry entry = reader.Entry();
         bool hasInline = reader.Flag();
 
-        // The drive takes the inline shard for the first of the data, and would not look whether there is one.
+        // The drive assigns the inline shard to the entry's first data ID, without checking that the entry has one.
         return hasInline && entry.Data.Count == 0
             ? throw new MessageFormatException("An inline shard was sent with a value that has no data.")
             : new AcceptRequest(key, entry, hasInline ? ReadInlineShard(ref reader) : default, hasInline);
     }
 
     /// <summary>Ends a request that has an inline shard as its last field, if the other node knows checksums.</summary>
-    public static void WriteInlineChecksum(MessageWriter writer, ReadOnlySpan<byte> shard, byte version)
+    public static void WriteInlineChecksum(Frame frame, ReadOnlySpan<byte> shard, byte version)
     {
         if (version >= ProtocolRange.WithShardChecksums)
         {
-            writer.Fixed64(Crc64Nvme.Compute(shard));
+            new ByteWriter(frame).LittleEndian64(Crc64Nvme.Compute(shard));
         }
     }
 
     /// <summary>Reads the checksum at the end of a request. Null if it comes from an older node.</summary>
-    public static ulong? ReadChecksum(ref MessageReader reader) => reader.Remaining == 0 ? null : reader.Fixed64();
+    public static ulong? ReadChecksum(ref ByteReader reader) => reader.Remaining == 0 ? null : reader.LittleEndian64();
 
-    private static ReadOnlyMemory<byte> ReadInlineShard(ref MessageReader reader)
+    private static ReadOnlyMemory<byte> ReadInlineShard(ref ByteReader reader)
     {
-        ReadOnlyMemory<byte> shard = reader.Bytes();
+        ReadOnlyMemory<byte> shard = reader.BytesMemory();
         return ReadChecksum(ref reader) is { } expected && expected != Crc64Nvme.Compute(shard.Span)
             ? throw new MessageFormatException("A shard was corrupted in memory on its way to this node.")
             : shard;
     }
 
-    public static void WritePrepare(MessageWriter writer, RegisterKey key, Ballot ballot, VersionId? slot)
+    public static void WritePrepare(Frame frame, RegisterKey key, Ballot ballot, VersionId? slot)
     {
+        ByteWriter writer = new(frame);
         writer.Key(key);
         writer.Ballot(ballot);
         writer.OptionalSlot(slot);
     }
 
-    public static (RegisterKey Key, Ballot Ballot, VersionId? Slot) ReadPrepare(ref MessageReader reader) =>
+    public static (RegisterKey Key, Ballot Ballot, VersionId? Slot) ReadPrepare(ref ByteReader reader) =>
         (reader.Key(), reader.Ballot(), reader.OptionalSlot());
 
-    public static void WriteCommit(MessageWriter writer, CommitRequest request)
+    public static void WriteCommit(Frame frame, CommitRequest request)
     {
+        ByteWriter writer = new(frame);
         writer.Key(request.Key);
         writer.Slot(request.Slot);
         writer.Ballot(request.Ballot);
-        writer.Count(request.Missed.Count);
+        writer.Number(request.Missed.Count);
         foreach (DriveId drive in request.Missed)
         {
             writer.Drive(drive);
         }
     }
 
-    public static CommitRequest ReadCommit(ref MessageReader reader)
+    public static CommitRequest ReadCommit(ref ByteReader reader)
     {
         RegisterKey key = reader.Key();
         VersionId slot = reader.Slot();
@@ -97,16 +101,17 @@ internal static class DriveRequestCodec
         return new CommitRequest(key, slot, ballot, missed);
     }
 
-    public static void WriteCommits(MessageWriter writer, IReadOnlyList<CommitRequest> requests)
+    public static void WriteCommits(Frame frame, IReadOnlyList<CommitRequest> requests)
     {
-        writer.Count(requests.Count);
+        ByteWriter writer = new(frame);
+        writer.Number(requests.Count);
         foreach (CommitRequest request in requests)
         {
-            WriteCommit(writer, request);
+            WriteCommit(frame, request);
         }
     }
 
-    public static CommitRequest[] ReadCommits(ref MessageReader reader)
+    public static CommitRequest[] ReadCommits(ref ByteReader reader)
     {
         CommitRequest[] requests = new CommitRequest[reader.Count(MinCommitSize)];
         for (int i = 0; i < requests.Length; i++)
@@ -117,17 +122,18 @@ internal static class DriveRequestCodec
         return requests;
     }
 
-    public static void WriteNotedCommits(MessageWriter writer, IReadOnlyList<CommitRequest> requests)
+    public static void WriteNotedCommits(Frame frame, IReadOnlyList<CommitRequest> requests)
     {
-        writer.Count(requests.Count);
+        ByteWriter writer = new(frame);
+        writer.Number(requests.Count);
         foreach (CommitRequest request in requests)
         {
             writer.Byte((byte)request.Noted);
-            WriteCommit(writer, request);
+            WriteCommit(frame, request);
         }
     }
 
-    public static CommitRequest[] ReadNotedCommits(ref MessageReader reader)
+    public static CommitRequest[] ReadNotedCommits(ref ByteReader reader)
     {
         CommitRequest[] requests = new CommitRequest[reader.Count(1 + MinCommitSize)];
         for (int i = 0; i < requests.Length; i++)
@@ -139,17 +145,19 @@ internal static class DriveRequestCodec
         return requests;
     }
 
-    public static void WriteListNotes(MessageWriter writer, Ballot after, int limit)
+    public static void WriteListNotes(Frame frame, Ballot after, int limit)
     {
+        ByteWriter writer = new(frame);
         writer.Ballot(after);
-        writer.Count(limit);
+        writer.Number(limit);
     }
 
-    public static (Ballot After, int Limit) ReadListNotes(ref MessageReader reader) => (reader.Ballot(), reader.Number32());
+    public static (Ballot After, int Limit) ReadListNotes(ref ByteReader reader) => (reader.Ballot(), reader.Number32());
 
-    public static void WriteNotes(MessageWriter writer, IReadOnlyList<ChangeNote> notes)
+    public static void WriteNotes(Frame frame, IReadOnlyList<ChangeNote> notes)
     {
-        writer.Count(notes.Count);
+        ByteWriter writer = new(frame);
+        writer.Number(notes.Count);
         foreach (ChangeNote note in notes)
         {
             writer.Key(note.Key);
@@ -159,7 +167,7 @@ internal static class DriveRequestCodec
         }
     }
 
-    public static ChangeNote[] ReadNotes(ref MessageReader reader)
+    public static ChangeNote[] ReadNotes(ref ByteReader reader)
     {
         ChangeNote[] notes = new ChangeNote[reader.Count(MinNoteSize)];
         for (int i = 0; i < notes.Length; i++)
@@ -170,16 +178,17 @@ internal static class DriveRequestCodec
         return notes;
     }
 
-    public static void WriteClearNotes(MessageWriter writer, IReadOnlyList<Ballot> changes)
+    public static void WriteClearNotes(Frame frame, IReadOnlyList<Ballot> changes)
     {
-        writer.Count(changes.Count);
+        ByteWriter writer = new(frame);
+        writer.Number(changes.Count);
         foreach (Ballot change in changes)
         {
             writer.Ballot(change);
         }
     }
 
-    public static Ballot[] ReadClearNotes(ref MessageReader reader)
+    public static Ballot[] ReadClearNotes(ref ByteReader reader)
     {
         Ballot[] changes = new Ballot[reader.Count(Ballot.Size)];
         for (int i = 0; i < changes.Length; i++)
@@ -190,30 +199,33 @@ internal static class DriveRequestCodec
         return changes;
     }
 
-    public static void WriteForget(MessageWriter writer, RegisterKey key, VersionId slot, Ballot ballot)
+    public static void WriteForget(Frame frame, RegisterKey key, VersionId slot, Ballot ballot)
     {
+        ByteWriter writer = new(frame);
         writer.Key(key);
         writer.Slot(slot);
         writer.Ballot(ballot);
     }
 
-    public static (RegisterKey Key, VersionId Slot, Ballot Ballot) ReadForget(ref MessageReader reader) =>
+    public static (RegisterKey Key, VersionId Slot, Ballot Ballot) ReadForget(ref ByteReader reader) =>
         (reader.Key(), reader.Slot(), reader.Ballot());
 
-    public static void WriteRead(MessageWriter writer, RegisterKey key, VersionId? slot, bool withInline)
+    public static void WriteRead(Frame frame, RegisterKey key, VersionId? slot, bool withInline)
     {
+        ByteWriter writer = new(frame);
         writer.Key(key);
         writer.OptionalSlot(slot);
         writer.Flag(withInline);
     }
 
-    public static (RegisterKey Key, VersionId? Slot, bool WithInline) ReadRead(ref MessageReader reader) =>
+    public static (RegisterKey Key, VersionId? Slot, bool WithInline) ReadRead(ref ByteReader reader) =>
         (reader.Key(), reader.OptionalSlot(), reader.Flag());
 
-    public static void WriteList(MessageWriter writer, ListRequest request)
+    public static void WriteList(Frame frame, ListRequest request)
     {
+        ByteWriter writer = new(frame);
         writer.Byte((byte)request.Space);
-        writer.Fixed64(request.Bucket.Value);
+        writer.LittleEndian64(request.Bucket.Value);
         writer.Bytes(request.Prefix.Span);
         writer.Bytes(request.From.Span);
         writer.Bytes(request.Delimiter.Span);
@@ -225,57 +237,67 @@ internal static class DriveRequestCodec
         }
 
         writer.Flag(request.OnlyIfClosed);
-        writer.Count(request.Limit);
+        writer.Number(request.Limit);
     }
 
-    public static ListRequest ReadList(ref MessageReader reader) => new()
+    public static ListRequest ReadList(ref ByteReader reader) => new()
     {
         Space = (RegisterSpace)reader.Byte(),
-        Bucket = new BucketId(reader.Fixed64()),
-        Prefix = reader.Bytes(),
-        From = reader.Bytes(),
-        Delimiter = reader.Bytes(),
+        Bucket = new BucketId(reader.LittleEndian64()),
+        Prefix = reader.BytesMemory(),
+        From = reader.BytesMemory(),
+        Delimiter = reader.BytesMemory(),
         AllVersions = reader.Flag(),
         OlderThan = reader.Flag() ? reader.Ballot() : null,
         OnlyIfClosed = reader.Flag(),
         Limit = reader.Number32(),
     };
 
-    public static void WriteListSome(MessageWriter writer, ListRequest request, PartitionFilter partitions)
+    public static void WriteListSome(Frame frame, ListRequest request, PartitionFilter partitions)
     {
+        ByteWriter writer = new(frame);
         writer.Raw(partitions.Bits.Span);
-        WriteList(writer, request);
+        WriteList(frame, request);
     }
 
-    public static ListRequest ReadListSome(ref MessageReader reader)
+    public static ListRequest ReadListSome(ref ByteReader reader)
     {
-        PartitionFilter partitions = PartitionFilter.OfBits(reader.Raw(PartitionFilter.Size).Span);
+        PartitionFilter partitions = PartitionFilter.OfBits(reader.Raw(PartitionFilter.Size));
         return ReadList(ref reader) with { Partitions = partitions };
     }
 
     public static void WriteRestoreInline(
-        MessageWriter writer, RegisterKey key, DataId data, ReadOnlySpan<byte> shard)
+        Frame frame, RegisterKey key, DataId data, ReadOnlySpan<byte> shard)
     {
+        ByteWriter writer = new(frame);
         writer.Key(key);
         writer.DataId(data);
         writer.Bytes(shard);
     }
 
-    public static (RegisterKey Key, DataId Data, ReadOnlyMemory<byte> Shard) ReadRestoreInline(ref MessageReader reader) =>
+    public static (RegisterKey Key, DataId Data, ReadOnlyMemory<byte> Shard) ReadRestoreInline(ref ByteReader reader) =>
         (reader.Key(), reader.DataId(), ReadInlineShard(ref reader));
 
-    public static void WriteGate(MessageWriter writer, BucketGate gate)
+    public static void WriteDataIds(Frame frame, IReadOnlyList<DataId> data)
     {
-        writer.Fixed64(gate.Bucket.Value);
-        writer.Fixed64(gate.Attempt);
+        ByteWriter writer = new(frame);
+        writer.DataIds(data);
+    }
+
+    public static void WriteGate(Frame frame, BucketGate gate)
+    {
+        ByteWriter writer = new(frame);
+        writer.LittleEndian64(gate.Bucket.Value);
+        writer.LittleEndian64(gate.Attempt);
         writer.Flag(gate.IsClosed);
     }
 
-    public static BucketGate ReadGate(ref MessageReader reader) =>
-        new(new BucketId(reader.Fixed64()), reader.Fixed64(), reader.Flag());
+    public static BucketGate ReadGate(ref ByteReader reader) =>
+        new(new BucketId(reader.LittleEndian64()), reader.LittleEndian64(), reader.Flag());
 
-    public static void WriteListMissed(MessageWriter writer, DriveId missing, RegisterKey? after, int limit)
+    public static void WriteListMissed(Frame frame, DriveId missing, RegisterKey? after, int limit)
     {
+        ByteWriter writer = new(frame);
         writer.Drive(missing);
         writer.Flag(after is not null);
         if (after is { } key)
@@ -283,15 +305,16 @@ internal static class DriveRequestCodec
             writer.Key(key);
         }
 
-        writer.Count(limit);
+        writer.Number(limit);
     }
 
-    public static (DriveId Missing, RegisterKey? After, int Limit) ReadListMissed(ref MessageReader reader) =>
+    public static (DriveId Missing, RegisterKey? After, int Limit) ReadListMissed(ref ByteReader reader) =>
         (reader.Drive(), reader.Flag() ? reader.Key() : null, reader.Number32());
 
-    public static void WriteMissed(MessageWriter writer, IReadOnlyList<MissedWrite> lines)
+    public static void WriteMissed(Frame frame, IReadOnlyList<MissedWrite> lines)
     {
-        writer.Count(lines.Count);
+        ByteWriter writer = new(frame);
+        writer.Number(lines.Count);
         foreach (MissedWrite line in lines)
         {
             writer.Drive(line.Drive);
@@ -301,7 +324,7 @@ internal static class DriveRequestCodec
         }
     }
 
-    public static MissedWrite[] ReadMissed(ref MessageReader reader)
+    public static MissedWrite[] ReadMissed(ref ByteReader reader)
     {
         MissedWrite[] lines = new MissedWrite[reader.Count(MinMissedSize)];
         for (int i = 0; i < lines.Length; i++)
@@ -312,30 +335,32 @@ internal static class DriveRequestCodec
         return lines;
     }
 
-    public static void WriteListGates(MessageWriter writer, BucketId? after, int limit)
+    public static void WriteListGates(Frame frame, BucketId? after, int limit)
     {
+        ByteWriter writer = new(frame);
         writer.Flag(after is not null);
         if (after is { } bucket)
         {
-            writer.Fixed64(bucket.Value);
+            writer.LittleEndian64(bucket.Value);
         }
 
-        writer.Count(limit);
+        writer.Number(limit);
     }
 
-    public static (BucketId? After, int Limit) ReadListGates(ref MessageReader reader) =>
-        (reader.Flag() ? new BucketId(reader.Fixed64()) : null, reader.Number32());
+    public static (BucketId? After, int Limit) ReadListGates(ref ByteReader reader) =>
+        (reader.Flag() ? new BucketId(reader.LittleEndian64()) : null, reader.Number32());
 
-    public static void WriteGates(MessageWriter writer, IReadOnlyList<BucketGate> gates)
+    public static void WriteGates(Frame frame, IReadOnlyList<BucketGate> gates)
     {
-        writer.Count(gates.Count);
+        ByteWriter writer = new(frame);
+        writer.Number(gates.Count);
         foreach (BucketGate gate in gates)
         {
-            WriteGate(writer, gate);
+            WriteGate(frame, gate);
         }
     }
 
-    public static BucketGate[] ReadGates(ref MessageReader reader)
+    public static BucketGate[] ReadGates(ref ByteReader reader)
     {
         BucketGate[] gates = new BucketGate[reader.Count(sizeof(ulong))];
         for (int i = 0; i < gates.Length; i++)
@@ -346,7 +371,7 @@ internal static class DriveRequestCodec
         return gates;
     }
 
-    private static ChangeKind ReadKind(ref MessageReader reader)
+    private static ChangeKind ReadKind(ref ByteReader reader)
     {
         byte kind = reader.Byte();
         return kind <= (byte)ChangeKind.Amendment

@@ -1,5 +1,6 @@
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Cluster.RemoteDrives.Messages;
@@ -21,33 +22,13 @@ internal static class RegisterFields
     private const byte KnownFlags = 127;
 
     // Birth, flags, shard index, length of the body, count of data.
-    private const int MinEntrySize = Primitives.Ids.Ballot.Size + 4;
+    private const int MinEntrySize = Ballot.Size + 4;
 
-    public static void Ballot(this MessageWriter writer, Ballot value)
-    {
-        Span<byte> bytes = stackalloc byte[Primitives.Ids.Ballot.Size];
-        value.Write(bytes);
-        writer.Raw(bytes);
-    }
+    public static void Slot(this ref ByteWriter writer, VersionId value) => writer.Ballot(value.Birth);
 
-    public static Ballot Ballot(this ref MessageReader reader) =>
-        Primitives.Ids.Ballot.Read(reader.Raw(Primitives.Ids.Ballot.Size).Span);
+    public static VersionId Slot(this ref ByteReader reader) => new(reader.Ballot());
 
-    public static void DataId(this MessageWriter writer, DataId value)
-    {
-        Span<byte> bytes = stackalloc byte[Primitives.Ids.DataId.Size];
-        value.Write(bytes);
-        writer.Raw(bytes);
-    }
-
-    public static DataId DataId(this ref MessageReader reader) =>
-        Primitives.Ids.DataId.Read(reader.Raw(Primitives.Ids.DataId.Size).Span);
-
-    public static void Slot(this MessageWriter writer, VersionId value) => writer.Ballot(value.Birth);
-
-    public static VersionId Slot(this ref MessageReader reader) => new(reader.Ballot());
-
-    public static void OptionalSlot(this MessageWriter writer, VersionId? value)
+    public static void OptionalSlot(this ref ByteWriter writer, VersionId? value)
     {
         writer.Flag(value is not null);
         if (value is { } slot)
@@ -56,24 +37,24 @@ internal static class RegisterFields
         }
     }
 
-    public static VersionId? OptionalSlot(this ref MessageReader reader) => reader.Flag() ? reader.Slot() : null;
+    public static VersionId? OptionalSlot(this ref ByteReader reader) => reader.Flag() ? reader.Slot() : null;
 
-    public static void Drive(this MessageWriter writer, DriveId value) => writer.Uuid(value.Value);
+    public static void Drive(this ref ByteWriter writer, DriveId value) => writer.Uuid(value.Value);
 
-    public static DriveId Drive(this ref MessageReader reader) => new(reader.Uuid());
+    public static DriveId Drive(this ref ByteReader reader) => new(reader.Uuid());
 
-    public static void Key(this MessageWriter writer, RegisterKey value) => writer.Bytes(value.Encoded.Span);
+    public static void Key(this ref ByteWriter writer, RegisterKey value) => writer.Bytes(value.Encoded.Span);
 
-    /// <summary>A copy: the drive keeps keys beyond the call.</summary>
-    public static RegisterKey Key(this ref MessageReader reader)
+    /// <summary>Reads a key into memory of its own, because the drive keeps keys after the call.</summary>
+    public static RegisterKey Key(this ref ByteReader reader)
     {
-        ReadOnlyMemory<byte> encoded = reader.Bytes();
+        ReadOnlySpan<byte> encoded = reader.Bytes();
         return encoded.Length >= RegisterKey.HeaderSize
             ? RegisterKey.FromEncoded(encoded.ToArray())
             : throw new MessageFormatException("A register key is too short to hold a space and a bucket.");
     }
 
-    public static void Entry(this MessageWriter writer, RegisterEntry entry)
+    public static void Entry(this ref ByteWriter writer, RegisterEntry entry)
     {
         byte flags = 0;
         flags |= entry.IsCommitted ? Committed : (byte)0;
@@ -104,7 +85,7 @@ internal static class RegisterFields
         writer.DataIds(entry.Data);
     }
 
-    public static RegisterEntry Entry(this ref MessageReader reader)
+    public static RegisterEntry Entry(this ref ByteReader reader)
     {
         byte flags = reader.Byte();
         if ((flags & ~KnownFlags) != 0)
@@ -125,21 +106,21 @@ internal static class RegisterFields
             IsCommitted = (flags & Committed) != 0,
             IsRemoved = (flags & Removed) != 0,
             ShardIndex = reader.Byte(),
-            Body = reader.Bytes(),
+            Body = reader.BytesMemory(),
             Data = reader.DataIds(),
         };
     }
 
-    public static void Entries(this MessageWriter writer, IReadOnlyList<RegisterEntry> entries)
+    public static void Entries(this ref ByteWriter writer, IReadOnlyList<RegisterEntry> entries)
     {
-        writer.Count(entries.Count);
+        writer.Number(entries.Count);
         for (int i = 0; i < entries.Count; i++)
         {
             writer.Entry(entries[i]);
         }
     }
 
-    public static RegisterEntry[] Entries(this ref MessageReader reader)
+    public static RegisterEntry[] Entries(this ref ByteReader reader)
     {
         RegisterEntry[] entries = new RegisterEntry[reader.Count(MinEntrySize)];
         for (int i = 0; i < entries.Length; i++)
@@ -150,18 +131,18 @@ internal static class RegisterFields
         return entries;
     }
 
-    public static void DataIds(this MessageWriter writer, IReadOnlyList<DataId> data)
+    public static void DataIds(this ref ByteWriter writer, IReadOnlyList<DataId> data)
     {
-        writer.Count(data.Count);
+        writer.Number(data.Count);
         for (int i = 0; i < data.Count; i++)
         {
             writer.DataId(data[i]);
         }
     }
 
-    public static DataId[] DataIds(this ref MessageReader reader)
+    public static DataId[] DataIds(this ref ByteReader reader)
     {
-        int count = reader.Count(Primitives.Ids.DataId.Size);
+        int count = reader.Count(DataId.Size);
         if (count == 0)
         {
             return [];

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Cairn.Primitives.Checksums;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Drives.Index.Log;
 
@@ -39,15 +40,13 @@ internal readonly record struct LogRecord(long Sequence, int PayloadLength, ulon
     /// <param name="record">Of the size that <see cref="SizeOf(IndexBatch)"/> says.</param>
     public static void Encode(IndexBatch batch, long sequence, Span<byte> record)
     {
-        RowWriter payload = new(record[HeaderSize..]);
+        ByteWriter payload = new(record[HeaderSize..]);
         foreach (IndexChange change in batch.Changes)
         {
             payload.Byte((byte)((byte)change.Family | (change.IsDelete ? RemovedFlag : 0)));
-            payload.Number(change.Key.Length);
             payload.Bytes(change.Key.Span);
             if (!change.IsDelete)
             {
-                payload.Number(change.Value.Length);
                 payload.Bytes(change.Value.Span);
             }
         }
@@ -95,14 +94,14 @@ internal readonly record struct LogRecord(long Sequence, int PayloadLength, ulon
 
     private static IndexChange DecodeChange(ReadOnlyMemory<byte> payload, ref int offset)
     {
-        RowReader reader = new(payload[offset..]);
+        ByteReader reader = RowFormat.Reader(payload[offset..]);
         byte kind = reader.Byte();
-        ReadOnlyMemory<byte> key = reader.Bytes(reader.Count());
+        ReadOnlyMemory<byte> key = reader.BytesMemory();
         bool isRemoved = (kind & RemovedFlag) != 0;
-        ReadOnlyMemory<byte> value = isRemoved ? default : reader.Bytes(reader.Count());
+        ReadOnlyMemory<byte> value = isRemoved ? default : reader.BytesMemory();
         offset += reader.Offset;
         return new IndexChange((IndexFamily)(kind & ~RemovedFlag), key, value, isRemoved);
     }
 
-    private static long SizeOf(ReadOnlyMemory<byte> bytes) => RowWriter.SizeOfNumber(bytes.Length) + bytes.Length;
+    private static long SizeOf(ReadOnlyMemory<byte> bytes) => ByteWriter.SizeOfNumber(bytes.Length) + bytes.Length;
 }

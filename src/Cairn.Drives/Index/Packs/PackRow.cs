@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Drives.Index.Packs;
 
@@ -44,9 +45,8 @@ internal static class PackRow
     /// <exception cref="Os.DriveIoException">Corrupt, or written by a newer release.</exception>
     public static (long Length, long Live) Decode(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
     {
-        RowReader reader = new(RowSeal.Open(IndexFamily.Shards, key, row));
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.Shards, key, row));
         reader.ExpectVersion(Layout);
-        return (BinaryPrimitives.ReadInt64LittleEndian(reader.Bytes(sizeof(long)).Span),
-            BinaryPrimitives.ReadInt64LittleEndian(reader.Bytes(sizeof(long)).Span));
+        return (unchecked((long)reader.LittleEndian64()), unchecked((long)reader.LittleEndian64()));
     }
 }

@@ -1,4 +1,5 @@
 using Cairn.Objects.Engine.Data;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Sites.Intents;
@@ -14,16 +15,16 @@ public static class IntentCodec
     public static byte[] Encode(WriteIntent intent)
     {
         ArgumentNullException.ThrowIfNull(intent);
-        RecordWriter writer = new(stackalloc byte[512]);
+        ByteWriter writer = new(stackalloc byte[512], canGrow: true);
         writer.Byte(Format);
         writer.Byte((byte)((intent.Basis is null ? 0 : ConditionalFlag) | (intent.IsKept ? KeptFlag : 0)));
         writer.Ballot(intent.Id);
         writer.Ballot(intent.Basis ?? Ballot.Zero);
-        writer.Run(SlotCodec.Encode(intent.State));
+        writer.Bytes(SlotCodec.Encode(intent.State));
         foreach (DataPiece piece in intent.State.Writes.SelectMany(write => write.Record.Pieces))
         {
-            writer.UInt64(piece.Id.Clock);
-            writer.UInt64(piece.Id.Random);
+            writer.BigEndian64(piece.Id.Clock);
+            writer.BigEndian64(piece.Id.Random);
         }
 
         return writer.Detach();
@@ -34,10 +35,10 @@ public static class IntentCodec
     {
         try
         {
-            RecordReader reader = new(bytes);
+            ByteReader reader = RecordFormat.Reader(bytes);
             reader.Format("intent", Format);
             (byte flags, Ballot id, Ballot basis) = (reader.Byte(), reader.Ballot(), reader.Ballot());
-            SlotState state = SlotCodec.Decode(reader.Run());
+            SlotState state = SlotCodec.Decode(reader.Bytes());
             if (state.Writes.Count > 1 || id == Ballot.Zero || id >= SlotCodec.Last || basis >= id)
             {
                 throw new InvalidDataException("Another site sent an invalid write intent.");
@@ -48,7 +49,7 @@ public static class IntentCodec
                 DataPiece[] pieces = [.. write.Record.Pieces];
                 for (int i = 0; i < pieces.Length; i++)
                 {
-                    pieces[i] = pieces[i] with { Id = new DataId(reader.UInt64(), reader.UInt64()) };
+                    pieces[i] = pieces[i] with { Id = new DataId(reader.BigEndian64(), reader.BigEndian64()) };
                 }
 
                 state = state with { Writes = [write with { Record = write.Record with { Pieces = pieces } }] };

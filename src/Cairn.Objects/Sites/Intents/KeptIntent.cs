@@ -1,6 +1,7 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Objects.Sites.Intents;
 
@@ -12,11 +13,11 @@ public sealed class KeptIntent
     internal KeptIntent(RegisterKey register, RegisterValue value)
     {
         Held = new HeldWrite(0, register, value);
-        RecordReader reader = new(Held.Lineage.Intent.Span);
+        ByteReader reader = RecordFormat.Reader(Held.Lineage.Intent.Span);
         Drops = reader.Number() - 1;
         Claims = [.. SiteVector.ReadIds(ref reader).Select(claim => new IntentClaim(claim.Site, claim.Birth))];
         WriteId[] writes = SiteVector.ReadIds(ref reader);
-        WriteIntent bare = IntentCodec.Decode(reader.Run());
+        WriteIntent bare = IntentCodec.Decode(reader.Bytes());
         Intent = bare with
         {
             State = bare.State with { Writes = [.. writes.Select(id => new SharedWrite(id, Held.Write.Record, default))] },
@@ -36,11 +37,11 @@ public sealed class KeptIntent
 
     internal static Lineage LineageOf(WriteIntent intent, long drops, IEnumerable<IntentClaim> claims)
     {
-        RecordWriter writer = new(stackalloc byte[512]);
+        ByteWriter writer = new(stackalloc byte[512], canGrow: true);
         writer.Number(Math.Max(drops, -1) + 1);
         SiteVector.Write(ref writer, [.. claims.Select(claim => new WriteId(claim.Site, claim.Deadline))]);
         SiteVector.Write(ref writer, [.. intent.State.Writes.Select(write => write.Id)]);
-        writer.Run(IntentCodec.Encode(intent with { State = intent.State with { Writes = [] }, IsKept = false }));
+        writer.Bytes(IntentCodec.Encode(intent with { State = intent.State with { Writes = [] }, IsKept = false }));
         return new Lineage { Intent = writer.Detach() };
     }
 

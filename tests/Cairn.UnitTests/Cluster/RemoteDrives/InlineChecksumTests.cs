@@ -1,5 +1,6 @@
 using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Drives;
 using Xunit;
@@ -30,14 +31,14 @@ public sealed class InlineChecksumTests
     private static byte[] Encode(byte version)
     {
         using Frame frame = Frame.Rent(FrameKind.Request);
-        DriveRequestCodec.WriteRestoreInline(new MessageWriter(frame), DriveFixture.Key("k"), new DataId(1, 2), Shard);
-        DriveRequestCodec.WriteInlineChecksum(new MessageWriter(frame), Shard, version);
+        DriveRequestCodec.WriteRestoreInline(frame, DriveFixture.Key("k"), new DataId(1, 2), Shard);
+        DriveRequestCodec.WriteInlineChecksum(frame, Shard, version);
         return frame.Payload.ToArray();
     }
 
     private static byte[] Decode(byte[] message)
     {
-        MessageReader reader = new(message);
+        ByteReader reader = MessageFormat.Reader(message);
         return DriveRequestCodec.ReadRestoreInline(ref reader).Shard.ToArray();
     }
 }

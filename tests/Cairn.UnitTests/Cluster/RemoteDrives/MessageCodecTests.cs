@@ -1,6 +1,7 @@
 using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation;
 using FsCheck;
@@ -50,8 +51,8 @@ public sealed class MessageCodecTests
         AcceptRequest request = MessageSamples.Accept(new SimRandom(1));
         using Frame frame = Frame.Rent(FrameKind.Request);
         RegisterEntry entry = request.Entry with { ExcludesYounger = excludesYounger, AloneSince = since };
-        DriveRequestCodec.WriteAccept(new MessageWriter(frame), request with { Entry = entry });
-        MessageReader reader = new(frame.Payload.ToArray());
+        DriveRequestCodec.WriteAccept(frame, request with { Entry = entry });
+        ByteReader reader = MessageFormat.Reader(frame.Payload.ToArray());
         RegisterEntry read = DriveRequestCodec.ReadAccept(ref reader).Entry;
         Assert.Equal((excludesYounger, since), (read.ExcludesYounger, read.AloneSince));
         Assert.Equal((request.Entry.Ballot, request.Entry.ShardIndex), (read.Ballot, read.ShardIndex));

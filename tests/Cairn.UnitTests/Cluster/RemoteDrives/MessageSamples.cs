@@ -2,6 +2,7 @@ using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 using Cairn.Testing.Simulation;
 
@@ -10,124 +11,124 @@ namespace Cairn.UnitTests.Cluster.RemoteDrives;
 /// <summary>Every message about drives, filled by chance, with what reads it and writes it again.</summary>
 internal static class MessageSamples
 {
-    private delegate void Rewriter(ref MessageReader reader, MessageWriter writer);
+    private delegate void Rewriter(ref ByteReader reader, Frame frame);
 
-    private static readonly Dictionary<string, (Action<MessageWriter, SimRandom> Write, Rewriter Rewrite)> Messages = new()
+    private static readonly Dictionary<string, (Action<Frame, SimRandom> Write, Rewriter Rewrite)> Messages = new()
     {
         ["accept"] = (
-            (writer, random) => DriveRequestCodec.WriteAccept(writer, Accept(random)),
-            (ref reader, writer) => DriveRequestCodec.WriteAccept(writer, DriveRequestCodec.ReadAccept(ref reader))),
+            (frame, random) => DriveRequestCodec.WriteAccept(frame, Accept(random)),
+            (ref reader, frame) => DriveRequestCodec.WriteAccept(frame, DriveRequestCodec.ReadAccept(ref reader))),
         ["prepare"] = (
-            (writer, random) => DriveRequestCodec.WritePrepare(writer, Key(random), Ballot(random), OptionalSlot(random)),
-            (ref reader, writer) =>
+            (frame, random) => DriveRequestCodec.WritePrepare(frame, Key(random), Ballot(random), OptionalSlot(random)),
+            (ref reader, frame) =>
             {
                 (RegisterKey key, Ballot ballot, VersionId? slot) = DriveRequestCodec.ReadPrepare(ref reader);
-                DriveRequestCodec.WritePrepare(writer, key, ballot, slot);
+                DriveRequestCodec.WritePrepare(frame, key, ballot, slot);
             }),
         ["commit"] = (
-            (writer, random) => DriveRequestCodec.WriteCommit(writer, Commit(random)),
-            (ref reader, writer) => DriveRequestCodec.WriteCommit(writer, DriveRequestCodec.ReadCommit(ref reader))),
+            (frame, random) => DriveRequestCodec.WriteCommit(frame, Commit(random)),
+            (ref reader, frame) => DriveRequestCodec.WriteCommit(frame, DriveRequestCodec.ReadCommit(ref reader))),
         ["commits"] = (
-            (writer, random) => DriveRequestCodec.WriteCommits(writer, Some(random, 4, Commit)),
-            (ref reader, writer) => DriveRequestCodec.WriteCommits(writer, DriveRequestCodec.ReadCommits(ref reader))),
+            (frame, random) => DriveRequestCodec.WriteCommits(frame, Some(random, 4, Commit)),
+            (ref reader, frame) => DriveRequestCodec.WriteCommits(frame, DriveRequestCodec.ReadCommits(ref reader))),
         ["forget"] = (
-            (writer, random) => DriveRequestCodec.WriteForget(writer, Key(random), Slot(random), Ballot(random)),
-            (ref reader, writer) =>
+            (frame, random) => DriveRequestCodec.WriteForget(frame, Key(random), Slot(random), Ballot(random)),
+            (ref reader, frame) =>
             {
                 (RegisterKey key, VersionId slot, Ballot ballot) = DriveRequestCodec.ReadForget(ref reader);
-                DriveRequestCodec.WriteForget(writer, key, slot, ballot);
+                DriveRequestCodec.WriteForget(frame, key, slot, ballot);
             }),
         ["read"] = (
-            (writer, random) => DriveRequestCodec.WriteRead(writer, Key(random), OptionalSlot(random), random.Chance(0.5)),
-            (ref reader, writer) =>
+            (frame, random) => DriveRequestCodec.WriteRead(frame, Key(random), OptionalSlot(random), random.Chance(0.5)),
+            (ref reader, frame) =>
             {
                 (RegisterKey key, VersionId? slot, bool withInline) = DriveRequestCodec.ReadRead(ref reader);
-                DriveRequestCodec.WriteRead(writer, key, slot, withInline);
+                DriveRequestCodec.WriteRead(frame, key, slot, withInline);
             }),
         ["list"] = (
-            (writer, random) => DriveRequestCodec.WriteList(writer, List(random)),
-            (ref reader, writer) => DriveRequestCodec.WriteList(writer, DriveRequestCodec.ReadList(ref reader))),
+            (frame, random) => DriveRequestCodec.WriteList(frame, List(random)),
+            (ref reader, frame) => DriveRequestCodec.WriteList(frame, DriveRequestCodec.ReadList(ref reader))),
         ["list-some"] = (
-            (writer, random) => DriveRequestCodec.WriteListSome(
-                writer, List(random), PartitionFilter.Of([random.Next(1024), random.Next(1024), 1023])),
-            (ref reader, writer) =>
+            (frame, random) => DriveRequestCodec.WriteListSome(
+                frame, List(random), PartitionFilter.Of([random.Next(1024), random.Next(1024), 1023])),
+            (ref reader, frame) =>
             {
                 ListRequest request = DriveRequestCodec.ReadListSome(ref reader);
-                DriveRequestCodec.WriteListSome(writer, request, request.Partitions!);
+                DriveRequestCodec.WriteListSome(frame, request, request.Partitions!);
             }),
         ["list-bucket-gates"] = (
-            (writer, random) => DriveRequestCodec.WriteListGates(
-                writer, random.Chance(0.5) ? new BucketId(random.NextUInt64()) : null, random.Next(10_000)),
-            (ref reader, writer) =>
+            (frame, random) => DriveRequestCodec.WriteListGates(
+                frame, random.Chance(0.5) ? new BucketId(random.NextUInt64()) : null, random.Next(10_000)),
+            (ref reader, frame) =>
             {
                 (BucketId? after, int limit) = DriveRequestCodec.ReadListGates(ref reader);
-                DriveRequestCodec.WriteListGates(writer, after, limit);
+                DriveRequestCodec.WriteListGates(frame, after, limit);
             }),
         ["restore-inline"] = (
-            (writer, random) => DriveRequestCodec.WriteRestoreInline(writer, Key(random), Data(random), Bytes(random, 200)),
-            (ref reader, writer) =>
+            (frame, random) => DriveRequestCodec.WriteRestoreInline(frame, Key(random), Data(random), Bytes(random, 200)),
+            (ref reader, frame) =>
             {
                 (RegisterKey key, DataId data, ReadOnlyMemory<byte> shard) = DriveRequestCodec.ReadRestoreInline(ref reader);
-                DriveRequestCodec.WriteRestoreInline(writer, key, data, shard.Span);
+                DriveRequestCodec.WriteRestoreInline(frame, key, data, shard.Span);
             }),
         ["set-bucket-gate"] = (
-            (writer, random) => DriveRequestCodec.WriteGate(
-                writer, new BucketGate(new BucketId(random.NextUInt64()), random.NextUInt64(), random.Chance(0.5))),
-            (ref reader, writer) => DriveRequestCodec.WriteGate(writer, DriveRequestCodec.ReadGate(ref reader))),
+            (frame, random) => DriveRequestCodec.WriteGate(
+                frame, new BucketGate(new BucketId(random.NextUInt64()), random.NextUInt64(), random.Chance(0.5))),
+            (ref reader, frame) => DriveRequestCodec.WriteGate(frame, DriveRequestCodec.ReadGate(ref reader))),
         ["list-missed"] = (
-            (writer, random) => DriveRequestCodec.WriteListMissed(
-                writer, Drive(random), random.Chance(0.5) ? Key(random) : null, random.Next(10_000)),
-            (ref reader, writer) =>
+            (frame, random) => DriveRequestCodec.WriteListMissed(
+                frame, Drive(random), random.Chance(0.5) ? Key(random) : null, random.Next(10_000)),
+            (ref reader, frame) =>
             {
                 (DriveId missing, RegisterKey? after, int limit) = DriveRequestCodec.ReadListMissed(ref reader);
-                DriveRequestCodec.WriteListMissed(writer, missing, after, limit);
+                DriveRequestCodec.WriteListMissed(frame, missing, after, limit);
             }),
         ["missed"] = (
-            (writer, random) => DriveRequestCodec.WriteMissed(writer, Some(random, 4, Missed)),
-            (ref reader, writer) => DriveRequestCodec.WriteMissed(writer, DriveRequestCodec.ReadMissed(ref reader))),
+            (frame, random) => DriveRequestCodec.WriteMissed(frame, Some(random, 4, Missed)),
+            (ref reader, frame) => DriveRequestCodec.WriteMissed(frame, DriveRequestCodec.ReadMissed(ref reader))),
         ["noted-commits"] = (
-            (writer, random) => DriveRequestCodec.WriteNotedCommits(
-                writer, Some(random, 4, random => Commit(random) with { Noted = Kind(random) })),
-            (ref reader, writer) => DriveRequestCodec.WriteNotedCommits(writer, DriveRequestCodec.ReadNotedCommits(ref reader))),
+            (frame, random) => DriveRequestCodec.WriteNotedCommits(
+                frame, Some(random, 4, random => Commit(random) with { Noted = Kind(random) })),
+            (ref reader, frame) => DriveRequestCodec.WriteNotedCommits(frame, DriveRequestCodec.ReadNotedCommits(ref reader))),
         ["list-notes"] = (
-            (writer, random) => DriveRequestCodec.WriteListNotes(writer, Ballot(random), random.Next(10_000)),
-            (ref reader, writer) =>
+            (frame, random) => DriveRequestCodec.WriteListNotes(frame, Ballot(random), random.Next(10_000)),
+            (ref reader, frame) =>
             {
                 (Ballot after, int limit) = DriveRequestCodec.ReadListNotes(ref reader);
-                DriveRequestCodec.WriteListNotes(writer, after, limit);
+                DriveRequestCodec.WriteListNotes(frame, after, limit);
             }),
         ["notes"] = (
-            (writer, random) => DriveRequestCodec.WriteNotes(
-                writer, Some(random, 4, Note)),
-            (ref reader, writer) => DriveRequestCodec.WriteNotes(writer, DriveRequestCodec.ReadNotes(ref reader))),
+            (frame, random) => DriveRequestCodec.WriteNotes(
+                frame, Some(random, 4, Note)),
+            (ref reader, frame) => DriveRequestCodec.WriteNotes(frame, DriveRequestCodec.ReadNotes(ref reader))),
         ["clear-notes"] = (
-            (writer, random) => DriveRequestCodec.WriteClearNotes(writer, Some(random, 4, Ballot)),
-            (ref reader, writer) => DriveRequestCodec.WriteClearNotes(writer, DriveRequestCodec.ReadClearNotes(ref reader))),
+            (frame, random) => DriveRequestCodec.WriteClearNotes(frame, Some(random, 4, Ballot)),
+            (ref reader, frame) => DriveRequestCodec.WriteClearNotes(frame, DriveRequestCodec.ReadClearNotes(ref reader))),
         ["answer-accept"] = (
-            (writer, random) => DriveReplyCodec.WriteAccept(writer, new AcceptReply(
+            (frame, random) => DriveReplyCodec.WriteAccept(frame, new AcceptReply(
                 random.Chance(0.5), random.Chance(0.5), Ballot(random), random.Chance(0.5))),
-            (ref reader, writer) => DriveReplyCodec.WriteAccept(writer, DriveReplyCodec.ReadAccept(ref reader))),
+            (ref reader, frame) => DriveReplyCodec.WriteAccept(frame, DriveReplyCodec.ReadAccept(ref reader))),
         ["answer-commits"] = (
-            (writer, random) => DriveReplyCodec.WriteFaults(writer, Some(random, 4, Fault)),
-            (ref reader, writer) => DriveReplyCodec.WriteFaults(writer, DriveReplyCodec.ReadFaults(ref reader))),
+            (frame, random) => DriveReplyCodec.WriteFaults(frame, Some(random, 4, Fault)),
+            (ref reader, frame) => DriveReplyCodec.WriteFaults(frame, DriveReplyCodec.ReadFaults(ref reader))),
         ["answer-prepare"] = (
-            (writer, random) => DriveReplyCodec.WritePrepare(writer, new PrepareReply(
+            (frame, random) => DriveReplyCodec.WritePrepare(frame, new PrepareReply(
                 random.Chance(0.5), Ballot(random), random.Chance(0.7) ? View(random) : null)),
-            (ref reader, writer) => DriveReplyCodec.WritePrepare(writer, DriveReplyCodec.ReadPrepare(ref reader))),
+            (ref reader, frame) => DriveReplyCodec.WritePrepare(frame, DriveReplyCodec.ReadPrepare(ref reader))),
         ["answer-read"] = (
-            (writer, random) => DriveReplyCodec.WriteView(writer, View(random)),
-            (ref reader, writer) => DriveReplyCodec.WriteView(writer, DriveReplyCodec.ReadView(ref reader))),
+            (frame, random) => DriveReplyCodec.WriteView(frame, View(random)),
+            (ref reader, frame) => DriveReplyCodec.WriteView(frame, DriveReplyCodec.ReadView(ref reader))),
         ["answer-list"] = (
-            (writer, random) => DriveReplyCodec.WriteList(writer, new ListReply(
+            (frame, random) => DriveReplyCodec.WriteList(frame, new ListReply(
                 random.Chance(0.5), Some(random, 5, Row), random.Chance(0.5)) { Floor = Ballot(random) }),
-            (ref reader, writer) => DriveReplyCodec.WriteList(writer, DriveReplyCodec.ReadList(ref reader))),
+            (ref reader, frame) => DriveReplyCodec.WriteList(frame, DriveReplyCodec.ReadList(ref reader))),
         ["answer-stat"] = (
-            (writer, random) => DriveReplyCodec.WriteUsage(writer, new DriveUsage(
+            (frame, random) => DriveReplyCodec.WriteUsage(frame, new DriveUsage(
                 random.NextInt64(long.MaxValue), random.NextInt64(long.MaxValue))),
-            (ref reader, writer) => DriveReplyCodec.WriteUsage(writer, DriveReplyCodec.ReadUsage(ref reader))),
+            (ref reader, frame) => DriveReplyCodec.WriteUsage(frame, DriveReplyCodec.ReadUsage(ref reader))),
         ["states"] = (
-            (writer, random) => DriveReplyCodec.WriteStates(writer, Some(random, 4, State)),
-            (ref reader, writer) => DriveReplyCodec.WriteStates(writer, DriveReplyCodec.ReadStates(ref reader))),
+            (frame, random) => DriveReplyCodec.WriteStates(frame, Some(random, 4, State)),
+            (ref reader, frame) => DriveReplyCodec.WriteStates(frame, DriveReplyCodec.ReadStates(ref reader))),
     };
 
     public static IEnumerable<string> Names => Messages.Keys;
@@ -144,7 +145,7 @@ internal static class MessageSamples
     public static byte[] Write(string name, SimRandom random)
     {
         using Frame frame = Frame.Rent(FrameKind.Request);
-        Messages[name].Write(new MessageWriter(frame), random);
+        Messages[name].Write(frame, random);
         return frame.Payload.ToArray();
     }
 
@@ -153,8 +154,8 @@ internal static class MessageSamples
     public static byte[] Rewrite(string name, ReadOnlyMemory<byte> message)
     {
         using Frame frame = Frame.Rent(FrameKind.Request);
-        MessageReader reader = new(message);
-        Messages[name].Rewrite(ref reader, new MessageWriter(frame));
+        ByteReader reader = MessageFormat.Reader(message);
+        Messages[name].Rewrite(ref reader, frame);
         reader.End();
         return frame.Payload.ToArray();
     }

@@ -1,5 +1,6 @@
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
+using Cairn.Primitives.Codecs;
 using Cairn.Testing.Drives;
 using Cairn.Testing.Links;
 using Cairn.Testing.Simulation;
@@ -59,7 +60,7 @@ public sealed class RequestFuzzTests
     private static Frame Request(IDrive drive, SimRandom random)
     {
         Frame frame = Frame.To(ServiceNumbers.Drives, (byte)random.Next(LastOperation + 1));
-        MessageWriter writer = new(frame);
+        ByteWriter writer = new(frame);
         if (random.Chance(0.95))
         {
             writer.Uuid(drive.Id.Value);
@@ -71,7 +72,7 @@ public sealed class RequestFuzzTests
             string name = random.Pick(MessageSamples.Names.ToArray());
             frame.Dispose();
             frame = Frame.To(ServiceNumbers.Drives, OperationOf(name, random));
-            writer = new MessageWriter(frame);
+            writer = new ByteWriter(frame);
             writer.Uuid(drive.Id.Value);
             bytes = MessageSamples.Write(name, random);
             if (bytes.Length > 0 && random.Chance(0.7))

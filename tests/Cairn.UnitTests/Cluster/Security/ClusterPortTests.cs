@@ -4,6 +4,7 @@ using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Security;
 using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Transport;
+using Cairn.Primitives.Codecs;
 using Cairn.Testing.Links;
 using Xunit;
 
@@ -233,7 +234,7 @@ public sealed class ClusterPortTests
     private static Frame Filled(int size)
     {
         Frame frame = Frame.To(1, 1, size);
-        new MessageWriter(frame).Raw(new byte[size]);
+        new ByteWriter(frame).Raw(new byte[size]);
         return frame;
     }
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Cairn.Cluster.Security;
 using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Transport;
+using Cairn.Primitives.Codecs;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.Transport;
@@ -244,7 +245,7 @@ public sealed class BundleTests
     {
         Frame frame = Frame.To(1, 1, size);
         frame.Address(FrameKind.Message, 0);
-        new MessageWriter(frame).Raw(Pattern(size));
+        new ByteWriter(frame).Raw(Pattern(size));
         return frame;
     }
 

@@ -1,4 +1,5 @@
 using Cairn.Cluster.Transport;
+using Cairn.Primitives.Codecs;
 using Cairn.Testing.Links;
 using Cairn.Testing.Simulation;
 using Cairn.Testing.Simulation.Network;
@@ -34,7 +35,7 @@ public sealed class HelloTests
     {
         Hello known = new(Sender, LinkLane.Calls, 1) { Wanted = "node2.example:9000" };
         using Frame hello = known.Encode();
-        new MessageWriter(hello).Text("something new");
+        new ByteWriter(hello).Text("something new");
         Assert.Equal(known, Hello.Decode(hello));
     }
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Cairn.Cluster.Transport;
+using Cairn.Primitives.Codecs;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.Transport;
@@ -66,7 +67,7 @@ public sealed class PendingCallTests
     private static Frame Response(int size)
     {
         Frame frame = Frame.Rent(FrameKind.Response);
-        new MessageWriter(frame).Raw(new byte[size]);
+        new ByteWriter(frame).Raw(new byte[size]);
         return frame;
     }
 }

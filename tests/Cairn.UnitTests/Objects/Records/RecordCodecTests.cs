@@ -4,6 +4,7 @@ using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Codecs;
 using FsCheck;
 using FsCheck.Fluent;
 using Xunit;
@@ -229,9 +230,9 @@ public sealed class RecordCodecTests
     {
         foreach (long number in new[] { 0, 1, 127, 128, 16_383, 16_384, int.MaxValue, 1L << 56, long.MaxValue })
         {
-            RecordWriter writer = new(new byte[1]);
+            ByteWriter writer = new(new byte[1], canGrow: true);
             writer.Number(number);
-            RecordReader reader = new(writer.Detach());
+            ByteReader reader = RecordFormat.Reader(writer.Detach());
             Assert.Equal(number, reader.Number());
         }
     }
@@ -240,9 +241,9 @@ public sealed class RecordCodecTests
     public void Any_text_survives() => Prop.ForAll<NonNull<string>, NonNull<string>>((name, value) =>
     {
         string clean = new(value.Get.Where(c => !char.IsSurrogate(c)).ToArray());
-        RecordWriter writer = new(stackalloc byte[2]);
+        ByteWriter writer = new(stackalloc byte[2], canGrow: true);
         writer.Pairs([new KeyValuePair<string, string>(clean, name.Get.Length.ToString()), new("", clean)]);
-        RecordReader reader = new(writer.Detach());
+        ByteReader reader = RecordFormat.Reader(writer.Detach());
         IReadOnlyList<KeyValuePair<string, string>> read = reader.Pairs();
         return read.Count == 2 && read[0].Key == clean && read[1].Value == clean;
     }).QuickCheckThrowOnFailure();

@@ -1,0 +1,28 @@
+using Cairn.Drives.Os;
+using Cairn.Primitives.Codecs;
+
+namespace Cairn.Drives.Index;
+
+/// <summary>The parts that all rows of the index share.</summary>
+/// <remarks>
+/// Failure: only a bug can produce a malformed row with a valid checksum. Such a row is still reported as corrupt, so that one bad
+/// row does not take the whole drive offline.
+/// </remarks>
+internal static class RowFormat
+{
+    /// <summary>Creates a reader that throws <see cref="DriveIoException"/> if the row is malformed.</summary>
+    public static ByteReader Reader(ReadOnlyMemory<byte> row) =>
+        new(row, static reason => new DriveIoException(DriveFault.Corrupt, $"A row is malformed: {reason}."));
+
+    /// <summary>Reads the first byte of a row, which is the version of its layout, and rejects any other version.</summary>
+    public static void ExpectVersion(this ref ByteReader reader, byte supported)
+    {
+        byte version = reader.Byte();
+        if (version != supported)
+        {
+            throw new DriveIoException(
+                DriveFault.NewerFormat,
+                $"A row has format {version}, but this release reads up to {supported}. Start a newer release of Cairn on this drive.");
+        }
+    }
+}
