@@ -4,6 +4,7 @@ using System.Text;
 using Cairn.Cli.Commands.Admin;
 using Cairn.Cli.Mirror;
 using Cairn.Cli.Output;
+using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 
@@ -61,8 +62,8 @@ internal sealed class MirrorCommand
 
         using S3Client sourceClient = new(home);
         using S3Client targetClient = new(far with { AcceptsAnyCertificate = home.AcceptsAnyCertificate });
-        var source = MirrorSide.Parse(sourceClient, parsed.GetRequiredValue(_source));
-        var target = MirrorSide.Parse(targetClient, Uri.UnescapeDataString(url.AbsolutePath));
+        var source = S3Location.Parse(sourceClient, parsed.GetRequiredValue(_source));
+        var target = S3Location.Parse(targetClient, Uri.UnescapeDataString(url.AbsolutePath));
         if (source.Bucket.Length == 0 || target.Bucket.Length == 0)
         {
             return await FailAsync(ExitCodes.Usage, "SOURCE and TARGET must each name a bucket");
@@ -90,16 +91,17 @@ internal sealed class MirrorCommand
 
             using AdminClient log = new(home);
             string pair = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{source} {url.Authority}/{target}")))[..12];
-            await new MirrorWatch(mirror, log, source.Bucket, $"mirror-{pair}/{source.Bucket}", Console.Error).RunAsync(cancellationToken);
+            ChangeFeed feed = new(log, source.Bucket, $"mirror-{pair}/{source.Bucket}");
+            await new MirrorWatch(mirror, feed, Console.Error).RunAsync(cancellationToken);
             return ExitCodes.Success;
         }
-        catch (Exception failure) when (BucketMirror.IsOfServer(failure))
+        catch (Exception failure) when (RemoteCall.IsServerFailure(failure))
         {
             return await FailAsync(failure is S3Exception ? ExitCodes.Failure : ExitCodes.Unavailable, subject + failure.Message);
         }
     }
 
-    private static bool Contains(MirrorSide outer, MirrorSide inner) =>
+    private static bool Contains(S3Location outer, S3Location inner) =>
         outer.Bucket == inner.Bucket && inner.Prefix.StartsWith(outer.Prefix, StringComparison.Ordinal);
 
     private static async Task<int> FailAsync(int exitCode, string message)

@@ -1,9 +1,8 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text;
-using System.Xml;
 using Cairn.Cli.Output;
-using Cairn.Client.Admin;
+using Cairn.Cli.Remote;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Mirror;
@@ -13,7 +12,7 @@ namespace Cairn.Cli.Mirror;
 /// Invariant: listings and changes only say which names to look at. What the source has at that moment decides, so neither their order
 /// nor their age matters. Failure: an object that fails is named and left out; many failures end the call.
 /// </remarks>
-internal sealed class BucketMirror(MirrorSide source, MirrorSide target, bool mayRemove, TextWriter output)
+internal sealed class BucketMirror(S3Location source, S3Location target, bool mayRemove, TextWriter output)
 {
     /// <summary>Each holds one part in memory.</summary>
     private const int Workers = 8;
@@ -22,11 +21,6 @@ internal sealed class BucketMirror(MirrorSide source, MirrorSide target, bool ma
     public const int MostFailures = 1000;
 
     private readonly ObjectCopy _copy = new(source, target, warning => output.WriteLine($"note     {warning}"));
-
-    /// <summary>Whether a server caused the failure, by its answer or its silence.</summary>
-    public static bool IsOfServer(Exception failure) => failure
-        is S3Exception or AdminException or HttpRequestException or IOException or XmlException or TimeoutException
-        or OperationCanceledException;
 
     /// <summary>Lists both sides, and brings over what differs.</summary>
     /// <returns>The keys of the source that failed.</returns>
@@ -84,7 +78,8 @@ internal sealed class BucketMirror(MirrorSide source, MirrorSide target, bool ma
                     await BringAsync(one.Name, token);
                 }
             }
-            catch (Exception failure) when (IsOfServer(failure) && !token.IsCancellationRequested && failed.Count < MostFailures
+            catch (Exception failure) when (RemoteCall.IsServerFailure(failure) && !token.IsCancellationRequested
+                && failed.Count < MostFailures
                 && failure is not HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError })
             {
                 failed.Enqueue(source.Prefix + one.Name);
@@ -103,7 +98,7 @@ internal sealed class BucketMirror(MirrorSide source, MirrorSide target, bool ma
         else if (mayRemove)
         {
             await target.Client.DeleteObjectAsync(target.Bucket, target.Prefix + name, cancellationToken)
-                .WaitAsync(MirrorSide.Patience, cancellationToken);
+                .WaitAsync(RemoteCall.Timeout, cancellationToken);
             await output.WriteLineAsync($"removed  {SafeText.Of(name)}");
         }
     }

@@ -1,16 +1,18 @@
 using System.Diagnostics;
 using System.Net;
 using Cairn.Cli.Output;
+using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
 
 namespace Cairn.Cli.Mirror;
 
-/// <summary>Keeps a mirror up to date by the source's change log, or by comparisons where there is none.</summary>
+/// <summary>Keeps a mirror up to date from the source's change log, or by repeated comparisons if the source has none.</summary>
 /// <remarks>
-/// Steps: (1) follow the log; (2) compare, which covers everything before that; (3) apply changes and confirm them.
-/// Failure: after a server was away it goes on at the confirmed position. Objects that failed are tried again every minute.
+/// Steps: (1) register as a follower of the log; (2) compare both sides, which covers all earlier changes; (3) apply each page of
+/// changes and confirm it.
+/// Failure: after a server was unreachable, the mirror resumes at its last position. Objects that failed are retried every minute.
 /// </remarks>
-internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string bucket, string follower, TextWriter messages)
+internal sealed class MirrorWatch(BucketMirror mirror, ChangeFeed feed, TextWriter messages)
 {
     private static readonly TimeSpan ChangePeriod = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
@@ -18,12 +20,12 @@ internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string b
 
     private HashSet<string> _failed = [];
 
-    /// <summary>All changes up to here were tried; null before the first comparison.</summary>
+    /// <summary>All changes up to this position have been attempted. It is null until a comparison has finished.</summary>
     private long? _position;
 
-    private bool _isFallbackTold;
+    private bool _isFallbackReported;
 
-    /// <summary>Ends only by cancellation.</summary>
+    /// <summary>Runs until it is canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -31,7 +33,7 @@ internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string b
             try
             {
                 FollowerReport? following = await TryFollowAsync(cancellationToken); // (1)
-                if (following is { IsNew: false } && following.Position <= _position)
+                if (_position is { } reached && !ChangeFeed.HasGap(following, reached))
                 {
                     _failed = [.. await mirror.ApplyAsync(_failed, cancellationToken)];
                 }
@@ -46,7 +48,7 @@ internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string b
                     ? ApplyChangesAsync(position, cancellationToken) // (3)
                     : Task.Delay(ComparePause, cancellationToken));
             }
-            catch (Exception failure) when (BucketMirror.IsOfServer(failure) && !cancellationToken.IsCancellationRequested)
+            catch (Exception failure) when (RemoteCall.IsServerFailure(failure) && !cancellationToken.IsCancellationRequested)
             {
                 await messages.WriteLineAsync(SafeText.Of($"cairn mirror: {failure.Message} Trying again."));
                 await Task.Delay(RetryPause, cancellationToken);
@@ -59,18 +61,22 @@ internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string b
         FollowerReport? following = null;
         try
         {
-            following = await log.FollowAsync(follower, bucket, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
+            following = await feed.FollowAsync(cancellationToken);
 
-            // Reading needs other rights than following.
-            _ = await ReadAsync(following.Position, cancellationToken);
+            // Reading the log needs a different permission than following it, so check that too.
+            _ = await feed.ReadAsync(following.Position, cancellationToken);
             return following;
         }
         catch (AdminException refused) when (_position is null || refused.Status < HttpStatusCode.InternalServerError)
         {
-            await (following is null ? Task.CompletedTask : log.EndFollowingAsync(follower, cancellationToken));
-            if (!_isFallbackTold)
+            if (following is not null)
             {
-                _isFallbackTold = true;
+                await feed.EndAsync(cancellationToken);
+            }
+
+            if (!_isFallbackReported)
+            {
+                _isFallbackReported = true;
                 await messages.WriteLineAsync(
                     SafeText.Of($"cairn mirror: the source has no usable change log ({refused.Message}). Comparing every minute instead."));
             }
@@ -79,20 +85,17 @@ internal sealed class MirrorWatch(BucketMirror mirror, AdminClient log, string b
         }
     }
 
-    private Task<ChangesReport> ReadAsync(long position, CancellationToken cancellationToken) =>
-        log.GetChangesAsync(follower, bucket, position, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
-
     private async Task ApplyChangesAsync(long position, CancellationToken cancellationToken)
     {
         long began = Stopwatch.GetTimestamp();
         while (_failed.Count == 0 || (_failed.Count <= BucketMirror.MostFailures && Stopwatch.GetElapsedTime(began) < ComparePause))
         {
-            ChangesReport report = await ReadAsync(position, cancellationToken);
+            ChangesReport report = await feed.ReadAsync(position, cancellationToken);
             _failed.UnionWith(await mirror.ApplyAsync(report.Changes.Select(change => change.Key), cancellationToken));
             if (report.Position > position)
             {
                 _position = position = report.Position;
-                await log.ConfirmChangesAsync(follower, position, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
+                await feed.ConfirmAsync(position, cancellationToken);
             }
 
             await Task.Delay(report.IsEnd ? ChangePeriod : TimeSpan.Zero, cancellationToken);

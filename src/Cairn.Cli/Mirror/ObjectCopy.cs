@@ -1,46 +1,38 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using Cairn.Cli.Remote;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Mirror;
 
 /// <summary>Copies objects from one server to another, with their metadata and tags.</summary>
-internal sealed class ObjectCopy(MirrorSide source, MirrorSide target, Action<string> warn)
+internal sealed class ObjectCopy(S3Location source, S3Location target, Action<string> warn)
 {
     private const string MetadataPrefix = "x-amz-meta-";
 
-    /// <summary>Metadata of a copy. Its own ETag differs from the source's when either is encrypted or was sent in parts.</summary>
+    /// <summary>The metadata entry that records the source's ETag. Encryption or parts can give the copy a different ETag.</summary>
     private const string SourceTag = "cairn-source-etag";
 
     private const int PartBytes = 16 << 20;
 
-    /// <summary>S3's limit.</summary>
-    public const int MostParts = 10_000;
+    /// <summary>S3 allows 2 KiB of metadata. Above this size the source's ETag is left out, so the object may be copied again.</summary>
+    private const int MaxMetadataBytes = 1900;
 
-    /// <summary>S3 allows 2 KiB. An object with more than this has no room for the tag, and may be copied again.</summary>
-    private const int MostMetadataBytes = 1900;
-
-    public static readonly string[] KeptHeaders =
-    [
-        "cache-control", "content-disposition", "content-encoding", "content-language", "content-type", "expires",
-        "x-amz-website-redirect-location",
-    ];
-
+    private readonly Transfer _transfer = new(target.Client, target.Bucket, _ => RemoteCall.Timeout);
     private readonly TagReader _tags = new(source.Client, source.Bucket, warn);
 
     /// <summary>Whether the target's object was copied from content with this ETag.</summary>
     public async Task<bool> IsCopyOfAsync(string name, string eTag, CancellationToken cancellationToken)
     {
         S3ObjectDescription? copy = await target.Client.DescribeObjectAsync(target.Bucket, target.Prefix + name, cancellationToken)
-            .WaitAsync(MirrorSide.Patience, cancellationToken);
+            .WaitAsync(RemoteCall.Timeout, cancellationToken);
         return copy?.Metadata.GetValueOrDefault(SourceTag) == eTag.Trim('"');
     }
 
-    /// <returns>The size in bytes; null if the source says that it has no such key.</returns>
+    /// <returns>The size in bytes, or null if the source reports that the key does not exist.</returns>
     public async Task<long?> TryCopyAsync(string name, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(MirrorSide.Patience);
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
         using S3Object? original = await TryOpenAsync(name, limit.Token);
         if (original is null)
         {
@@ -49,21 +41,7 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target, Action<st
 
         Dictionary<string, string> headers = await ReadHeadersAsync(name, original, limit.Token);
         long size = original.Description.Length;
-        if (size > PartBytes)
-        {
-            S3Upload upload = await target.Client.CreateUploadAsync(target.Bucket, target.Prefix + name, headers, limit.Token);
-            await SendPartsAsync(target.Client, upload, ReadPartsAsync(original, limit.Token), limit);
-            return size;
-        }
-
-        byte[] content = new byte[size];
-        await original.Content.ReadExactlyAsync(content, limit.Token);
-        if (await original.Content.ReadAsync(new byte[1], limit.Token) > 0)
-        {
-            throw new IOException("The source sent an object without Content-Length. Bypass any proxy that rewrites responses.");
-        }
-
-        await target.Client.PutObjectAsync(target.Bucket, target.Prefix + name, content, headers, limit.Token);
+        await _transfer.SendAsync(target.Prefix + name, headers, size, ReadPartsAsync(original, cancellationToken), cancellationToken);
         return size;
     }
 
@@ -75,7 +53,7 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target, Action<st
         }
         catch (S3Exception missing) when (missing.Code == "NoSuchKey")
         {
-            // No other 404 will do: a missing bucket or a confused proxy must not empty the target.
+            // Only this code means that the object is gone. A 404 from a missing bucket or a proxy must not empty the target.
             return null;
         }
     }
@@ -84,9 +62,9 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target, Action<st
     {
         Dictionary<string, string> all = original.GetHeaders();
         Dictionary<string, string> kept = all
-            .Where(header => KeptHeaders.Contains(header.Key) || header.Key.StartsWith(MetadataPrefix, StringComparison.Ordinal))
+            .Where(header => ContentHeaders.Names.Contains(header.Key) || header.Key.StartsWith(MetadataPrefix, StringComparison.Ordinal))
             .ToDictionary();
-        if (original.Description.Metadata.Sum(entry => Encoding.UTF8.GetByteCount(entry.Key + entry.Value)) <= MostMetadataBytes)
+        if (original.Description.Metadata.Sum(entry => Encoding.UTF8.GetByteCount(entry.Key + entry.Value)) <= MaxMetadataBytes)
         {
             kept[MetadataPrefix + SourceTag] = original.Description.ETag.Trim('"');
         }
@@ -102,36 +80,23 @@ internal sealed class ObjectCopy(MirrorSide source, MirrorSide target, Action<st
     private static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadPartsAsync(
         S3Object original, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        byte[] buffer = new byte[Math.Max(PartBytes, (original.Description.Length / MostParts) + 1)];
+        byte[] buffer = new byte[Transfer.ComputePartBytes(original.Description.Length, PartBytes)];
         for (long left = original.Description.Length; left > 0; left -= buffer.Length)
         {
             Memory<byte> part = buffer.AsMemory(0, (int)Math.Min(left, buffer.Length));
-            await original.Content.ReadExactlyAsync(part, cancellationToken);
-            yield return part;
-        }
-    }
-
-    /// <summary>Completes an upload with these parts, or aborts it. Each part renews the time limit.</summary>
-    public static async Task SendPartsAsync(
-        S3Client client, S3Upload upload, IAsyncEnumerable<ReadOnlyMemory<byte>> contents, CancellationTokenSource limit)
-    {
-        try
-        {
-            List<string> parts = [];
-            await foreach (ReadOnlyMemory<byte> part in contents)
+            using (CancellationTokenSource partLimit = RemoteCall.StartTimeout(cancellationToken))
             {
-                parts.Add(await client.UploadPartAsync(upload, parts.Count + 1, part, limit.Token));
-                limit.CancelAfter(MirrorSide.Patience);
+                await original.Content.ReadExactlyAsync(part, partLimit.Token);
             }
 
-            await client.CompleteUploadAsync(upload, parts, limit.Token);
+            yield return part;
         }
-        catch
+
+        // A response without Content-Length is described as empty, and would otherwise be copied as an empty object.
+        using CancellationTokenSource endLimit = RemoteCall.StartTimeout(cancellationToken);
+        if (await original.Content.ReadAsync(new byte[1], endLimit.Token) > 0)
         {
-            // WhenAny drops a failure of the abort: the first failure is the one to tell.
-            using CancellationTokenSource brief = new(TimeSpan.FromSeconds(10));
-            await Task.WhenAny(client.AbortUploadAsync(upload, brief.Token));
-            throw;
+            throw new IOException("The source sent an object without Content-Length. Bypass any proxy that rewrites responses.");
         }
     }
 }

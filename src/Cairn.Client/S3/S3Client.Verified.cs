@@ -42,6 +42,6 @@ public sealed partial class S3Client
         string given = ETagOf(response);
         return HasOpaqueETag(response) || given.Trim('"').Equals(expected, StringComparison.OrdinalIgnoreCase)
             ? given
-            : throw new InvalidDataException($"it returned the ETag {given} for data whose ETag is \"{expected}\"");
+            : throw new InvalidDataException($"the server returned the ETag {given} for data whose ETag is \"{expected}\"");
     }
 }

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
+using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Cairn.Client.S3;
 using Cairn.Objects;
@@ -14,43 +15,46 @@ using Cairn.Telemetry;
 
 namespace Cairn.Delivery.Replication;
 
-/// <summary>Brings a key of a target to what the rules say of it.</summary>
+/// <summary>Updates a key at a replication target to the state that the rules require.</summary>
 /// <remarks>
-/// Steps: (1) ask the target which version it has; (2) send the changed versions that are newer, the oldest first; (3) if the key is
-/// deleted here, or an older version is current again, have the target follow.
-/// Invariants: it acts on what is so now, so changes may come twice and in any order. It deletes only what came from this key.
-/// Concurrency: several keys at once, never one twice.
+/// Steps: (1) ask the target which version it has; (2) send the changed versions that are newer, oldest first; (3) if the key is
+/// deleted here, or an older version is current again, make the same change at the target.
+/// Invariants: the sender acts on the current state of the key, so changes can arrive twice and in any order. It deletes an object at
+/// the target only if that object is a copy of this key.
+/// Concurrency: several keys can be sent at once, but the caller must not send the same key concurrently.
 /// </remarks>
 internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Client client, TimeProvider time)
 {
     /// <summary>A part is held in memory, so that it can be signed and its ETag checked.</summary>
     private const int PartBytes = 8 << 20;
 
-    private const int MostParts = 10_000;
-    private const int LongestReason = 200;
+    private const int MaxReasonLength = 200;
 
-    /// <summary>A request may take as long as its body needs at this rate, beside the time for the answer.</summary>
+    /// <summary>The timeout of a request is the time that its body needs at this rate, plus the response timeout.</summary>
     private const double SlowestBytesPerSecond = 16 << 10;
 
-    private static readonly TimeSpan AnswerTime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>Cancellation means that the worker is stopping, which must not wait for the target.</summary>
+    private readonly Transfer _transfer = new(client, target.TargetBucket, GetTimeout) { AbortsWhenCanceled = false };
 
     private readonly Lock _gate = new();
     private DateTimeOffset _paidUntil;
     private volatile bool _keepsEncryption;
 
-    /// <summary>What the target is known to have: the id of a mark, and the bytes sent for it; null where none had to be.</summary>
+    /// <summary>The copies that the target is known to have: the id of each mark, and the bytes sent, or null if it had the copy.</summary>
     public ConcurrentQueue<(ulong Id, long? Bytes)> Arrived { get; } = new();
 
-    /// <summary>The keys that were deleted there.</summary>
+    /// <summary>The keys that were deleted at the target.</summary>
     public ConcurrentQueue<string> Deleted { get; } = new();
 
     public static string Describe(Exception failure) => LiveText.Cut(
         failure is OperationCanceledException ? "it did not respond in time"
         : failure is HttpRequestException ? failure.GetBaseException().Message
         : failure.Message,
-        LongestReason)!;
+        MaxReasonLength)!;
 
-    /// <summary>A request that the target finds wrong is wrong by its object; all else would happen to every key.</summary>
+    /// <summary>Whether a failure concerns only one object, which is unreadable or rejected. Other failures affect every key.</summary>
     public static bool IsAboutKey(Exception failure) => failure is DataUnavailableException
         or S3Exception
         {
@@ -71,7 +75,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             }
         }
 
-        // The current version may be a copy of the target's own object, which older versions of ours must not cover.
+        // The current version may be a replica of the target's own object. Our older versions must not overwrite that object.
         bool sparesOthers = current is not null && ReplicaMark.IsReplica(target.Bucket, current);
         ExceptionDispatchInfo? refusal = null;
         foreach (ObjectDescription version in versions.OrderBy(ReplicaMark.StampOf, StringComparer.Ordinal)) // (2)
@@ -92,7 +96,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         }
         else if (change.HasRemoval || (current.Version.IsNull && versions.Contains(current)))
         {
-            // A new null version has the stamp of its clock alone, which may be behind that of the one it replaced.
+            // The stamp of a null version is only a time, which can be earlier than the stamp of the version that it replaced.
             await CopyAsync(rules, current, mayGoBack: true, sparesOthers, cancellationToken);
         }
 
@@ -101,12 +105,12 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
     public async Task<S3ObjectPage> ListAsync(string after, int count, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = Limit(0, cancellationToken);
+        using CancellationTokenSource limit = StartTimeout(cancellationToken);
         S3ListQuery query = new() { StartAfter = after.Length == 0 ? null : after, MaxKeys = count };
         return await client.ListObjectsAsync(target.TargetBucket, query, limit.Token);
     }
 
-    /// <returns>Null only when the store is certain that there is none.</returns>
+    /// <returns>Null only if the store is certain that the version does not exist.</returns>
     public async ValueTask<ObjectDescription?> FindAsync(string key, VersionId? version, CancellationToken cancellationToken)
     {
         ObjectResult<ObjectDescription> found = await store.DescribeAsync(target.Bucket, key, version, cancellationToken);
@@ -116,34 +120,36 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
     private static bool IsAbsent(ObjectError error) =>
         error is ObjectError.NoSuchKey or ObjectError.NoSuchVersion or ObjectError.VersionIsDeleteMarker;
 
-    private static CancellationTokenSource Limit(long bytes, CancellationToken cancellationToken)
+    private static TimeSpan GetTimeout(long bytes) => ResponseTimeout + TimeSpan.FromSeconds(bytes / SlowestBytesPerSecond);
+
+    private static CancellationTokenSource StartTimeout(CancellationToken cancellationToken)
     {
         var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(AnswerTime + TimeSpan.FromSeconds(bytes / SlowestBytesPerSecond));
+        limit.CancelAfter(ResponseTimeout);
         return limit;
     }
 
     private async Task DeleteAsync(ReplicationRule[] rules, string from, bool isMarked, CancellationToken cancellationToken)
     {
-        // The rules come by priority, and the first for a key at the target decides.
+        // The rules are sorted by priority. For each key at the target, the first matching rule applies.
         IEnumerable<ReplicationRule> deciding = rules.Where(rule => rule.Covers(from)).DistinctBy(rule => rule.KeyAtTarget(from));
         foreach (ReplicationRule rule in deciding.Where(rule => isMarked ? rule.SendsMarkers : rule.SendsRemovals))
         {
             string key = rule.KeyAtTarget(from);
             if ((await AskAsync(key, from, cancellationToken)).Mark is not null)
             {
-                using CancellationTokenSource limit = Limit(0, cancellationToken);
+                using CancellationTokenSource limit = StartTimeout(cancellationToken);
                 await client.DeleteObjectAsync(target.TargetBucket, key, limit.Token);
                 Deleted.Enqueue(key);
             }
         }
     }
 
-    /// <summary>(1) The mark of the target's object, if that came from a key here, and whether its bytes are as the mark says.</summary>
-    /// <returns>No size where the target has no such object.</returns>
+    /// <summary>(1) Reads the mark of the target's object, if it is a copy of the given key, and compares their ETags.</summary>
+    /// <returns>The size is null if the target has no such object.</returns>
     private async Task<(ReplicaMark? Mark, long? Size, bool IsWhole)> AskAsync(string key, string from, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = Limit(0, cancellationToken);
+        using CancellationTokenSource limit = StartTimeout(cancellationToken);
         S3ObjectDescription? held = await client.DescribeObjectAsync(target.TargetBucket, key, limit.Token);
         return ReplicaMark.Parse(held?.Metadata.GetValueOrDefault(ReplicaMark.Name)) is { } mark
             && mark.Source == ReplicaMark.SourceOf(target, from)
@@ -181,7 +187,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         ObjectResult<ObjectReader> opened = await store.OpenAsync(target.Bucket, version.Key, version.Version, cancellationToken);
         await using ObjectReader? reader = opened.Value;
 
-        // What was removed or replaced since is told by a later change.
+        // If the version was removed or replaced in the meantime, a later change reports that.
         if (!IsAbsent(opened.Error) && ReplicaMark.Of(target, rule, opened.Demand().Description) == mark)
         {
             if (ObjectEncryption.Open(reader!.Description.Encryption, customerKey: null) is not ObjectError.None and var error)
@@ -203,7 +209,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             return;
         }
 
-        using CancellationTokenSource limit = Limit(0, cancellationToken);
+        using CancellationTokenSource limit = StartTimeout(cancellationToken);
         string key = rule.KeyAtTarget(version.Key);
         S3ObjectDescription? copy = await client.DescribeObjectAsync(target.TargetBucket, key, limit.Token);
         _keepsEncryption = copy is { IsEncrypted: false }
@@ -215,44 +221,25 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
     private async Task UploadAsync(ObjectReader reader, ReplicationRule rule, ReplicaMark mark, CancellationToken cancellationToken)
     {
         (long size, string key) = (reader.Description.Size, rule.KeyAtTarget(reader.Description.Key));
-        int partBytes = (int)Math.Min(size, Math.Max(PartBytes, (size / MostParts) + 1));
-        List<KeyValuePair<string, string>> headers = rule.Describe(reader.Description);
-
-        // Not from a pool: a request that was given up may still read it.
-        byte[] buffer = GC.AllocateUninitializedArray<byte>(partBytes);
-        if (size <= PartBytes)
+        IAsyncEnumerable<ReadOnlyMemory<byte>> parts = ReadPartsAsync(reader, cancellationToken);
+        bool isSinglePart = size <= PartBytes;
+        if (isSinglePart)
         {
-            ReadOnlyMemory<byte> whole = await ReadAsync(reader, 0, buffer, cancellationToken);
-            headers.Add(new(ReplicaMark.Header, (mark with { ETag = S3Client.ComputeETag(whole.Span) }).ToString()));
-            using CancellationTokenSource limit = Limit(size, cancellationToken);
-            await client.PutVerifiedAsync(target.TargetBucket, key, whole, headers, limit.Token);
+            // The mark of such a copy includes its ETag, so the content has to be read before the headers can be built.
+            ReadOnlyMemory<byte>[] content = await parts.ToArrayAsync(cancellationToken);
+            mark = mark with { ETag = S3Client.ComputeETag(content[0].Span) };
+            parts = content.ToAsyncEnumerable();
+        }
+
+        List<KeyValuePair<string, string>> headers = rule.Describe(reader.Description);
+        headers.Add(new(ReplicaMark.Header, mark.ToString()));
+        await _transfer.SendAsync(key, headers, size, parts, cancellationToken);
+        if (isSinglePart)
+        {
             return;
         }
 
-        headers.Add(new(ReplicaMark.Header, mark.ToString()));
-        using CancellationTokenSource begin = Limit(0, cancellationToken);
-        S3Upload upload = await client.CreateUploadAsync(target.TargetBucket, key, headers, begin.Token);
-        try
-        {
-            List<string> tags = [];
-            for (long offset = 0; offset < size; offset += partBytes)
-            {
-                ReadOnlyMemory<byte> part = await ReadAsync(reader, offset, buffer, cancellationToken);
-                using CancellationTokenSource limit = Limit(part.Length, cancellationToken);
-                tags.Add(await client.UploadVerifiedAsync(upload, tags.Count + 1, part, limit.Token));
-            }
-
-            using CancellationTokenSource end = Limit(partBytes, cancellationToken);
-            await client.CompleteUploadAsync(upload, tags, end.Token);
-        }
-        catch (Exception) when (!cancellationToken.IsCancellationRequested)
-        {
-            // The first failure is the one to tell of.
-            using CancellationTokenSource limit = Limit(0, cancellationToken);
-            await Task.WhenAny(client.AbortUploadAsync(upload, limit.Token));
-            throw;
-        }
-
+        // The ETags of the parts do not prove that the target has joined them into the object.
         (ReplicaMark? held, long? heldSize, _) = await AskAsync(key, reader.Description.Key, cancellationToken);
         if (held is null || (held.Id == mark.Id && heldSize != size))
         {
@@ -260,7 +247,22 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         }
     }
 
-    /// <summary>Reads the next part, when the limit of bandwidth lets it go.</summary>
+    /// <summary>Reads all parts into the same buffer, one after another. An empty object has one empty part.</summary>
+    private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadPartsAsync(
+        ObjectReader reader, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        // The buffer is not pooled, because a request that was abandoned may still read it.
+        byte[] buffer = GC.AllocateUninitializedArray<byte>(Transfer.ComputePartBytes(reader.Description.Size, PartBytes));
+        long offset = 0;
+        do
+        {
+            yield return await ReadAsync(reader, offset, buffer, cancellationToken);
+            offset += buffer.Length;
+        }
+        while (offset < reader.Description.Size);
+    }
+
+    /// <summary>Waits until the bandwidth limit allows another part, and then reads it.</summary>
     private async Task<ReadOnlyMemory<byte>> ReadAsync(ObjectReader reader, long offset, byte[] buffer, CancellationToken cancellationToken)
     {
         int length = (int)Math.Min(buffer.Length, reader.Description.Size - offset);

@@ -3,18 +3,18 @@ using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text;
-using Cairn.Cli.Mirror;
 using Cairn.Cli.Output;
+using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Backup.Buckets;
 
-/// <summary>A bucket that is reached through S3 and the admin API.</summary>
-/// <remarks>Failure: no request waits longer than <see cref="MirrorSide.Patience"/>.</remarks>
+/// <summary>A bucket that backup and restore reach through the S3 and admin APIs.</summary>
+/// <remarks>Failure: no request waits longer than <see cref="RemoteCall.Timeout"/>.</remarks>
 internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bucket, Action<string> tell) : IBucket
 {
-    /// <summary>Above S3's smallest part, so that a block can be restored as a part.</summary>
+    /// <summary>This is above the minimum part size of S3, so that a block can be restored as a part.</summary>
     private const int BlockBytes = 8 << 20;
 
     private const string Quota = "quota";
@@ -23,9 +23,10 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
 
     private static readonly string[] KeptHeaders =
     [
-        .. ObjectCopy.KeptHeaders, "x-amz-storage-class", "x-amz-server-side-encryption", "x-amz-server-side-encryption-aws-kms-key-id",
+        .. ContentHeaders.Names, "x-amz-storage-class", "x-amz-server-side-encryption", "x-amz-server-side-encryption-aws-kms-key-id",
     ];
 
+    private readonly Transfer _transfer = new(client, bucket, _ => RemoteCall.Timeout);
     private readonly TagReader _tags = new(client, bucket, tell);
     private readonly PermissionProbe _retentions = CreateProbe(bucket, "Retention periods", "s3:GetObjectRetention", tell);
     private readonly PermissionProbe _holds = CreateProbe(bucket, "Legal holds", "s3:GetObjectLegalHold", tell);
@@ -34,13 +35,13 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     public string Name => bucket;
 
     public Task<bool> ExistsAsync(CancellationToken cancellationToken) =>
-        client.HasBucketAsync(bucket, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
+        client.HasBucketAsync(bucket, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
 
     public Task CreateAsync(CancellationToken cancellationToken) =>
-        client.CreateBucketAsync(bucket, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
+        client.CreateBucketAsync(bucket, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
 
     public async Task<DateTimeOffset> ReadCreationAsync(CancellationToken cancellationToken) =>
-        (await client.ListBucketsAsync(cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken))
+        (await client.ListBucketsAsync(cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken))
             .FirstOrDefault(listed => listed.Name == bucket)?.CreatedAt
         ?? throw new BackupException("The bucket does not exist, or this access key cannot see it.");
 
@@ -51,7 +52,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         {
             try
             {
-                if (await FindSettingAsync(name, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken) is { } document)
+                if (await FindSettingAsync(name, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken) is { } document)
                 {
                     documents[name] = document;
                 }
@@ -59,7 +60,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
             catch (Exception lacking) when (lacking is S3Exception { Status: HttpStatusCode.NotImplemented }
                 or AdminException { Status: < HttpStatusCode.InternalServerError or HttpStatusCode.NotImplemented })
             {
-                // The server has no such setting. Quotas are Cairn's own, and only its administrators see them.
+                // The server does not support this setting. Only Cairn has quotas, and only its administrators can read them.
             }
         }
 
@@ -67,29 +68,31 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         return documents;
     }
 
-    public Task PutSettingAsync(string name, string document, CancellationToken cancellationToken) => ChangeAsync(
-        limit => name == Quota
+    public async Task PutSettingAsync(string name, string document, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
+        await AwaitWriteAsync(name == Quota
             ? admin.SetQuotaAsync(bucket, long.Parse(document, CultureInfo.InvariantCulture), limit.Token)
-            : client.PutBucketSettingAsync(bucket, name, Encoding.UTF8.GetBytes(document), limit.Token),
-        cancellationToken);
+            : client.PutBucketSettingAsync(bucket, name, Encoding.UTF8.GetBytes(document), limit.Token));
+    }
 
     public async IAsyncEnumerable<S3ListedVersion> ListAsync(
         string prefix, bool isFewWanted, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = Limit(cancellationToken);
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
         await foreach (S3ListedVersion version in client.ListVersionsAsync(bucket, prefix, isFewWanted ? 8 : 1000, limit.Token))
         {
-            // The caller may take hours for one version.
+            // The timeout is suspended while the caller works, because one version can take hours.
             limit.CancelAfter(Timeout.InfiniteTimeSpan);
             yield return version;
-            limit.CancelAfter(MirrorSide.Patience);
+            limit.CancelAfter(RemoteCall.Timeout);
         }
     }
 
     public async Task<Dictionary<string, string>?> ReadAsync(
         S3ListedVersion version, Func<ReadOnlyMemory<byte>, Task>? takeBlock, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = Limit(cancellationToken);
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
         using IMemoryOwner<byte> buffer = MemoryPool<byte>.Shared.Rent(takeBlock is null ? 0 : (int)Math.Min(version.Size, BlockBytes));
         try
         {
@@ -104,7 +107,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
                 Memory<byte> block = buffer.Memory[..(int)Math.Min(left, BlockBytes)];
                 await opened.Content.ReadExactlyAsync(block, limit.Token);
                 await takeBlock(block);
-                limit.CancelAfter(MirrorSide.Patience);
+                limit.CancelAfter(RemoteCall.Timeout);
             }
 
             return await ReadHeadersAsync(version, opened.GetHeaders(), limit.Token);
@@ -123,33 +126,25 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     }
 
     public Task PutAsync(
-        string key, Dictionary<string, string> headers, long size, IAsyncEnumerable<byte[]> blocks, CancellationToken cancellationToken) =>
-        ChangeAsync(
-            async limit =>
-            {
-                if (size <= BlockBytes)
-                {
-                    byte[][] content = await blocks.ToArrayAsync(limit.Token);
-                    await client.PutObjectAsync(bucket, key, Join(content), headers, limit.Token);
-                    return;
-                }
+        string key, Dictionary<string, string> headers, long size, IAsyncEnumerable<byte[]> blocks, CancellationToken cancellationToken)
+    {
+        // A part consists of whole blocks. It needs more than one only if the object would otherwise have too many parts.
+        int blocksPerPart = (int)(size / BlockBytes / Transfer.MaxParts) + 1;
+        IAsyncEnumerable<ReadOnlyMemory<byte>> parts = blocks.Chunk(blocksPerPart).Select(part => (ReadOnlyMemory<byte>)Join(part));
+        return AwaitWriteAsync(_transfer.SendAsync(key, headers, size, parts, cancellationToken));
+    }
 
-                S3Upload upload = await client.CreateUploadAsync(bucket, key, headers, limit.Token);
-                int blocksPerPart = (int)(size / BlockBytes / ObjectCopy.MostParts) + 1;
-                await ObjectCopy.SendPartsAsync(
-                    client, upload, blocks.Chunk(blocksPerPart).Select(part => (ReadOnlyMemory<byte>)Join(part)), limit);
-            },
-            cancellationToken);
-
-    public Task DeleteAsync(string key, CancellationToken cancellationToken) =>
-        ChangeAsync(limit => client.DeleteObjectAsync(bucket, key, limit.Token), cancellationToken);
+    public async Task DeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
+        await AwaitWriteAsync(client.DeleteObjectAsync(bucket, key, limit.Token));
+    }
 
     public async Task<long?> TryFollowAsync(string follower, CancellationToken cancellationToken)
     {
         try
         {
-            return (await admin.FollowAsync(follower, bucket, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken))
-                .Position;
+            return (await new ChangeFeed(admin, bucket, follower).FollowAsync(cancellationToken)).Position;
         }
         catch (AdminException refused)
         {
@@ -160,13 +155,13 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
 
     public async Task<ChangesReport?> TryReadChangesAsync(string follower, long position, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = Limit(cancellationToken);
+        ChangeFeed feed = new(admin, bucket, follower);
         try
         {
-            // A follower is ahead of its backup if runs were lost, and the log may have dropped what lies between.
-            return (await admin.ListFollowersAsync(limit.Token)).Any(known => known.Name == follower && known.Position <= position)
-                ? await admin.GetChangesAsync(follower, bucket, position, limit.Token)
-                : null;
+            // If runs were lost, the follower is ahead of the backup, and the log may have dropped the changes in between.
+            return ChangeFeed.HasGap(await feed.FindFollowerAsync(cancellationToken), position)
+                ? null
+                : await feed.ReadAsync(position, cancellationToken);
         }
         catch (AdminException refused) when (refused.Status is < HttpStatusCode.InternalServerError or HttpStatusCode.NotImplemented)
         {
@@ -175,17 +170,17 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     }
 
     public Task ConfirmAsync(string follower, long position, CancellationToken cancellationToken) =>
-        admin.ConfirmChangesAsync(follower, position, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
+        new ChangeFeed(admin, bucket, follower).ConfirmAsync(position, cancellationToken);
 
     public async Task EndFollowingAsync(string follower, CancellationToken cancellationToken)
     {
         try
         {
-            await admin.EndFollowingAsync(follower, cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken);
+            await new ChangeFeed(admin, bucket, follower).EndAsync(cancellationToken);
         }
         catch (AdminException)
         {
-            // The follower is gone already, or the store gives it up after a week of silence.
+            // Either the follower is already gone, or the store removes it after a week without requests.
         }
     }
 
@@ -204,21 +199,14 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         return joined.ToArray();
     }
 
-    private static CancellationTokenSource Limit(CancellationToken cancellationToken)
+    /// <summary>Waits for a write. A failure that concerns only this write becomes a <see cref="RefusedException"/>.</summary>
+    private static async Task AwaitWriteAsync(Task write)
     {
-        var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(MirrorSide.Patience);
-        return limit;
-    }
-
-    private static async Task ChangeAsync(Func<CancellationTokenSource, Task> change, CancellationToken cancellationToken)
-    {
-        using CancellationTokenSource limit = Limit(cancellationToken);
         try
         {
-            await change(limit);
+            await write;
         }
-        catch (Exception refused) when (refused is S3Exception or AdminException)
+        catch (Exception refused) when (refused is S3Exception or AdminException or InvalidDataException)
         {
             throw new RefusedException(refused.Message);
         }

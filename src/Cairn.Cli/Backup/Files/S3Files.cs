@@ -1,13 +1,13 @@
 using System.Net;
 using System.Runtime.CompilerServices;
-using Cairn.Cli.Mirror;
+using Cairn.Cli.Remote;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Backup.Files;
 
 /// <summary>A backup in a bucket of any S3 server, or in a folder of it.</summary>
 /// <remarks>Failure: whatever the server causes is a <see cref="BackupException"/>, so nobody blames the store that is saved.</remarks>
-internal sealed class S3Files(MirrorSide side, Action<string> warn) : IBackupFiles
+internal sealed class S3Files(S3Location side, Action<string> warn) : IBackupFiles
 {
     private bool _isProbed;
 
@@ -87,13 +87,12 @@ internal sealed class S3Files(MirrorSide side, Action<string> warn) : IBackupFil
 
     private async Task<T> AskAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(MirrorSide.Patience);
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
         try
         {
             return await request(limit.Token);
         }
-        catch (Exception failure) when (BucketMirror.IsOfServer(failure) && !cancellationToken.IsCancellationRequested)
+        catch (Exception failure) when (RemoteCall.IsServerFailure(failure) && !cancellationToken.IsCancellationRequested)
         {
             throw new BackupException($"A request to the backup server for {side} failed: {failure.Message}");
         }

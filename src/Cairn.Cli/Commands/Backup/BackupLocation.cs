@@ -2,8 +2,8 @@ using System.CommandLine;
 using Cairn.Cli.Backup;
 using Cairn.Cli.Backup.Files;
 using Cairn.Cli.Backup.Format;
-using Cairn.Cli.Mirror;
 using Cairn.Cli.Output;
+using Cairn.Cli.Remote;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Commands.Backup;
@@ -63,7 +63,7 @@ internal sealed class BackupLocation(string name)
         }
 
         using S3Client client = new(far);
-        var side = MirrorSide.Parse(client, Uri.UnescapeDataString(url.AbsolutePath));
+        var side = S3Location.Parse(client, Uri.UnescapeDataString(url.AbsolutePath));
         S3Files files = new(side, warning => Console.Error.WriteLine($"cairn {name}: {warning}"));
         return await RunAsync(new OpenBackup(name, $"{url.Authority}/{side}", files, new BackupKey(secret)) { Side = side }, action);
     }

@@ -3,7 +3,7 @@ using Cairn.Cli.Backup;
 using Cairn.Cli.Backup.Buckets;
 using Cairn.Cli.Backup.Format;
 using Cairn.Cli.Commands.Admin;
-using Cairn.Cli.Mirror;
+using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 
@@ -57,8 +57,8 @@ internal sealed class BackupRestoreCommand
     {
         using S3Client client = new(store);
         using AdminClient admin = new(store);
-        var source = MirrorSide.Parse(client, parsed.GetRequiredValue(_source));
-        MirrorSide target = parsed.GetValue(_to) is { } to ? MirrorSide.Parse(client, to) : source;
+        var source = S3Location.Parse(client, parsed.GetRequiredValue(_source));
+        S3Location target = parsed.GetValue(_to) is { } to ? S3Location.Parse(client, to) : source;
         RestoreOptions options = new()
         {
             Time = BackupTime.TryParse(parsed.GetValue(_at) ?? ""),

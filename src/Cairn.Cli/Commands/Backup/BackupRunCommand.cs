@@ -4,7 +4,7 @@ using Cairn.Cli.Backup;
 using Cairn.Cli.Backup.Buckets;
 using Cairn.Cli.Backup.Format;
 using Cairn.Cli.Commands.Admin;
-using Cairn.Cli.Mirror;
+using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 
@@ -95,7 +95,7 @@ internal sealed class BackupRunCommand
             {
                 buckets = await ChooseAsync(parsed, store, client, backup, cancellationToken);
             }
-            catch (Exception failure) when (failure is BackupException || BucketMirror.IsOfServer(failure))
+            catch (Exception failure) when (failure is BackupException || RemoteCall.IsServerFailure(failure))
             {
                 _ = backup.Fail("", failure);
             }
@@ -108,7 +108,7 @@ internal sealed class BackupRunCommand
         string[] named = parsed.GetValue(_buckets) ?? [];
         string[] buckets = named.Length > 0
             ? named
-            : [.. (await client.ListBucketsAsync(cancellationToken).WaitAsync(MirrorSide.Patience, cancellationToken)).Select(b => b.Name)];
+            : [.. (await client.ListBucketsAsync(cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken)).Select(b => b.Name)];
         if (backup.Side is { } side && buckets.Contains(side.Bucket)
             && (backup.Place.StartsWith(store.Endpoint.Authority + "/", StringComparison.Ordinal)
                 || await side.IsAlsoAtAsync(client, cancellationToken)))

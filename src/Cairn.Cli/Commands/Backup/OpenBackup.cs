@@ -1,8 +1,8 @@
 using Cairn.Cli.Backup;
 using Cairn.Cli.Backup.Files;
 using Cairn.Cli.Backup.Format;
-using Cairn.Cli.Mirror;
 using Cairn.Cli.Output;
+using Cairn.Cli.Remote;
 
 namespace Cairn.Cli.Commands.Backup;
 
@@ -12,7 +12,7 @@ internal sealed class OpenBackup(string command, string place, IBackupFiles file
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(1);
 
     /// <summary>Null for a folder.</summary>
-    public MirrorSide? Side { get; init; }
+    public S3Location? Side { get; init; }
 
     public string Place => place;
 
@@ -59,7 +59,8 @@ internal sealed class OpenBackup(string command, string place, IBackupFiles file
                 Console.WriteLine($"{bucket}: {SafeText.Of(await summary)}");
                 codes.Add(progress.FailureCount > 0 ? ExitCodes.Findings : ExitCodes.Success);
             }
-            catch (Exception failure) when (failure is BackupException or UnauthorizedAccessException || BucketMirror.IsOfServer(failure))
+            catch (Exception failure) when (failure is BackupException or UnauthorizedAccessException
+                || RemoteCall.IsServerFailure(failure))
             {
                 codes.Add(Fail($"{bucket}: ", failure));
             }

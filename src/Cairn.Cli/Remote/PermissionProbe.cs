@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using Cairn.Client.S3;
 
-namespace Cairn.Cli.Mirror;
+namespace Cairn.Cli.Remote;
 
 /// <summary>Finds out whether a server hides a property of objects, such as tags or locks.</summary>
 /// <remarks>

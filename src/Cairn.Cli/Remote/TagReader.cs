@@ -1,7 +1,7 @@
 using Cairn.Cli.Output;
 using Cairn.Client.S3;
 
-namespace Cairn.Cli.Mirror;
+namespace Cairn.Cli.Remote;
 
 /// <summary>Reads the tags of the objects that are copied or saved.</summary>
 internal sealed class TagReader(S3Client client, string bucket, Action<string> warn)

@@ -1,19 +1,16 @@
 using System.Runtime.CompilerServices;
 using Cairn.Client.S3;
 
-namespace Cairn.Cli.Mirror;
+namespace Cairn.Cli.Remote;
 
-/// <summary>The source or the target of a mirror.</summary>
-/// <param name="Client">Reaches its server.</param>
+/// <summary>A bucket on an S3 server, or a prefix in it: either side of a mirror, or the place of a backup.</summary>
+/// <param name="Client">The client for the server.</param>
 /// <param name="Bucket">The bucket.</param>
-/// <param name="Prefix">Empty, or a folder with its slash. The rest of a key is its name, which is the same on both sides.</param>
-internal sealed record MirrorSide(S3Client Client, string Bucket, string Prefix)
+/// <param name="Prefix">Empty, or a prefix that ends in a slash. The rest of a key is called the name of the object.</param>
+internal sealed record S3Location(S3Client Client, string Bucket, string Prefix)
 {
-    /// <summary>For one request. A server that hangs must not stop a mirror for ever.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
-
     /// <summary>Reads BUCKET or BUCKET/FOLDER.</summary>
-    public static MirrorSide Parse(S3Client client, string path) => path.Trim('/').Split('/', 2) switch
+    public static S3Location Parse(S3Client client, string path) => path.Trim('/').Split('/', 2) switch
     {
         [var bucket, var folder] => new(client, bucket, folder + "/"),
         var parts => new(client, parts[0], ""),
@@ -21,7 +18,7 @@ internal sealed record MirrorSide(S3Client Client, string Bucket, string Prefix)
 
     public override string ToString() => $"{Bucket}/{Prefix}";
 
-    /// <summary>All objects in the order of their keys, each with its name in place of its key.</summary>
+    /// <summary>Lists all objects in key order. Each entry has the name of the object in place of its key.</summary>
     public async IAsyncEnumerable<S3ListedObject> ListAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         string? next = null;
@@ -29,7 +26,7 @@ internal sealed record MirrorSide(S3Client Client, string Bucket, string Prefix)
         {
             S3ListQuery query = new() { Prefix = Prefix, ContinuationToken = next };
             (IReadOnlyList<S3ListedObject> objects, _, next) =
-                await Client.ListObjectsAsync(Bucket, query, cancellationToken).WaitAsync(Patience, cancellationToken);
+                await Client.ListObjectsAsync(Bucket, query, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken);
             foreach (S3ListedObject listed in objects)
             {
                 yield return listed with { Key = listed.Key[Prefix.Length..] };
@@ -38,7 +35,7 @@ internal sealed record MirrorSide(S3Client Client, string Bucket, string Prefix)
         while (!string.IsNullOrEmpty(next));
     }
 
-    /// <summary>Whether the other server is this store under another name: it lists our first object with the very same date.</summary>
+    /// <summary>Whether another endpoint is the same store, judged by whether it lists the same first object with the same date.</summary>
     public async Task<bool> IsAlsoAtAsync(S3Client other, CancellationToken cancellationToken)
     {
         try
