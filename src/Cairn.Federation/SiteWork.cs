@@ -1,134 +1,106 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using Cairn.Objects.Engine;
+using Cairn.Primitives.Jobs;
 using Cairn.Primitives.Scheduling;
-using Microsoft.Extensions.Logging;
 
 namespace Cairn.Federation;
 
-/// <summary>Runs the loops of a site, and knows which of them fail.</summary>
+/// <summary>Owns the background work of a site, and collects its current problems for the site's status.</summary>
 /// <remarks>
-/// Failure: a step that fails is tried again after a pause that doubles, with jitter. That is the circuit breaker towards a site:
-/// nothing is sent during the pause, and the next step is the probe.
+/// Failure: a failed step is retried with exponential backoff and jitter. This acts as the circuit breaker for another site: nothing
+/// is sent during the delay, and the next step is the probe. An offline site is an expected condition, so failures are reported as
+/// problems of the site and not as failing jobs.
 /// Concurrency: any caller.
 /// </remarks>
-internal sealed class SiteWork(StoreEnvironment environment, ILogger logger) : IAsyncDisposable
+internal sealed class SiteWork : IAsyncDisposable
 {
-    /// <summary>The limit is also the longest time until a site that has returned is served again.</summary>
+    /// <summary>The maximum is also the longest time until replication resumes with a site that is back online.</summary>
     private static readonly Backoff Retries = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(4));
 
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly ConcurrentDictionary<Task, bool> _running = new();
+    private readonly SiteParts _parts;
+    private readonly BackgroundWork _background;
     private readonly ConcurrentDictionary<string, string> _problems = new(StringComparer.Ordinal);
 
-    public CancellationToken Stopping => _stopping.Token;
+    public SiteWork(SiteParts parts)
+    {
+        _parts = parts;
+        _background = new BackgroundWork(parts.Environment.Work, OnUnhandled);
+        Stopping = _background.Stopping;
+    }
 
-    /// <summary>A sentence for each loop whose last step failed.</summary>
+    /// <summary>Is cancelled when the site stops. Requests that are still in flight may read it after disposal.</summary>
+    public CancellationToken Stopping { get; }
+
+    /// <summary>One sentence for each activity whose last attempt failed.</summary>
     public IEnumerable<string> Problems => _problems.Select(problem => $"{problem.Key}: {problem.Value}").Order(StringComparer.Ordinal);
 
-    /// <summary>What drives or other sites can do to a step, as opposed to a defect.</summary>
+    /// <summary>Returns true for failures that drives or other sites can cause, and false for those that indicate a bug.</summary>
     public static bool IsExpected(Exception failure) => failure is IOException or InvalidDataException or JsonException;
 
-    public string? FindProblem(string name) => _problems.GetValueOrDefault(name);
+    public string? FindProblem(string activity) => _problems.GetValueOrDefault(activity);
 
-    /// <summary>The pause after so many failures in a row.</summary>
+    /// <summary>Returns the delay after this many consecutive failures.</summary>
     public TimeSpan PauseAfter(int failures)
     {
-        double share = 0.5 + (environment.Entropy.NextUInt64() % 512 / 1024.0);
+        double share = 0.5 + (_parts.Environment.Entropy.NextUInt64() % 512 / 1024.0);
         return Retries.After(failures) * share;
     }
 
-    /// <summary>Starts a loop that ends with the site.</summary>
-    public void Loop(string name, Func<CancellationToken, ValueTask<TimeSpan?>> step) => Start(stopping => LoopAsync(name, step, stopping));
+    /// <summary>Starts a job that ends when the site stops. RunJobAsync describes the parameters.</summary>
+    public void StartJob(string name, string activity, Func<CancellationToken, ValueTask<TimeSpan?>> step) =>
+        Start(stopping => RunJobAsync(name, activity, step, stopping));
 
-    /// <param name="name">The work, as the start of a sentence.</param>
-    /// <param name="step">Returns the pause before the next step; null: nothing is left.</param>
-    /// <param name="stopping">Ends the loop, without an exception.</param>
-    public async Task LoopAsync(string name, Func<CancellationToken, ValueTask<TimeSpan?>> step, CancellationToken stopping)
+    /// <summary>Runs a job as one of the store's jobs, and records its failures as problems of the site.</summary>
+    /// <param name="name">The name in the list of jobs.</param>
+    /// <param name="activity">Describes the work in problems and log lines, as the start of a sentence.</param>
+    /// <param name="step">Returns the delay before the next step, or null when done.</param>
+    /// <param name="stopping">Ends the job without an exception.</param>
+    public async Task RunJobAsync(
+        string name, string activity, Func<CancellationToken, ValueTask<TimeSpan?>> step, CancellationToken stopping)
     {
-        int failures = 0;
-        for (TimeSpan? pause = TimeSpan.Zero; pause is not null && !stopping.IsCancellationRequested;)
-        {
-            try
-            {
-                await Task.Delay(pause.Value, environment.Time, stopping);
-                pause = await step(stopping);
-                failures = 0;
-                Note(name, null);
-            }
-            catch (Exception failure) when (!stopping.IsCancellationRequested)
-            {
-                Note(name, failure);
-                pause = PauseAfter(++failures);
-            }
-            catch (Exception) when (stopping.IsCancellationRequested)
-            {
-                // Whatever was cut off is done again after the next start.
-                break;
-            }
-        }
-
-        Forget(name);
+        JobPolicy policy = new() { RetryDelay = PauseAfter, Report = failure => Note(activity, failure) };
+        await _parts.Store.Jobs.All.RunAsync(name, policy, step, stopping);
+        Forget(activity);
     }
 
-    /// <summary>The work has ended, and its problem with it.</summary>
-    public void Forget(string name) => _problems.TryRemove(name, out _);
+    /// <summary>Removes the problem of an activity that has ended.</summary>
+    public void Forget(string activity) => _problems.TryRemove(activity, out _);
 
-    /// <summary>Starts work that nobody awaits. It ends with the site.</summary>
-    public void Start(Func<CancellationToken, Task> work)
-    {
-        TaskCompletionSource ended = new();
-        _running[ended.Task] = true;
-        environment.Work.Start(async () =>
-        {
-            try
-            {
-                _stopping.Token.ThrowIfCancellationRequested();
-                await work(_stopping.Token);
-            }
-            catch (Exception) when (_stopping.IsCancellationRequested)
-            {
-                // Whatever was cut off is done again after the next start.
-                return;
-            }
-            finally
-            {
-                _running.TryRemove(ended.Task, out _);
-                ended.SetResult();
-            }
-        });
-    }
+    /// <summary>Starts work that its caller does not await. Disposal cancels the work and waits for it.</summary>
+    public void Start(Func<CancellationToken, Task> work) => _background.Start(work);
 
-    /// <summary>Notes how a piece of work has ended; null: well.</summary>
-    public void Note(string name, Exception? failure)
+    /// <summary>Records the outcome of an attempt: its exception, or null if it succeeded.</summary>
+    public void Note(string activity, Exception? failure)
     {
         if (failure is null)
         {
-            if (_problems.TryRemove(name, out _))
+            if (_problems.TryRemove(activity, out _))
             {
-                Log.WorkGoesOn(logger, name);
+                Log.WorkGoesOn(_parts.Logger, activity);
             }
         }
-        else if (!_problems.TryAdd(name, failure.Message) && IsExpected(failure))
+        else if (!_problems.TryAdd(activity, failure.Message) && IsExpected(failure))
         {
-            _problems[name] = failure.Message;
+            _problems[activity] = failure.Message;
         }
         else if (IsExpected(failure))
         {
-            Log.WorkFails(logger, name, failure.Message);
+            Log.WorkFails(_parts.Logger, activity, failure.Message);
         }
         else
         {
-            Log.WorkBroke(logger, failure, name);
+            Log.WorkBroke(_parts.Logger, failure, activity);
         }
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => _background.DisposeAsync();
+
+    private void OnUnhandled(Exception failure)
     {
-        _stopping.Cancel();
-        while (_running.Keys.FirstOrDefault() is { } running)
+        // Work that a shutdown interrupts may fail in any way. It is repeated after the next start.
+        if (!Stopping.IsCancellationRequested)
         {
-            await running;
+            Log.WorkBroke(_parts.Logger, failure, "Background work of the site");
         }
     }
 }

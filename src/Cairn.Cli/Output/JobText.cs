@@ -41,13 +41,13 @@ internal static class JobText
         JobReport job = jobs[0];
         table.Add(
             node,
-            job.Name,
+            SafeText.Of(job.Name),
             jobs.Length > 1 ? string.Create(CultureInfo.InvariantCulture, $"{jobs.Length} drives") : job.Drive ?? "-",
             job.State,
             job.Progress is { } progress ? string.Create(CultureInfo.InvariantCulture, $"{progress:P0}") : job.Detail ?? "-",
             job.RemainingSeconds is { } left ? string.Create(CultureInfo.InvariantCulture, $"{left:F0} s") : "-",
             TimeOf(jobs.Max(one => one.Ended)),
-            job.Error is { } error ? $"{TimeOf(job.ErrorAt)} {error}" : "-");
+            job.Error is { } error ? $"{TimeOf(job.ErrorAt)} {SafeText.Of(error)}" : "-");
     }
 
     private static string TimeOf(DateTimeOffset? time) =>

@@ -9,14 +9,18 @@ public sealed record JobReport
     /// for changes), propose (drives that wait to be taken in), master-keys (watches their file), rotate-keys (wraps the
     /// keys of objects anew), lifecycle (deletes what the rules of buckets say), calendar (starts that after midnight), changes
     /// (writes the change log), usage (counts buckets), events:TARGET (sends events),
-    /// calls (work that is left of requests). There may be more.
+    /// calls (work that is left of requests), root-password (watches its file), site-* (replication between sites) and tables-*
+    /// (background work of tables). There may be more.
     /// </summary>
     public required string Name { get; init; }
 
     /// <summary>The drive that it is for; null when it is for the whole node.</summary>
     public string? Drive { get; init; }
 
-    /// <summary>idle, running, or failing: the last step failed and is tried again.</summary>
+    /// <summary>
+    /// idle, running, or failing (the last step failed and will be retried). Jobs of sites and tables are never failing: after a failed
+    /// step they are running, with the detail "retrying".
+    /// </summary>
     public required string State { get; init; }
 
     /// <summary>0..1 of the current run; null when it cannot be told.</summary>

@@ -17,7 +17,7 @@ internal sealed class RunningSite : IAsyncDisposable
 {
     private static readonly TimeSpan ItemPause = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Of loops without work. The backlog is read so often, and leaving relies on that.</summary>
+    /// <summary>The delay of idle jobs. The backlog is refreshed at this interval, which Site.LeaveAsync relies on.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     /// <summary>Then a link is made anew, perhaps to another node of that site.</summary>
@@ -31,7 +31,7 @@ internal sealed class RunningSite : IAsyncDisposable
     {
         (Context, Members, Work) = (site, members, work);
 
-        // Problems of links are told once, by the loop that meets them.
+        // The links log nothing, because the job that meets a problem reports it.
         TransportParts transport = new()
         {
             Identity = NodeIdentity.New(members.Own.Name, parts.Environment.Entropy),
@@ -85,23 +85,26 @@ internal sealed class RunningSite : IAsyncDisposable
         RestoreSweep restore = new(Context, Members, Links, Rules, Intake, Comparisons);
         ConflictSweep conflicts = new(Context, Rules, Ledger);
         IntentSweep intents = new(Context, Members, Links, Rules, Writes);
-        Work.Loop("Monitoring the sites", async stopping => await WatchAsync(stopping) ? Pause / 4 : Pause);
-        Work.Loop("Recording changes to buckets and users", async stopping =>
+        Work.StartJob("site-members", "Monitoring the sites", async stopping => await WatchAsync(stopping) ? Pause / 4 : Pause);
+        Work.StartJob("site-record", "Recording changes to buckets and users", async stopping =>
         {
             await Ledger.RefreshAsync(stopping);
             return ItemPause;
         });
-        Work.Loop("Collecting tombstones", async stopping => Context.IsWorker ? await _removals.StepAsync(stopping) : Pause);
-        Work.Loop("Cleaning up the conflict log", async stopping => Context.IsWorker ? await conflicts.StepAsync(stopping) : Pause);
-        Work.Loop("Resolving other sites' writes", async stopping => Context.IsWorker ? await intents.StepAsync(stopping) : Pause);
-        Work.Loop("Catching up after a restore", async stopping =>
+        Work.StartJob("site-tombstones", "Collecting tombstones", async stopping =>
+            Context.IsWorker ? await _removals.StepAsync(stopping) : Pause);
+        Work.StartJob("site-conflicts", "Cleaning up the conflict log", async stopping =>
+            Context.IsWorker ? await conflicts.StepAsync(stopping) : Pause);
+        Work.StartJob("site-settle", "Resolving other sites' writes", async stopping =>
+            Context.IsWorker ? await intents.StepAsync(stopping) : Pause);
+        Work.StartJob("site-restore", "Catching up after a restore", async stopping =>
         {
             await (Context.IsWorker ? restore.RunIfNeededAsync(stopping) : ValueTask.CompletedTask);
             return Pause;
         });
         foreach (NodeAddress seed in Context.Options.Seeds.Except(Context.Options.Addresses))
         {
-            Work.Loop($"Contacting the seed {seed}", stopping => GreetSeedAsync(seed, stopping));
+            Work.StartJob($"site-seed:{seed}", $"Contacting the seed {seed}", stopping => GreetSeedAsync(seed, stopping));
         }
     }
 

@@ -31,7 +31,7 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
     private Site(SiteParts parts)
     {
         _parts = parts;
-        _work = new SiteWork(parts.Environment, parts.Logger);
+        _work = new SiteWork(parts);
     }
 
     public SiteOptions Options => _parts.Options;
@@ -47,7 +47,7 @@ public sealed class Site : IWriteGuard, IAsyncDisposable
         Site site = new(parts);
         parts.Store.Replicas.Guard = site;
         TaskCompletionSource tried = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        site._work.Loop("Starting the site", async stopping =>
+        site._work.StartJob("site-start", "Starting the site", async stopping =>
         {
             try
             {

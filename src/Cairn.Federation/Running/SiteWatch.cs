@@ -4,27 +4,25 @@ using Cairn.Federation.Streams;
 
 namespace Cairn.Federation.Running;
 
-/// <summary>
-/// What this node does about one other site, for as long as that is a member: greet it, follow it, and say how it stands.
-/// </summary>
+/// <summary>Runs this node's jobs for one other site while that site is a member, and reports the site's status.</summary>
 internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncDisposable
 {
-    /// <summary>How often a loop without work looks into memory.</summary>
+    /// <summary>How often an idle job checks for work. The check reads only memory.</summary>
     private static readonly TimeSpan IdlePause = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>After a crash, so much of the stream is merged again.</summary>
+    /// <summary>After a crash, the changes of at most this interval are merged again.</summary>
     private static readonly TimeSpan SavePause = TimeSpan.FromSeconds(1);
 
     private readonly SiteContext _site = running.Context;
     private readonly long _started = running.Context.Time.GetTimestamp();
     private readonly SiteStream _stream = new(running.Context, running.Links, running.Items, running.Intake, running.Comparisons);
     private readonly CancellationTokenSource _ended = new();
-    private readonly List<Task> _loops = [];
+    private readonly List<Task> _jobs = [];
     private TimeSpan? _roundTrip;
     private SiteState _told;
     private volatile ComparisonCheckpoint? _comparison;
 
-    /// <summary>This site has once taken in all that the other one held.</summary>
+    /// <summary>True once this site has completed a resync from the other site.</summary>
     public bool WasCompared => _comparison?.Ended is not null;
 
     private string Greeting => $"Contacting site {first.Name}";
@@ -33,37 +31,37 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
 
     public void Start()
     {
-        Loop(Greeting, GreetAsync);
-        Loop(Following, async (other, stopping) =>
+        StartJob("site-heartbeat", Greeting, GreetAsync);
+        StartJob("site-changes", Following, async (other, stopping) =>
         {
             bool isDue = IsDue(other);
             await (isDue ? _stream.StepAsync(other, stopping) : _site.IsWorker ? ValueTask.CompletedTask : _stream.DisposeAsync());
             return isDue ? TimeSpan.Zero : IdlePause;
         });
-        Loop($"Confirming changes to site {first.Name}", async (other, stopping) =>
+        StartJob("site-confirm", $"Confirming changes to site {first.Name}", async (other, stopping) =>
         {
             await (IsDue(other) ? _stream.SaveAsync(other, stopping) : ValueTask.CompletedTask);
             return SavePause;
         });
 
-        // Not left to the stream, which may be waiting for a bucket.
-        Loop($"Replicating buckets and users from site {first.Name}", async (other, stopping) =>
+        // This is a separate job, because the stream of changes may be waiting for one of these buckets.
+        StartJob("site-metadata", $"Replicating buckets and users from site {first.Name}", async (other, stopping) =>
         {
             _ = IsDue(other) ? await running.Items.FetchAsync(other, stopping) : null;
             return IdlePause;
         });
-        Loop($"Resyncing with site {first.Name}", async (other, stopping) =>
+        StartJob("site-resync", $"Resyncing with site {first.Name}", async (other, stopping) =>
         {
             _comparison = await running.Comparisons.FindAsync(other.Id, stopping);
             return IsDue(other) && await running.Comparisons.StepAsync(other, stopping) ? TimeSpan.Zero : IdlePause;
         });
     }
 
-    /// <summary>Ends the loops, and returns when nothing of them is under way.</summary>
+    /// <summary>Stops the jobs and waits until they have ended.</summary>
     public async ValueTask DisposeAsync()
     {
         _ended.Cancel();
-        await Task.WhenAll(_loops);
+        await Task.WhenAll(_jobs);
         await _stream.DisposeAsync();
         _ended.Dispose();
         running.Work.Forget(SlotIntake.WorkOf(first));
@@ -104,8 +102,12 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
         : greeting.IsJoining ? SiteState.Joining
         : SiteState.Active;
 
-    private void Loop(string name, Func<SiteMember, CancellationToken, ValueTask<TimeSpan>> step) => _loops.Add(running.Work.LoopAsync(
-        name, async stopping => running.Members.Last.Find(first.Id) is { } other ? await step(other, stopping) : IdlePause, _ended.Token));
+    private void StartJob(string kind, string activity, Func<SiteMember, CancellationToken, ValueTask<TimeSpan>> step) =>
+        _jobs.Add(running.Work.RunJobAsync(
+            $"{kind}:{first.Name}",
+            activity,
+            async stopping => running.Members.Last.Find(first.Id) is { } other ? await step(other, stopping) : IdlePause,
+            _ended.Token));
 
     private bool IsDue(SiteMember other) => _site.IsWorker && running.Links.IsConnected(other);
 

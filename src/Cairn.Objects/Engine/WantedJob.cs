@@ -1,4 +1,3 @@
-using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Engine;

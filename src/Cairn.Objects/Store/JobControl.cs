@@ -34,6 +34,9 @@ public sealed class JobControl
         _parts = parts;
     }
 
+    /// <summary>The list of this node's jobs. Sites and tables run theirs in it, and stop them before the store closes.</summary>
+    public JobList All => _engine.Jobs;
+
     /// <summary>Runs steps in the background until one returns null, or the store is closed.</summary>
     /// <param name="name">The kind of work, in one word for operators and their scripts.</param>
     /// <param name="step">Returns the delay before the next step, or null when done. If it throws, it is retried.</param>

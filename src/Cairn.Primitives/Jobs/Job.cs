@@ -1,40 +1,42 @@
-using Cairn.Primitives.Scheduling;
-
 namespace Cairn.Primitives.Jobs;
 
-/// <summary>One kind of background work, which outlives its failures and says how it stands.</summary>
+/// <summary>A background loop that survives failures and reports its status.</summary>
 /// <remarks>
-/// Purpose: healing, moves, checks, sweeps and watches share one shape, so that none of them can end without a word.
-/// Steps of a run: (1) do a step; (2) pause as long as the step wants, and begin again, until a step finds nothing left.
-/// Failure: an exception that escapes a step is kept for operators and logged when the job begins to fail; the step is
-/// tried again after a pause that doubles. A record that cannot be worked on is set aside and named; the step goes on.
-/// Concurrency: one run at a time. Several workers of a step may work on records at once; anyone may ask for the status.
+/// Purpose: the background loops of the store, of sites and of tables all run as jobs, so that none of them can fail unnoticed.
+/// A run calls a step, waits for the delay that the step returns, and repeats until the step returns null.
+/// Failure: if a step throws, the job keeps the error for operators, reports it, and retries the step as its policy says. If only one
+/// record cannot be processed, the job skips and lists that record, and the step continues.
+/// Concurrency: one run at a time. A step may process several records concurrently, and any caller may read the status.
 /// </remarks>
-/// <param name="jobs">Where it belongs.</param>
+/// <param name="jobs">The list that the job belongs to.</param>
 /// <param name="name">The kind of work.</param>
-/// <param name="drive">The drive that it is for; null when it is for the whole node.</param>
-public sealed class Job(JobList jobs, string name, string? drive)
+/// <param name="drive">The drive that the job works on, or null if it works for the whole node.</param>
+/// <param name="policy">How the job waits, and who reports its failures.</param>
+public sealed class Job(JobList jobs, string name, string? drive, JobPolicy policy)
 {
-    /// <summary>Bounds memory and log: what is beyond it is left out without being named.</summary>
+    /// <summary>Limits memory use and log volume. Further records are skipped without being listed.</summary>
     private const int MostSetAside = 1000;
 
     private const int MostNamed = 10;
 
-    private static readonly Backoff Retries = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
+    /// <summary>Failures outside of steps have no recovery to log, so one log line per interval represents them all.</summary>
+    private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>Four times the longest pause between two attempts, which damaged objects have.</summary>
+    /// <summary>This is four times the longest delay between two attempts to repair a damaged object.</summary>
     private static readonly TimeSpan SetAsideMemory = TimeSpan.FromHours(1);
 
     private readonly Lock _gate = new();
     private readonly Dictionary<object, (string Text, long Since)> _setAside = [];
     private JobState _state;
     private int _failures;
-    private Exception? _failure;
+    private string? _error;
     private DateTimeOffset? _failedAt;
     private DateTimeOffset? _ended;
 
-    /// <summary>Asked whenever somebody wants to know how far the current run is.</summary>
+    /// <summary>Returns the progress of the current run. It is called whenever the status is read.</summary>
     public Func<JobProgress> Measure { get; set; } = static () => default;
+
+    internal string Name => name;
 
     private string FullName => drive is null ? name : $"{name} {drive}";
 
@@ -44,14 +46,15 @@ public sealed class Job(JobList jobs, string name, string? drive)
         lock (_gate)
         {
             ForgetOld();
+            bool isRetrying = _state == JobState.Failing && policy.Report is not null;
             return new JobStatus
             {
                 Name = name,
                 Drive = drive,
-                State = _state,
-                Progress = progress,
+                State = isRetrying ? JobState.Running : _state,
+                Progress = isRetrying ? progress with { Text = "retrying" } : progress,
                 Ended = _ended,
-                Error = _failure is null ? null : ReasonOf(_failure),
+                Error = _error,
                 ErrorAt = _failedAt,
                 SetAside = _setAside.Count,
                 SetAsideNames = [.. _setAside.Values.Take(MostNamed).Select(record => record.Text)],
@@ -59,24 +62,24 @@ public sealed class Job(JobList jobs, string name, string? drive)
         }
     }
 
-    /// <summary>Does steps until one finds nothing left.</summary>
-    /// <param name="step">Returns the pause before the next step; null: nothing is left.</param>
-    /// <param name="stopping">The store is closing.</param>
-    /// <exception cref="OperationCanceledException">The store is closing.</exception>
+    /// <summary>Runs steps until one returns null.</summary>
+    /// <param name="step">Returns the delay before the next step, or null when done.</param>
+    /// <param name="stopping">Ends the run.</param>
+    /// <exception cref="OperationCanceledException">The run was cancelled.</exception>
     public async Task RunAsync(Func<CancellationToken, ValueTask<TimeSpan?>> step, CancellationToken stopping)
     {
         while (await TakeStepAsync(step, stopping) is { } pause)
         {
-            if (pause > TimeSpan.Zero) // (2)
+            if (pause > TimeSpan.Zero)
             {
-                await Task.Delay(pause, jobs.Time, stopping);
+                await (_failures == 0 && policy.WaitAsync is { } wait ? wait(pause, stopping) : Task.Delay(pause, jobs.Time, stopping));
             }
         }
     }
 
-    /// <summary>Does what a step has to do for one record. Whatever goes wrong with it concerns this record alone.</summary>
-    /// <returns>False: the record was set aside.</returns>
-    /// <exception cref="OperationCanceledException">The store is closing.</exception>
+    /// <summary>Processes one record within a step. A failure affects only this record.</summary>
+    /// <returns>False if the work failed and the record was skipped.</returns>
+    /// <exception cref="OperationCanceledException">The run was cancelled.</exception>
     public async ValueTask<bool> TryAsync(object record, Func<ValueTask> work, CancellationToken stopping)
     {
         try
@@ -97,17 +100,16 @@ public sealed class Job(JobList jobs, string name, string? drive)
         return true;
     }
 
-    /// <summary>Something failed that is not tried again, since nobody waits for it.</summary>
+    /// <summary>Records and logs a failure outside of any step. The failed work is not retried.</summary>
     public void NoteFailure(Exception failure)
     {
         bool isNews;
         lock (_gate)
         {
-            // Such failures have no end that could be told, so one a minute stands for all.
             DateTimeOffset now = jobs.Time.GetUtcNow();
-            isNews = _failedAt is null || now - _failedAt > Retries.Max;
+            isNews = _failedAt is null || now - _failedAt > LogInterval;
             _failedAt = isNews ? now : _failedAt;
-            _failure = failure;
+            _error = ReasonOf(failure);
         }
 
         if (isNews)
@@ -116,7 +118,15 @@ public sealed class Job(JobList jobs, string name, string? drive)
         }
     }
 
-    // (1)
+    internal void NoteError(string error)
+    {
+        lock (_gate)
+        {
+            _error = error;
+            _failedAt = jobs.Time.GetUtcNow();
+        }
+    }
+
     private async ValueTask<TimeSpan?> TakeStepAsync(
         Func<CancellationToken, ValueTask<TimeSpan?>> step, CancellationToken stopping)
     {
@@ -143,7 +153,11 @@ public sealed class Job(JobList jobs, string name, string? drive)
             _ended = pause is null ? jobs.Time.GetUtcNow() : _ended;
         }
 
-        if (failures > 0)
+        if (failures > 0 && policy.Report is { } report)
+        {
+            report(null);
+        }
+        else if (failures > 0)
         {
             Log.JobRecovered(jobs.Logger, FullName, failures);
         }
@@ -158,16 +172,20 @@ public sealed class Job(JobList jobs, string name, string? drive)
         {
             failures = ++_failures;
             _state = JobState.Failing;
-            _failure = failure;
+            _error = ReasonOf(failure);
             _failedAt = jobs.Time.GetUtcNow();
         }
 
-        if (failures == 1)
+        if (policy.Report is { } report)
+        {
+            report(failure);
+        }
+        else if (failures == 1)
         {
             Log.JobFails(jobs.Logger, failure, FullName, ReasonOf(failure));
         }
 
-        return Retries.After(failures);
+        return policy.RetryDelay(failures);
     }
 
     private async ValueTask SetAsideAsync(object record, Exception failure)
@@ -190,7 +208,7 @@ public sealed class Job(JobList jobs, string name, string? drive)
         }
     }
 
-    // Nobody works on a record that was removed, so nobody would take it off the list.
+    // A deleted record is never processed again, so its entry has to expire.
     private void ForgetOld()
     {
         foreach ((object record, (_, long since)) in _setAside.Count == 0 ? [] : _setAside.ToArray())

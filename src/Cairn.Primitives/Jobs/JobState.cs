@@ -3,12 +3,12 @@ namespace Cairn.Primitives.Jobs;
 /// <summary>What a job does right now.</summary>
 public enum JobState
 {
-    /// <summary>Nothing: it waits for its next turn, or for a reason.</summary>
+    /// <summary>The job is waiting for its next step, or for work to arrive.</summary>
     Idle = 0,
 
-    /// <summary>It works.</summary>
+    /// <summary>The job is working, or is retrying after a failure that its owner reports (see JobPolicy.Report).</summary>
     Running,
 
-    /// <summary>Its last step failed. The step is tried again after a pause.</summary>
+    /// <summary>The last step failed and will be retried after a delay.</summary>
     Failing,
 }

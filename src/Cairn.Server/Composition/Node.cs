@@ -126,7 +126,7 @@ internal sealed class Node : IAsyncDisposable
                 store.Documents, environment, new StoreKeyring(root.Password, model.OldRootPassword, environment), root.User);
             CredentialDirectory credentials = new(new(root.User, root.Password), identities) { IsRootAllowed = model.IsRootAllowed };
             Site? site = model.Site is null ? null : await SiteOpening.StartAsync(model.Site, credentials, store, environment, logs);
-            RootPasswordRenewal.Start(model, root, credentials, logger, stop);
+            RootPasswordRenewal.Start(model, root, credentials, store.Jobs, logger, stop);
             ServingState serving = new();
             TableHost? tables = TablesOf(model, root, addresses, own, (store, environment), logs);
             ApiEndpoint api = new(new ApiParts

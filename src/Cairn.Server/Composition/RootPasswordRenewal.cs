@@ -1,4 +1,5 @@
 using Cairn.Cluster.Security;
+using Cairn.Objects.Store;
 using Cairn.Security.Identities;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;
@@ -6,68 +7,45 @@ using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Composition;
 
-/// <summary>Has the root password open the secrets of users, and takes a new one from its file while the node runs.</summary>
+/// <summary>Keeps the secrets of users readable with the root password, and applies a new password from its file at runtime.</summary>
 internal static class RootPasswordRenewal
 {
     private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(1);
 
-    /// <param name="model">Names the file.</param>
+    /// <param name="model">Names the password file.</param>
     /// <param name="root">The credential that the node starts with.</param>
-    /// <param name="credentials">Takes a new password.</param>
-    /// <param name="logger">Told what has changed, or why nothing has.</param>
-    /// <param name="stop">Ends it.</param>
+    /// <param name="credentials">Receives a new password.</param>
+    /// <param name="jobs">Runs the job that watches the file.</param>
+    /// <param name="logger">Receives a message when the password changes, or when the file cannot be used.</param>
+    /// <param name="stop">Is cancelled when the node begins to stop. Later changes of the file are ignored.</param>
     public static void Start(
-        ServerModel model, RootCredential root, CredentialDirectory credentials, ILogger logger, CancellationToken stop)
+        ServerModel model, RootCredential root, CredentialDirectory credentials, JobControl jobs, ILogger logger, CancellationToken stop)
     {
         void Renew() => credentials.Identities!.StartRenewing(
             (text, isProblem) => Log.Identities(logger, isProblem ? LogLevel.Error : LogLevel.Information, text), stop);
 
         Renew();
-        string? file = model.RootCredential is null ? model.CredentialsFile : model.RootPasswordFile;
-        if (file is not null)
+        if ((model.RootCredential is null ? model.CredentialsFile : model.RootPasswordFile) is not { } file)
         {
-            _ = WatchAsync(
-                new RenewedFiles<string>(
-                    [file],
-                    () => Read(model, root, file),
-                    problem => Log.RootPasswordUnreadable(logger, problem),
-                    TimeProvider.System,
-                    root.Password),
-                root.Password,
-                password =>
-                {
-                    credentials.ChangeRootPassword(password);
-                    Log.RootPasswordRead(logger, file);
-                    Renew();
-                },
-                logger,
-                stop);
+            return;
         }
-    }
 
-    private static async Task WatchAsync(
-        RenewedFiles<string> file, string present, Action<string> change, ILogger logger, CancellationToken stop)
-    {
-        try
+        string applied = root.Password;
+        RenewedFiles<string> watched = new(
+            [file], () => Read(model, root, file), problem => Log.RootPasswordUnreadable(logger, problem), TimeProvider.System, applied);
+        jobs.Start("root-password", _ =>
         {
-            while (true)
+            string password = watched.Current;
+            if (password != applied && !stop.IsCancellationRequested)
             {
-                await Task.Delay(LookPeriod, stop);
-                if (file.Current != present)
-                {
-                    present = file.Current;
-                    change(present);
-                }
+                credentials.ChangeRootPassword(password);
+                applied = password;
+                Log.RootPasswordRead(logger, file);
+                Renew();
             }
-        }
-        catch (OperationCanceledException)
-        {
-            // The node stops.
-        }
-        catch (Exception failure)
-        {
-            Log.RootPasswordUnreadable(logger, $"{failure.Message} Restart the node to change it.");
-        }
+
+            return ValueTask.FromResult<TimeSpan?>(LookPeriod);
+        });
     }
 
     private static string Read(ServerModel model, RootCredential root, string file)

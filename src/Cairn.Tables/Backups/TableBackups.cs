@@ -94,7 +94,7 @@ public sealed class TableBackups
         }
         catch (TableException failure) when (failure.Error is TableError.Invalid or TableError.Stopped or TableError.Damaged)
         {
-            _core.Events.OnFailed($"Flushing the table {table.Name} for a backup", failure);
+            _core.NoteFailure(TableJobs.Backup, $"Flushing the table {table.Name} for a backup", failure);
             return table;
         }
     }

@@ -55,6 +55,13 @@ internal sealed class TableCore
         }
     }
 
+    /// <summary>Reports that a background job failed for one table and continues with the others.</summary>
+    public void NoteFailure(string job, string activity, Exception failure)
+    {
+        Parts.Jobs.NoteError(job, $"{activity} failed: {failure.Message}");
+        Events.OnFailed(activity, failure);
+    }
+
     public Task<SnapshotFiles> ReadFilesAsync(TableState state, CancellationToken cancellationToken) =>
         Snapshots.ReadAsync(state.Metadata, state.Metadata.Current, cancellationToken);
 

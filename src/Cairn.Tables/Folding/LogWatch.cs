@@ -65,8 +65,8 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         }
     }
 
-    /// <summary>One round, and the pause after it.</summary>
-    public async Task StepAsync(CancellationToken cancellationToken)
+    /// <summary>Lists the logs once and flushes those that are due. Returns the delay before the next round.</summary>
+    public async ValueTask<TimeSpan?> StepAsync(CancellationToken cancellationToken)
     {
         long began = core.Time.GetTimestamp();
         ILookup<string, LogEntry> listed =
@@ -76,7 +76,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         // The logs grow during the rest, and with them the next listing. Without a limit, each round could be longer than the last.
         TimeSpan rest = core.Time.GetElapsedTime(began, listedAt) * PausePerListing;
         rest = rest < core.Parts.Options.FoldInterval ? rest : core.Parts.Options.FoldInterval;
-        (List<(string Id, LogLevelState Log)> logs, TaskCompletionSource wake) = Note(listed);
+        List<(string Id, LogLevelState Log)> logs = Note(listed);
         int taken = -1;
         await Task.WhenAll(Enumerable.Range(0, FoldsAtOnce).Select(async _ =>
         {
@@ -89,13 +89,20 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
 
         // The rest keeps listings rare, so the time of the folds counts towards it. Otherwise a node that is behind would pause longest.
         TimeSpan left = rest - core.Time.GetElapsedTime(listedAt);
-        TimeSpan pause = (Backlog.Tables == 0 ? IdlePause : BusyPause) + (left > TimeSpan.Zero ? left : TimeSpan.Zero);
+        return (Backlog.Tables == 0 ? IdlePause : BusyPause) + (left > TimeSpan.Zero ? left : TimeSpan.Zero);
+    }
+
+    /// <summary>Waits between two rounds. The wait ends early if rows that arrived since the last listing need attention.</summary>
+    public async Task WaitAsync(TimeSpan pause, CancellationToken cancellationToken)
+    {
+        // Only StepAsync replaces this field, and it never runs during the wait.
+        TaskCompletionSource wake = _wake;
         using ITimer timer = core.Time.CreateTimer(_ => wake.TrySetResult(), null, pause, Timeout.InfiniteTimeSpan);
         using CancellationTokenRegistration stop = cancellationToken.Register(() => wake.TrySetResult());
         await wake.Task;
     }
 
-    private (List<(string Id, LogLevelState Log)> Logs, TaskCompletionSource Wake) Note(ILookup<string, LogEntry> listed)
+    private List<(string Id, LogLevelState Log)> Note(ILookup<string, LogEntry> listed)
     {
         lock (_gate)
         {
@@ -111,7 +118,7 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
             }
 
             _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            return ([.. listed.Select(table => (table.Key, _logs[table.Key])).OrderBy(pair => pair.Item2.Since)], _wake);
+            return [.. listed.Select(table => (table.Key, _logs[table.Key])).OrderBy(pair => pair.Item2.Since)];
         }
     }
 
@@ -128,7 +135,8 @@ internal sealed class LogWatch(TableCore core, Folder folder, NodeRegistry nodes
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
             log.RestsUntil = core.Time.GetTimestamp() + (long)(FailurePause.TotalSeconds * core.Time.TimestampFrequency);
-            core.Events.OnFailed($"Flushing the log of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
+            core.NoteFailure(
+                TableJobs.Flush, $"Flushing the log of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
         }
     }
 

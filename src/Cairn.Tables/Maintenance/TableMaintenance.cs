@@ -35,7 +35,8 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
             }
             catch (Exception failure) when (failure is not OperationCanceledException)
             {
-                core.Events.OnFailed($"Maintenance of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
+                core.NoteFailure(
+                    TableJobs.Maintenance, $"Maintenance of the table {core.Roots.FindCached(id)?.Name.ToString() ?? id}", failure);
             }
         }
 

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Jobs;
 using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Backups;
@@ -15,10 +16,10 @@ using Cairn.Tables.Writing;
 
 namespace Cairn.Tables.Service;
 
-/// <summary>The tables of one bucket, as one node serves them. The only way from protocols to tables.</summary>
+/// <summary>Serves the tables of one bucket on one node. All protocols reach tables through this class.</summary>
 /// <remarks>
 /// Concurrency: any caller, and any number of nodes on the same bucket. Nodes share nothing but the store.
-/// Failure: a TableException. After Unavailable or a cancellation, a change may or may not have taken effect.
+/// Failure: methods throw TableException. After Unavailable or a cancellation, a change may or may not have taken effect.
 /// See: docs/design/tables.md.
 /// </remarks>
 public sealed class TableService : IAsyncDisposable
@@ -32,8 +33,7 @@ public sealed class TableService : IAsyncDisposable
     private readonly NodeRegistry _nodes;
     private readonly LogWatch _watch;
     private readonly TableMaintenance _maintenance;
-    private readonly CancellationTokenSource _stop = new();
-    private readonly List<Task> _loops = [];
+    private readonly BackgroundWork _background;
 
     public TableService(TableServiceParts parts)
     {
@@ -52,6 +52,7 @@ public sealed class TableService : IAsyncDisposable
         Restores = new TableRestores(_core, _folder, Backups);
         Iceberg = new IcebergCatalog(_core, _folder);
         _maintenance = new TableMaintenance(_core, _nodes, Backups);
+        _background = new BackgroundWork(parts.Work, failure => Events.OnFailed("Background work", failure));
     }
 
     public TableDefinitions Definitions { get; }
@@ -74,14 +75,16 @@ public sealed class TableService : IAsyncDisposable
 
     public LogBacklog Backlog => _watch.Backlog;
 
-    /// <summary>Begins the background work. It writes nothing while there is no table.</summary>
+    /// <summary>Starts the background jobs. They write nothing until a table exists.</summary>
     public void Start()
     {
         TableOptions options = _core.Parts.Options;
-        Repeat("Announcing this node", NodeRegistry.Interval, _nodes.AnnounceAsync);
-        Repeat("Listing the log", TimeSpan.Zero, _watch.StepAsync);
-        Repeat("Maintenance", options.MaintenanceInterval, stop => _nodes.MayMaintain() ? _maintenance.RunAsync(stop) : Task.CompletedTask);
-        Repeat("The backup", options.BackupInterval < BackupPause ? options.BackupInterval.Value : BackupPause, stop =>
+        TimeSpan backupPause = options.BackupInterval < BackupPause ? options.BackupInterval.Value : BackupPause;
+        StartPeriodic(TableJobs.Announce, "Announcing this node", NodeRegistry.Interval, _nodes.AnnounceAsync);
+        StartJob(TableJobs.Flush, PolicyOf("Listing the log", FailurePause) with { WaitAsync = _watch.WaitAsync }, _watch.StepAsync);
+        StartPeriodic(TableJobs.Maintenance, "Maintenance", options.MaintenanceInterval, stop =>
+            _nodes.MayMaintain() ? _maintenance.RunAsync(stop) : Task.CompletedTask);
+        StartPeriodic(TableJobs.Backup, "The backup", backupPause, stop =>
             _nodes.Owns(StoreKeys.Backups) && _nodes.MayMaintain() ? Backups.KeepAsync(stop) : Task.CompletedTask);
     }
 
@@ -89,10 +92,10 @@ public sealed class TableService : IAsyncDisposable
     public ValueTask<MemoryLease> ReserveAsync(long bytes, CancellationToken cancellationToken) =>
         _core.Parts.ReserveAsync(bytes, cancellationToken);
 
-    /// <summary>Tests that a foreign store honours conditions: Invalid if it does not.</summary>
+    /// <summary>Checks that a third-party store honors conditional writes, and fails with Invalid if it does not.</summary>
     public Task CheckStoreAsync(CancellationToken cancellationToken) => StoreCheck.RunAsync(_core.Parts, cancellationToken);
 
-    /// <summary>One cheap read of the store.</summary>
+    /// <summary>Checks that the store responds, with one cheap read.</summary>
     public Task PingAsync(CancellationToken cancellationToken) => _core.Store.ReadAsync(StoreKeys.Roots + "ping", cancellationToken);
 
     public Task<IReadOnlyList<TableNode>> ListNodesAsync(CancellationToken cancellationToken) => _nodes.ListAsync(cancellationToken);
@@ -101,52 +104,46 @@ public sealed class TableService : IAsyncDisposable
     public Task FoldAsync(string table, CancellationToken cancellationToken) =>
         _folder.FoldAllAsync(TableName.Parse(table), cancellationToken);
 
-    /// <summary>Does now what maintenance would compact next.</summary>
+    /// <summary>Immediately compacts the files that maintenance would compact next.</summary>
     /// <returns>The number of files that were replaced.</returns>
     public Task<int> CompactAsync(string table, CancellationToken cancellationToken) => TableCore.PlanAsync(async () =>
         await _maintenance.CompactAsync(
             (await _core.Names.ReadAsync(TableName.Parse(table), cancellationToken)).RequireManaged(), cancellationToken));
 
-    /// <summary>Ends the background work. Rows in the log stay there, for any node to fold.</summary>
+    /// <summary>Stops the background jobs. Rows that are still in the log stay there, and any node can flush them.</summary>
     public async ValueTask DisposeAsync()
     {
-        _stop.Cancel();
         try
         {
-            await Task.WhenAll(_loops).EndsWithinAsync(StopLimit, _core.Time);
+            await _background.DisposeAsync().AsTask().EndsWithinAsync(StopLimit, _core.Time);
             await _nodes.LeaveAsync().EndsWithinAsync(StopLimit, _core.Time);
         }
         catch (TableException)
         {
-            // The other nodes notice the silence.
+            // The other nodes will notice that this node no longer announces itself.
         }
     }
 
-    private void Repeat(string name, TimeSpan pause, Func<CancellationToken, Task> step)
-    {
-        TaskCompletionSource ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        _loops.Add(ended.Task);
-        _core.Parts.Work.Start(async () =>
+    private void StartPeriodic(string name, string activity, TimeSpan period, Func<CancellationToken, Task> step) =>
+        StartJob(name, PolicyOf(activity, period > FailurePause ? period : FailurePause), async stopping =>
         {
-            for (TimeSpan wait = TimeSpan.Zero; !_stop.IsCancellationRequested;)
-            {
-                try
-                {
-                    await Task.Delay(wait, _core.Time, _stop.Token);
-                    await step(_stop.Token);
-                    wait = pause;
-                }
-                catch (Exception failure)
-                {
-                    wait = pause > FailurePause ? pause : FailurePause;
-                    if (!_stop.IsCancellationRequested)
-                    {
-                        Events.OnFailed(name, failure);
-                    }
-                }
-            }
-
-            ended.SetResult();
+            await step(stopping);
+            return period;
         });
-    }
+
+    private void StartJob(string name, JobPolicy policy, Func<CancellationToken, ValueTask<TimeSpan?>> step) =>
+        _background.Start(stopping => _core.Parts.Jobs.RunAsync(name, policy, step, stopping));
+
+    /// <summary>Failures go to Events, because tables have their own log messages, metrics and health check.</summary>
+    private JobPolicy PolicyOf(string activity, TimeSpan retryDelay) => new()
+    {
+        RetryDelay = _ => retryDelay,
+        Report = failure =>
+        {
+            if (failure is not null)
+            {
+                Events.OnFailed(activity, failure);
+            }
+        },
+    };
 }

@@ -1,6 +1,8 @@
 using Cairn.Primitives;
+using Cairn.Primitives.Jobs;
 using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Cairn.Tables.Storage;
 
@@ -11,6 +13,9 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
 
     /// <summary>The memory budget of the process.</summary>
     public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(Time);
+
+    /// <summary>The list in which the background jobs run. On a node of a store, this is the store's list.</summary>
+    public JobList Jobs { get; init; } = new(Time, NullLogger.Instance);
 
     /// <summary>The memory that the engine has for a flush or a compaction.</summary>
     public long WriterBytes { get; init; } = TableLimits.WriterBytes;

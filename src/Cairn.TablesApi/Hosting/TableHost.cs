@@ -2,6 +2,7 @@ using Cairn.Client.S3;
 using Cairn.Http.Hosting;
 using Cairn.Http.Tables;
 using Cairn.Import.Files;
+using Cairn.Primitives.Jobs;
 using Cairn.Primitives.Memory;
 using Cairn.Sql.Engine;
 using Cairn.Tables;
@@ -65,6 +66,7 @@ public sealed class TableHost : IAsyncDisposable
         TableService service = new(new TableServiceParts(Store, _engine, _model.Tables, TimeProvider.System, parts.Entropy, parts.Work)
         {
             Memory = parts.Memory,
+            Jobs = parts.Store?.Jobs.All ?? new JobList(TimeProvider.System, logger),
             WriterBytes = _engine.WriterBytes,
             AllowWiderTablesAsync = (subject, token) => parts.Store?.Documents.AllowWiderSettingsAsync(subject, token) ?? default,
         });

@@ -2,6 +2,7 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Engine.Commit;
 

@@ -1,4 +1,5 @@
 using Cairn.Drives;
+using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Engine.Quorum;
 

@@ -1,15 +1,16 @@
 using Cairn.Primitives.Scheduling;
 
-namespace Cairn.Objects.Engine.Quorum;
+namespace Cairn.Primitives.Jobs;
 
-/// <summary>Owns everything that goes on after its caller was answered, so that shutdown can wait for it.</summary>
+/// <summary>Owns jobs and other work that no caller awaits, so that a shutdown can cancel the work and wait for it.</summary>
 /// <remarks>
-/// Concurrency: any caller. Failure: work handles its own failures; an exception that escapes it is a bug, which is
-/// reported at once and keeps nothing else from ending in order.
+/// Failure: work must handle its own failures. An exception that escapes is a bug. It is reported at once, and does not prevent an
+/// orderly shutdown.
+/// Concurrency: any caller.
 /// </remarks>
-/// <param name="work">Runs it.</param>
-/// <param name="failed">Reports exceptions of work that nobody awaits.</param>
-internal sealed class BackgroundWork(IWorkScheduler work, Action<Exception> failed) : IAsyncDisposable
+/// <param name="work">Runs the work.</param>
+/// <param name="failed">Receives the exceptions that escape.</param>
+public sealed class BackgroundWork(IWorkScheduler work, Action<Exception> failed) : IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stopping = new();
@@ -17,10 +18,10 @@ internal sealed class BackgroundWork(IWorkScheduler work, Action<Exception> fail
     private TaskCompletionSource? _drained;
     private bool _isStopped;
 
-    /// <summary>Cancelled when the store shuts down: loops end, single steps finish.</summary>
+    /// <summary>Is cancelled when disposal begins. Loops must then end, while short work may finish.</summary>
     public CancellationToken Stopping => _stopping.Token;
 
-    /// <summary>Starts a piece of work on its own; refused once draining has begun.</summary>
+    /// <summary>Starts work in the background. Returns false and does nothing once disposal has begun.</summary>
     public bool Start(Func<CancellationToken, Task> body)
     {
         if (!TryBegin())
@@ -32,7 +33,7 @@ internal sealed class BackgroundWork(IWorkScheduler work, Action<Exception> fail
         return true;
     }
 
-    /// <summary>Counts work that somebody else runs. Each success is paired with End.</summary>
+    /// <summary>Registers work that the caller runs itself. If this returns true, the caller must call End afterwards.</summary>
     public bool TryBegin()
     {
         lock (_gate)
@@ -64,7 +65,7 @@ internal sealed class BackgroundWork(IWorkScheduler work, Action<Exception> fail
     /// <summary>Reports an exception of work that nobody awaits.</summary>
     public void NoteFailure(Exception failure) => failed(failure);
 
-    /// <summary>Takes no more work, tells loops to end, and returns when all has ended. Idempotent.</summary>
+    /// <summary>Refuses new work, cancels Stopping, and waits until all work has ended. It may be called more than once.</summary>
     public async ValueTask DisposeAsync()
     {
         TaskCompletionSource drained;
@@ -97,10 +98,10 @@ internal sealed class BackgroundWork(IWorkScheduler work, Action<Exception> fail
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
-            // Ending on request is what a loop is asked to do.
+            // This is the normal way for a loop to end.
             return;
         }
-#pragma warning disable CA1031 // The boundary of background work: there is nobody above.
+#pragma warning disable CA1031 // Background work has no caller that could handle the exception.
         catch (Exception failure)
 #pragma warning restore CA1031
         {
