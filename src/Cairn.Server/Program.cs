@@ -5,7 +5,6 @@ using Cairn.Cli.Input;
 using Cairn.Server.Commands;
 using Cairn.Server.Lifecycle;
 using Cairn.Sql.Worker;
-using Cairn.TablesApi.Hosting;
 
 if (Platform.FindProblem(OperatingSystem.IsLinux(), RuntimeInformation.ProcessArchitecture) is { } problem)
 {

@@ -1,70 +1,28 @@
-using Cairn.Delivery.Events;
 using Cairn.Objects.Events;
 
 namespace Cairn.Delivery.Brokers;
 
-/// <summary>A kind of message broker or database that receives events.</summary>
+/// <summary>A kind of message broker or database that can receive events.</summary>
 public sealed class BrokerKind
 {
-    private const string Enable = "ENABLE";
+    public static readonly BrokerKind Amqp = new("amqp", static options => new AmqpLink(options));
+    public static readonly BrokerKind Kafka = new("kafka", static options => new KafkaLink(options));
+    public static readonly BrokerKind Nats = new("nats", static options => new NatsLink(options));
+    public static readonly BrokerKind Redis = new("redis", static options => new RedisLink(options));
+    public static readonly BrokerKind Postgres = new("postgresql", static options => new PostgresLink(options));
 
     private readonly Func<BrokerOptions, IBrokerLink> _create;
 
-    internal BrokerKind(string variable, string name, Func<BrokerOptions, IBrokerLink> create, BrokerSetting[] settings)
-    {
-        (Variable, Name, _create) = (variable, name, create);
-        Settings = [.. settings, new(Enable, "on|off", "Enables this target. On by default if the target has an address.")];
-    }
+    private BrokerKind(string name, Func<BrokerOptions, IBrokerLink> create) => (Name, _create) = (name, create);
 
-    /// <summary>As it stands in the names of variables.</summary>
-    public string Variable { get; }
-
-    /// <summary>As it ends an ARN.</summary>
+    /// <summary>The last part of the ARN of a target of this kind.</summary>
     public string Name { get; }
 
-    /// <summary>The address comes first.</summary>
-    public IReadOnlyList<BrokerSetting> Settings { get; }
-
-    /// <summary>Checks what the operator has set for one target. Connects to nothing.</summary>
-    /// <param name="ending">Of its variables, with the underscore; may be empty.</param>
-    /// <param name="values">By the names of the settings.</param>
-    /// <param name="region">Of the store.</param>
-    /// <param name="refuse">Takes a setting, and what is wrong with it; never the value.</param>
-    /// <returns>Null when it is switched off.</returns>
-    public IEventTarget? Read(
-        string ending, IReadOnlyDictionary<string, string> values, string region, Action<BrokerSetting, string> refuse)
-    {
-        ArgumentNullException.ThrowIfNull(ending);
-        ArgumentNullException.ThrowIfNull(refuse);
-        BrokerOptions options = new(values);
-
-        // Variables of other products, which Cairn does not know, can look like a setting of a target without an address.
-        if (options[Enable]?.ToLowerInvariant() is "off" or "false" || (options[Enable] ?? options[Settings[0].Name]) is null)
-        {
-            return null;
-        }
-
-        string id = ending.Length == 0 ? "_" : ending[1..];
-        if (!EventWebhook.IsId(id))
-        {
-            refuse(Settings[0], $"a target name can have at most {EventWebhook.LongestId} characters: letters, digits, _ and -");
-        }
-
-        // Who names a certificate expects encryption, and must not get a connection in clear.
-        bool lacksTls = Settings.Any(setting => setting.Name == "TLS") && !options.IsOn("TLS");
-        foreach (BrokerSetting setting in Settings)
-        {
-            if (options[setting.Name] is not { } value ? setting.IsRequired : !setting.Accepts(value))
-            {
-                refuse(setting, "the value is missing or invalid");
-            }
-            else if (lacksTls && setting.Name == "TLS" && values.Keys.Any(name => name.Contains("CERT", StringComparison.Ordinal)))
-            {
-                refuse(setting, "TLS must be on because a certificate is configured");
-            }
-        }
-
-        string[] secrets = [.. Settings.Where(setting => setting.IsSecret).Select(setting => options[setting.Name]).OfType<string>()];
-        return new BrokerTarget($"{id.ToLowerInvariant()}:{Name}", () => _create(options), secrets, region);
-    }
+    /// <summary>Creates a target. It does not connect until it sends its first event.</summary>
+    /// <param name="id">The name of the target in its ARN.</param>
+    /// <param name="values">The target's settings by their short names, such as TOPIC.</param>
+    /// <param name="secrets">The values that must not appear in error messages.</param>
+    /// <param name="region">The region of the store.</param>
+    public IEventTarget CreateTarget(string id, IReadOnlyDictionary<string, string> values, string[] secrets, string region) =>
+        new BrokerTarget($"{id}:{Name}", () => _create(new BrokerOptions(values)), secrets, region);
 }

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Cairn.Delivery.Brokers;
 
 /// <summary>Reads a connection string as libpq has it, without loading the client library.</summary>
-internal static partial class PostgresAddress
+public static partial class PostgresAddress
 {
     /// <summary>By libpq's name, the client library's.</summary>
     private static readonly Dictionary<string, string> Keywords = new(StringComparer.Ordinal)

@@ -18,7 +18,7 @@ public sealed class EventWebhook(string id, Uri address, string? token, string r
     public const string Token = "AUTH_TOKEN";
     public const string Enable = "ENABLE";
 
-    internal const int LongestId = 64;
+    public const int LongestId = 64;
 
     private static readonly HttpClient Http = WebhookClient.Create(answerTime: TimeSpan.FromSeconds(30));
 
@@ -59,7 +59,7 @@ public sealed class EventWebhook(string id, Uri address, string? token, string r
         }
     }
 
-    internal static bool IsId(string id) =>
+    public static bool IsId(string id) =>
         id.Length <= LongestId && id.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '-');
 
     public async Task<DeliveryFailure?> SendAsync(ObjectEvent told, CancellationToken cancellationToken)

@@ -51,29 +51,13 @@ internal static class ServerCommand
             Description = $"{ServerSettings.Drives.Description} Environment: {ServerSettings.Drives.EnvironmentName}.",
         };
         command.Add(drives);
-        Dictionary<Setting, Option<string?>> flags = ServerSettings.All
-            .Where(setting => !setting.IsPositional && !setting.IsSecret)
-            .ToDictionary(setting => setting, BuildOption);
-        foreach (Option<string?> option in flags.Values)
-        {
-            command.Add(option);
-        }
-
-        ServiceFlags tables = new(command, isOwnProcess: false);
+        SettingFlags flags = new(command, ServerSettings.All.Concat(TableServiceSettings.Of(isOwnProcess: false)));
         command.SetAction((parsed, _) => RunAsync(
-            ServerOptions.Read(
-                parsed.GetValue(drives) ?? [], setting => parsed.GetValue(flags[setting]), Variables.GetValueOrDefault, Variables.Keys),
-            tables.Read(parsed, Variables, out IReadOnlyList<string> problems),
+            ServerOptions.Read(parsed.GetValue(drives) ?? [], flags.Bind(parsed), Variables.GetValueOrDefault, Variables.Keys),
+            TableServiceSettings.Read(flags.Bind(parsed), Variables, isOwnProcess: false, out IReadOnlyList<string> problems),
             problems));
         return command;
     }
-
-    public static Option<string?> BuildOption(Setting setting) => new(setting.Flag)
-    {
-        HelpName = setting.ValueName,
-        Hidden = setting.IsHidden,
-        Description = setting.Default is null ? setting.Description : $"{setting.Description} Default: {setting.Default}.",
-    };
 
     private static async Task<int> RunAsync(ServerOptions options, ServiceModel tables, IReadOnlyList<string> ofTables)
     {

@@ -26,17 +26,14 @@ internal static class TablesCommand
         {
             Notes = "This command also reads MinIODB's variables and YAML file. cairn server can serve tables without it.",
         };
-        ServiceFlags flags = new(command, isOwnProcess: true);
         Setting[] shared = [MemorySettings.Memory, .. AuditSettings.All];
-        var sharedFlags = shared.Where(setting => !setting.IsSecret).ToDictionary(each => each, ServerCommand.BuildOption);
-        sharedFlags.Values.ToList().ForEach(command.Add);
+        SettingFlags flags = new(command, TableServiceSettings.Of(isOwnProcess: true).Concat(shared));
         command.SetAction((parsed, _) =>
         {
-            ServiceModel model = flags.Read(parsed, ServerCommand.Variables, out IReadOnlyList<string> problems);
-            ServerOptions options = ServerOptions.ReadOnly(
-                shared,
-                setting => sharedFlags.TryGetValue(setting, out var flag) ? parsed.GetValue(flag) : null,
-                ServerCommand.Variables.GetValueOrDefault);
+            Func<Setting, string?> flag = flags.Bind(parsed);
+            ServiceModel model =
+                TableServiceSettings.Read(flag, ServerCommand.Variables, isOwnProcess: true, out IReadOnlyList<string> problems);
+            ServerOptions options = ServerOptions.ReadOnly(shared, flag, ServerCommand.Variables.GetValueOrDefault);
             List<string> all = [.. problems, .. options.Unreadable];
             AuditOptions? audit = AuditSettings.Read(options, options.ServiceFolder ?? ".", isOnDrive: _ => false, all);
             return RunAsync(model, SystemMemory.Apply(MemorySettings.Read(options, all.Add), hasTables: true), all, audit);
@@ -48,16 +45,13 @@ internal static class TablesCommand
     private static Command BuildKey()
     {
         Command command = new("key", "Prints the generated API key of a node with no configured keys. Run it in that node's environment.");
-        Option<string?> file = ServerCommand.BuildOption(ServerSettings.CredentialsFile);
-        command.Add(file);
-        ServiceFlags flags = new(command, isOwnProcess: false, onlyForKey: true);
+        SettingFlags flags = new(command, [ServerSettings.CredentialsFile, TableServiceSettings.File, TableServiceSettings.Endpoint]);
         command.SetAction(parsed =>
         {
             var variables = ServerCommand.Variables;
-            ServiceModel model = flags.Read(parsed, variables, out IReadOnlyList<string> problems);
-            ServerOptions server = ServerOptions.Read([], _ => null, variables.GetValueOrDefault, variables.Keys);
-            string path = parsed.GetValue(file) ?? server[ServerSettings.CredentialsFile]
-                ?? Path.Combine(server.ServiceFolder ?? ".", ".cairn-credentials");
+            ServiceModel model = TableServiceSettings.ReadForKey(flags.Bind(parsed), variables, out IReadOnlyList<string> problems);
+            ServerOptions server = ServerOptions.Read([], flags.Bind(parsed), variables.GetValueOrDefault, variables.Keys);
+            string path = server[ServerSettings.CredentialsFile] ?? Path.Combine(server.ServiceFolder ?? ".", ".cairn-credentials");
             string? key = problems.Count > 0 ? throw new InvalidOperationException(problems[0]) : model.FindDerivedKey(() =>
                 server[ServerSettings.RootPassword] ?? (File.Exists(path) ? CredentialsFile.Read(path).Password : null)
                 ?? throw new InvalidOperationException("Set CAIRN_ROOT_PASSWORD to the node's password, or pass --credentials-file."));

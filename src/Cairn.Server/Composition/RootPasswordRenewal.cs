@@ -74,7 +74,7 @@ internal static class RootPasswordRenewal
     {
         RootCredential read = model.RootCredential is null
             ? CredentialsFile.Read(file)
-            : new RootCredential(root.User, ServerOptions.ReadSecret(file));
+            : new RootCredential(root.User, SettingValues.ReadSecret(file));
         return read.User != root.User
             ? throw new InvalidDataException($"{file} contains a different access key; restart the node to change the access key")
             : !RootCredential.IsValidPassword(read.Password)

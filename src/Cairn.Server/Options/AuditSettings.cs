@@ -86,6 +86,6 @@ internal static class AuditSettings
         }
 
         void Demand(Setting setting, bool holds, string found) =>
-            problems.AddRange(holds ? [] : [$"{setting.Key}: {found}; accepted: {setting.Accepted}"]);
+            problems.AddRange(holds ? [] : [setting.FormatProblem(found)]);
     }
 }

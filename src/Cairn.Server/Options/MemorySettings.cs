@@ -25,7 +25,7 @@ internal static partial class MemorySettings
 
         if (ParseSize(text) is not (>= MemoryBudget.MinBytes and long bytes))
         {
-            refuse($"{Memory.Key}: '{text}'; accepted: {Memory.Accepted}");
+            refuse(Memory.FormatProblem($"'{text}'"));
             return system;
         }
 

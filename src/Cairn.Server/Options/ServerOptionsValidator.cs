@@ -374,7 +374,7 @@ internal sealed class ServerOptionsValidator
     {
         Setting setting = ServerSettings.OpenId.Single(setting => setting.Name.EndsWith(name, StringComparison.Ordinal));
         string key = provider.Key.Length == 0 ? setting.Key : setting.EnvironmentName + provider.Key;
-        _problems.Add($"{key}: {found}; accepted: {setting.Accepted}");
+        _problems.Add(setting.FormatProblem(found, key));
     });
 
     private (int? Standard, int? Reduced) ReadParities(int driveCount)
@@ -435,5 +435,5 @@ internal sealed class ServerOptionsValidator
     }
 
     public void Refuse(Setting setting, string found, string? accepted) =>
-        _problems.Add($"{setting.Key}: {found}; accepted: {accepted ?? setting.Accepted}");
+        _problems.Add(setting.FormatProblem(found, accepted: accepted));
 }

@@ -3,8 +3,6 @@ using Cairn.Admin.Sts.OpenId;
 using Cairn.Cli.Input;
 using Cairn.Http.Hosting;
 using Cairn.Security.Keys;
-using Cairn.Server.Lifecycle;
-using Cairn.TablesApi.Configuration;
 
 namespace Cairn.Server.Options;
 
@@ -453,7 +451,7 @@ internal static class ServerSettings
         .Append((RocksDbVariable, false))
         .Append((MinioStart.FileVariable, true))
         .Append((MinioStart.OptionsVariable, false))
-        .Concat(ServiceFlags.Variables)
+        .Concat(TableServiceSettings.Variables)
         .ToDictionary();
 
     /// <summary>Finds, among the names of all variables, those that are about a further one of what there can be several of.</summary>

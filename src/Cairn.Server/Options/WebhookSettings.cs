@@ -28,8 +28,7 @@ internal static class WebhookSettings
                 webhook.DistinctBy(pair => pair.Setting).ToDictionary(pair => pair.Setting.Name[Start.Length..], pair => pair.Value),
                 options[ServerSettings.Region] ?? ApiOptions.DefaultRegion,
                 (name, found) => refuse(
-                    $"{Setting.Prefix}{Start}{name}{webhook.Key}: {found}; "
-                    + $"accepted: {All.Single(one => one.Name == Start + name).Accepted}")))
+                    All.Single(one => one.Name == Start + name).FormatProblem(found, Setting.Prefix + Start + name + webhook.Key))))
             .OfType<EventWebhook>(),
     ];
 

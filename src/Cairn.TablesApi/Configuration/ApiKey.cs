@@ -5,7 +5,7 @@ using Cairn.Http.Tables;
 namespace Cairn.TablesApi.Configuration;
 
 /// <summary>A key that the operator named, or the derived one. Only its hash is kept. A pair is the key "key:secret".</summary>
-internal sealed class ApiKey(string text, TableRight right)
+public sealed class ApiKey(string text, TableRight right)
 {
     /// <summary>As secret as the key, which may be short enough to be guessed from it.</summary>
     public string Name { get; } = NameOf(text);

@@ -6,61 +6,71 @@ using Microsoft.Extensions.Logging;
 
 namespace Cairn.TablesApi.Configuration;
 
-/// <summary>The checked and frozen configuration of a node's tables.</summary>
+/// <summary>The validated configuration of a node's tables. The server project builds it from the settings.</summary>
 public sealed record ServiceModel
 {
-    /// <summary>Null: a single node serves tables, and a node of a cluster does not.</summary>
+    /// <summary>Whether the node serves tables. If it is null, a single node does and a node of a cluster does not.</summary>
     public bool? IsEnabled { get; init; }
 
-    /// <summary>Null: the node's own store holds the tables.</summary>
+    /// <summary>The S3 server that holds the tables, or null if the node's own store holds them.</summary>
     public S3ClientOptions? Store { get; init; }
 
-    /// <summary>Between being told to stop and refusing connections, for cairn tables.</summary>
+    /// <summary>How long cairn tables keeps accepting connections after it receives the signal to stop.</summary>
     public TimeSpan LeaveTime { get; init; }
 
     public bool IsJsonLog { get; init; }
 
     public LogLevel LogLevel { get; init; }
 
-    /// <summary>What was set and has no effect, as warnings for the log.</summary>
-    internal IReadOnlyList<string> Ignored { get; init; } = [];
+    /// <summary>Warnings for the log about settings that have no effect.</summary>
+    public IReadOnlyList<string> Ignored { get; init; } = [];
 
-    internal IReadOnlyList<string> Notes { get; init; } = [];
+    public IReadOnlyList<string> Notes { get; init; } = [];
 
-    /// <summary>Null: this port stays closed. Without a host it is on that of the S3 API.</summary>
-    internal ListenAddress? Rest { get; init; }
+    /// <summary>The listen address, or null if the port stays closed. An address without a host uses the host of the S3 API.</summary>
+    public ListenAddress? Rest { get; init; }
 
-    internal ListenAddress? Grpc { get; init; }
+    public ListenAddress? Grpc { get; init; }
 
-    internal ListenAddress? Metrics { get; init; }
+    public ListenAddress? Metrics { get; init; }
 
-    internal CertificateFiles? Certificate { get; init; }
+    /// <summary>The name of the setting for <see cref="Rest"/>, for the message that its port is in use.</summary>
+    public string RestSetting { get; init; } = "";
 
-    /// <summary>The node needs a certificate, and takes that of the S3 API if tables have none.</summary>
-    internal bool NeedsTls { get; init; }
+    public string GrpcSetting { get; init; } = "";
+
+    public string MetricsSetting { get; init; } = "";
+
+    public CertificateFiles? Certificate { get; init; }
+
+    /// <summary>Whether TLS is required. If tables have no certificate of their own, they use that of the S3 API.</summary>
+    public bool NeedsTls { get; init; }
 
     /// <summary>The YAML file that was read.</summary>
-    internal string? File { get; init; }
+    public string? File { get; init; }
 
     public string Bucket { get; init; } = "";
 
-    /// <summary>Empty: one key is derived from the secret, unless the tables are open.</summary>
-    internal IReadOnlyList<ApiKey> Keys { get; init; } = [];
+    /// <summary>The configured API keys. If there are none and the tables are not open, one key is derived from the secret.</summary>
+    public IReadOnlyList<ApiKey> Keys { get; init; } = [];
 
-    /// <summary>No key is asked for.</summary>
-    internal bool IsOpen { get; init; }
+    /// <summary>Whether requests are accepted without an API key.</summary>
+    public bool IsOpen { get; init; }
 
-    internal string? TokenSecret { get; init; }
+    public string? TokenSecret { get; init; }
 
-    /// <summary>An empty node id means that the host chooses one.</summary>
-    internal TableOptions Tables { get; init; } = new() { NodeId = "" };
+    /// <summary>The options of the table engine. If their node ID is empty, the host chooses one.</summary>
+    public TableOptions Tables { get; init; } = new() { NodeId = "" };
 
-    internal SqlEngineOptions Engine { get; init; } = new();
+    public SqlEngineOptions Engine { get; init; } = new();
 
-    /// <summary>The API key of a node that names none; null if keys are named, or if none is asked for.</summary>
-    /// <param name="rootPassword">Gives the root password of the node's own store, if that is needed.</param>
+    /// <summary>Returns the derived API key, or null if keys are configured or not required.</summary>
+    /// <param name="rootPassword">Returns the root password of the node's own store. It is called only if there is no other secret.</param>
     public string? FindDerivedKey(Func<string> rootPassword) =>
         IsOpen || Keys.Count > 0 ? null : SecretOf(rootPassword).ApiKey;
+
+    /// <summary>Omits the secrets.</summary>
+    public override string ToString() => $"Tables in {Bucket}";
 
     internal NodeSecret SecretOf(Func<string> rootPassword) => new(TokenSecret ?? Store?.SecretKey ?? rootPassword());
 }

@@ -28,13 +28,13 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
     public async Task OpenAsync(RestEndpoint rest)
     {
         ServiceModel model = parts.Model;
-        Rest = await OpenAsync(ServiceSettings.Rest, model.Rest, rest.HandleAsync);
-        Grpc = await OpenAsync(ServiceSettings.Grpc, model.Grpc, _grpc.HandleAsync, listen =>
+        Rest = await OpenAsync(model.RestSetting, model.Rest, rest.HandleAsync);
+        Grpc = await OpenAsync(model.GrpcSetting, model.Grpc, _grpc.HandleAsync, listen =>
         {
             listen.Protocols = HttpProtocols.Http2;
             listen.Use(next => connection => PlainHealthCheck.ServeAsync(connection, calls.Health, next));
         });
-        Metrics = await OpenAsync(ServiceSettings.Metrics, model.Metrics, new PrometheusEndpoint(calls).HandleAsync);
+        Metrics = await OpenAsync(model.MetricsSetting, model.Metrics, new PrometheusEndpoint(calls).HandleAsync);
     }
 
     /// <summary>Lets requests in flight finish. The port for metrics stays open, so that monitors see it.</summary>
@@ -65,7 +65,7 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
     }
 
     private async Task<HttpEndpoint?> OpenAsync(
-        ServiceSetting setting, ListenAddress? address, RequestDelegate handler, Action<ListenOptions>? prepare = null)
+        string setting, ListenAddress? address, RequestDelegate handler, Action<ListenOptions>? prepare = null)
     {
         if (address is null)
         {
@@ -74,8 +74,7 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
 
         try
         {
-            using var reserved = ReservedAddress.Take(
-                $"{setting.Flag} ({setting.ForeignVariable})", address with { Host = address.Host ?? parts.Host }, https);
+            using var reserved = ReservedAddress.Take(setting, address with { Host = address.Host ?? parts.Host }, https);
             return await HttpEndpoint.StartAsync(reserved, handler, parts.Logs, prepare);
         }
         catch (Exception failure) when (parts.Store is not null && failure is IOException or SocketException)

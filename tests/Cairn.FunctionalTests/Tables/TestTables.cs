@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Primitives.Memory;
+using Cairn.Server.Options;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Hosting;
 using Grpc.Net.Client;
@@ -65,7 +66,7 @@ internal sealed class TestTables : IAsyncDisposable
         environment["CAIRN_TABLES_BUCKET"] = bucket ??= $"tables-{number}";
         environment["CAIRN_TABLES_NODE_ID"] = $"node-{number}";
         environment["CAIRN_TABLES_ADDRESS"] = environment["CAIRN_TABLES_GRPC_ADDRESS"] = environment["CAIRN_TABLES_METRICS_ADDRESS"] = "0";
-        ServiceModel model = ServiceFlags.Read(environment, isOwnProcess: false, out IReadOnlyList<string> problems);
+        ServiceModel model = TableServiceSettings.Read(_ => null, environment, isOwnProcess: false, out IReadOnlyList<string> problems);
         Assert.Empty(problems);
         model =
             model with { Engine = model.Engine with { WorkerCommand = [Path.Combine(AppContext.BaseDirectory, "cairn"), "sql-worker"] } };

@@ -9,7 +9,6 @@ using Cairn.S3.Routing;
 using Cairn.Server.Commands;
 using Cairn.Server.Options;
 using Cairn.Tables.Log;
-using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Metrics;
 using Cairn.Telemetry.Metrics;
 using Cairn.UnitTests.Tidy;
@@ -68,15 +67,18 @@ public sealed class ReferencePageTests
     public void The_page_of_tables_shows_every_setting_and_metric()
     {
         static string Code(IEnumerable<string?> names) => string.Join(", ", names.OfType<string>().Select(name => $"`{name}`"));
-        var page = new StringBuilder("# Table settings and metrics\n\nGenerated from `src/Cairn.TablesApi`; do not edit. ");
+        var page = new StringBuilder("# Table settings and metrics\n\n");
+        page.Append("Generated from `src/Cairn.Server/Options/TableServiceSettings.cs` and `src/Cairn.TablesApi/Metrics`; do not edit. ");
         page.Append("For how to use them, see [operation](../tables/operation.md).\n\n## Settings\n\n");
         page.Append("If a setting has several names, the first one that is set applies. Only `cairn tables` reads unprefixed variables.\n");
         page.Append("Secrets have no flag. To read one from a file, append `_FILE` to a prefixed variable and set it to the path.\n\n");
         page.Append("| flag and variables | YAML | meaning | accepted | default |\n|---|---|---|---|---|\n");
-        foreach (ServiceSetting setting in ServiceSettings.All)
+        foreach (Setting setting in TableServiceSettings.All)
         {
-            page.Append(null, $"| {Code([setting.Flag, .. setting.Variables(isOwnProcess: true)])} | {Code(setting.YamlKeys)} | ");
-            page.Append(null, $"{setting.Description}{(setting.IsOfProcess ? " Only for `cairn tables`." : "")} | {setting.Accepted} | ");
+            string?[] names = [setting.HasFlag ? setting.Flag : null, .. setting.EnvironmentNames, setting.UnprefixedAlias];
+            string scope = setting.IsForTablesCommand ? " Only for `cairn tables`." : "";
+            page.Append(null, $"| {Code(names)} | {Code(setting.YamlKeys)} | ");
+            page.Append(null, $"{setting.Description}{scope} | {setting.Accepted} | ");
             page.Append(null, $"{Code([setting.Default])} |\n");
         }
 

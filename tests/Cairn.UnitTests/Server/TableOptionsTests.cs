@@ -1,7 +1,8 @@
 using System.CommandLine;
 using Cairn.Http.Tables;
+using Cairn.Server.Commands;
+using Cairn.Server.Options;
 using Cairn.TablesApi.Configuration;
-using Cairn.TablesApi.Hosting;
 using Xunit;
 
 namespace Cairn.UnitTests.Server;
@@ -66,11 +67,11 @@ public sealed class TableOptionsTests : IDisposable
     [InlineData("", "--credentials-file x", false)]
     public void The_printed_key_is_that_of_the_node_which_the_environment_describes(string variables, string flags, bool isOwnProcess)
     {
-        Command command = new("key") { new Option<string?>("--credentials-file") };
-        ServiceFlags options = new(command, isOwnProcess: false, onlyForKey: true);
+        Command command = new("key");
+        Func<Setting, string?> flag = new SettingFlags(command, [ServerSettings.CredentialsFile]).Bind(command.Parse(flags));
         Assert.Equal(
             Read(Store, isOwnProcess: isOwnProcess).FindDerivedKey(() => "root"),
-            options.Read(command.Parse(flags), Parse($"{Store} {variables}"), out _).FindDerivedKey(() => "root"));
+            TableServiceSettings.ReadForKey(flag, Parse($"{Store} {variables}"), out _).FindDerivedKey(() => "root"));
     }
 
     [Fact]
@@ -134,7 +135,8 @@ public sealed class TableOptionsTests : IDisposable
     {
         File.WriteAllText(_file, yaml);
         Command command = new("test");
-        ServiceFlags options = new(command, isOwnProcess);
-        return options.Read(command.Parse(yaml is null ? flags : $"{flags} --tables-config {_file}"), Parse(variables), out _problems);
+        SettingFlags options = new(command, TableServiceSettings.Of(isOwnProcess));
+        ParseResult parsed = command.Parse(yaml is null ? flags : $"{flags} --tables-config {_file}");
+        return TableServiceSettings.Read(options.Bind(parsed), Parse(variables), isOwnProcess, out _problems);
     }
 }

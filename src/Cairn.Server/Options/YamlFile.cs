@@ -1,15 +1,15 @@
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
-namespace Cairn.TablesApi.Configuration;
+namespace Cairn.Server.Options;
 
-/// <summary>Reads a YAML file as paths with values. The items of a list have their index as the last step: server.api_keys.0.</summary>
+/// <summary>Flattens a YAML file into paths and values. The path of a list item ends in its index, as in server.api_keys.0.</summary>
 internal static class YamlFile
 {
-    /// <summary>Deeper than any setting. It ends an alias that contains itself.</summary>
+    /// <summary>No setting is nested this deeply. The limit stops the recursion for an alias that contains itself.</summary>
     private const int MaxDepth = 8;
 
-    /// <exception cref="InvalidDataException">It is no YAML. The message has none of its text, which may be secret.</exception>
+    /// <exception cref="InvalidDataException">The file is not valid YAML. The message omits its text, which may be secret.</exception>
     public static Dictionary<string, string> Read(string path)
     {
         Dictionary<string, string> values = new(StringComparer.Ordinal);
