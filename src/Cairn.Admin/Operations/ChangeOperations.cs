@@ -95,15 +95,18 @@ internal static class ChangeOperations
         string prefix = call.Query("prefix") ?? "";
         List<ChangeReport> changes = [];
         bool isEnd = false;
+
+        // A gap needs no handling here: it only skips what this follower has confirmed, or what one of the store's own has lost.
+        ChangeCursor cursor = new(call.Services.Store.Changes, follower, position);
         for (int pages = 0; pages < MostPages && changes.Count < EnoughChanges && !isEnd; pages++)
         {
-            ObjectResult<ChangePage> page = await call.Services.Store.Changes.ReadAsync(follower, position, call.Cancellation);
+            ObjectResult<ChangePage> page = await cursor.ReadAsync(call.Cancellation);
             if (!page.IsOk)
             {
                 return page.Error == ObjectError.NoSuchDocument ? NoFollower : page.Error.ToS3();
             }
 
-            position = page.Value.Position;
+            cursor.AdvanceTo(page.Value.Position);
             isEnd = page.Value.Changes.Count == 0;
             changes.AddRange(page.Value.Changes
                 .Where(change => change.Bucket == bucket.Value.Id && change.Key.StartsWith(prefix, StringComparison.Ordinal))
@@ -111,7 +114,7 @@ internal static class ChangeOperations
         }
 
         return await call.AnswerAsync(
-            new ChangesReport { Position = position!.Value, IsEnd = isEnd, Changes = changes }, AdminJson.Default.ChangesReport);
+            new ChangesReport { Position = cursor.Position, IsEnd = isEnd, Changes = changes }, AdminJson.Default.ChangesReport);
     }
 
     private static ValueTask<ObjectResult<BucketDescription>> FindBucketAsync(AdminCall call) =>

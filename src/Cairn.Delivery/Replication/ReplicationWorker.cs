@@ -1,5 +1,4 @@
 using Cairn.Client.S3;
-using Cairn.Objects;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Store;
@@ -7,44 +6,41 @@ using Cairn.Objects.Versions;
 
 namespace Cairn.Delivery.Replication;
 
-/// <summary>Finds the keys that one target has to get: in the change log, and by listings where the log does not reach.</summary>
+/// <summary>Finds the keys that one target must receive, from the change log or, where the log does not reach, from listings.</summary>
 /// <remarks>
-/// Failure: a position counts only when all its keys have arrived or were set aside, and those are tried again. A failure that is
-/// not about one key fails the step, and the job tries again. Two workers at once may send a version twice.
+/// Failure: a position advances only when all its keys are delivered or quarantined (<see cref="DeliveryPolicy"/>). A failure that is
+/// not specific to one key fails the step, and the job retries. Two workers running at once may send a version twice.
+/// Gaps: when the log drops segments, the follower's Since changes, and the worker lists the bucket to find what it missed.
 /// </remarks>
 internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets, TimeProvider time)
 {
-    /// <summary>Keys under way. Each holds a part in memory.</summary>
+    /// <summary>The number of keys sent at once. Each holds one part in memory.</summary>
     private const int AtOnce = 8;
 
     private const int ListedAtOnce = 200;
 
-    /// <summary>With these, the checkpoint stays small. Beyond them the log waits.</summary>
-    private const int MostRefused = 100;
-
+    /// <summary>Limits the versions of all quarantined keys together, so that the checkpoint stays small.</summary>
     private const int MostRefusedVersions = 5000;
+
     private const int MostArrived = 256;
 
-    /// <summary>More than a change takes to reach the log (docs/design/change-log.md), also with clocks that differ.</summary>
+    /// <summary>Longer than a change takes to reach the log (docs/design/change-log.md), even with clock skew.</summary>
     private static readonly TimeSpan LogDelay = TimeSpan.FromSeconds(60);
 
-    private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan LookPeriod = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(30);
 
-    /// <summary>Rules change without news from the log, so an idle worker looks into memory this often.</summary>
+    /// <summary>The log does not announce rule changes, so an idle worker checks its cached rules at this interval.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
+    private readonly DeliveryPolicy _policy = new(store.Changes, time, RetryPeriod);
     private readonly Queue<KeyChange> _waiting = new();
     private (RemoteTarget Target, S3Client Client, ReplicaSender Sender)? _link;
     private ReplicationCheckpoint? _saved;
     private ReplicationCheckpoint _state = ReplicationCheckpoint.None;
 
-    // Moves a position, once nothing waits.
+    // Advances the cursor or a listing once all waiting keys are done.
     private Action? _advance;
-    private long _done;
-    private long _growth = -1;
-    private long _savedAt;
-    private long _lookedAt;
+    private ChangeCursor? _cursor;
     private DateTimeOffset _activeAt = time.GetUtcNow();
     private DateTimeOffset? _waitingSince;
 
@@ -53,7 +49,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         string id = follower.Name[TargetFollowers.Prefix.Length..];
         if (Array.Find((await RemoteTargets.FindAllAsync(store, stopping)).Demand(), one => one.Id == id) is not { } target)
         {
-            // A follower is made before its target. Without one for so long, that request was cut off.
+            // A follower is registered before its target is saved. If the target is still missing, that request was interrupted.
             if (time.GetUtcNow() - follower.Since > TimeSpan.FromHours(1))
             {
                 await store.Changes.EndAsync(follower.Name, stopping);
@@ -65,11 +61,13 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         string document = ReplicationCheckpoint.NameOf(id);
         _saved ??= _state = ReplicationCheckpoint.Of((await store.Documents.ReadAsync(document, stopping)).OrNone().Demand());
         ReplicationRule[] rules = await targets.FindRulesAsync(target, stopping);
+        ChangeCursor cursor = _cursor ??= new ChangeCursor(store.Changes, follower.Name, follower.Position);
+        cursor.AdvanceTo(follower.Position);
         bool isPlanned = Plan(target, rules, follower);
         bool isIdle = false;
         try
         {
-            isIdle = _advance is null && !await FetchAsync(target, rules, follower, stopping);
+            isIdle = _advance is null && !await FetchAsync(target, rules, cursor, stopping);
             targets.Progress[id] = new TargetProgress(target, _state, _waitingSince);
             await SendSomeAsync(target, rules, stopping);
             _state = _state with { Error = null };
@@ -80,19 +78,20 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         }
 
         targets.Progress[id] = new TargetProgress(target, _state, _waitingSince);
-        if (isPlanned || _state.Error != _saved.Error || time.GetElapsedTime(_savedAt) >= SavePeriod)
+        if (isPlanned || _state.Error != _saved.Error || _policy.IsSaveDue)
         {
             if (_state != _saved && !await TrySaveAsync(document, stopping))
             {
                 _waiting.Clear();
-                (_saved, _advance, _done, _growth) = (null, null, 0, -1);
+                (_saved, _advance, _cursor) = (null, null, null);
                 return Pause;
             }
 
-            (_saved, _savedAt) = (_state, time.GetTimestamp());
-            if (_done > follower.Position)
+            _saved = _state;
+            _policy.NoteSaved();
+            if (cursor.Position > follower.Position)
             {
-                await store.Changes.ConfirmAsync(follower.Name, _done, stopping);
+                await cursor.ConfirmAsync(stopping);
             }
         }
 
@@ -101,17 +100,12 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             : TimeSpan.Zero;
     }
 
-    /// <returns>False: another worker has saved meanwhile, and may have set keys aside that this one does not know.</returns>
-    private async ValueTask<bool> TrySaveAsync(string document, CancellationToken stopping)
-    {
-        (byte[] before, byte[] after) = (_saved!.Encode(), _state.Encode());
-        ObjectResult<bool> saved = await store.Targets.SaveAsync(
-            document, present => ReplicationCheckpoint.Of(present).Encode().AsSpan().SequenceEqual(before) ? after : null, stopping);
-        return saved.IsOk ? saved.Value : throw new IOException($"The store returned {saved.Error}.");
-    }
+    /// <returns>False if another worker has saved the checkpoint in the meantime.</returns>
+    private async ValueTask<bool> TrySaveAsync(string document, CancellationToken stopping) => (await _policy.TrySaveAsync(
+        document, static stored => ReplicationCheckpoint.Of(stored).Encode(), _saved!.Encode(), _state.Encode(), stopping)).Demand();
 
-    /// <summary>Begins a listing where rules are new, the log has a gap, or somebody asks for it.</summary>
-    /// <returns>Whether anything of that is so.</returns>
+    /// <summary>Updates the checkpoint and plans listings after a rule change, a loss in the log or a resync request.</summary>
+    /// <returns>True if one of these has happened.</returns>
     private bool Plan(RemoteTarget target, ReplicationRule[] rules, ChangeFollower follower)
     {
         string digest = ReplicationDocument.DigestOf(rules);
@@ -138,25 +132,16 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             Refused = rules.Length > 0 ? _state.Refused : [],
         };
         _waiting.Clear();
-        (_advance, _growth) = (null, -1);
+        _advance = null;
+        _cursor?.Wake();
         return true;
     }
 
-    /// <summary>Finds the next keys.</summary>
-    /// <returns>False: there is nothing to do.</returns>
-    private async ValueTask<bool> FetchAsync(RemoteTarget target, ReplicationRule[] rules, ChangeFollower follower, CancellationToken stop)
+    /// <summary>Finds the next keys to send.</summary>
+    /// <returns>False if there is nothing to do.</returns>
+    private async ValueTask<bool> FetchAsync(RemoteTarget target, ReplicationRule[] rules, ChangeCursor cursor, CancellationToken stop)
     {
-        bool isDue = time.GetElapsedTime(_lookedAt) >= LookPeriod;
-        if (isDue)
-        {
-            (_lookedAt, _growth) = (time.GetTimestamp(), -1);
-        }
-
-        if (_state.Refused.Length > 0 && isDue)
-        {
-            await RetryAsync(target, rules, stop);
-        }
-
+        await _policy.RetryIfDueAsync(() => RetryAsync(target, rules, stop));
         if (_state.ListedKey is { } key)
         {
             await ListAsync(target, rules, key, stop);
@@ -169,26 +154,29 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             return true;
         }
 
-        (long growth, DateTimeOffset asked) = (store.Changes.Growth, time.GetUtcNow());
-        if (growth == _growth)
+        if (cursor.IsIdle)
         {
             return false;
         }
 
-        long after = Math.Max(_done, follower.Position);
-        ChangePage page = (await store.Changes.ReadAsync(follower.Name, after, stop)).Demand();
-        if (page.Position == after)
+        DateTimeOffset asked = time.GetUtcNow();
+        ChangePage page = (await cursor.ReadAsync(stop)).Demand();
+        if (page.HasGap)
         {
-            // Once it has passed the last change, an idle target costs no more writes.
-            (_growth, _waitingSince) = (growth, null);
+            // A later step gets the follower's new position together with its Since, and plans a listing if segments were lost.
+            return false;
+        }
+
+        if (page.Position == cursor.Position)
+        {
+            // CompleteUntil stops moving once it has passed the last change, so that an idle target causes no writes.
+            _waitingSince = null;
             _state = _state.CompleteUntil > _activeAt ? _state : _state with { CompleteUntil = asked - LogDelay };
             return false;
         }
 
-        // Since this step began, the log may have skipped segments, and a rule may have come that wants this page. The next step plans.
-        if (ReplicationDocument.DigestOf(await targets.FindRulesAsync(target, stop)) != _state.Rules
-            || (page.Position != after + 1 && (await store.Changes.ListFollowersAsync(stop)).Demand()
-                .Any(other => other.Name == follower.Name && other.Since != follower.Since)))
+        // A rule that covers this page may have been added since the step began. The next step plans for it and reads the page again.
+        if (ReplicationDocument.DigestOf(await targets.FindRulesAsync(target, stop)) != _state.Rules)
         {
             return false;
         }
@@ -197,7 +185,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         (_waitingSince, _activeAt) = own is [var first, ..] ? (first.Time, asked) : ((DateTimeOffset?)null, _activeAt);
         Enqueue(
             own.Select(one => new KeyChange(one.Key, one.IsRemoval ? [] : [one.Version.ToString()], one.IsRemoval)),
-            () => _done = page.Position);
+            () => cursor.AdvanceTo(page.Position));
         return true;
     }
 
@@ -222,7 +210,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             let due = key.Where(row => row.Written >= _state.ListedFrom || covering.Any(rule => rule.SendsExisting)).ToArray()
             where covering.Length > 0 && due.Length > 0
 
-            // The target cannot tell what it has behind a delete marker, and would get it again with every listing.
+            // The target cannot report the versions behind a delete marker, so every listing would send them again.
             let isHidden = key.First().IsDeleteMarker && covering.Any(rule => rule.SendsMarkers)
             select new KeyChange(key.Key, isHidden ? [] : [.. due.Select(row => row.Version.ToString())], HasRemoval: false);
         Enqueue(changes, () => _state = _state with { ListedKey = page.NextKey is null ? null : keys[^1].Key });
@@ -267,8 +255,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     {
         if (_waiting.Count > 0)
         {
-            // While the target fails, one key is enough to find out whether it is back.
-            KeyChange[] batch = [.. _waiting.Take(_state.Error is null ? AtOnce : 1)];
+            KeyChange[] batch = [.. _waiting.Take(DeliveryPolicy.ComputeBatchSize(AtOnce, isFailing: _state.Error is not null))];
             await SendAsync(target, rules, batch, stopping);
             Array.ForEach(batch, _ => _waiting.Dequeue());
         }
@@ -280,7 +267,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         }
     }
 
-    /// <summary>Sends keys, each with what was refused of it before. Throws unless all have arrived or were set aside.</summary>
+    /// <summary>Sends keys together with their quarantined versions. Throws unless each key is delivered or quarantined.</summary>
     private async ValueTask SendAsync(RemoteTarget target, ReplicationRule[] rules, KeyChange[] batch, CancellationToken stopping)
     {
         ReplicaSender sender = await ConnectAsync(target, stopping);
@@ -289,7 +276,8 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             await Task.WhenAll(before[true].Concat(batch).GroupBy(change => change.Key).Select(KeyChange.Merge).Select(TryAsync));
         KeyChange[] refused = [.. before[false], .. outcomes.OfType<KeyChange>()];
         (ulong Id, long? Bytes)[] arrived = [.. sender.Arrived];
-        bool isFull = refused.Length > MostRefused || refused.Sum(change => change.Versions.Length) > MostRefusedVersions;
+        bool isFull = refused.Length > DeliveryPolicy.MaxQuarantined
+            || refused.Sum(change => change.Versions.Length) > MostRefusedVersions;
         _state = _state with
         {
             Refused = isFull ? _state.Refused : refused,

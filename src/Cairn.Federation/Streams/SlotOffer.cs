@@ -167,13 +167,12 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
     private static string FollowerOf(SiteMember other, ulong generation) =>
         $"{FollowerPrefix}{Roster.NameOf(other.Id)}:{Roster.NameOf(generation)}";
 
-    /// <returns>Null: the follower was given up, or one of the two sites has gone back in time.</returns>
+    /// <returns>Null if the follower has expired, or if one of the two sites was restored to an earlier state.</returns>
     private async ValueTask<ChangePage?> AwaitPageAsync(SiteMember from, SiteCalls.Place after, CancellationToken token)
     {
         (long started, string items, string follower) = (site.Time.GetTimestamp(), members.Items(), FollowerOf(from, after.Generation));
-        long growth = Changes.Growth;
         ChangeFollower? known = (await Changes.ListFollowersAsync(token)).Demand().FirstOrDefault(other => other.Name == follower);
-        if (known is null || known.Position > after.Position
+        if (known is null
             || (known.Position < after.Position && (await Changes.PeekAsync(after.Position - 1, token)).Demand().Changes.Count == 0))
         {
             // A confirmation may have trimmed that segment just now.
@@ -184,27 +183,24 @@ internal sealed class SlotOffer(SiteContext site, Membership members, RuleBook r
             }
         }
 
+        ChangeCursor cursor = new(Changes, follower, after.Position);
         while (true)
         {
-            ObjectResult<ChangePage> page = await Changes.ReadAsync(follower, after.Position, token);
-            if (page.Error == ObjectError.NoSuchDocument
-                || page.Demand().Position != after.Position + Math.Min(1, page.Value!.Changes.Count))
+            ObjectResult<ChangePage> read = await cursor.ReadAsync(token);
+            if (read.Error == ObjectError.NoSuchDocument || read.Demand() is not { HasGap: false } page)
             {
                 return null;
             }
 
-            while (page.Value.Changes.Count == 0 && growth == Changes.Growth && items == members.Items()
-                && site.Time.GetElapsedTime(started) < Wait.Longest)
+            while (cursor.IsIdle && items == members.Items() && site.Time.GetElapsedTime(started) < Wait.Longest)
             {
                 await Task.Delay(Wait.Period, site.Time, token);
             }
 
-            if (page.Value.Changes.Count > 0 || growth == Changes.Growth)
+            if (page.Changes.Count > 0 || cursor.IsIdle)
             {
-                return page.Value;
+                return page;
             }
-
-            growth = Changes.Growth;
         }
     }
 

@@ -1,25 +1,24 @@
 namespace Cairn.Objects.Changes;
 
-/// <summary>Reads the log from now on, for a client that wants changes only while it is connected.</summary>
+/// <summary>Reads the log from its current end, for a client that wants changes only while it is connected.</summary>
 /// <remarks>
-/// All listeners of all nodes share one follower, which they keep a minute or two behind themselves. So a listener needs no queue,
-/// and leaves nothing behind when its node dies: the follower lapses when nobody moves it.
+/// The listeners of all nodes share one follower, which they keep a minute or two behind their own positions. A listener therefore
+/// needs no queue, and leaves nothing behind when its node dies: the follower expires once no listener moves it.
 /// Concurrency: one caller at a time.
 /// </remarks>
 internal sealed class ChangeListener(ChangeLog log, TimeProvider time)
 {
     public const string Follower = ChangeLog.OwnPrefix + "listeners";
 
-    /// <summary>Several times the lag, after which a listener shows itself.</summary>
+    /// <summary>The follower expires after this time. It is several times the interval at which listeners move the follower.</summary>
     public static readonly TimeSpan MostSilence = TimeSpan.FromMinutes(5);
 
     private static readonly TimeSpan Lag = TimeSpan.FromMinutes(1);
 
-    private long _position;
+    private ChangeCursor _cursor = new(log, Follower, 0);
     private (long Position, long Time) _earlier;
-    private (long, long)? _idle;
 
-    /// <returns>Null, or in a sentence why nobody can listen now.</returns>
+    /// <returns>Null on success. Otherwise a sentence that says why listening is not possible now.</returns>
     public async ValueTask<string?> StartAsync(CancellationToken cancellationToken)
     {
         if (await log.EnsureOwnAsync(Follower, cancellationToken) is { } problem)
@@ -28,38 +27,37 @@ internal sealed class ChangeListener(ChangeLog log, TimeProvider time)
         }
 
         ObjectResult<long> end = await log.FindEndAsync(cancellationToken);
-        _position = end.Value;
-        _earlier = (_position, time.GetTimestamp());
+        _cursor = new ChangeCursor(log, Follower, end.Value);
+        _earlier = (end.Value, time.GetTimestamp());
 
-        // Listeners that each stay for less than the lag must move the follower too. Four segments are written in a second.
-        return end.IsOk && await KeepAsync(_position - (long)(4 * Lag.TotalSeconds), cancellationToken)
+        // The follower must also move if every listener leaves before the lag has passed. The log grows by up to four segments a second.
+        return end.IsOk && await KeepAsync(end.Value - (long)(4 * Lag.TotalSeconds), cancellationToken)
             ? null
             : "Too few drives are responding. Try again.";
     }
 
-    /// <summary>The next changes; none at the end of the log.</summary>
-    /// <exception cref="IOException">Too few drives answer, or this listener was too slow and has missed changes.</exception>
+    /// <summary>Returns the next changes, or none at the end of the log.</summary>
+    /// <exception cref="IOException">Too few drives respond, or this listener was too slow and has missed changes.</exception>
     public async ValueTask<IReadOnlyList<ObjectChange>> ReadAsync(CancellationToken cancellationToken)
     {
         if (time.GetElapsedTime(_earlier.Time) >= Lag)
         {
             await KeepAsync(_earlier.Position, cancellationToken);
-            _earlier = (_position, time.GetTimestamp());
+            _earlier = (_cursor.Position, time.GetTimestamp());
         }
 
-        if (_idle is { } mark && !log.News.HasAnySince(mark))
+        if (_cursor.IsIdle)
         {
             return [];
         }
 
-        mark = log.News.GetMark();
-        ChangePage page = (await log.ReadAsync(Follower, _position, cancellationToken)).Demand();
-        if (page.Position != _position + Math.Sign(page.Changes.Count))
+        ChangePage page = (await _cursor.ReadAsync(cancellationToken)).Demand();
+        if (page.HasGap)
         {
             throw new IOException("The listener has fallen behind the change log.");
         }
 
-        (_position, _idle) = (page.Position, page.Changes.Count == 0 ? mark : null);
+        _cursor.AdvanceTo(page.Position);
         return page.Changes;
     }
 

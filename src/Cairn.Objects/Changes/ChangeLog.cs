@@ -59,11 +59,10 @@ public sealed class ChangeLog
         Own = new OwnFollowers(engine, this);
     }
 
-    /// <summary>This node is the one that works for the store's own followers. For a while two nodes may say so.</summary>
-    public bool IsWorker => Own.IsFirst();
+    /// <summary>True if this node runs the store's own followers. Two nodes may both believe so for a while.</summary>
+    public bool IsWorker => NodeOrder.OfOnline(_engine.Placement).IsFirst;
 
-    /// <summary>Rises when the log has grown. News of another node can get lost.</summary>
-    public long Growth => News.GetMark().Count;
+    internal DocumentCatalog Documents => _documents;
 
     internal ChangeSegments Segments { get; }
 
@@ -145,14 +144,12 @@ public sealed class ChangeLog
             : ObjectError.Conflict;
     }
 
-    /// <summary>What the log has behind a position, in pieces.</summary>
-    /// <param name="follower">By its name.</param>
-    /// <param name="after">
-    /// Null: what the follower has confirmed; it is not asked for what is before that.
-    /// </param>
-    /// <param name="cancellationToken">There is no page.</param>
-    /// <returns>A page, without changes at the end; NoSuchDocument where there is no such follower; or ReadQuorumLost.</returns>
-    public async ValueTask<ObjectResult<ChangePage>> ReadAsync(
+    /// <summary>Reads the page after a position. Readers use this through a <see cref="ChangeCursor"/>.</summary>
+    /// <param name="follower">The name of the follower.</param>
+    /// <param name="after">Null means the confirmed position. An earlier position than that gives a page with a gap.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    /// <returns>A page, which is empty at the end of the log; NoSuchDocument if the follower is unknown; or ReadQuorumLost.</returns>
+    internal async ValueTask<ObjectResult<ChangePage>> ReadAsync(
         string follower, long? after, CancellationToken cancellationToken)
     {
         long? position = after;
@@ -177,14 +174,26 @@ public sealed class ChangeLog
             return read.Error;
         }
 
-        // Asked afterwards: what was trimmed by then may be missing, or left by a node that stood still and sealed it again.
+        // The state is read after the segment. A segment that was trimmed by then may be missing, or rewritten by a stalled merger.
         ObjectResult<ChangeLogState> state = await ReadStateAsync(cancellationToken);
         await NoteSeenAsync(state.Value?.Find(follower), cancellationToken);
-        return !state.IsOk ? state.Error
-            : state.Value.Find(follower) is not { } found ? ObjectError.NoSuchDocument
-            : found.Position > position ? await ReadAsync(follower, found.Position, cancellationToken)
-            : read.IsOk ? new ChangePage([.. read.Value.Select(Describe)], position.Value + 1)
-            : new ChangePage([], position.Value);
+        if (!state.IsOk)
+        {
+            return state.Error;
+        }
+
+        if (state.Value.Find(follower) is not { } found)
+        {
+            return ObjectError.NoSuchDocument;
+        }
+
+        if (found.Position > position)
+        {
+            ObjectResult<ChangePage> later = await ReadAsync(follower, found.Position, cancellationToken);
+            return later.IsOk ? later.Value with { HasGap = after is not null } : later.Error;
+        }
+
+        return read.IsOk ? new ChangePage([.. read.Value.Select(Describe)], position.Value + 1) : new ChangePage([], position.Value);
     }
 
     /// <summary>The page behind a position, for whoever has seen to it that it is not trimmed. Nobody counts as heard of.</summary>

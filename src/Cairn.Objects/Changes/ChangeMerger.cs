@@ -42,8 +42,10 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
     private readonly HashSet<Ballot> _known = [];
     private readonly Queue<Ballot> _order = new();
     private readonly Job _job = engine.Jobs.Add("changes");
-    private readonly ChangeTurn<Ballot> _merging = new(engine);
-    private readonly ChangeTurn<long> _removing = new(engine);
+
+    // Merging is unnamed work, because nodes that disagree on who merges first would compete for every segment.
+    private readonly ChangeTurn<Ballot> _merging = new(engine, work: null);
+    private readonly ChangeTurn<long> _removing = new(engine, "remove-segments");
     private TimeSpan _pause;
 
     // A segment that is there, or what was trimmed; and whether none was behind it.

@@ -1,31 +1,32 @@
 using Cairn.Objects.Engine;
-using Cairn.Objects.Engine.Quorum;
-using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Changes;
 
-/// <summary>Whether this node is to do what any node could do.</summary>
+/// <summary>Decides when this node takes over work on the change log that is making no progress.</summary>
 /// <remarks>
-/// Rule: the first node of the layout begins at once, each further one when nobody has got on for two seconds more. Whoever got on
-/// once need not wait again until another node does the work as well. Two at once do no harm, so nobody has to agree.
+/// Rule: the first node of the <see cref="NodeOrder"/> starts at once, and each further node waits two more seconds without progress.
+/// A node that has made progress goes on without waiting until it sees another node doing the same work. Two nodes working at once do
+/// no harm, so the nodes need not agree on the order.
 /// Concurrency: one caller at a time.
 /// </remarks>
-/// <typeparam name="T">How far the work is: it rises when somebody gets on.</typeparam>
-internal sealed class ChangeTurn<T>(StoreEngine engine)
+/// <typeparam name="T">A measure of progress, which rises whenever any node advances the work.</typeparam>
+/// <param name="engine">The store.</param>
+/// <param name="work">The name of the work in the node order, or null to start at the first node.</param>
+internal sealed class ChangeTurn<T>(StoreEngine engine, string? work)
     where T : struct, IComparable<T>
 {
     private static readonly TimeSpan Wait = TimeSpan.FromSeconds(2);
 
-    /// <summary>What failed is tried again after so long, since trying may cost the drives as much as the work.</summary>
+    /// <summary>The delay after a failure. A failed attempt may cost the drives as much as a successful one.</summary>
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);
 
     private (T State, long Since)? _left;
     private long? _failed;
     private bool _isOwn;
 
-    /// <summary>There is work left.</summary>
-    /// <param name="state">How far it is.</param>
-    /// <param name="pause">What is left may lie for so long, whoever's turn it is.</param>
+    /// <summary>Returns whether this node should work now. Call it while there is work left.</summary>
+    /// <param name="state">The current progress.</param>
+    /// <param name="pause">An extra delay that applies to every node.</param>
     public bool IsDue(T state, TimeSpan pause)
     {
         if (_failed is { } failed && engine.Environment.Time.GetElapsedTime(failed) < Retry)
@@ -38,36 +39,19 @@ internal sealed class ChangeTurn<T>(StoreEngine engine)
             _left = left = (state, engine.Environment.Time.GetTimestamp());
         }
 
-        return engine.Environment.Time.GetElapsedTime(left.Since) >= pause + (_isOwn ? TimeSpan.Zero : CountBefore() * Wait);
+        int rank = _isOwn ? 0 : NodeOrder.OfAll(engine.Placement).ComputeRank(work) ?? 0;
+        return engine.Environment.Time.GetElapsedTime(left.Since) >= pause + (rank * Wait);
     }
 
-    /// <summary>Nothing is left to do.</summary>
+    /// <summary>Records that no work is left.</summary>
     public void Rest() => _left = null;
 
-    /// <summary>This node got on with the work.</summary>
+    /// <summary>Records that this node has made progress.</summary>
     public void Keep() => (_isOwn, _failed) = (true, null);
 
-    /// <summary>It did not work now.</summary>
+    /// <summary>Records that this node's attempt has failed.</summary>
     public void Fail() => _failed = engine.Environment.Time.GetTimestamp();
 
-    /// <summary>Another node does the work as well.</summary>
+    /// <summary>Records that another node is doing the same work.</summary>
     public void Yield() => (_isOwn, _left) = (false, null);
-
-    private int CountBefore()
-    {
-        string? own = null;
-        SortedSet<string> nodes = new(StringComparer.Ordinal);
-        StorePlacement placement = engine.Placement;
-        for (int index = 0; index < placement.Drives.Count; index++)
-        {
-            LayoutDrive drive = placement.Layout.Drives[index];
-            if (drive.Duty != LayoutDuty.Left)
-            {
-                nodes.Add(drive.Node);
-                own = placement.Drives[index].IsOwn ? drive.Node : own;
-            }
-        }
-
-        return own is null ? 0 : nodes.TakeWhile(node => node != own).Count();
-    }
 }

@@ -1,35 +1,34 @@
 using System.Collections.Concurrent;
-using Cairn.Drives;
 using Cairn.Objects.Engine;
-using Cairn.Objects.Engine.Quorum;
-using Cairn.Objects.Layout;
 
 namespace Cairn.Objects.Changes;
 
-/// <summary>Works on the log for a follower.</summary>
-/// <returns>The pause before the next step; null: nothing is left until the log grows.</returns>
+/// <summary>Does one step of a follower's work.</summary>
+/// <returns>The delay before the next step, or null if there is nothing to do until the log grows.</returns>
 internal delegate ValueTask<TimeSpan?> FollowerStep(ChangeFollower follower, CancellationToken stopping);
 
-/// <summary>Runs a job for each follower that is a part of the store, on one node.</summary>
+/// <summary>Runs a job for each follower that is part of the store, on one node.</summary>
 /// <remarks>
-/// Rule: the first node by name that has a drive online does the work. Each node judges that alone, so two may work at once for a
-/// while, and steps must be correct even then. A node that takes over starts with a new worker, from the confirmed position.
+/// Rule: the first online node of the <see cref="NodeOrder"/> runs all of them. Each node decides this alone, so two may work at once for
+/// a while, and steps must be correct even then. A node that takes over starts a new worker at the confirmed position.
+/// Upgrades: the followers are not spread over the nodes by name. No other node steps in for an online node that leaves a follower
+/// alone, so all versions in a cluster must make the same choice.
 /// </remarks>
 internal sealed class OwnFollowers(StoreEngine engine, ChangeLog log)
 {
-    /// <summary>An idle job looks into memory so often.</summary>
+    /// <summary>An idle job checks for notifications at this interval.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentQueue<(string Prefix, Func<FollowerStep> Create)> _kinds = new();
     private readonly Dictionary<string, WantedJob> _jobs = new(StringComparer.Ordinal);
 
-    /// <summary>Says how to make the worker of each follower whose name begins with a prefix.</summary>
+    /// <summary>Registers the factory of workers for the followers whose names start with a prefix.</summary>
     public void Add(string prefix, Func<FollowerStep> create) => _kinds.Enqueue((prefix, create));
 
-    /// <summary>Starts the jobs that are this node's. One caller at a time.</summary>
+    /// <summary>Starts the jobs if this node is responsible for them. One caller at a time.</summary>
     public void Start(ChangeLogState? state)
     {
-        if (state is not { Followers.Count: > 0 } || !IsFirst())
+        if (state is not { Followers.Count: > 0 } || !log.IsWorker)
         {
             return;
         }
@@ -54,7 +53,7 @@ internal sealed class OwnFollowers(StoreEngine engine, ChangeLog log)
         return new WantedJob(engine.Background, engine.Jobs.Add(name[ChangeLog.OwnPrefix.Length..]), async stopping =>
         {
             ChangeFollower? follower = (await log.FindStateAsync(stopping)).Value?.Find(name);
-            if (follower is null || !IsFirst())
+            if (follower is null || !log.IsWorker)
             {
                 step = null;
                 return null;
@@ -75,24 +74,5 @@ internal sealed class OwnFollowers(StoreEngine engine, ChangeLog log)
             idle = pause is null ? mark : null;
             return pause ?? Period;
         });
-    }
-
-    /// <summary>It is this node's turn.</summary>
-    public bool IsFirst()
-    {
-        StorePlacement placement = engine.Placement;
-        (string? Node, bool IsOwn) first = default;
-        for (int index = 0; index < placement.Drives.Count; index++)
-        {
-            LayoutDrive place = placement.Layout.Drives[index];
-            if (place.Duty != LayoutDuty.Left
-                && placement.Drives[index] is { State: DriveState.Online, Timing.IsDoubted: false } drive
-                && (first.Node is null || string.CompareOrdinal(place.Node, first.Node) < 0))
-            {
-                first = (place.Node, drive.IsOwn);
-            }
-        }
-
-        return first.IsOwn;
     }
 }

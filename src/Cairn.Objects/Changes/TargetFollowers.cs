@@ -1,5 +1,4 @@
 using Cairn.Cluster.Transport;
-using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
 
 namespace Cairn.Objects.Changes;
@@ -12,11 +11,9 @@ public sealed class TargetFollowers
     public const string Prefix = ChangeLog.OwnPrefix + "replication:";
 
     private readonly ChangeLog _log;
-    private readonly DocumentCatalog _documents;
     private readonly VersionRequirement _requirement;
 
-    internal TargetFollowers(ChangeLog log, DocumentCatalog documents, VersionRequirement requirement) =>
-        (_log, _documents, _requirement) = (log, documents, requirement);
+    internal TargetFollowers(ChangeLog log, VersionRequirement requirement) => (_log, _requirement) = (log, requirement);
 
     /// <summary>Lets this node take part, until the store is closed.</summary>
     /// <param name="create">Makes the step of one follower, which returns the pause before the next.</param>
@@ -28,9 +25,4 @@ public sealed class TargetFollowers
     public async ValueTask<string?> EnsureAsync(string target, CancellationToken cancellationToken) =>
         await _requirement.EnsureAsync(ProtocolRange.WithSites, cancellationToken)
         ?? await _log.EnsureOwnAsync(Prefix + target, cancellationToken);
-
-    /// <summary>Writes a document without waiting for other nodes, which see it two seconds later at most.</summary>
-    /// <returns>Whether the change gave new content.</returns>
-    public ValueTask<ObjectResult<bool>> SaveAsync(string name, Func<Document?, byte[]?> change, CancellationToken cancellationToken) =>
-        _documents.UpdateQuietlyAsync(name, change, cancellationToken);
 }

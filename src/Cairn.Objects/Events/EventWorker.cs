@@ -7,33 +7,27 @@ using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Events;
 
-/// <summary>Sends one target the events that the rules of buckets ask for, in the order of the log for each key.</summary>
+/// <summary>Sends a target the events that the buckets' rules ask for. The events of one key are sent in the order of the log.</summary>
 /// <remarks>
-/// Failure: a segment is confirmed only when the target has taken all its events, so each is sent at least once. An event that is not
-/// taken fails the step, and the job tries again. An event that the target refuses for its content moves into the checkpoint, and is
-/// tried again every minute. Rules are read for each attempt: removing a rule drops what waits for it.
+/// Failure: a segment is confirmed only when all its events are delivered or quarantined (<see cref="DeliveryPolicy"/>), so each event
+/// is sent at least once. Rules are read for each attempt, so removing a rule drops the events that wait for it.
+/// Gaps: events that the log has dropped cannot be recovered. The worker goes on, and the target's status reports the loss.
 /// </remarks>
 internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents, ChangeLog log, BucketCatalog buckets, EventCatalog events)
 {
-    /// <summary>A target that refuses more than this probably refuses everything. Further events then wait in the log.</summary>
-    private const int MaxQuarantined = 100;
-
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromMinutes(1);
-
-    /// <summary>Each confirmation changes a document that all nodes remember. A crash repeats what was sent since.</summary>
-    private static readonly TimeSpan SavePeriod = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private readonly TimeProvider _time = engine.Environment.Time;
+    private readonly DeliveryPolicy _policy = new(log, engine.Environment.Time, RetryPeriod);
     private readonly List<ObjectChange> _waiting = [];
     private Dictionary<BucketId, BucketDescription> _buckets = [];
+    private ChangeCursor? _cursor;
     private DeliveryCheckpoint? _saved;
     private DeliveryCheckpoint _delivery = DeliveryCheckpoint.Of(null);
-    private long _savedAt;
-    private long? _retriedAt;
 
-    // The segment of the waiting changes.
+    // The position of the page that the waiting changes came from.
     private long _read;
 
     public async ValueTask<TimeSpan?> TakeStepAsync(ChangeFollower follower, CancellationToken stopping)
@@ -41,46 +35,55 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
         string target = follower.Name[EventCatalog.Prefix.Length..];
         string document = DeliveryCheckpoint.NameOf(target);
         _saved ??= _delivery = DeliveryCheckpoint.Of((await documents.ReadAsync(document, stopping)).OrNone().Demand());
+        ChangeCursor cursor = _cursor ??= new ChangeCursor(log, follower.Name, follower.Position);
+        cursor.AdvanceTo(follower.Position);
         if (_waiting.Count == 0)
         {
-            await ReadAsync(follower, stopping);
+            ChangePage page = (await cursor.ReadAsync(stopping)).Demand();
+            await LearnBucketsAsync(page.Changes, stopping);
+            _waiting.AddRange(page.Changes);
+            _read = page.Position;
         }
 
         bool isEnd = _waiting.Count == 0;
-        await RetryQuarantinedAsync(target, stopping);
+        await _policy.RetryIfDueAsync(() => RetryQuarantinedAsync(target, stopping));
         string? error = await SendSomeAsync(target, stopping);
         _delivery = _delivery with { Error = error, FailingSince = error is null ? null : _delivery.FailingSince ?? _time.GetUtcNow() };
-
-        long done = _waiting.Count == 0 ? _read : _read - 1;
-        bool isSaved = done <= follower.Position && _delivery == _saved;
-        if (!isSaved && (error != _saved.Error || _time.GetElapsedTime(_savedAt) >= SavePeriod))
+        if (_waiting.Count == 0)
         {
-            if (_delivery != _saved && (await documents.UpdateQuietlyAsync(document, _ => _delivery.Encode(), stopping)).IsOk)
+            cursor.AdvanceTo(_read);
+        }
+
+        bool isSaved = cursor.Position <= follower.Position && _delivery == _saved;
+        if (!isSaved && (error != _saved.Error || _policy.IsSaveDue))
+        {
+            if (_delivery != _saved)
             {
-                _saved = _delivery;
+                ObjectResult<bool> saved = await _policy.TrySaveAsync(
+                    document, static stored => DeliveryCheckpoint.Of(stored).Encode(), _saved.Encode(), _delivery.Encode(), stopping);
+                if (saved.IsOk && !saved.Value)
+                {
+                    _waiting.Clear();
+                    (_saved, _cursor) = (null, null);
+                    return Pause;
+                }
+
+                _saved = saved.IsOk ? _delivery : _saved;
             }
 
             // The log must keep a refused event until the checkpoint has it.
-            if (done > follower.Position && ReferenceEquals(_delivery.Quarantined, _saved.Quarantined))
+            if (cursor.Position > follower.Position && ReferenceEquals(_delivery.Quarantined, _saved.Quarantined))
             {
-                await log.ConfirmAsync(follower.Name, done, stopping);
+                await cursor.ConfirmAsync(stopping);
             }
 
-            _savedAt = _time.GetTimestamp();
+            _policy.NoteSaved();
         }
 
         return error is not null ? throw new IOException($"Events are waiting for {target}: {error}")
             : !isEnd ? TimeSpan.Zero
             : isSaved && _delivery.Quarantined is null ? null
             : Pause;
-    }
-
-    private async ValueTask ReadAsync(ChangeFollower follower, CancellationToken stopping)
-    {
-        ChangePage page = (await log.ReadAsync(follower.Name, Math.Max(_read, follower.Position), stopping)).Demand();
-        await LearnBucketsAsync(page.Changes, stopping);
-        _waiting.AddRange(page.Changes);
-        _read = page.Position;
     }
 
     private async ValueTask LearnBucketsAsync(IEnumerable<ObjectChange> changes, CancellationToken stopping)
@@ -93,7 +96,7 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
 
     private async ValueTask RetryQuarantinedAsync(string target, CancellationToken stopping)
     {
-        if (_delivery.Quarantined is not { } events || (_retriedAt is { } last && _time.GetElapsedTime(last) < RetryPeriod))
+        if (_delivery.Quarantined is not { } events)
         {
             return;
         }
@@ -113,7 +116,6 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
             }
         }
 
-        _retriedAt = _time.GetTimestamp();
         if (left.Count < events.Count)
         {
             _delivery = _delivery with { Quarantined = left.Count == 0 ? null : left };
@@ -123,7 +125,7 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
     private async ValueTask<bool> TryQuarantineAsync(ObjectChange change, DeliveryFailure failure, CancellationToken stopping)
     {
         if (!failure.IsAboutContent
-            || _delivery.Quarantined?.Count >= MaxQuarantined
+            || _delivery.Quarantined?.Count >= DeliveryPolicy.MaxQuarantined
             || await documents.AllowWiderSettingsAsync("a quarantined event", stopping) is not null)
         {
             return false;
@@ -131,16 +133,14 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
 
         var refused = QuarantinedEvent.Of(change) with { Problem = $"{_buckets[change.Bucket].Name}/{change.Key}: {failure.Reason}" };
         _delivery = _delivery with { Quarantined = [.. (_delivery.Quarantined ?? []).Union([refused])] };
-        _retriedAt ??= _time.GetTimestamp();
         return true;
     }
 
-    /// <returns>Why an event was not taken; null when all were.</returns>
+    /// <returns>The reason why an event could not be delivered, or null if all were delivered or quarantined.</returns>
     private async ValueTask<string?> SendSomeAsync(string target, CancellationToken stopping)
     {
-        // While the target fails, one event is enough to find out whether it is back.
-        ObjectChange[] batch =
-            [.. _waiting.DistinctBy(change => (change.Bucket, change.Key)).Take(_delivery.Error is null ? EventCatalog.AtOnce : 1)];
+        int size = DeliveryPolicy.ComputeBatchSize(EventCatalog.AtOnce, isFailing: _delivery.Error is not null);
+        ObjectChange[] batch = [.. _waiting.DistinctBy(change => (change.Bucket, change.Key)).Take(size)];
         var outcomes = await Task.WhenAll(batch.Select(change => SendAsync(target, change, stopping)));
         string? error = null;
         foreach ((ObjectChange change, (bool isWanted, DeliveryFailure? failure)) in batch.Zip(outcomes))

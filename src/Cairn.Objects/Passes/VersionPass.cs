@@ -5,7 +5,6 @@ using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
 
@@ -90,7 +89,7 @@ internal sealed class VersionPass
     {
         DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
         VersionId before = new(_engine.Clock.Next());
-        int nodes = _engine.Layout.Drives.Where(drive => drive.Duty != LayoutDuty.Left).Select(drive => drive.Node).Distinct().Count();
+        int nodes = NodeOrder.OfAll(_engine.Placement).Count;
         int shares = nodes == 1 ? 1 : Math.Min(nodes * SharesOfNode, MostShares);
         DocumentResult written = await BeginAsync(PassCheckpoint.New(run, now, before, shares), cancellationToken);
         if (!written.IsOk)

@@ -7,9 +7,10 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Usage;
 
-/// <summary>Follows the change log, and has the buckets counted again where they have changed.</summary>
+/// <summary>Follows the change log, and recounts the key ranges that have changed.</summary>
 /// <remarks>
-/// Failure: the log is confirmed only when the range tables have its changes, so any node can go on after a crash.
+/// Failure: the log is confirmed only when the range tables reflect its changes, so any node can continue after a crash.
+/// Gaps: when the log drops segments, the follower's Since changes. That starts a new epoch, in which every bucket is recounted.
 /// See: docs/design/usage.md.
 /// </remarks>
 internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents, ChangeLog log, UsageCatalog catalog)
@@ -49,7 +50,8 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
         }
 
         long started = _time.GetTimestamp();
-        (ILookup<BucketId, byte[]> changed, long position) = await ReadLogAsync(follower, stopping);
+        ChangeCursor cursor = new(log, follower.Name, follower.Position);
+        ILookup<BucketId, byte[]> changed = await ReadLogAsync(cursor, stopping);
         BucketId[] buckets = [.. changed.Select(keys => keys.Key).Union(_stale.Take(MostResumed))];
         BucketRecount recount = new(engine, documents, catalog.SmallestRange);
         bool isFirstCount = false;
@@ -66,23 +68,25 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
         }
 
         long pause = _time.GetElapsedTime(started).Ticks * (isFirstCount ? FirstRest : Rest);
-        if (position > follower.Position && await log.ConfirmAsync(follower.Name, position, stopping) == ObjectError.None)
+        if (cursor.Position > follower.Position && await cursor.ConfirmAsync(stopping) == ObjectError.None)
         {
-            _confirmed = position;
+            _confirmed = cursor.Position;
         }
 
         return buckets.Length == 0 ? null
-            : position - follower.Position >= MostSegments ? ShortestPause
+            : cursor.Position - follower.Position >= MostSegments ? ShortestPause
             : TimeSpan.FromTicks(Math.Clamp(pause, isFirstCount ? 0 : ShortestPause.Ticks, LongestPause.Ticks));
     }
 
-    private async ValueTask<(ILookup<BucketId, byte[]>, long)> ReadLogAsync(ChangeFollower follower, CancellationToken stopping)
+    private async ValueTask<ILookup<BucketId, byte[]>> ReadLogAsync(ChangeCursor cursor, CancellationToken stopping)
     {
         List<(BucketId Bucket, byte[] Key)> changed = [];
-        ChangePage page = new([], follower.Position);
+        long start = cursor.Position;
+        ChangePage page;
         do
         {
-            page = (await log.ReadAsync(follower.Name, page.Position, stopping)).Demand();
+            page = (await cursor.ReadAsync(stopping)).Demand();
+            cursor.AdvanceTo(page.Position);
             foreach (ObjectChange change in page.Changes)
             {
                 // A count is stamped later than the writes that caused it, whatever the clocks say: quotas rely on it.
@@ -90,9 +94,9 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
                 changed.Add((change.Bucket, Encoding.UTF8.GetBytes(change.Key)));
             }
         }
-        while (page.Changes.Count > 0 && page.Position - follower.Position < MostSegments);
+        while (page.Changes.Count > 0 && cursor.Position - start < MostSegments);
 
-        return (changed.ToLookup(change => change.Bucket, change => change.Key), page.Position);
+        return changed.ToLookup(change => change.Bucket, change => change.Key);
     }
 
     /// <summary>Finds the buckets that need a count, and removes the figures of deleted ones.</summary>
