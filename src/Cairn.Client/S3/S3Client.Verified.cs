@@ -40,7 +40,10 @@ public sealed partial class S3Client
         request.Headers.Add(new("content-md5", Convert.ToBase64String(Convert.FromHexString(expected))));
         using HttpResponseMessage response = await SendAsync(request, cancellationToken);
         string given = ETagOf(response);
-        return HasOpaqueETag(response) || given.Trim('"').Equals(expected, StringComparison.OrdinalIgnoreCase)
+
+        // Some servers return ETags of another form. These cannot be compared, and the server has checked Content-MD5.
+        bool isDigest = given.Trim('"').Length == expected.Length && !HasOpaqueETag(response);
+        return !isDigest || given.Trim('"').Equals(expected, StringComparison.OrdinalIgnoreCase)
             ? given
             : throw new InvalidDataException($"the server returned the ETag {given} for data whose ETag is \"{expected}\"");
     }

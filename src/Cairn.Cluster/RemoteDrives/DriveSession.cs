@@ -163,7 +163,7 @@ internal sealed partial class DriveSession : IServiceSession
             DriveCallKind.HoldShards => HoldShardsAsync(drive, body, token),
             DriveCallKind.ReleaseShards => ReleaseShardsAsync(drive, body),
             DriveCallKind.RestoreInline => RestoreInlineAsync(drive, body, token),
-            DriveCallKind.DropShard => FaultAsync(drive, drive.DropShardAsync(Read(body, RegisterFields.DataId), token)),
+            DriveCallKind.DropShard => FaultAsync(drive, drive.DropShardAsync(Read(body, IdFields.DataId), token)),
             DriveCallKind.SetBucketGate =>
                 FaultAsync(drive, drive.SetBucketGateAsync(Read(body, DriveRequestCodec.ReadGate), token)),
             DriveCallKind.ListBucketGates => ListBucketGatesAsync(drive, token),

@@ -162,7 +162,7 @@ public sealed class ObjectStore : IAsyncDisposable
     public EventCatalog Events { get; }
 
     /// <summary>Followers that copy objects to other S3 servers.</summary>
-    public TargetFollowers Targets => field ??= new(Changes, Documents, _requirement);
+    public TargetFollowers Targets => field ??= new(Changes, _requirement);
 
     public HealingControl Healing { get; }
 

@@ -1,5 +1,4 @@
 using Cairn.Primitives;
-using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Storage;

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Primitives.Memory;
+using Cairn.Server.Composition;
 using Cairn.Server.Options;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Hosting;

@@ -27,6 +27,7 @@ public sealed class TransferTests
     [Theory]
     [InlineData(0, "", "put:")]
     [InlineData(3, "abc", "put:abc")]
+    [InlineData(3, "odd", "put:odd")]
     [InlineData(5, "abc de", "create part1:abc part2:de complete")]
     public async Task Only_an_object_of_several_parts_uses_a_multipart_upload(int sizeBytes, string parts, string requests)
     {
@@ -73,7 +74,7 @@ public sealed class TransferTests
         await new Transfer(client, "bucket", _ => Timeout.InfiniteTimeSpan).SendAsync("key", [], sizeBytes, parts, Token);
     }
 
-    /// <summary>Records the request. The body "bad" gets a wrong ETag.</summary>
+    /// <summary>Records the request. The body "bad" gets a wrong ETag, and "odd" gets one that is not an MD5 digest.</summary>
     private async Task RespondAsync(HttpContext context)
     {
         using StreamReader reader = new(context.Request.Body);
@@ -85,7 +86,9 @@ public sealed class TransferTests
             "POST" => query.ContainsKey("uploads") ? "create" : "complete",
             _ => "abort",
         });
-        context.Response.Headers.ETag = body == "bad" ? "\"0\"" : $"\"{S3Client.ComputeETag(Encoding.UTF8.GetBytes(body))}\"";
+        context.Response.Headers.ETag = body == "odd"
+            ? "\"opaque-1\""
+            : $"\"{S3Client.ComputeETag(Encoding.UTF8.GetBytes(body == "bad" ? "other" : body))}\"";
         if (context.Request.Method == "POST")
         {
             await context.Response.WriteAsync("<Result><UploadId>1</UploadId></Result>", context.RequestAborted);

@@ -120,7 +120,7 @@ public sealed class TableFuzzTests
         MemoryBucket bucket = new(TimeProvider.System);
         SystemEntropy entropy = new();
         RowIds ids = new(
-            new(bucket, new ModelEngine(bucket, entropy), new() { NodeId = "n" }, TimeProvider.System, entropy, new PoolWork()));
+            new(bucket, new() { NodeId = "n" }, TimeProvider.System, entropy, new PoolWork()));
         Mutations.Run(
             """
             {"a":-1.5e2,"b":"x\n\u00e9","c":{"k":["\"",1]},"d":"2024-01-10","e":"AAE=","f":true,

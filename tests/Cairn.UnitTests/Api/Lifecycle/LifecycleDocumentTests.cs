@@ -90,5 +90,5 @@ public sealed class LifecycleDocumentTests
     private static string FindError(string rules) => Assert.Throws<S3Exception>(() => Parse(rules)).Error.Code;
 
     private static string Parse(string rules) => LifecycleDocument.Parse(
-        null!, Encoding.UTF8.GetBytes($"<LifecycleConfiguration>{rules}</LifecycleConfiguration>"));
+        Encoding.UTF8.GetBytes($"<LifecycleConfiguration>{rules}</LifecycleConfiguration>"));
 }

@@ -49,7 +49,7 @@ public sealed class TraceTests
     public void Traces_are_bounded_and_end_on_request_or_with_their_lease()
     {
         SteppedTime time = new();
-        RequestTracer tracer = new(null!, time);
+        RequestTracer tracer = new("node", null!, time);
         TraceQuestion[] questions = [.. Enumerable.Range(0, LiveLimits.MaxWatches).Select(_ => NewQuestion())];
         Assert.All(questions, question => Assert.False(tracer.Collect(question).IsRefused));
         Assert.True(tracer.Collect(NewQuestion()).IsRefused);

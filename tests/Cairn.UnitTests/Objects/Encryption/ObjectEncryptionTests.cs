@@ -6,6 +6,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
+using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
 using Cairn.Testing.Simulation;

@@ -24,24 +24,24 @@ public sealed class PassObstacleTests
         Visitor second = new();
         await store.CallAsync(own =>
         {
-            own.AddPass(first);
-            store.OtherStore.AddPass(second);
+            own.Jobs.AddPass(first);
+            store.OtherStore.Jobs.AddPass(second);
             return ValueTask.FromResult(true);
         });
-        await store.CallAsync(own => own.FindPass("test")!.StartAsync("run", default));
+        await store.CallAsync(own => own.Jobs.FindPass("test")!.StartAsync("run", default));
         await store.DelayAsync(TimeSpan.FromSeconds(10));
         Assert.NotEqual(0, first.Seen);
-        ObjectResult<PassStatus> left = await store.CallAsync(own => own.FindPass("test")!.ReadStatusAsync(default));
+        ObjectResult<PassStatus> left = await store.CallAsync(own => own.Jobs.FindPass("test")!.ReadStatusAsync(default));
         Assert.Equal((0, null), (left.Value!.Counts.Seen, left.Value.Ended));
 
         await store.CallAsync(_ =>
         {
-            store.OtherStore.FindPass("test")!.Want();
+            store.OtherStore.Jobs.FindPass("test")!.Want();
             return ValueTask.FromResult(true);
         });
         await store.DelayAsync(TimeSpan.FromMinutes(1));
         Assert.Equal(Objects, second.Seen);
-        ObjectResult<PassStatus> ended = await store.CallAsync(own => own.FindPass("test")!.ReadStatusAsync(default));
+        ObjectResult<PassStatus> ended = await store.CallAsync(own => own.Jobs.FindPass("test")!.ReadStatusAsync(default));
         Assert.NotNull(ended.Value!.Ended);
     });
 

@@ -3,6 +3,7 @@ using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Documents;
+using Cairn.Objects.Store;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 
