@@ -1,6 +1,7 @@
-# Four nodes with four drives each behind HAProxy, which serves the S3 API on port 9000, the console on 9001, and tables on 8081 and 8080:
+# Four nodes with four drives each, behind HAProxy. It serves the S3 API on port 9000, the console on 9001, and tables on 8081 and 8080.
 #   docker compose -f deploy/compose/cluster.yml --env-file cairn.env up -d
-# docs/operating/containers.md says what cairn.env holds. All nodes run on this machine: to try a cluster out, or as a model.
+# See docs/operating/containers.md for the contents of cairn.env. All nodes run on this machine, so use this file to try out a cluster
+# or as a template.
 name: cairn-cluster
 
 x-node: &node
@@ -12,11 +13,11 @@ x-node: &node
     CAIRN_CLUSTER_SECRET: ${CAIRN_CLUSTER_SECRET:?is missing, see docs/operating/containers.md}
     CAIRN_MASTER_KEY: ${CAIRN_MASTER_KEY:-}
     CAIRN_TABLES: "on"
-    # Without it the key is derived from the root password: cairn tables key
+    # If this is unset, the key is derived from the root password, and "cairn tables key" prints it.
     CAIRN_TABLES_API_KEYS: ${CAIRN_TABLES_API_KEYS:-}
-    # Links to shared objects begin with it.
+    # The base URL of links to shared objects.
     CAIRN_SERVER_URL: ${CAIRN_SERVER_URL:-http://localhost:9000}
-  # For people: HAProxy asks by itself.
+  # This health check only informs operators. HAProxy runs its own checks.
   healthcheck:
     test: [CMD, cairn, admin, status]
     interval: 30s
@@ -24,7 +25,7 @@ x-node: &node
     start_period: 2m
   # The node sizes its caches, buffers and SQL workers from this limit. It needs at least 512m: docs/operating/memory.md.
   mem_limit: ${CAIRN_MEMORY_LIMIT:-2g}
-  # A node that an administrator restarts ends, and counts on being started again.
+  # When an administrator restarts a node, it exits and relies on Docker to start it again.
   restart: always
   stop_grace_period: 60s
   read_only: true
@@ -79,7 +80,7 @@ services:
   haproxy:
     image: ${HAPROXY_IMAGE:-haproxy:3.0}
     environment:
-      # Docker's own name server: containers change their addresses.
+      # Docker's built-in DNS server. HAProxy needs it because container addresses change.
       NODE_DNS: 127.0.0.11:53
       TABLE_NODES: node
     ports:

@@ -1,5 +1,6 @@
-# One node with four drives, two of which may be lost:  docker compose -f deploy/compose/single.yml up -d
-# The log shows the credential that the first start generates, unless it is given. See docs/operating/containers.md.
+# One node with four drives. Objects remain readable if any two drives are lost.
+#   docker compose -f deploy/compose/single.yml up -d
+# Unless you set a root credential, the first start generates one and logs it. See docs/operating/containers.md.
 name: cairn
 
 services:
@@ -10,17 +11,17 @@ services:
       CAIRN_ROOT_USER: ${CAIRN_ROOT_USER:-}
       CAIRN_ROOT_PASSWORD: ${CAIRN_ROOT_PASSWORD:-}
       CAIRN_MASTER_KEY: ${CAIRN_MASTER_KEY:-}
-      # Without it the key is derived from the root password: cairn tables key
+      # If this is unset, the key is derived from the root password, and "cairn tables key" prints it.
       CAIRN_TABLES_API_KEYS: ${CAIRN_TABLES_API_KEYS:-}
-      # Links to shared objects begin with it.
+      # The base URL of links to shared objects.
       CAIRN_SERVER_URL: ${CAIRN_SERVER_URL:-http://localhost:9000}
     ports:
       - "9000:9000"
       - "9001:9001"
-      # Tables: REST and gRPC. Their metrics on 9090 ask for no key, and stay inside.
+      # The REST and gRPC APIs of tables. Their metrics port, 9090, requires no key and is therefore not published.
       - "8081:8081"
       - "8080:8080"
-    # To protect anything, each drive needs a disk of its own:  - /mnt/drive1:/data1
+    # To survive a disk failure, mount a separate disk for each drive, for example:  - /mnt/drive1:/data1
     volumes:
       - data1:/data1
       - data2:/data2
@@ -41,7 +42,7 @@ volumes:
   data2:
   data3:
   data4:
-  # The generated credential, and what the node remembers of its drives.
+  # Holds the generated credential and the node's record of its drives.
   state:
-  # What queries keep of the files of tables. It may be lost.
+  # The query cache for table files. It is safe to delete.
   cache:

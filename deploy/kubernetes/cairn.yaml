@@ -1,6 +1,6 @@
 # A store of four nodes. Made from deploy/helm/cairn by eng/kits.sh; docs/operating/kubernetes.md says how to use it.
 ---
-# Machines are emptied one after the other.
+# Allows Kubernetes to drain only one machine at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -15,7 +15,7 @@ spec:
       app.kubernetes.io/name: cairn
       app.kubernetes.io/instance: cairn
 ---
-# For clients.
+# The service for clients.
 apiVersion: v1
 kind: Service
 metadata:
@@ -41,7 +41,7 @@ spec:
       port: 8080
       targetPort: tables-grpc
 ---
-# For the nodes among themselves: each has a name of its own, before it is ready too, since none is without the others.
+# The service for traffic between nodes. Each pod gets its DNS name before it is ready, because it needs the others to become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -73,7 +73,7 @@ metadata:
 spec:
   serviceName: cairn-nodes
   replicas: 4
-  # All at once: none is ready before the others are there.
+  # Start all pods at once, because no pod becomes ready without the others.
   podManagementPolicy: Parallel
   updateStrategy:
     type: OnDelete
@@ -90,7 +90,7 @@ spec:
       automountServiceAccountToken: false
       # Otherwise Kubernetes sets variables such as CAIRN_PORT, which look like settings of the store.
       enableServiceLinks: false
-      # A node leaves (3 s) and drains (30 s) by default; leave it time to close its drives.
+      # By default, a stopping node serves for 3 s and drains requests for up to 30 s. It then needs time to close its drives.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -147,7 +147,7 @@ spec:
               containerPort: 8080
             - name: tables-metrics
               containerPort: 9090
-          # A node does not listen before it has found enough of the others and of its drives. That may take as long as it takes.
+          # A node listens only after it has found enough other nodes and drives, which can take arbitrarily long.
           startupProbe:
             httpGet:
               path: /health/live
@@ -192,7 +192,7 @@ spec:
             - name: cache
               mountPath: /tmp
       volumes:
-        # What queries keep of the files of tables.
+        # The query cache for table files.
         - name: cache
           emptyDir: {}
   volumeClaimTemplates:
@@ -224,7 +224,7 @@ spec:
         resources:
           requests:
             storage: 100Gi
-    # What a node remembers beside its drives, and audit records that wait for their receiver.
+    # Holds the node's state outside its drives, and audit records that have not been delivered yet.
     - metadata:
         name: state
       spec:

@@ -1,8 +1,8 @@
 #!/bin/bash
-# Replaces the pods of a Cairn cluster by ones of the present template, one after the other, while the store is used. Each goes
-# only when the others can spare it: nothing is left to heal, and no other node is away. Pods that are new already stay.
+# Performs a rolling upgrade of a Cairn cluster to the StatefulSet's current template. A pod is replaced only when healing has finished
+# and all other nodes are online. Pods that are already up to date are skipped.
 # Usage: upgrade.sh [STATEFULSET] [options of kubectl, such as --namespace NAME]       (default: cairn)
-# CAIRN_PATIENCE: for how many seconds it waits for each step before it stops (default: 3600). Started again, it goes on.
+# CAIRN_PATIENCE is the timeout of each step in seconds (default: 3600). After a timeout, run the script again to continue.
 set -euo pipefail
 name=cairn
 if [ $# -gt 0 ] && [ "${1#-}" = "$1" ]; then
@@ -14,14 +14,14 @@ patience=${CAIRN_PATIENCE:-3600}
 
 kube() { kubectl "$@" "${options[@]}"; }
 field() { kube get "$1" --output "jsonpath={$2}"; }
-# Until a command succeeds: until_true SENTENCE COMMAND...
+# Repeats a command until it succeeds: until_true MESSAGE COMMAND...
 until_true() {
   local end=$((SECONDS + patience)) said=''
   until "${@:2}"; do
     [ -n "$said" ] || echo "$1" >&2
     said=yes
     if [ "$SECONDS" -ge "$end" ]; then
-      echo "upgrade.sh: stopped after $patience s; all other pods run as they did" >&2
+      echo "upgrade.sh: timed out after $patience s; the remaining pods are unchanged" >&2
       exit 1
     fi
     sleep 2
@@ -31,11 +31,12 @@ namespace=$(field "statefulset/$name" .metadata.namespace)
 answers() {
   kube get --raw "/api/v1/namespaces/$namespace/pods/$1:9000/proxy$2" >/dev/null 2>&1
 }
-# True or False
+# Prints True or False.
 readiness() { field "pod/$1" '.status.conditions[?(@.type=="Ready")].status' 2>/dev/null; }
 is_new() { [ "$(field "pod/$1" .metadata.labels.controller-revision-hash 2>/dev/null)" = "$revision" ]; }
 is_new_and_ready() { is_new "$1" && [ "$(readiness "$1")" = True ]; }
-# A pod that does not serve is missed by nobody. The others have to be whole in the eyes of each, and to do without this one.
+# A pod that is not ready is always safe to stop. Otherwise, every node must report a healthy cluster, and the cluster must keep its
+# quorum without this pod.
 can_be_spared() {
   local other ready
   ready=$(readiness "$1") || return 1
@@ -53,9 +54,9 @@ count=$(field "statefulset/$name" .spec.replicas)
 for ((number = count - 1; number >= 0; number--)); do
   pod=$name-$number
   if is_new "$pod"; then
-    echo "$pod is new already"
+    echo "$pod is already up to date"
   else
-    until_true "$pod cannot be spared yet: the store heals, or another node is away" can_be_spared "$pod"
+    until_true "Waiting to restart $pod: healing is in progress, or another node is offline" can_be_spared "$pod"
     kube delete pod "$pod"
   fi
   until_true "Waiting for $pod to be ready" is_new_and_ready "$pod"

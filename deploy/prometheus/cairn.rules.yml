@@ -1,4 +1,4 @@
-# Alerts for Cairn. Every node tells of the whole cluster as it sees it, so most rules take the worst of what the nodes say.
+# Alerts for Cairn. Every node reports its own view of the whole cluster, so most rules use the worst value that any node reports.
 groups:
   - name: cairn
     rules:
@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: "Node {{ or $labels.node $labels.instance }} is down."
-          description: "It does not answer Prometheus, or another node does not see it. Start it, or look at its log."
+          description: "Prometheus or another node cannot reach it. Start the node, or check its log."
 
       - alert: WritesRefused
         expr: min(cairn_writes_possible) == 0 or min(cairn_reads_possible) == 0
@@ -17,8 +17,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Cairn refuses writes, or reads as well."
-          description: "Too few drives are there, or they are full. 'cairn admin status' says which."
+          summary: "Cairn is rejecting writes, and possibly reads."
+          description: "Too many drives are offline or full. Run 'cairn admin status' to see which."
 
       - alert: QuorumAtRisk
         expr: max(cairn_drives_absent) > 0 and max(cairn_drives_absent) >= min(cairn_layout_width - cairn_write_quorum)
@@ -26,8 +26,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "With one more drive lost, writes may be refused."
-          description: "{{ $value }} drives are away. Bring them back, or replace them."
+          summary: "Writes may fail if one more drive goes offline."
+          description: "Offline drives: {{ $value }}. Bring them back online, or replace them."
 
       - alert: DriveFailed
         expr: max by (node, drive, state) (cairn_drive_state{state=~"offline|poisoned"}) == 1
@@ -36,7 +36,7 @@ groups:
           severity: warning
         annotations:
           summary: "Drive {{ $labels.drive }} of {{ $labels.node }} is {{ $labels.state }}."
-          description: "'cairn admin status' says why. Remove the cause, or replace the drive."
+          description: "Run 'cairn admin status' to see the cause. Fix it, or replace the drive."
 
       - alert: HighDiskUsage
         expr: >-
@@ -46,7 +46,7 @@ groups:
           severity: warning
         annotations:
           summary: "Drive {{ $labels.drive }} of {{ $labels.node }} is {{ $value | printf \"%.0f\" }} % full."
-          description: "Delete objects, or add drives: moving data to them takes time."
+          description: "Delete objects or add drives. Act early, because rebalancing onto new drives takes time."
 
       - alert: HealingBacklog
         expr: >-
@@ -56,8 +56,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Something has not been healed for six hours."
-          description: "Until it is, fewer further drives may fail. 'cairn admin status' says how far healing is."
+          summary: "Healing has not finished after six hours."
+          description: "Redundancy is reduced until healing finishes. Run 'cairn admin status' to see its progress."
 
       - alert: BackgroundWorkFails
         expr: max by (instance, job_name, drive) (cairn_job_failing) == 1
@@ -65,16 +65,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The job {{ $labels.job_name }} of {{ $labels.instance }} fails again and again."
-          description: "'cairn admin status' and the log of the node say why."
+          summary: "The job {{ $labels.job_name }} on {{ $labels.instance }} keeps failing."
+          description: "Run 'cairn admin status', or check the node's log, to see the error."
 
       - alert: CertificateEnds
         expr: cairn_certificate_end_seconds - time() < 14 * 24 * 3600
         labels:
           severity: warning
         annotations:
-          summary: "The certificate that {{ $labels.instance }} shows to {{ $labels.use }} ends in {{ $value | humanizeDuration }}."
-          description: "Put the renewed files in the place of the old ones. The node takes them without a restart."
+          summary: "The certificate that {{ $labels.instance }} presents to {{ $labels.use }} expires in {{ $value | humanizeDuration }}."
+          description: "Replace the certificate files with renewed ones. The node reloads them without a restart."
 
       - alert: ClockWrong
         expr: max by (node) (abs(cairn_node_clock_deviation_seconds)) > 10
@@ -83,9 +83,9 @@ groups:
           severity: warning
         annotations:
           summary: "The clock of {{ $labels.node }} is {{ $value | printf \"%.0f\" }} s off."
-          description: "Set it right. From 15 minutes on, requests are refused."
+          description: "Synchronize the clock. Requests are rejected once it is off by 15 minutes."
 
-  # Silent where Prometheus reads no node with tables.
+  # These alerts never fire unless Prometheus scrapes a node that serves tables.
   - name: tables
     rules:
       - alert: TableNodeDown
@@ -94,8 +94,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} serves no tables."
-          description: "It is down, or does not reach its store. Its log says which."
+          summary: "{{ $labels.instance }} is not serving tables."
+          description: "The node is down or cannot reach its object store. Check its log."
 
       - alert: QueriesSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(miniodb_query_duration_seconds_bucket[5m]))) > 5
@@ -103,8 +103,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "One in a hundred queries takes more than 5 s."
-          description: "'dry_run' tells how much a statement reads. More workers or nodes help against waiting."
+          summary: "The p99 latency of queries is above 5 s."
+          description: "Use 'dry_run' to see how much data a statement reads. If queries are queuing, add workers or nodes."
 
       - alert: QueriesVerySlow
         expr: histogram_quantile(0.99, sum by (le) (rate(miniodb_query_duration_seconds_bucket[5m]))) > 10
@@ -112,8 +112,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "One in a hundred queries takes more than 10 s."
-          description: "'dry_run' tells how much a statement reads. More workers or nodes help against waiting."
+          summary: "The p99 latency of queries is above 10 s."
+          description: "Use 'dry_run' to see how much data a statement reads. If queries are queuing, add workers or nodes."
 
       - alert: TableWritesSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(miniodb_write_duration_seconds_bucket[5m]))) > 1
@@ -121,8 +121,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "One in a hundred writes to tables takes more than 1 s."
-          description: "A write waits for the store. Look at its drives, and at the way to it."
+          summary: "The p99 latency of table writes is above 1 s."
+          description: "Every write waits for the object store. Check the store's drives and the network connection to it."
 
       - alert: TableWritesVerySlow
         expr: histogram_quantile(0.99, sum by (le) (rate(miniodb_write_duration_seconds_bucket[5m]))) > 2.5
@@ -130,8 +130,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "One in a hundred writes to tables takes more than 2.5 s."
-          description: "A write waits for the store. Look at its drives, and at the way to it."
+          summary: "The p99 latency of table writes is above 2.5 s."
+          description: "Every write waits for the object store. Check the store's drives and the network connection to it."
 
       - alert: ManySlowQueries
         expr: sum(rate(miniodb_slow_queries_total[5m])) > 10
@@ -139,8 +139,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "More than ten queries a second take longer than a second."
-          description: "The dashboard names their tables."
+          summary: "There are more than 10 slow queries per second."
+          description: "A query is slow if it takes more than 1 s. The dashboard shows which tables are affected."
 
       - alert: FoldsSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(miniodb_flush_duration_seconds_bucket[5m]))) > 5
@@ -148,8 +148,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "One in a hundred folds takes more than 5 s."
-          description: "The store is slow, or the nodes lack processor time."
+          summary: "The p99 duration of table flushes is above 5 s."
+          description: "The object store is slow, or the nodes are short of CPU."
 
       - alert: FoldsFail
         expr: sum by (table) (increase(miniodb_flushes_total{status="error"}[5m])) > 0
@@ -157,8 +157,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The log of {{ $labels.table }} cannot be folded into Parquet."
-          description: "No row is lost, but writes are refused once the log is full. The node's log says why."
+          summary: "The log of {{ $labels.table }} cannot be flushed to Parquet."
+          description: "No rows are lost, but writes are rejected once the table's log is full. Check the node's log for the error."
 
       - alert: TableLogGrows
         expr: >-
@@ -168,5 +168,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The logs of the tables have only grown for half an hour."
-          description: "Folds fail or fall behind. Queries get slower, and writes will get 429."
+          summary: "The table logs have been growing for 30 minutes."
+          description: "Flushes are failing or falling behind. Queries slow down, and writes will eventually be rejected with status 429."

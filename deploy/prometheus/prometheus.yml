@@ -1,4 +1,5 @@
-# Prometheus for a cluster of four nodes. Ask each node, and not a balancer in front of them: each tells of its own requests.
+# Prometheus configuration for a cluster of four nodes. Scrape each node directly, not through a load balancer, because each node
+# reports only its own requests.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -9,11 +10,11 @@ rule_files:
 scrape_configs:
   - job_name: cairn
     metrics_path: /cairn/metrics
-    # With certificates: https
+    # Use https if the nodes have certificates.
     scheme: http
     authorization:
-      # What 'mc admin prometheus generate' prints as bearer_token, alone in a file that only Prometheus can read. Leave it out
-      # when the nodes run with --metrics-access public.
+      # This file holds only the bearer_token that 'mc admin prometheus generate' prints. Make it readable only by Prometheus. Omit the
+      # authorization if the nodes run with --metrics-access public.
       credentials_file: /etc/prometheus/cairn.token
     static_configs:
       - targets:
@@ -22,7 +23,7 @@ scrape_configs:
           - node3:9000
           - node4:9000
 
-  # Where nodes serve tables:
+  # Uncomment this job if the nodes serve tables:
   # - job_name: cairn-tables
   #   static_configs:
   #     - targets: [node1:9090, node2:9090, node3:9090, node4:9090]

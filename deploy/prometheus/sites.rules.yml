@@ -1,4 +1,4 @@
-# Alerts for stores that are sites of one another. Name this file under rule_files, beside cairn.rules.yml.
+# Alerts for site replication. Add this file to rule_files, next to cairn.rules.yml.
 groups:
   - name: sites
     rules:
@@ -8,8 +8,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} does not hear from the site {{ $labels.site }}."
-          description: "Its changes wait, and none is lost. Look at that site, and at the way to it."
+          summary: "{{ $labels.instance }} cannot reach the site {{ $labels.site }}."
+          description: "Changes for that site are queued, and none are lost. Check the site and the network connection to it."
 
       - alert: SiteBehind
         expr: cairn_federation_behind_seconds > 900
@@ -18,7 +18,7 @@ groups:
           severity: warning
         annotations:
           summary: "The site {{ $labels.site }} is more than 15 minutes behind."
-          description: "What it lacks is lost if this site is. 'cairn admin site status' says why."
+          description: "If the local site is lost, so are its unreplicated changes. Run 'cairn admin site status' to see the cause."
 
       - alert: SitesLackQuorum
         expr: cairn_federation_has_quorum == 0
@@ -26,8 +26,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} reaches too few sites, and refuses writes."
-          description: "Bring the other sites back, or remove those that are lost."
+          summary: "{{ $labels.instance }} cannot reach a quorum of sites, and is rejecting writes."
+          description: "Bring the other sites back online, or remove those that are permanently lost."
 
       - alert: SiteProblem
         expr: cairn_federation_problems > 0
@@ -35,5 +35,5 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Something stands in the way of replication at {{ $labels.instance }}."
-          description: "'cairn admin site status' names it."
+          summary: "{{ $labels.instance }} reports a problem with site replication."
+          description: "Run 'cairn admin site status' for details."

@@ -1,7 +1,7 @@
-# Four nodes in four zones of a Docker Swarm, each on the machine with the label of its zone, behind HAProxy:
-#   docker node update --label-add zone=a MACHINE        and so on, b to d
+# Four nodes in four zones of a Docker Swarm, behind HAProxy. Each node runs on the machine that is labeled with its zone.
+#   docker node update --label-add zone=a MACHINE        (repeat for zones b to d)
 #   docker stack deploy -c deploy/swarm/stack.yml cairn
-# docs/operating/containers.md says which secrets it needs, and how to update it: a new deployment restarts all nodes at once.
+# See docs/operating/containers.md for the required secrets and for upgrades. Redeploying the stack restarts all nodes at once.
 version: "3.8"
 
 x-node: &node
@@ -12,7 +12,7 @@ x-node: &node
     CAIRN_ROOT_PASSWORD_FILE: /run/secrets/cairn-root-password
     CAIRN_CLUSTER_SECRET_FILE: /run/secrets/cairn-cluster-secret
     CAIRN_MASTER_KEY_FILE: /run/secrets/cairn-master-keys
-    # Links to shared objects begin with it.
+    # The base URL of links to shared objects.
     CAIRN_SERVER_URL: ${CAIRN_SERVER_URL:-http://localhost:9000}
   secrets: [cairn-root-user, cairn-root-password, cairn-cluster-secret, cairn-master-keys]
   networks: [nodes]
@@ -21,7 +21,7 @@ x-node: &node
   cap_drop: [ALL]
 
 x-deploy: &deploy
-  # Nodes find each other by their own addresses, not by one that Swarm puts before a service.
+  # Nodes must reach each other at their own addresses, not through a virtual IP address of Swarm.
   endpoint_mode: dnsrr
   restart_policy:
     condition: any
@@ -37,7 +37,7 @@ services:
   node1:
     <<: *node
     hostname: node1
-    # On each machine volumes of its own; better the mounts of its disks:  - /mnt/drive1:/data1
+    # These volumes are local to the machine. Prefer mounts of its disks, for example:  - /mnt/drive1:/data1
     volumes: ["data1:/data1", "data2:/data2", "data3:/data3", "data4:/data4", "state:/var/lib/cairn"]
     deploy:
       <<: *deploy
@@ -47,7 +47,7 @@ services:
   node2:
     <<: *node
     hostname: node2
-    # On each machine volumes of its own; better the mounts of its disks:  - /mnt/drive1:/data1
+    # These volumes are local to the machine. Prefer mounts of its disks, for example:  - /mnt/drive1:/data1
     volumes: ["data1:/data1", "data2:/data2", "data3:/data3", "data4:/data4", "state:/var/lib/cairn"]
     deploy:
       <<: *deploy
@@ -57,7 +57,7 @@ services:
   node3:
     <<: *node
     hostname: node3
-    # On each machine volumes of its own; better the mounts of its disks:  - /mnt/drive1:/data1
+    # These volumes are local to the machine. Prefer mounts of its disks, for example:  - /mnt/drive1:/data1
     volumes: ["data1:/data1", "data2:/data2", "data3:/data3", "data4:/data4", "state:/var/lib/cairn"]
     deploy:
       <<: *deploy
@@ -67,7 +67,7 @@ services:
   node4:
     <<: *node
     hostname: node4
-    # On each machine volumes of its own; better the mounts of its disks:  - /mnt/drive1:/data1
+    # These volumes are local to the machine. Prefer mounts of its disks, for example:  - /mnt/drive1:/data1
     volumes: ["data1:/data1", "data2:/data2", "data3:/data3", "data4:/data4", "state:/var/lib/cairn"]
     deploy:
       <<: *deploy
@@ -77,7 +77,7 @@ services:
   haproxy:
     image: ${HAPROXY_IMAGE:-haproxy:3.0}
     environment:
-      # Docker's own name server: containers change their addresses.
+      # Docker's built-in DNS server. HAProxy needs it because container addresses change.
       NODE_DNS: 127.0.0.11:53
     configs:
       - source: haproxy

@@ -1,6 +1,6 @@
 # Adds three nodes for tables to stack.yml. Its HAProxy then serves their REST API on port 8081, and gRPC on 8080:
 #   docker stack deploy -c deploy/swarm/stack.yml -c deploy/swarm/tables.yml cairn
-# docs/operating/containers.md says which secrets it needs. The nodes keep nothing but a cache, and may run on any machine.
+# See docs/operating/containers.md for the required secrets. These nodes store only a cache, so they can run on any machine.
 version: "3.8"
 
 x-tables: &tables
@@ -25,7 +25,7 @@ x-tables: &tables
       reservations:
         memory: ${TABLES_MEMORY_LIMIT:-2g}
 
-# A service each, because the HAProxy file of MinIODB looks for these names, and Swarm gives replicas none.
+# Each node is a separate service, because MinIODB's HAProxy configuration expects these names and Swarm does not name replicas.
 services:
   miniodb-1:
     <<: *tables

@@ -1,34 +1,34 @@
-# What pods run. The cluster's machines must be able to pull it: see docs/operating/kubernetes.md.
+# The container image. All machines of the cluster must be able to pull it; see docs/operating/kubernetes.md.
 image: cairn:0.2.0
 
-# With four nodes any one may be away and all goes on; with two away, reads go on.
+# With four nodes, reads and writes continue if one node is offline. If two are offline, only reads continue.
 nodes: 4
 drivesPerNode: 4
 
-# The chart refuses to lower the number of nodes. Set this for one upgrade, after the last nodes have been drained.
+# The chart refuses to reduce the number of nodes unless this is set. Drain the last nodes first, then set it for one upgrade.
 drainedNodes: false
 
-# Of each drive. Drives are claimed from a storage class; without a name from the default one. Local disks are best: the store
-# keeps its own copies.
+# The size of each drive, and the storage class that provides it (the default class if empty). Local disks are best, because Cairn
+# provides its own redundancy.
 driveSize: 100Gi
 storageClass: ""
 
-# The secret with CAIRN_ROOT_USER, CAIRN_ROOT_PASSWORD and CAIRN_CLUSTER_SECRET, and any other setting that is one.
-# By default it is named like the release.
+# The Secret that holds CAIRN_ROOT_USER, CAIRN_ROOT_PASSWORD, CAIRN_CLUSTER_SECRET and any other confidential settings. Its default name
+# is the name of the release.
 secret: ""
 
-# Further settings, by the names in docs/reference/configuration.md, such as CAIRN_REGION: eu-west-1
+# Additional environment variables from docs/reference/configuration.md, such as CAIRN_REGION: eu-west-1
 environment: {}
 
-# SQL tables on ports 8081 (REST) and 8080 (gRPC) of the service. Their key is CAIRN_TABLES_API_KEYS in the secret; without it
-# one is derived from the root password.
+# Serves SQL tables on ports 8081 (REST) and 8080 (gRPC) of the service. Set their API key as CAIRN_TABLES_API_KEYS in the Secret.
+# Otherwise, a key is derived from the root password.
 tables: true
 
-# Two nodes on one machine fail together. Allow it only to try the store out on fewer machines.
+# Nodes on the same machine fail together. Allow this only to try out Cairn on fewer machines.
 shareMachines: false
 
-# OnDelete: deploy/kubernetes/upgrade.sh replaces one pod after the other, each when the store can spare it. RollingUpdate
-# needs no command, and does not wait until what a pod has missed is healed.
+# With OnDelete, you run deploy/kubernetes/upgrade.sh, which replaces each pod only when it is safe to stop. RollingUpdate needs no
+# command, but does not wait until a restarted pod has healed.
 updateStrategy: OnDelete
 
 # Each node sizes its caches, buffers and SQL workers from the memory limit: see docs/operating/memory.md. It needs at least 512Mi,

@@ -43,25 +43,25 @@ tests:
           - exp_labels: { severity: critical, job: cairn, instance: "node2:9000" }
             exp_annotations:
               summary: "Node node2:9000 is down."
-              description: "It does not answer Prometheus, or another node does not see it. Start it, or look at its log."
+              description: "Prometheus or another node cannot reach it. Start the node, or check its log."
           - exp_labels: { severity: critical, node: "node2:9000" }
             exp_annotations:
               summary: "Node node2:9000 is down."
-              description: "It does not answer Prometheus, or another node does not see it. Start it, or look at its log."
+              description: "Prometheus or another node cannot reach it. Start the node, or check its log."
       - eval_time: 8m
         alertname: QuorumAtRisk
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: "With one more drive lost, writes may be refused."
-              description: "1 drives are away. Bring them back, or replace them."
+              summary: "Writes may fail if one more drive goes offline."
+              description: "Offline drives: 1. Bring them back online, or replace them."
       - eval_time: 8m
         alertname: DriveFailed
         exp_alerts:
           - exp_labels: { severity: warning, node: "node2:9000", drive: d, state: offline }
             exp_annotations:
               summary: "Drive d of node2:9000 is offline."
-              description: "'cairn admin status' says why. Remove the cause, or replace the drive."
+              description: "Run 'cairn admin status' to see the cause. Fix it, or replace the drive."
       - eval_time: 8m
         alertname: WritesRefused
       - eval_time: 13m
@@ -69,8 +69,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: "Cairn refuses writes, or reads as well."
-              description: "Too few drives are there, or they are full. 'cairn admin status' says which."
+              summary: "Cairn is rejecting writes, and possibly reads."
+              description: "Too many drives are offline or full. Run 'cairn admin status' to see which."
       - eval_time: 9m
         alertname: HighDiskUsage
       - eval_time: 18m
@@ -79,7 +79,7 @@ tests:
           - exp_labels: { severity: warning, node: "node1:9000", drive: c }
             exp_annotations:
               summary: "Drive c of node1:9000 is 81 % full."
-              description: "Delete objects, or add drives: moving data to them takes time."
+              description: "Delete objects or add drives. Act early, because rebalancing onto new drives takes time."
       - eval_time: 9m
         alertname: ClockWrong
       - eval_time: 18m
@@ -88,14 +88,14 @@ tests:
           - exp_labels: { severity: warning, node: "node1:9000" }
             exp_annotations:
               summary: "The clock of node1:9000 is 30 s off."
-              description: "Set it right. From 15 minutes on, requests are refused."
+              description: "Synchronize the clock. Requests are rejected once it is off by 15 minutes."
       - eval_time: 0m
         alertname: CertificateEnds
         exp_alerts:
           - exp_labels: { severity: warning, instance: "node1:9000", use: nodes }
             exp_annotations:
-              summary: "The certificate that node1:9000 shows to nodes ends in 13d 0h 0m 0s."
-              description: "Put the renewed files in the place of the old ones. The node takes them without a restart."
+              summary: "The certificate that node1:9000 presents to nodes expires in 13d 0h 0m 0s."
+              description: "Replace the certificate files with renewed ones. The node reloads them without a restart."
 
   # Tables are well for half an hour, with a log that fills and is folded. Then everything is slow, and folds fail.
   - interval: 1m

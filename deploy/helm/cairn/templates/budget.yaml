@@ -1,4 +1,4 @@
-# Machines are emptied one after the other.
+# Allows Kubernetes to drain only one machine at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,4 +1,4 @@
-# For clients.
+# The service for clients.
 apiVersion: v1
 kind: Service
 metadata:
@@ -24,7 +24,7 @@ spec:
       targetPort: tables-grpc
     {{- end }}
 ---
-# For the nodes among themselves: each has a name of its own, before it is ready too, since none is without the others.
+# The service for traffic between nodes. Each pod gets its DNS name before it is ready, because it needs the others to become ready.
 apiVersion: v1
 kind: Service
 metadata:

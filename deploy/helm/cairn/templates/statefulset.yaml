@@ -15,12 +15,12 @@ metadata:
 spec:
   serviceName: {{ .Release.Name }}-nodes
   replicas: {{ int .Values.nodes }}
-  # All at once: none is ready before the others are there.
+  # Start all pods at once, because no pod becomes ready without the others.
   podManagementPolicy: Parallel
   updateStrategy:
     type: {{ .Values.updateStrategy }}
   {{- if eq .Values.updateStrategy "RollingUpdate" }}
-  # Time to heal what a pod has missed before the next one goes.
+  # Gives a restarted pod time to heal the writes that it missed before the next pod restarts.
   minReadySeconds: 60
   {{- end }}
   selector:
@@ -34,7 +34,7 @@ spec:
       automountServiceAccountToken: false
       # Otherwise Kubernetes sets variables such as CAIRN_PORT, which look like settings of the store.
       enableServiceLinks: false
-      # A node leaves (3 s) and drains (30 s) by default; leave it time to close its drives.
+      # By default, a stopping node serves for 3 s and drains requests for up to 30 s. It then needs time to close its drives.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -97,7 +97,7 @@ spec:
             - name: tables-metrics
               containerPort: 9090
             {{- end }}
-          # A node does not listen before it has found enough of the others and of its drives. That may take as long as it takes.
+          # A node listens only after it has found enough other nodes and drives, which can take arbitrarily long.
           startupProbe:
             httpGet:
               path: /health/live
@@ -137,7 +137,7 @@ spec:
             - name: cache
               mountPath: /tmp
       volumes:
-        # What queries keep of the files of tables.
+        # The query cache for table files.
         - name: cache
           emptyDir: {}
   volumeClaimTemplates:
@@ -153,7 +153,7 @@ spec:
           requests:
             storage: {{ $.Values.driveSize }}
     {{- end }}
-    # What a node remembers beside its drives, and audit records that wait for their receiver.
+    # Holds the node's state outside its drives, and audit records that have not been delivered yet.
     - metadata:
         name: state
       spec:
