@@ -1,6 +1,6 @@
 #!/bin/bash
 # Tests the console's page: eng/console.sh [check | journeys | install] [JUNIT-REPORT]
-#   check      types, unit tests, and that a new build gives the committed files (the default)
+#   check      generates the API types, checks all types, runs the unit tests, and compares a new build with wwwroot (the default)
 #   journeys   runs the page in Chromium against real nodes; needs the built server
 #   install    only downloads the packages
 # Needs Node.js 20 or newer and npm.

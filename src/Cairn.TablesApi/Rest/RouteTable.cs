@@ -95,7 +95,7 @@ internal static class RouteTable
     ];
 
     /// <summary>Behind /openapi/.</summary>
-    public static readonly Route[] Description = [new("GET", "v1.json", Operation.GetOpenApi, "", OpenApiDocument.AnswerAsync)];
+    public static readonly Route[] Description = [new("GET", "v1.json", Operation.GetOpenApi, "", TablesOpenApi.AnswerAsync)];
 
     private static Route Json<TRequest, TAnswer>(
         string method, string path, Operation operation, string summary, Func<RestCall, TRequest, Task<TAnswer>> handle)

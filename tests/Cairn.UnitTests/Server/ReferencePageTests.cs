@@ -1,6 +1,10 @@
 using System.CommandLine;
 using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Cairn.Admin.Metrics;
+using Cairn.Admin.Routing;
 using Cairn.Cli;
 using Cairn.Cli.Commands;
 using Cairn.Http.Targets;
@@ -11,6 +15,7 @@ using Cairn.Server.Options;
 using Cairn.Tables.Log;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Metrics;
+using Cairn.TablesApi.Rest;
 using Cairn.Telemetry.Metrics;
 using Cairn.UnitTests.Tidy;
 using Xunit;
@@ -23,6 +28,23 @@ namespace Cairn.UnitTests.Server;
 /// </summary>
 public sealed class ReferencePageTests
 {
+    private static readonly JsonSerializerOptions Indented = new()
+    {
+        WriteIndented = true,
+        NewLine = "\n",
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+    };
+
+    /// <summary>The console's API types are generated from this file and the next, so they cannot drift from the server.</summary>
+    [Fact]
+    public void The_committed_OpenAPI_document_matches_the_admin_API() =>
+        Compare("docs/reference/admin-api.openapi.json", AdminOpenApi.Create().ToJsonString(Indented) + "\n");
+
+    [Fact]
+    public void The_committed_OpenAPI_document_matches_the_tables_API() =>
+        Compare("docs/reference/tables-api.openapi.json", TablesOpenApi.Create().ToJsonString(Indented) + "\n");
+
     [Fact]
     public void The_configuration_page_shows_every_setting()
     {

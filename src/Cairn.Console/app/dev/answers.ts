@@ -1,6 +1,6 @@
 import type { Capacity, Cluster, Layout, LayoutPlan, Session, Verdict } from '../src/api/types.ts';
 
-export const session: Session = { user: 'ops', isRoot: true, end: '2099-01-01T00:00:00Z', actions: ['*'] };
+export const session: Session = { user: 'ops', account: '', isRoot: true, end: '2099-01-01T00:00:00Z', actions: ['*'] };
 
 export const verdict: Verdict = {
   code: 'well',
@@ -10,7 +10,6 @@ export const verdict: Verdict = {
   partitionsAtRisk: 0,
   partitionsWithoutWrites: 0,
   partitionsWithoutReads: 0,
-  since: null,
   asOf: new Date().toISOString(),
   missing: [],
   advice: [
@@ -18,7 +17,6 @@ export const verdict: Verdict = {
       code: 'driveFailing',
       subject: 'node2 /mnt/drive6',
       urgency: 'warn',
-      deadline: null,
       message: 'Drive /mnt/drive6 of node2 is likely to fail soon. Drain it while it can still be read.',
     },
   ],
@@ -39,6 +37,7 @@ const drive = (node: number, n: number): Cluster['nodes'][0]['drives'][0] => ({
   healing: 'idle',
   healProgress: 1,
   healFailures: 0,
+  errors: 0,
   path: `/mnt/drive${n}`,
   usedBytes: 9.1e12 - ((node * 7 + n * 3) % 5) * 1e11,
   freeBytes: 6.9e12,

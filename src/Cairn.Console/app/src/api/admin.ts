@@ -1,4 +1,5 @@
 import { Root } from '../root';
+import type { AdminFailure, AdminRequests as Requests, AdminResponses as Responses } from './generated';
 import { ApiError, query, retryAfter, send } from './request';
 import type * as T from './types';
 
@@ -7,7 +8,7 @@ export const Base = `${Root}/cairn/admin/v1/`;
 export async function readError(response: Response): Promise<ApiError> {
   const text = await response.text();
   try {
-    const said = JSON.parse(text) as { code?: string; message?: string; requestId?: string };
+    const said = JSON.parse(text) as Partial<AdminFailure>;
     return new ApiError(
       response.status,
       said.code ?? 'Unknown',
@@ -56,11 +57,11 @@ function sortDrives(cluster: T.Cluster): T.Cluster {
 export const admin = {
   session: () => get<T.Session>('session'),
   sessionAt: (bucket: string, prefix: string) => get<T.Session>(`session${query({ bucket, prefix })}`),
-  store: () => get<{ name?: string }>('session/store'),
+  store: () => get<Responses['GetStore']>('session/store'),
   signIn: (user: string, password: string) => post<T.Session>('session', { user, password }),
-  providers: () => get<{ name: string; displayName?: string }[]>('session/openid'),
-  beginOpenId: (name: string) => post<{ address: string; state: string }>(`session/openid${query({ name })}`),
-  finishOpenId: (returned: { code: string; state: string; issuer: string | null }) => post<T.Session>('session/openid/finish', returned),
+  providers: () => get<Responses['ListProviders']>('session/openid'),
+  beginOpenId: (name: string) => post<Responses['BeginOpenIdSignIn']>(`session/openid${query({ name })}`),
+  finishOpenId: (returned: Requests['SignInWithOpenId']) => post<T.Session>('session/openid/finish', returned),
   signOut: () => remove('session'),
 
   verdict: (signal?: AbortSignal) => get<T.Verdict>('verdict', signal),
@@ -71,12 +72,12 @@ export const admin = {
   /** With the background work and the drives' paths of all nodes; a silent node takes two seconds. */
   cluster: (signal?: AbortSignal) => get<T.Cluster>('cluster?jobs=all', signal).then(sortDrives),
   drive: (id: string, signal?: AbortSignal) => get<T.DriveReport>(`drives/${encodeURIComponent(id)}`, signal),
-  restart: () => post<{ instance: string }>('restart'),
+  restart: () => post<Responses['RestartNode']>('restart'),
   restartTurn: () => get<T.RestartTurn>('restart/turn', AbortSignal.timeout(10_000)),
-  restartInTurn: (node: string) => post<{ instance: string }>(`restart/turn${query({ node })}`),
+  restartInTurn: (node: string) => post<Responses['RestartInTurn']>(`restart/turn${query({ node })}`),
 
   heal: (signal?: AbortSignal) => get<T.Heal>('heal', signal),
-  beginHeal: (request: { bucket?: string; prefix?: string; verify?: boolean }) => post<T.Heal>('heal', request),
+  beginHeal: (request: Requests['StartHeal']) => post<T.Heal>('heal', request),
 
   layout: (signal?: AbortSignal) => get<T.Layout>('layout', signal),
   planLayout: (change: T.LayoutChange) => post<T.LayoutPlan>('layout/plan', change),
@@ -99,9 +100,8 @@ export const admin = {
   setQuota: (bucket: string, size: number) => call<void>('PUT', `quota${query({ bucket })}`, { size }),
   eventTargets: (signal?: AbortSignal) => get<T.EventTargetReport[]>('events/targets', signal),
 
-  shares: async (bucket: string, key: string) => (await get<{ shares: T.Share[] }>(`shares${query({ bucket, key })}`)).shares,
-  share: (request: { bucket: string; key: string; version: string | null; seconds: number }) =>
-    post<{ id: string; url: string; end: string }>('shares', request),
+  shares: async (bucket: string, key: string) => (await get<Responses['ListShares']>(`shares${query({ bucket, key })}`)).shares,
+  share: (request: Required<Requests['CreateShare']>) => post<Responses['CreateShare']>('shares', request),
   endShare: (id: string) => remove(`shares${query({ id })}`),
 
   users: () => get<T.User[]>('users'),
@@ -111,7 +111,7 @@ export const admin = {
   setUserPolicies: (name: string, policies: string[]) => post('users/policies', { name, policies }),
 
   groups: () => get<T.Group[]>('groups'),
-  addGroup: (request: { name: string; policies?: string[]; add?: string[] }) => post('groups', request),
+  addGroup: (request: T.Narrow<Requests['AddGroup'], { name: string }>) => post('groups', request),
   changeMembers: (name: string, add: string[], removed: string[]) => post('groups/members', { name, add, remove: removed }),
   removeGroup: (name: string) => remove(`groups${query({ name })}`),
   enableGroup: (name: string, on: boolean) => post(`groups/${on ? 'enable' : 'disable'}${query({ name })}`),
@@ -127,7 +127,7 @@ export const admin = {
   keys: () => get<T.AccessKey[]>('keys'),
   keyUsage: () => get<T.KeyUsage>('keys/usage'),
   addKey: (request: T.KeyRequest) => post<T.KeyReceipt>('keys', request),
-  editKey: (request: T.KeyRequest & { clear?: string[] }) => post('keys/edit', request),
+  editKey: (request: T.KeyRequest) => post('keys/edit', request),
   enableKey: (name: string, on: boolean) => post(`keys/${on ? 'enable' : 'disable'}${query({ name })}`),
   removeKey: (name: string) => remove(`keys${query({ name })}`),
   revokeSessions: (user: string) => post(`keys/revoke-sessions${query({ user })}`),

@@ -1,76 +1,24 @@
 import { get, open, put } from './admin';
 import { readEvents } from './events';
+import type { AdminFailure, AdminResponses as Responses } from './generated';
 import { ApiError } from './request';
+import type { Narrow } from './types';
 
-// The documents are those of Cairn.Client.Admin, which explains their fields.
-
-export interface Span {
-  step: string;
-  startMs: number;
-  durationMs: number;
-  node?: string;
-  drive?: number;
-  driveId?: string;
-  callMs?: number;
-  isSubstitute?: boolean;
-  isUnanswered?: boolean;
-  fault?: string;
+/** The fields of an audit record that the console shows. The OpenAPI document describes a record only as arbitrary JSON. */
+interface AuditRecord {
+  api: { parameters?: Record<string, unknown>; objects?: { objectName?: string }[] };
+  decision?: { allowed: boolean; policy?: string; statement?: number };
 }
 
-export interface Request {
-  time: string;
-  node: string;
-  id: string;
-  operation: string;
-  bucket?: string;
-  key?: string;
-  status: number;
-  error?: string;
-  user?: string;
-  accessKey?: string;
-  client?: string;
-  userAgent?: string;
-  receivedBytes: number;
-  sentBytes: number;
-  durationMs: number;
-  spans?: Span[];
-  record?: {
-    api: { parameters?: Record<string, unknown>; objects?: { objectName?: string }[] };
-    decision?: { allowed: boolean; policy?: string; statement?: number };
-  };
-}
-
-export interface LogLine {
-  time: string;
-  node: string;
-  sequence: number;
-  level: string;
-  source: string;
-  message: string;
-}
-
-export interface Setting {
-  name: string;
-  origin: string;
-  description: string;
-  value?: string;
-  source?: string;
-  isSecret: boolean;
-}
-
-export interface OfNodes {
-  missing: string[];
-  asOf: string;
-}
-
-export type Trace = OfNodes & { requests: Request[]; matched: number; seconds: number };
-export type Log = OfNodes & { lines: LogLine[]; omitted: number };
-export type Audit = OfNodes & { requests: Request[]; lost: number; unrecorded: string[]; next?: string };
-export type Settings = OfNodes & {
-  nodes: { node: string; settings: Setting[]; ignored: string[] }[];
-  conflicts: string[];
-  changeable?: Record<string, string[]>;
-};
+export type Request = Narrow<Responses['GetTrace']['requests'][number], { record?: AuditRecord }>;
+export type Span = NonNullable<Request['spans']>[number];
+export type Trace = Narrow<Responses['GetTrace'], { requests: Request[] }>;
+export type Audit = Narrow<Responses['GetAudit'], { requests: Request[] }>;
+export type Log = Responses['GetLog'];
+export type LogLine = Log['lines'][number];
+export type Settings = Responses['GetSettings'];
+export type Setting = Settings['nodes'][number]['settings'][number];
+export type OfNodes = Pick<Log, 'missing' | 'asOf'>;
 
 export const readAudit = (search: string, signal: AbortSignal) => get<Audit>(`audit${search}`, signal);
 export const readSettings = (signal: AbortSignal) => get<Settings>('settings', signal);
@@ -82,7 +30,7 @@ export async function follow<R>(path: string, signal: AbortSignal, take: (report
   try {
     for await (const { name, data } of readEvents((await open(path, signal)).body!)) {
       if (name === 'end') {
-        const { code, message, requestId } = JSON.parse(data) as { code: string; message: string; requestId: string };
+        const { code, message, requestId } = JSON.parse(data) as AdminFailure;
         throw new ApiError(200, code, message, requestId);
       }
 

@@ -32,6 +32,11 @@ test('a file in one piece has the hash of its content as ETag', async () => {
   expect(await etagOf(blob(new TextEncoder().encode('abc')), 0)).toBe(hash('abc').digest('hex'));
 });
 
+test('a file in parts has the hash of their hashes and their number as ETag', async () => {
+  const hashes = Buffer.concat(['ab', 'cd', 'e'].map(part => hash(part).digest()));
+  expect(await etagOf(blob(new TextEncoder().encode('abcde')), 2)).toBe(`${hash(hashes).digest('hex')}-3`);
+});
+
 test('a text has the hash of its bytes', () => {
   const text = `<Key>${'ü'.repeat(100)}</Key>`;
   expect(hex(md5Of(text))).toBe(hash(text).digest('hex'));

@@ -1,64 +1,26 @@
 import { get, open, post, put, remove } from './admin';
+import type { AdminResponses as Responses } from './generated';
 import { query } from './request';
+import type { Narrow } from './types';
 
-export interface Federation {
-  enabled: boolean;
-  node_id: string;
-  state: string;
-  replication_mode: string;
-  write_quorum: number;
-  has_quorum: boolean;
-  problems: string[];
-}
-
-export interface Site {
-  node_id: string;
-  id: string;
-  address: string;
-  state: 'starting' | 'joining' | 'active' | 'leaving' | 'failed' | 'left';
-  region: string;
-  last_seen: string | null;
-}
-
-/** What this site sends to another one. */
-export interface Destination {
-  /** null: that site does not follow this one yet. */
-  pending: number | null;
-  behind_ms: number;
-  lag: { p95_ms: number };
-  bytes_sent: number;
-  compared_so_far: number | null;
-  last_compared: string | null;
-}
-
+export type Federation = Responses['GetFederation'];
+export type Site = Narrow<
+  Responses['ListSites']['nodes'][number],
+  { state: 'starting' | 'joining' | 'active' | 'leaving' | 'failed' | 'left' }
+>;
+/** The progress of replication from this site to another. `pending` is null until that site follows this one. */
+export type Destination = Responses['GetReplication']['destinations'][number];
 export type Other = Site & Destination;
-
-export interface Write {
-  id: string;
-  site: string;
-  time: string;
-  size: number;
-}
-
-export interface Conflict {
-  bucket: string;
-  key: string;
-  reason: 'concurrent' | 'locked' | 'restored' | 'unfinished';
-  kept: Write;
-  current: Write | null;
-  is_open: boolean;
-}
-
-export interface SharedBucket {
-  name: string;
-  /** The ids of the sites that it is sent to. */
-  sites: string[];
-  is_filtered: boolean;
-}
+export type Conflict = Narrow<
+  Responses['ListConflicts']['conflicts'][number],
+  { reason: 'concurrent' | 'locked' | 'restored' | 'unfinished' }
+>;
+export type Write = Conflict['kept'];
+export type SharedBucket = Responses['ListSharedBuckets']['buckets'][number];
 
 export interface Sites {
   federation: Federation;
-  /** null: this store is no site. */
+  /** Null if this store is not a site. */
   own: Site | null;
   others: Other[];
 }
@@ -70,8 +32,8 @@ export const sites = {
     const federation = await get<Federation>('federation/status', signal);
     if (!federation.enabled) return { federation, own: null, others: [] };
     const [{ nodes }, { destinations }] = await Promise.all([
-      get<{ nodes: Site[] }>('federation/nodes', signal),
-      get<{ destinations: (Destination & { node_id: string })[] }>('federation/replication', signal),
+      get<Narrow<Responses['ListSites'], { nodes: Site[] }>>('federation/nodes', signal),
+      get<Responses['GetReplication']>('federation/replication', signal),
     ]);
     const others = nodes.slice(1).flatMap(site => {
       const sent = destinations.find(d => d.node_id === site.node_id);
@@ -80,13 +42,13 @@ export const sites = {
     return { federation, own: nodes[0]!, others };
   },
   conflicts: (from: string, signal: AbortSignal) =>
-    get<{ conflicts: Conflict[]; next: string | null }>(`federation/conflicts${query({ from })}`, signal),
+    get<Narrow<Responses['ListConflicts'], { conflicts: Conflict[] }>>(`federation/conflicts${query({ from })}`, signal),
   content: (conflict: Conflict, signal: AbortSignal) => open(`federation/conflicts/content${entry(conflict)}`, signal),
   restore: (conflict: Conflict) => post(`federation/conflicts/restore${entry(conflict)}`),
   drop: (conflict: Conflict) => remove(`federation/conflicts${entry(conflict)}`),
-  buckets: (signal: AbortSignal) => get<{ buckets: SharedBucket[]; next: string | null }>('federation/buckets', signal),
+  buckets: (signal: AbortSignal) => get<Responses['ListSharedBuckets']>('federation/buckets', signal),
   rules: (bucket: string, signal: AbortSignal) => get<object>(`federation/rules${query({ bucket })}`, signal),
   setRules: (bucket: string, json: string) => put(`federation/rules${query({ bucket })}`, json),
-  repair: () => post<{ unreached: string[] }>('federation/repair'),
+  repair: () => post<Responses['RepairSites']>('federation/repair'),
   remove: (id: string) => remove(`federation/nodes${query({ site: id })}`),
 };

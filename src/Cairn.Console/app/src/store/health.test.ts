@@ -9,6 +9,7 @@ const drive = (more: Partial<Drive> = {}): Drive => ({
   healing: 'idle',
   healProgress: 1,
   healFailures: 0,
+  errors: 0,
   isFull: false,
   ...more,
 });

@@ -13,7 +13,8 @@ function cluster(broken?: string) {
       if (since('c') < 3000) throw new ApiError(0, 'NoAnswer', '');
       const there = ['a', 'b', 'c'].filter(n => since(n) >= 3000);
       const isHealing = there.some(n => since(n) < 5000);
-      return { instances: Object.fromEntries(there.map(n => [n, left.has(n) ? 'new' : 'old'])), waitsFor: isHealing ? ['Healing.'] : [] };
+      const instances = Object.fromEntries(there.map(n => [n, left.has(n) ? 'new' : 'old']));
+      return { instances, waitsFor: isHealing ? ['Healing.'] : [], asOf: '' };
     },
     restart: async node => (left.set(node, now), { instance: 'old' }),
     pause: async () => void (now += 1000),

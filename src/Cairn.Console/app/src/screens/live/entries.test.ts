@@ -32,7 +32,8 @@ it('shows a log entry once when a new connection repeats it', () => {
 });
 
 it('calls a drive slow only beside faster ones of the same step', () => {
-  const spans = [4, 5, 9, 40].map(callMs => ({ step: 'readShard', startMs: 0, durationMs: 900, callMs }));
-  spans.push({ step: 'writeShard', startMs: 0, durationMs: 500, callMs: 500 });
+  const span = { startMs: 0, isSubstitute: false, isUnanswered: false };
+  const spans = [4, 5, 9, 40].map(callMs => ({ ...span, step: 'readShard', durationMs: 900, callMs }));
+  spans.push({ ...span, step: 'writeShard', durationMs: 500, callMs: 500 });
   expect(spans.filter(s => isSlow(s, spans)).map(s => s.callMs)).toEqual([40]);
 });
