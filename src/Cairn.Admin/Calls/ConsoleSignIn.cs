@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using Cairn.Admin.Sts;
 using Cairn.Admin.Sts.OpenId;
 using Cairn.Client.Admin;
 using Cairn.Http.Authentication;

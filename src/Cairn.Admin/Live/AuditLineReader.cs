@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using Cairn.Client.Admin;
-using Cairn.Http.Audit;
 using Cairn.Http.Tracing;
 using Cairn.Security.Policies.Documents;
 using Cairn.Telemetry;

@@ -2,9 +2,7 @@ using Cairn.Admin.Calls;
 using Cairn.Admin.Doctor;
 using Cairn.Admin.Live;
 using Cairn.Admin.Status;
-using Cairn.Client.Admin;
 using Cairn.Cluster.Questions;
-using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Http.Tracing;
 using Cairn.Security.Identities;
 

@@ -4,7 +4,6 @@ using Cairn.Admin.Minio;
 using Cairn.Admin.Operations;
 using Cairn.Admin.Sites;
 using Cairn.Client.Admin;
-using Microsoft.AspNetCore.Http;
 
 namespace Cairn.Admin.Routing;
 

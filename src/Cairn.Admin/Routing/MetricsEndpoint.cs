@@ -4,7 +4,6 @@ using Cairn.Http.Calls;
 using Cairn.Http.Errors;
 using Cairn.Http.Targets;
 using Cairn.S3.Requests;
-using Cairn.Security;
 using Cairn.Security.Identities;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;

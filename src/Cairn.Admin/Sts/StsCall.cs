@@ -4,7 +4,6 @@ using Cairn.Http.Errors;
 using Cairn.Http.Targets;
 using Cairn.Http.Xml;
 using Cairn.S3.Requests;
-using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Policies;

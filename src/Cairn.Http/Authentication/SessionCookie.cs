@@ -1,7 +1,6 @@
 using Cairn.Http.Calls;
 using Cairn.Http.Errors;
 using Cairn.Http.Hosting;
-using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Sessions;
 using Microsoft.AspNetCore.Http;

@@ -1,6 +1,5 @@
 using Cairn.Http.Calls;
 using Cairn.Http.Errors;
-using Cairn.Security;
 using Cairn.Security.Identities;
 
 namespace Cairn.Http.Authentication;

@@ -1,12 +1,8 @@
-using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Http.Errors;
 using Cairn.Http.Targets;
-using Cairn.Objects.Documents;
 using Cairn.Primitives.Checksums;
-using Cairn.Primitives.Ids;
 using Cairn.Security.Identities;
 using Cairn.Security.Policies;
-using Cairn.Security.Policies.Acls;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 

@@ -1,20 +1,15 @@
-using Cairn.Cluster.Transport;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Checks;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
-using Cairn.Objects.Layout;
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Passes;
-using Cairn.Objects.Scanning;
 using Cairn.Objects.Scrub;
 using Cairn.Objects.Usage;
 using Cairn.Objects.Writes;
-using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Store;

@@ -1,21 +1,15 @@
-using Cairn.Cluster.Transport;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
-using Cairn.Objects.Checks;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Layout;
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Multipart;
-using Cairn.Objects.Passes;
 using Cairn.Objects.Scanning;
 using Cairn.Objects.Scrub;
 using Cairn.Objects.Sites;
-using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;
-using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Store;
 

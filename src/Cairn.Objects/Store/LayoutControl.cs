@@ -1,6 +1,4 @@
-using Cairn.Cluster.Transport;
 using Cairn.Drives;
-using Cairn.Drives.Bays;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Checks;
@@ -8,10 +6,8 @@ using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Passes;
 using Cairn.Objects.Rebalance;
-using Cairn.Objects.Scanning;
 using Cairn.Objects.Scrub;
 using Cairn.Objects.Usage;
 using Cairn.Primitives.Ids;

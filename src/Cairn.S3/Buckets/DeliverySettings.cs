@@ -1,9 +1,7 @@
-using System.Text;
 using Cairn.Delivery.Events;
 using Cairn.Delivery.Replication;
 using Cairn.Http.Errors;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Events;
 using Cairn.S3.Requests;
 

@@ -8,7 +8,6 @@ using Cairn.Http.Xml;
 using Cairn.Objects;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Versions;
-using Cairn.Primitives.Codecs;
 using Cairn.S3.Replication;
 using Cairn.S3.Requests;
 using Microsoft.AspNetCore.Http;

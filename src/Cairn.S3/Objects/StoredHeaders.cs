@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Text;
 using Cairn.Delivery.Replication;
 using Cairn.Http;

@@ -15,7 +15,6 @@ using Cairn.Security.Identities;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Acls;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Primitives;
 
 namespace Cairn.S3.Requests;
 

@@ -1,5 +1,3 @@
-using Cairn.Security.Policies;
-
 namespace Cairn.S3.Settings;
 
 /// <summary>The names under which bucket settings are stored. They must never change.</summary>

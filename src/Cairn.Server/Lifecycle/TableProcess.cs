@@ -1,7 +1,6 @@
 using Cairn.Cli;
 using Cairn.Http.Audit;
 using Cairn.Server.Diagnostics;
-using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Hosting;
 using Cairn.Telemetry.Audit;
 using Microsoft.Extensions.Logging;

@@ -3,7 +3,6 @@ using System.Text;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.FunctionalTests.Hosting;
-using Cairn.Http.Targets;
 using Cairn.S3.Settings;
 using Xunit;
 

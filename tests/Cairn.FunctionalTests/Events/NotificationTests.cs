@@ -5,7 +5,6 @@ using Cairn.Delivery.Events;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.Http.Errors;
-using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Events;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Cairn.Admin.Health;
 using Cairn.Admin.Status;
 using Cairn.Client.Admin;
-using Cairn.Drives;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Http.Calls;
 using Cairn.S3.Settings;

@@ -8,7 +8,6 @@ using Cairn.Admin.Calls;
 using Cairn.Admin.Sts.OpenId;
 using Cairn.Http.Calls;
 using Cairn.Http.Hosting;
-using Cairn.Http.Targets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Events;
 using Cairn.Objects.Store;

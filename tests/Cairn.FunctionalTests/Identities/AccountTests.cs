@@ -5,7 +5,6 @@ using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Sharing;
 using Cairn.Security;
-using Cairn.Security.Identities;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Identities;

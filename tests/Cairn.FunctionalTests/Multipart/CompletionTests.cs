@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Xml.Linq;
 using Amazon.S3.Model;
 using Cairn.FunctionalTests.Hosting;
-using Cairn.Http.Targets;
 using Cairn.S3.Settings;
 using Xunit;
 

@@ -8,7 +8,6 @@ using Amazon.SecurityToken.Model;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.FunctionalTests.Sharing;
-using Cairn.Http.Targets;
 using Cairn.Primitives.SigV4;
 using Cairn.S3.Settings;
 using Xunit;

@@ -5,7 +5,6 @@ using Amazon.SecurityToken;
 using Amazon.SecurityToken.Model;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
-using Cairn.Http.Targets;
 using Cairn.S3.Settings;
 using Microsoft.AspNetCore.Http;
 using Microsoft.IdentityModel.Tokens;

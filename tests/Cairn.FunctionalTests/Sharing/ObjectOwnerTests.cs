@@ -1,7 +1,6 @@
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.Security;
-using Cairn.Security.Identities;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sharing;

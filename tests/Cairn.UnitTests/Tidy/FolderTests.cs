@@ -1,4 +1,3 @@
-using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Tables.IcebergRest;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;

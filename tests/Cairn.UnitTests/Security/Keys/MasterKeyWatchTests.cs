@@ -1,5 +1,4 @@
 using Cairn.Objects;
-using Cairn.Objects.Checks;
 using Cairn.Objects.Jobs;
 using Cairn.Security.Keys;
 using Cairn.UnitTests.Objects.Store;
