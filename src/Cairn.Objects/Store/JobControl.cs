@@ -1,14 +1,8 @@
-using Cairn.Drives.Bays;
-using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Checks;
-using Cairn.Objects.Documents;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Passes;
-using Cairn.Objects.Scrub;
-using Cairn.Objects.Usage;
 using Cairn.Objects.Writes;
 using Cairn.Primitives.Jobs;
 

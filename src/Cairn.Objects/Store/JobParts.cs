@@ -1,13 +1,8 @@
-using Cairn.Drives.Bays;
-using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Healing;
-using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Multipart;
-using Cairn.Objects.Scanning;
-using Cairn.Objects.Scrub;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 

@@ -1,15 +1,8 @@
 using Cairn.Drives;
-using Cairn.Drives.Registers;
-using Cairn.Objects.Buckets.Settings;
-using Cairn.Objects.Checks;
-using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
-using Cairn.Objects.Passes;
 using Cairn.Objects.Rebalance;
-using Cairn.Objects.Scrub;
-using Cairn.Objects.Usage;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Store;

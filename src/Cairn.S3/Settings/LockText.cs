@@ -1,5 +1,4 @@
 using System.Globalization;
-using Cairn.Http.Errors;
 using Cairn.Objects.Locks;
 
 namespace Cairn.S3.Settings;

@@ -1,4 +1,3 @@
-using Cairn.Tables.IcebergRest;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 using Xunit;
