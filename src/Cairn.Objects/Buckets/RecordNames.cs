@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Drives.Registers;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
@@ -24,5 +25,12 @@ internal sealed class RecordNames(BucketWalk buckets)
         }
 
         return _names.GetValueOrDefault(bucket, $"removed bucket {bucket.Value:x16}");
+    }
+
+    /// <summary>Makes the jobs of a store report the records that they skip under these names.</summary>
+    public static void UseFor(StoreEngine engine)
+    {
+        RecordNames names = new(new BucketWalk(engine.Quorum));
+        engine.Jobs.DescribeAsync = record => record is RegisterKey key ? names.DescribeAsync(key) : new($"{record}");
     }
 }

@@ -1,5 +1,4 @@
 using Cairn.Drives.Bays;
-using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Changes;
@@ -128,8 +127,7 @@ public sealed class ObjectStore : IAsyncDisposable
         StoreEngine engine = new(
             parts.Layout, parts.Drives, new RecordPieces(), parts.Environment, parts.Options, parts.Logger);
         Nearness.Measure(engine, parts.OwnDrives);
-        RecordNames names = new(new BucketWalk(engine.Quorum));
-        engine.Jobs.DescribeAsync = record => record is RegisterKey key ? names.DescribeAsync(key) : new($"{record}");
+        RecordNames.UseFor(engine);
         ObjectStore store = new(engine, parts);
         engine.Background.Start(store._sweep.RunAsync);
         engine.Background.Start(new PendingWatch(engine).RunAsync);

@@ -7,7 +7,6 @@ using Cairn.Drives.Bays;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Federation.Running;
-using Cairn.Http.Calls;
 using Cairn.Objects;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
@@ -30,12 +29,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Cairn.Server.Composition;
 
-/// <summary>A running node: drives, store and S3 endpoint, put together and taken apart in order.</summary>
+/// <summary>A running node. It starts its drives, store and APIs in order, and stops them in the reverse order.</summary>
 /// <remarks>
-/// Steps of the start: (1) which node this is, and its address, so that a port in use changes nothing; (2) its drives, which
-/// it waits for when it had some; (3) the store, together with the other nodes; (4) what it remembers of its drives, before
-/// anything is stored; (5) S3 on its address, which does not listen before the store can serve; (6) tables, which must not take
-/// a port from the store. The end goes the other way round, after the requests in flight.
+/// Steps: (1) find out which node this is and reserve its ports, so that a port in use leaves the drives unchanged; (2) open the
+/// drives, waiting for any that the node had before; (3) form the store with the other nodes; (4) record the drives' identities
+/// before any data is stored; (5) listen for S3 requests; (6) start tables last, so that they cannot take one of the store's ports.
 /// </remarks>
 internal sealed class Node : IAsyncDisposable
 {
@@ -46,17 +44,9 @@ internal sealed class Node : IAsyncDisposable
     private readonly DriveLog _driveLog;
     private readonly StoreFormation _formation;
     private readonly ClientEndpoints _endpoints;
-    private readonly ServingState _serving;
 
-    private Node(
-        LocalDriveSet drives,
-        StoreFormation formation,
-        ClientEndpoints endpoints,
-        ServingState serving,
-        DriveLog driveLog,
-        ILogger logger)
+    private Node(LocalDriveSet drives, StoreFormation formation, ClientEndpoints endpoints, DriveLog driveLog, ILogger logger)
     {
-        _serving = serving;
         Drives = drives;
         _formation = formation;
         _endpoints = endpoints;
@@ -127,11 +117,9 @@ internal sealed class Node : IAsyncDisposable
             CredentialDirectory credentials = new(new(root.User, root.Password), identities) { IsRootAllowed = model.IsRootAllowed };
             Site? site = model.Site is null ? null : await SiteOpening.StartAsync(model.Site, credentials, store, environment, logs);
             RootPasswordRenewal.Start(model, root, credentials, store.Jobs, logger, stop);
-            ServingState serving = new();
             TableHost? tables = TablesOf(model, root, addresses, own, (store, environment), logs);
             ApiParts parts = new()
             {
-                Serving = serving,
                 Memory = environment.Memory,
                 Options = model.S3,
                 Store = store,
@@ -159,8 +147,7 @@ internal sealed class Node : IAsyncDisposable
             store.Healing.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
             store.Jobs.StartLifecycle(LifecycleOf(model, own, formation));
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
-            return new(drives, formation, endpoints, serving, driveLog, logger)
-                { Parts = parts, Telemetry = api.Telemetry, Tables = tables };
+            return new(drives, formation, endpoints, driveLog, logger) { Parts = parts, Telemetry = api.Telemetry, Tables = tables };
         }
         catch
         {
@@ -170,15 +157,15 @@ internal sealed class Node : IAsyncDisposable
     }
 
     /// <summary>Ends when the admin API was asked to restart this node.</summary>
-    public Task RestartRequested => _serving.RestartRequested;
+    public Task RestartRequested => Parts.Serving.RestartRequested;
 
     /// <summary>
-    /// Tells balancers and the other nodes, serves on until they have heard it, then stops accepting requests and waits
-    /// for those in flight, up to the configured times.
+    /// Notifies load balancers and the other nodes, and keeps serving until they have noticed. Then stops accepting requests and
+    /// waits for those in flight, up to the configured timeouts.
     /// </summary>
     public async Task LeaveAsync(ServerModel model)
     {
-        _serving.Leave();
+        Parts.Serving.Leave();
         Tables?.Leave();
         Log.Leaving(_logger, model.LeaveTime.TotalSeconds);
         Task delay = Task.Delay(model.LeaveTime);

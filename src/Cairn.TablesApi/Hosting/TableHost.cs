@@ -58,7 +58,8 @@ public sealed class TableHost : IAsyncDisposable
                 ? new NodeTableStore(parts.Store!, _model.Bucket)
                 {
                     DefaultEncryption = parts.DefaultEncryption,
-                    ApplyBucketSettings = parts.ApplyBucketSettings!,
+                    ApplyBucketSettings = parts.ApplyBucketSettings
+                        ?? throw new ArgumentException("A store needs ApplyBucketSettings.", nameof(parts)),
                 }
                 : new S3TableStore(_client, _model.Bucket),
             metrics);

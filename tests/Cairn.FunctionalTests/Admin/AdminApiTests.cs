@@ -8,6 +8,7 @@ using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
+using Cairn.Server.Diagnostics;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Admin;
@@ -26,8 +27,8 @@ public sealed class AdminApiTests(S3Server server)
         using AdminClient client = new(Options(S3Server.SecretKey));
         ClusterStatus status = await client.GetClusterAsync(TestContext.Current.CancellationToken);
         NodeStatus node = Assert.Single(status.Nodes);
-        Assert.Equal("node", status.AnsweredBy);
-        Assert.Equal(("node", "active", "0.0-test"), (node.Name, node.State, node.Version));
+        Assert.Equal(server.NodeName, status.AnsweredBy);
+        Assert.Equal((server.NodeName, "active", ProgramVersion.Text), (node.Name, node.State, node.Version));
         Assert.Equal(4, node.Drives.Count);
         Assert.All(node.Drives, drive => Assert.Equal("online", drive.State));
         Assert.All(node.Drives, drive => Assert.True(Directory.Exists(drive.Path)));

@@ -20,7 +20,7 @@ public sealed class NodeQuestionTests(S3Server server) : IDisposable
         DriveStatus listed = (await _root.Admin.GetClusterAsync(Cancellation)).Nodes[0].Drives[1];
         DriveReport report = await _root.Admin.GetDriveAsync(listed.Id, Cancellation);
         Assert.Equal((listed.Id, listed.Path, "online"), (report.Drive.Id, report.Drive.Path, report.Drive.State));
-        Assert.Equal((1_024, 1_024, "node"), (report.Holds, report.Partitions, Assert.Single(report.SeenBy).Node));
+        Assert.Equal((1_024, 1_024, server.NodeName), (report.Holds, report.Partitions, Assert.Single(report.SeenBy).Node));
         Assert.Equal("NoSuchDrive", (await RefusalOf(_root.Admin.GetDriveAsync("a b/ü", Cancellation))).Code);
     }
 
@@ -65,7 +65,7 @@ public sealed class NodeQuestionTests(S3Server server) : IDisposable
     public async Task Looking_at_the_nodes_gives_no_right_to_change_or_restart_them()
     {
         using TestUser user = await TestUser.AddAsync(server, "diagnostics");
-        Assert.Contains("node", (await user.Admin.GetRestartTurnAsync(Cancellation)).Instances);
+        Assert.Contains(server.NodeName, (await user.Admin.GetRestartTurnAsync(Cancellation)).Instances);
         Assert.Equal("AccessDenied", (await RefusalOf(user.Admin.RestartInTurnAsync("none", Cancellation))).Code);
         Assert.Equal("AccessDenied", (await RefusalOf(user.Admin.ChangeSettingAsync("CAIRN_LOG_LEVEL", null, null, Cancellation))).Code);
         Assert.Equal("InvalidArgument", (await RefusalOf(_root.Admin.RestartInTurnAsync("none", Cancellation))).Code);

@@ -77,6 +77,7 @@ public sealed class S3Server : IAsyncLifetime
             ["CAIRN_CONSOLE_ADDRESS"] = "off",
             ["CAIRN_ROOT_USER"] = AccessKey,
             ["CAIRN_ROOT_PASSWORD"] = SecretKey,
+            ["CAIRN_REGION"] = "us-east-1",
             ["CAIRN_DOMAIN"] = Domain,
             ["CAIRN_MASTER_KEY_FILE"] = MasterKeyFile,
             ["CAIRN_LIFECYCLE_DAY_SECONDS"] = "2",

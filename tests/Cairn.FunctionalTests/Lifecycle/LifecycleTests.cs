@@ -3,6 +3,7 @@ using System.Text.Json;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.S3.Settings;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Lifecycle;
@@ -50,25 +51,27 @@ public sealed class LifecycleTests(S3Server server)
     [Fact]
     public async Task Answers_say_when_an_object_expires_and_by_which_rule()
     {
+        // The node's own days last two seconds, and these responses need real ones.
+        RawS3 raw = new(await server.StartAsync(new S3Options()), server.Signer);
         string bucket = await server.NewBucketAsync();
-        await server.Raw.PutAsync($"/{bucket}/before", "x");
+        await raw.PutAsync($"/{bucket}/before", "x");
         await SetAsync(
             bucket,
             Rule("a rule \"1\"", "", new LifecycleRuleExpiration { Days = 3_000 }),
             Rule("far", "", new LifecycleRuleExpiration { Days = 30_000 }));
         DateTimeOffset start = DateTimeOffset.UtcNow;
-        RawResponse put = await server.Raw.PutAsync($"/{bucket}/k", "x");
+        RawResponse put = await raw.PutAsync($"/{bucket}/k", "x");
         string Expected(DateTimeOffset made) => string.Create(
             CultureInfo.InvariantCulture, $"expiry-date=\"{made.UtcDateTime.Date.AddDays(3_001):R}\", rule-id=\"a%20rule%20%221%22\"");
         Assert.Contains(put.Header("x-amz-expiration"), (string[])[Expected(start), Expected(DateTimeOffset.UtcNow)]);
         string expiry = put.Header("x-amz-expiration")!;
-        Assert.Equal(expiry, (await server.Raw.GetAsync($"/{bucket}/k")).Header("x-amz-expiration"));
-        Assert.Equal(expiry, (await server.Raw.SendAsync(new RawRequest("HEAD", $"/{bucket}/before"))).Header("x-amz-expiration"));
-        RawResponse copied = await server.Raw.PutAsync($"/{bucket}/l", "", ("x-amz-copy-source", $"/{bucket}/k"));
+        Assert.Equal(expiry, (await raw.GetAsync($"/{bucket}/k")).Header("x-amz-expiration"));
+        Assert.Equal(expiry, (await raw.SendAsync(new RawRequest("HEAD", $"/{bucket}/before"))).Header("x-amz-expiration"));
+        RawResponse copied = await raw.PutAsync($"/{bucket}/l", "", ("x-amz-copy-source", $"/{bucket}/k"));
         Assert.Equal(expiry, copied.Header("x-amz-expiration"));
 
         string other = await server.NewBucketAsync();
-        Assert.Null((await server.Raw.PutAsync($"/{other}/k", "x")).Header("x-amz-expiration"));
+        Assert.Null((await raw.PutAsync($"/{other}/k", "x")).Header("x-amz-expiration"));
     }
 
     [Fact]

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Primitives.Memory;
+using Cairn.S3.Settings;
 using Cairn.Server.Composition;
 using Cairn.Server.Options;
 using Cairn.TablesApi.Configuration;
@@ -74,6 +75,7 @@ internal sealed class TestTables : IAsyncDisposable
         TableHost host = new(new TableHostParts(model, new SystemEntropy(), new ThreadPoolScheduler(), Errors)
         {
             Store = server.Store, RootPassword = () => S3Server.SecretKey, StoreAddress = server.Address, Host = IPAddress.Loopback,
+            ApplyBucketSettings = BucketDefaults.Apply,
             Memory = memory ?? MemoryBudget.CreateAmple(TimeProvider.System),
         });
         await host.StartAsync();

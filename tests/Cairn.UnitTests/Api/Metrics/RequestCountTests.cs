@@ -1,4 +1,6 @@
+using Cairn.Http.Calls;
 using Cairn.Http.Targets;
+using Cairn.Http.Tracing;
 using Cairn.S3.Requests;
 using Cairn.S3.Routing;
 using Cairn.S3.Settings;
@@ -49,7 +51,10 @@ public sealed class RequestCountTests
     public void Counting_a_request_allocates_nothing()
     {
         const int Requests = 1_000;
-        S3Services services = new(new S3Options(), null!, TimeProvider.System, null!, null!);
+        S3Services services = new(new S3Options(), null!, TimeProvider.System, null!, null!)
+        {
+            Meter = new RequestMeter(TimeProvider.System, [.. OperationTable.Rows.Select(row => ("s3", (IApiOperation)row))]),
+        };
         using S3Call call = new(services, new DefaultHttpContext(), "")
         {
             Match = OperationTable.Match("GET", ResourceLevel.Object, S3Query.Empty, hasCopySource: false),

@@ -25,15 +25,17 @@ public sealed class ChangeCursorTests
     });
 
     [Fact]
-    public void A_cursor_at_the_end_is_idle_until_the_log_grows() => StoreFixture.Run(async store =>
-    {
-        ChangeCursor cursor = await FollowAsync(store);
-        Assert.False(cursor.IsIdle);
-        await ReadAsync(cursor);
-        Assert.True(cursor.IsIdle);
-        await PutAsync(store, "a");
-        Assert.False(cursor.IsIdle);
-    });
+    public void A_cursor_at_the_end_is_idle_until_the_log_grows() => StoreFixture.Run(
+        async store =>
+        {
+            ChangeCursor cursor = await FollowAsync(store);
+            Assert.False(cursor.IsIdle);
+            await ReadAsync(cursor);
+            Assert.True(cursor.IsIdle);
+            await PutAsync(store, "a");
+            Assert.False(cursor.IsIdle);
+        },
+        arePeers: true);
 
     [Fact]
     public void A_cursor_behind_the_confirmed_position_reports_a_gap() => StoreFixture.Run(async store =>

@@ -5,6 +5,7 @@ using Cairn.Drives.Local;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Shards;
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
@@ -67,6 +68,7 @@ internal sealed class QuorumFixture : IAsyncDisposable
         StoreLayout layout = LayoutPlanner.PlanFirst(
             [.. fixture.Drives.Select(drive => new LayoutDrive(drive.Id, "node"))]);
         fixture.Engine = fixture.Compose(relayout?.Invoke(layout) ?? layout, options ?? new QuorumOptions());
+        RecordNames.UseFor(fixture.Engine);
         return fixture;
     }
 
