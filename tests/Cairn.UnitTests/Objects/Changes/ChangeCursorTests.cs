@@ -25,7 +25,7 @@ public sealed class ChangeCursorTests
     });
 
     [Fact]
-    public void A_cursor_at_the_end_is_idle_until_the_log_grows() => StoreFixture.Run(
+    public void A_cursor_at_the_end_is_idle_until_the_log_grows() => StoreFixture.RunSeed(
         async store =>
         {
             ChangeCursor cursor = await FollowAsync(store);
@@ -35,6 +35,7 @@ public sealed class ChangeCursorTests
             await PutAsync(store, "a");
             Assert.False(cursor.IsIdle);
         },
+        seed: 1,
         arePeers: true);
 
     [Fact]
