@@ -34,7 +34,9 @@ public sealed class AdminApiTests(S3Server server)
         Assert.All(node.Drives, drive => Assert.True(Directory.Exists(drive.Path)));
         Assert.All(node.Drives, drive => Assert.True(drive is { UsedBytes: > 0, FreeBytes: > 0, IsFull: false, Problem: null }));
         Assert.True(status is { CanWrite: true, Reasons.Count: 0 });
-        Assert.Equal(new LayoutStatus(1, 4, 2, 1), status.Layout);
+
+        // The first use of a feature raises the epoch, and other tests share this store.
+        Assert.True(status.Layout is { Epoch: >= 1, Width: 4, StandardParity: 2, ReducedParity: 1 });
     }
 
     [Fact]

@@ -63,7 +63,7 @@ public sealed class TelemetryTests
 
         await Eventually.HoldsAsync(() => Got("traces", "s3 CreateBucket", "traced-bucket"));
         await Eventually.HoldsAsync(() => Got("metrics", "cairn_drive_free_bytes", "cairn_request_duration_seconds", "CreateBucket"));
-        await Eventually.HoldsAsync(() => node.CountInLog("collector takes metrics again") > 0);
+        await Eventually.HoldsAsync(() => node.CountInLog("collector is accepting metrics again") > 0);
         Assert.Equal(0, await node.StopAsync());
         await Eventually.HoldsAsync(() => Got("logs", "Cairn.Server", "requests in flight"));
 

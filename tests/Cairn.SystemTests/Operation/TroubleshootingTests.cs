@@ -27,8 +27,8 @@ public sealed class TroubleshootingTests
         await otherClient.AddUserAsync(new UserRequest { Name = "alice", AccessKey = "alice", SecretKey = $"{Hidden}-key" }, limit.Token);
         await ReadUntilAsync(trace, report => report.Requests.Any(request => request.Node == name));
 
-        // The webhook is away, which the log says with its address.
-        await client.FollowLogAsync([("node", name), ("text", "audit records wait")], limit.Token)
+        // The webhook is offline, and the log names its address.
+        await client.FollowLogAsync([("node", name), ("text", "audit records cannot be delivered")], limit.Token)
             .FirstAsync(report => report.Lines.Count > 0, limit.Token);
         while ((await client.GetAuditAsync([("text", "alice")], limit.Token)).Requests.Count == 0)
         {
