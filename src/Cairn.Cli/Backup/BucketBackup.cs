@@ -39,7 +39,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
         if (!mustList && (_run.BucketCreated ?? created) != created)
         {
             throw new BackupException("The bucket was recreated since the last run, so missing objects would be recorded as deleted. "
-                + "If you are restoring it, finish that first. Then run once with --list.");
+                + "If you are restoring the bucket, finish the restore first. Then run the backup once with --list.");
         }
 
         Dictionary<string, string> settings = await bucket.ReadSettingsAsync(cancellationToken);

@@ -48,12 +48,14 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         _hasLocks = present.ContainsKey(RestoredSettings.ObjectLock) || (setsUp && settings.ContainsKey(RestoredSettings.ObjectLock));
         if (!_hasLocks && settings.ContainsKey(RestoredSettings.ObjectLock))
         {
-            progress.Tell($"{target.Name} has no object lock, so retention and legal holds are skipped. Add --settings to enable it.");
+            progress.Tell($"{target.Name} has no object lock, so retention and legal holds are skipped. "
+                + "Add --settings to enable object lock.");
         }
 
         if (setsUp && present.Keys.Except(settings.Keys).ToArray() is [_, ..] newer)
         {
-            progress.Tell($"These settings did not exist at the restore time and remain in effect: {string.Join(", ", newer)}.");
+            progress.Tell("These bucket settings were added after the time that you are restoring to, "
+                + $"and they remain in effect: {string.Join(", ", newer)}.");
         }
 
         if (!exists)
@@ -108,7 +110,8 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             : null;
         if (problem is null && options.Time < run.FirstTime)
         {
-            progress.Tell("The restore time is before the first backup run. Versions permanently deleted before that run are missing.");
+            progress.Tell("You are restoring to a time before the first backup run. "
+                + "Versions that were permanently deleted before that run are missing.");
         }
 
         return problem is null ? settings : throw new BackupException($"The backup of this bucket {problem}");
@@ -202,7 +205,8 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
 
         if (matched < pair.Listed.Length)
         {
-            throw new RefusedException("The bucket has other versions of this key. Restore into a new bucket, or omit --versions.");
+            throw new RefusedException("The destination bucket has versions of this key that differ from the backup. "
+                + "Restore into a new bucket, or omit --versions.");
         }
 
         Interlocked.Add(ref _equalCount, matched == wanted.Length ? 1 : 0);

@@ -16,7 +16,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
     /// <summary>A key that is replaced this often between listing and reading waits for the next run.</summary>
     private const int MostAttempts = 4;
 
-    private const string Replaced = "It was replaced each time before it could be read.";
+    private const string Replaced = "The object was replaced each time before it could be read. The next run will try again.";
 
     public static async Task<S3ListedVersion[]> ListAsync(IBucket bucket, string key, CancellationToken cancellationToken) =>
         KeyPair.OldestFirst(await bucket.ListAsync(key, isFewWanted: true, cancellationToken)

@@ -33,7 +33,8 @@ internal sealed class BenchPlanReader
     private readonly Option<int?> _objects = new("--objects")
     {
         HelpName = "number",
-        Description = "The number of objects to prepare for reading. For put, the maximum number to write, without a warm-up.",
+        Description = "The number of objects to prepare for reading. "
+            + "With --op put, it is the maximum number of objects to write, and the warm-up is skipped.",
     };
 
     private readonly Option<int> _folders = new("--folders")
@@ -44,7 +45,8 @@ internal sealed class BenchPlanReader
     };
 
     private readonly Option<string> _partSize = Text(
-        "--part-size", "size", "Upload larger objects in parts of this size (S3 requires at least 5MiB); 0 disables this.", "0");
+        "--part-size", "size", "The part size for multipart uploads of larger objects (S3 requires at least 5MiB). "
+            + "0 disables multipart uploads.", "0");
 
     private readonly Option<bool> _byFolder = new("--by-folder")
     {

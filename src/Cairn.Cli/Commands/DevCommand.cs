@@ -27,7 +27,7 @@ internal static class DevCommand
         };
         Option<int> nodes = Number("--nodes", "The number of nodes.", 4);
         Option<int> drives = Number("--drives", "The number of drives per node.", 4);
-        Option<int> port = Number("--port", "The S3 port of the first node. Each further node adds 10.", 9000);
+        Option<int> port = Number("--port", "The S3 port of the first node. Each further node's port is 10 higher.", 9000);
         var folder = new Option<string>("--folder")
         {
             HelpName = "directory",

@@ -63,7 +63,8 @@ internal static class HealText
         }
         else if (report.Verify)
         {
-            output.WriteLine("Contents were not compared with their ETags because a node runs an older version. Use an upgraded node.");
+            output.WriteLine("Contents were not compared with their ETags because a node runs an older version. "
+                + "Run the check through an upgraded node.");
         }
 
         output.WriteLine(report switch

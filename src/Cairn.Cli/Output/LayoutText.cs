@@ -14,7 +14,7 @@ internal static class LayoutText
         {
             output.WriteLine(
                 $"{report.Waiting} partition shards are waiting to move, {report.UnderWay} are moving, "
-                + $"{report.ToDrop} are waiting to be dropped");
+                + $"{report.ToDrop} are waiting to be dropped from their old drives");
         }
 
         if (report.Moved.Shards > 0)

@@ -78,7 +78,8 @@ internal static class StatusText
         {
             output.WriteLine();
             output.WriteLine($"Drive {drive.Id} lacks {drive.HealFailures} items that cannot be rebuilt now, such as {drive.Unhealed}.");
-            output.WriteLine("Bring the drives that hold them back online. If those drives are permanently lost, delete the objects.");
+            output.WriteLine("Bring the drives that hold the other shards of these items back online. "
+                + "If those drives are permanently lost, delete the objects.");
         }
 
         if (status.QueuedRepairs > 0)

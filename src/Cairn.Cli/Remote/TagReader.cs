@@ -8,7 +8,7 @@ internal sealed class TagReader(S3Client client, string bucket, Action<string> w
 {
     private readonly PermissionProbe _probe = new(key => warn(
         $"Tags are skipped where this access key cannot read them, for example on {bucket}/{SafeText.Of(key)}. "
-        + "Allow s3:GetObjectTagging and s3:GetObjectVersionTagging."));
+        + "Grant the access key s3:GetObjectTagging and s3:GetObjectVersionTagging."));
 
     /// <param name="key">The key of the object.</param>
     /// <param name="version">Its version; null for the current one.</param>

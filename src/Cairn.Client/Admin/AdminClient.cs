@@ -130,7 +130,7 @@ public sealed partial class AdminClient(S3ClientOptions options) : IDisposable
         }
         catch (JsonException failure)
         {
-            throw new HttpRequestException("The response is not from the admin API.", failure);
+            throw new HttpRequestException("The response is not from the admin API. Check that the endpoint is a Cairn node.", failure);
         }
     }
 

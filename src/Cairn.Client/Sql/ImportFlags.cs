@@ -7,14 +7,15 @@ public static class ImportFlags
     [
         ("separator", "char", "The field separator of a text file; use tab for the tab character."),
         ("decimal", "comma|point", "The decimal separator in numbers."),
-        ("dates", "dmy|mdy", "The date order: 01/02/2024 is in February (dmy) or January (mdy)."),
+        ("dates", "dmy|mdy", "The order of day and month in dates: 01/02/2024 is February 1 with dmy, and January 2 with mdy."),
         ("time-zone", "zone", "The time zone for times without one, such as Europe/Berlin (default: UTC)."),
         ("encoding", "name", "The character encoding, such as windows-1250 or shift_jis."),
         ("header-line", "number", "The line that has the column names; 0 if there is none."),
         ("last-line", "number", "The last line to load. Later lines, such as totals, are skipped."),
         ("sheet", "name", "The sheet to load, if the workbook has several."),
         ("id-column", "name", "The column that becomes the id of a row (default: id)."),
-        ("timestamp-column", "name", "The column that becomes the timestamp of a row; none uses the load time (default: timestamp)."),
+        ("timestamp-column", "name", "The column that becomes the timestamp of a row (default: timestamp). "
+            + "Specify none to use the time of the load."),
         ("types", "list", "The types of new columns, such as 'zip:string;price:decimal(10,2)'."),
     ];
 

@@ -45,7 +45,8 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
             string[] added = [.. (await ReadTypesAsync(table, cancellationToken)).Except(known).Select(type => $"{type.Key} {type.Value}")];
             notes.InsertRange(0, added.Length > 0 ? [$"New columns: {string.Join(", ", added)}."] : []);
             notes.AddRange(receipt.Misfits.Take(3).Select(misfit => $"Row {misfit.Index + 1}: {misfit.Message}"));
-            notes.AddRange(receipt.MisfitRows > 3 ? [$"{receipt.MisfitRows} rows have a value in the column {FixedColumns.Rest}."] : []);
+            notes.AddRange(receipt.MisfitRows > 3 ? [$"{receipt.MisfitRows} rows have a value in the column {FixedColumns.Rest}, "
+                + "which holds values that do not fit the table's columns."] : []);
             return new ImportReport(receipt.Rows, notes);
         }
         catch (TableException failure) when (failure.Error == TableError.Invalid && line is not null)

@@ -112,7 +112,8 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
 
         if (IsTime && options.IsDayFirst == false && _dotted is var (dottedLine, dotted))
         {
-            throw Problem.At(dottedLine, $"{Problem.Show(dotted)} is a date with dots, so its day comes first. Check the option dates.");
+            throw Problem.At(dottedLine, $"{Problem.Show(dotted)} is a date with dots, so its day comes first. "
+                + "Set the option dates to dmy, or omit that option.");
         }
 
         Note(notes, options);
@@ -172,7 +173,7 @@ internal sealed class ColumnSurvey(int index, string name, string? wanted)
                 : null,
             IsTime && _shortYear is not null ? "two-digit years were read as 1969 to 2068" : null,
             Type == "timestamptz" && _lacksZone && options.TimeZone is null
-                ? "times without a time zone were read as UTC; see the option time_zone"
+                ? "times without a time zone were read as UTC; to use another zone, set the option time_zone"
                 : null,
         ];
         notes.AddRange(assumed.OfType<string>().Select(sentence => $"In the column {name}, {sentence}."));

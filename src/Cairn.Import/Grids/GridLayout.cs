@@ -75,7 +75,8 @@ internal sealed partial class GridLayout
             || (row.Cells[0].Text.StartsWith("# ", StringComparison.Ordinal) && row.Cells[0].Text.Length > 2))];
         if (rows is not [var header, ..])
         {
-            throw Problem.At(sample[0].Line, "no line looks like a header. Set the option header_line to its line, or to 0 for none.");
+            throw Problem.At(sample[0].Line, "no line looks like a header. "
+                + "Set the option header_line to the header's line number, or to 0 if there is no header.");
         }
 
         // A table of one column has no titles above it, and one with its header in another row has more cells there.
@@ -96,8 +97,8 @@ internal sealed partial class GridLayout
         if (_grid.HasFixedWidth && row.Cells.Count <= Columns[^1].Index)
         {
             throw Problem.At(
-                row.Line, $"the row has {row.Cells.Count} field(s), but the header has {Columns[^1].Index + 1}. Complete or remove it, "
-                + "or set the option last_line to skip the end of the file.");
+                row.Line, $"the row has {row.Cells.Count} field(s), but the header has {Columns[^1].Index + 1}. Complete or remove "
+                + "the row, or set the option last_line to skip the end of the file.");
         }
 
         if (row.Filled > Columns.Count(column => !row[column.Index].IsEmpty))

@@ -45,7 +45,8 @@ internal static class GridRows
         {
             string cleaned = ColumnName.Clean(column.Title);
             string name = own.Remove(cleaned) && taken.Add(cleaned) ? cleaned : ColumnName.Claim(cleaned, taken);
-            notes.AddRange(name == cleaned ? [] : [$"The column {Problem.Show(column.Title)} was renamed to {name}: its name is in use."]);
+            notes.AddRange(name == cleaned ? [] : [$"The column {Problem.Show(column.Title)} was renamed to {name}: "
+                + "the original name is already in use."]);
             string? type = name == options.IdColumn ? "string" : name == options.TimestampColumn ? "timestamptz" : null;
             return new ColumnSurvey(column.Index, name, type ?? options.FindType(name));
         })];

@@ -112,7 +112,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             cancellationToken);
         return days.Count <= TableLimits.JobDays
             ? [.. days.Select(text => int.Parse(text, CultureInfo.InvariantCulture))]
-            : throw TableException.Invalid($"The rows span too many days ({days.Count}); each day needs a file. Check the timestamps.");
+            : throw TableException.Invalid($"The rows span too many days ({days.Count}); "
+                + "each day needs a separate file. Check for incorrect timestamps, or write fewer days at a time.");
     }
 
     private async Task WriteDaysAsync(

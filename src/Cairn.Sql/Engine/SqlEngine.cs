@@ -184,7 +184,8 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             throw new TableException(TableError.Stopped, $"The statement was stopped after {limit.TotalSeconds:0.#} s while fetching "
-                + "files. The fetched files stay cached: run it again, narrow it down, or raise the node's query timeout.");
+                + "files. The fetched files stay cached. Run the statement again, narrow it down, "
+                + "or raise the node's query timeout (--tables-query-seconds).");
         }
     }
 }

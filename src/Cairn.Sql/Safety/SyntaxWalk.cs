@@ -91,7 +91,8 @@ internal sealed partial class SyntaxWalk
             && !(column is [var keyword] && FunctionRules.IsChangingKeyword(keyword));
         if (FunctionRules.IsRefused(function))
         {
-            throw TableException.Invalid($"The function {function} is not available: it accesses the SQL engine, not your tables.");
+            throw TableException.Invalid($"The function {function} is not available: "
+                + "it accesses the internals of the SQL engine, not your tables.");
         }
 
         switch (type)

@@ -56,7 +56,7 @@ internal sealed class WorkerPool(IdleWorkers workers, WorkerLimits limits, int s
             throw _closing.IsCancellationRequested
                 ? new TableException(TableError.Unavailable, "This node is stopping. Send the statement again.")
                 : new TableException(TableError.Stopped, $"The statement was stopped after {limit.TotalSeconds:0.#} s. Narrow it down, "
-                    + "for example by timestamp, or raise the node's query timeout.");
+                    + "for example by timestamp, or raise the node's query timeout (--tables-query-seconds).");
         }
         finally
         {
@@ -72,7 +72,8 @@ internal sealed class WorkerPool(IdleWorkers workers, WorkerLimits limits, int s
         {
             if (Interlocked.Increment(ref _callers) > MaxWaiting || !await _free.WaitAsync(limit, cancellationToken))
             {
-                throw new TableException(TableError.Busy, "All SQL workers are busy. Try again, or give the node more workers.");
+                throw new TableException(TableError.Busy, "All SQL workers are busy. Try again, "
+                    + "or give the node more workers (--tables-workers).");
             }
         }
         finally

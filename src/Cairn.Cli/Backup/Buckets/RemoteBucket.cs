@@ -185,7 +185,8 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     }
 
     private static PermissionProbe CreateProbe(string bucket, string what, string action, Action<string> warn) => new(key => warn(
-        $"{what} are skipped where this access key cannot read them, for example on {bucket}/{SafeText.Of(key)}. Allow {action}."));
+        $"{what} are skipped where this access key cannot read them, for example on {bucket}/{SafeText.Of(key)}. "
+            + $"Grant the access key {action}."));
 
     private static byte[] Join(byte[][] blocks)
     {

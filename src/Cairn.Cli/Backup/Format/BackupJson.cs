@@ -36,7 +36,8 @@ internal sealed partial class BackupJson : JsonSerializerContext
         }
         catch (Exception failure) when (failure is JsonException or InvalidOperationException or InvalidDataException)
         {
-            throw new BackupException($"{file} holds a record that this version cannot read. Use the version that wrote the backup.");
+            throw new BackupException($"{file} holds a record that this version of Cairn cannot read. "
+                + "Use the version that wrote the backup.");
         }
     }
 }

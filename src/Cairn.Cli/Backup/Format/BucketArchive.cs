@@ -66,7 +66,8 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
         {
             if (!file.AsSpan().StartsWith(Magic))
             {
-                throw new BackupException($"{name} has format {file[Magic.Length - 1]}. Use the version of Cairn that wrote it.");
+                throw new BackupException($"{name} has format version {file[Magic.Length - 1]}, which is not supported. "
+                    + "Use the version of Cairn that wrote it.");
             }
 
             CheckKey(name, file);
@@ -98,12 +99,14 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
         if (!await files.TryCreateAsync(name, file, cancellationToken)
             || (await ListRunsAsync(cancellationToken)).LastOrDefault() > run.Number)
         {
-            throw new BackupException("Another command wrote to this backup concurrently. The backup is intact; run one at a time.");
+            throw new BackupException("Another command wrote to this backup concurrently. "
+                + "The backup is intact. Run only one command on it at a time.");
         }
 
         if (await files.ReadAsync(name, 0, MostRunBytes, cancellationToken) is not { } stored || !stored.AsSpan().SequenceEqual(file))
         {
-            throw new BackupException($"The target accepted {name} but does not return it. Check the target and delete that file.");
+            throw new BackupException($"The backup storage accepted {name} but does not return it. "
+                + "Check the storage and delete that file.");
         }
     }
 
@@ -113,7 +116,8 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
         byte[] bytes = await files.ReadAsync(name, block.Offset, block.Length, cancellationToken)
             ?? throw (await files.ListAsync(RunFolder, cancellationToken).AnyAsync(cancellationToken)
                 ? Lost("is missing from the backup.")
-                : new BackupException($"{name} is missing, and so is the rest of the backup. Reconnect its disk and try again."));
+                : new BackupException($"{name} is missing, and so is the rest of the backup. "
+                    + "Reconnect the disk that holds the backup and try again."));
         return key.TryOpen(name, block.Offset, bytes)
             ?? throw Lost($"is damaged, truncated or has been replaced (at byte {block.Offset}).");
 
@@ -127,7 +131,7 @@ internal sealed partial class BucketArchive(IBackupFiles files, BackupKey key, s
     {
         if (file.Length >= HeaderBytes && file.StartsWith(Magic) && !file[Magic.Length..].StartsWith(key.Id))
         {
-            throw new BackupException($"The key is wrong: {name} was written with a different key. Provide this backup's key.");
+            throw new BackupException($"The key is wrong: {name} was written with a different key. Provide this backup's encryption key.");
         }
     }
 

@@ -57,7 +57,7 @@ internal sealed class PackWriter(BucketArchive archive, long run)
 
         if (_sizes.Count > 0)
         {
-            throw new BackupException($"The target accepted {_sizes.Keys.First()} but did not store all of it. Check the target.");
+            throw new BackupException($"The backup storage accepted {_sizes.Keys.First()} but did not store all of it. Check the storage.");
         }
     }
 
@@ -68,7 +68,8 @@ internal sealed class PackWriter(BucketArchive archive, long run)
     {
         if (!pack.IsEmpty && !await archive.Files.TryCreateAsync(archive.PackFolder + name, pack, cancellationToken))
         {
-            throw new BackupException($"The target reports that {archive.PackFolder}{name} already exists. Check the target.");
+            throw new BackupException($"The backup storage reports that the new file {archive.PackFolder}{name} already exists. "
+                + "Check the storage.");
         }
     }
 }

@@ -28,7 +28,7 @@ internal static class ChangesCommand
                 The first call subscribes to the bucket and prints no changes. The store then keeps each change until this command
                 has printed it, for at most 7 days. Each subscriber to the same bucket needs its own name (--as).
                 A change may be printed twice, and a change that was superseded within a second may be omitted. If two changes
-                affect the same version, the one with the higher ballot is the later one.
+                affect the same version, the one with the higher ballot (a logical timestamp) is the later one.
                 """,
         };
         var bucket = new Argument<string>("BUCKET") { Description = "The bucket." };
@@ -60,8 +60,8 @@ internal static class ChangesCommand
             if (taken.IsNew)
             {
                 await Console.Error.WriteLineAsync(
-                    $"{follower} is a new follower, so earlier changes are not printed. This also happens when a follower was "
-                    + "dropped after 7 days or because it fell too far behind.");
+                    $"{follower} is a new follower of the change log, so earlier changes are not printed. A subscriber also "
+                    + "counts as new if the store dropped it after 7 days or because it fell too far behind.");
             }
 
             await PrintAsync(client, taken, followed, parsed.GetValue(follow), cancellationToken);

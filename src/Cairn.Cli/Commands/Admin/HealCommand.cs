@@ -52,7 +52,8 @@ internal static class HealCommand
             if (await TryStartAsync(client, request, cancellationToken) is not { } report)
             {
                 await Console.Error.WriteLineAsync(
-                    $"cairn admin heal: {endpoint.Endpoint} runs an older release that cannot start a check; use an upgraded node");
+                    $"cairn admin heal: {endpoint.Endpoint} runs an older release that cannot start a check; "
+                        + "set --endpoint to an upgraded node");
                 return ExitCodes.Unavailable;
             }
 

@@ -93,7 +93,7 @@ internal static class LayoutCommand
         var epoch = new Option<long?>("--epoch")
         {
             HelpName = "number",
-            Description = "Refuse the change unless the layout is still at this epoch, as planned.",
+            Description = "Refuse the change unless the layout still has this epoch (version number), which layout plan prints.",
         };
         command.Add(epoch);
         AdminAction.Set(command, "admin layout apply", async (parsed, target, cancellationToken) =>

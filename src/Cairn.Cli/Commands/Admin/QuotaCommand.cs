@@ -30,7 +30,8 @@ internal static class QuotaCommand
             "Sets a bucket's quota. Writes that would exceed it are rejected.",
             [new("Through any node", "cairn admin quota set photos 500GiB --endpoint http://node1:9000")])
         {
-            Notes = "Old versions count toward the quota. Setting the first quota implies 'cairn admin usage --keep'.",
+            Notes = "Old versions count toward the quota. "
+                + "Setting the first quota also turns on usage tracking, as 'cairn admin usage --keep' does.",
         };
         Argument<string> bucket = NamedCommand.Name("BUCKET");
         Argument<string> size = new("SIZE") { Description = "The quota, such as 500GiB." };

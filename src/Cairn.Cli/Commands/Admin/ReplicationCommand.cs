@@ -20,7 +20,7 @@ internal static class ReplicationCommand
         BuildStatus(),
         NamedCommand.Build(
             "replication resync",
-            "Compares all objects that match the rules with a target, and sends those that differ.",
+            "Compares a bucket with a target, and sends the objects that match the replication rules and differ on the target.",
             Arn,
             "Started a resync with",
             static (client, arn, token) => client.ResyncRemoteTargetAsync(arn, token),
@@ -113,7 +113,7 @@ internal static class ReplicationCommand
         Option<bool> json = NamedCommand.Json();
         var command = new CommandWithExamples(
             "status",
-            "Shows the targets, what was sent to each, what is pending, and why.",
+            "Shows the replication targets, what was sent to each, and what is still pending and why.",
             [new("Through any node", "cairn admin replication status --endpoint http://node1:9000")])
         {
             json,

@@ -34,7 +34,7 @@ internal static class RestartCommand
         var patience = new Option<int>("--patience")
         {
             HelpName = "seconds",
-            Description = "The timeout for a node to come back and be fully healed.",
+            Description = "How long to wait for each node to come back and be fully healed.",
             DefaultValueFactory = _ => 300,
         };
         Option<string?> before = Text("--before", "A command to run before each node restarts, to install a new release on it.");

@@ -19,7 +19,7 @@ internal static class RotateCommand
     {
         var command = new CommandWithExamples(
             "rotate",
-            "Switches all objects to the current master key, which new objects use. Object data is not rewritten.",
+            "Switches existing objects to the current master key (the key that new objects use). Object data is not rewritten.",
             [
                 new("Replace all older keys", "cairn admin encryption rotate --endpoint http://node1:9000"),
                 new("Replace one key only", "cairn admin encryption rotate --from main-2026 --endpoint http://node1:9000"),
@@ -53,7 +53,8 @@ internal static class RotateCommand
             foreach (MasterKeyStatus key in defaults)
             {
                 string buckets = string.Join(", ", key.DefaultOf!);
-                Console.WriteLine($"The default encryption of {buckets} uses {key.Name}. Change it and rotate again.");
+                Console.WriteLine($"The default encryption of {buckets} uses {key.Name}. "
+                    + "Change that bucket setting to another key and rotate again.");
             }
 
             if (free.Length > 0)
@@ -63,7 +64,8 @@ internal static class RotateCommand
 
             Console.WriteLine(needed.Length == 0
                 ? $"Keep {rotation.Target}: objects need it."
-                : $"Still needed: {string.Join(", ", needed)}. Keep them in the file; see 'cairn admin encryption status' and the logs.");
+                : $"Still needed: {string.Join(", ", needed)}. Keep them in the master key file; "
+                    + "see 'cairn admin encryption status' and the logs.");
             return needed.Length == 0 ? ExitCodes.Success : ExitCodes.Findings;
         });
         return command;

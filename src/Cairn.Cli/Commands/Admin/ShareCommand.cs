@@ -33,7 +33,8 @@ internal static class ShareCommand
             "Creates a link that lets anyone read an object.",
             [new("Valid for one day", $"cairn admin share create photos/2026/beach.jpg --expires 1d {AnyNode}")])
         {
-            Notes = "A link is shown once and is valid for at most 7 days. It stops working if its creator loses read permission.",
+            Notes = "A link is shown once and is valid for at most 7 days. "
+                + "The link stops working if the user who created it loses permission to read the object.",
         };
         Argument<string> target = Target();
         Option<DateTimeOffset?> expires = ExpiryOption.Build();

@@ -17,7 +17,7 @@ internal static class SiteCommand
         BuildStatus(),
         BuildRules(),
         BuildConflicts(),
-        BuildEntry("restore", "Restores an entry of the conflict log to its object, or to another key."),
+        BuildEntry("restore", "Restores a write from the conflict log to its original key, or to another key."),
         BuildEntry("drop", "Removes an entry from the conflict log of this site."),
         Build(
             "repair", "Makes this site and the others compare all their data and fetch what they lack.", "", async (_, client, token) =>
@@ -35,7 +35,8 @@ internal static class SiteCommand
             "Removed the site",
             static (client, site, token) => client.RemoveSiteAsync(site, token),
             "SITE"),
-        Build("leave", "Removes this site permanently, once another site has all of its data. This site keeps its objects.", "",
+        Build("leave", "Removes this site from the federation permanently, once another site has all of this site's data. "
+            + "This site keeps its objects.", "",
             async (_, client, token) =>
         {
             await client.LeaveFederationAsync(token);
@@ -86,7 +87,7 @@ internal static class SiteCommand
 
     private static CommandWithExamples BuildRules()
     {
-        Option<string?> bucket = NamedCommand.Text("--bucket", "name", "Use this bucket's rules instead of the federation's.");
+        Option<string?> bucket = NamedCommand.Text("--bucket", "name", "Show or replace this bucket's rules, not the rules for all sites.");
         Option<string?> set = NamedCommand.Text("--set", "json", "Replace the rules; {} removes them.");
         CommandWithExamples command = Build(
             "rules",
@@ -109,7 +110,7 @@ internal static class SiteCommand
         Option<string?> bucket = NamedCommand.Text("--bucket", "name", "List only the conflicts in this bucket.");
         Option<bool> json = NamedCommand.Json();
         CommandWithExamples command =
-            Build("conflicts", "Lists the conflict log, which keeps the writes that lost a conflict.", "", async (parsed, client, token) =>
+            Build("conflicts", "Lists the conflict log: writes that another write superseded.", "", async (parsed, client, token) =>
         {
             List<ConflictReport> all = [];
             for (string? from = ""; from is not null;)

@@ -19,7 +19,7 @@ internal static class UsageCommand
                 new("A prefix", "cairn admin usage photos/2026/ --endpoint http://node1:9000"),
             ])
         {
-            Notes = "Sizes include old versions, but neither parity nor unfinished uploads.",
+            Notes = "Sizes include old versions. They exclude erasure-coding parity and unfinished uploads.",
         };
         Argument<string?> target =
             new("BUCKET/PREFIX") { Description = "The bucket or prefix (default: all buckets).", Arity = ArgumentArity.ZeroOrOne };
@@ -72,7 +72,7 @@ internal static class UsageCommand
         }
         else if (report.Buckets.Any(bucket => bucket.Usage is null))
         {
-            output.WriteLine("Buckets without a size are still being counted, or you lack permission to list them.");
+            output.WriteLine("If a bucket shows no size, it is still being counted, or you lack permission to list it.");
         }
     }
 

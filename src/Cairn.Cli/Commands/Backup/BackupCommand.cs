@@ -71,7 +71,8 @@ internal static class BackupCommand
             "Reads and checks every byte that a restore could need.",
             [new("Check the whole backup", "cairn backup verify /mnt/backup")])
         {
-            Notes = BackupLocation.Notes + "\nThe exit code is 4 if versions are damaged or missing, and 1 if the catalog is.",
+            Notes = BackupLocation.Notes + "\nThe exit code is 4 if versions are damaged or missing, "
+                + "and 1 if the backup's catalog (its index of versions) is damaged or missing.",
         };
         Option<long?> number = BuildRunNumber();
         Set(command, (parsed, backup, buckets, token) => backup.ForEachAsync(buckets, async (archive, progress) =>
@@ -89,7 +90,7 @@ internal static class BackupCommand
     {
         CommandWithExamples command = new(
             "prune",
-            "Deletes backup data that is needed only to restore to times before the --keep period.",
+            "Deletes old backup data. Afterward, you can restore only to times within the --keep period.",
             [new("Keep a month", "cairn backup prune /mnt/backup --keep 30d")])
         {
             Notes = BackupLocation.Notes + "\nThe latest state of each bucket is always kept.",

@@ -23,7 +23,8 @@ internal sealed class BackupRunCommand
     private readonly Argument<string[]> _buckets = BackupCommand.BuildBuckets();
     private readonly Option<TimeSpan?> _every = BackupCommand.BuildDuration("--every", "Run again at this interval until stopped.");
     private readonly Option<TimeSpan?> _keep = BackupCommand.BuildDuration("--keep", "Prune data older than this (daily with --every).");
-    private readonly Option<bool> _list = new("--list") { Description = "Compare a listing instead of reading the change log." };
+    private readonly Option<bool> _list =
+        new("--list") { Description = "Find changes by listing the bucket instead of reading the change log." };
 
     public static Command Build()
     {

@@ -59,7 +59,8 @@ internal static class AuditCommand
 
         if (page.Unrecorded.Count > 0)
         {
-            EntryOutput.Note($"There is no audit file on {string.Join(", ", page.Unrecorded)}. Start nodes with --audit-file to keep one.");
+            EntryOutput.Note($"There is no audit file on {string.Join(", ", page.Unrecorded)}. "
+                + "Start nodes with --audit-file to record requests.");
         }
 
         return isWhole ? ExitCodes.Success : ExitCodes.Findings;

@@ -17,7 +17,8 @@ internal static class TraceCommand
                 new("Find the drive that delays slow requests", "cairn admin trace --slower-than 200 --spans"),
             ])
         {
-            Notes = "If more requests match than --rate allows, a random sample is printed. The sampled share goes to standard error.",
+            Notes = "If more requests match than --rate allows, a random sample is printed. "
+                + "The numbers of printed and matching requests are reported on standard error.",
         };
         QueryOptions query = new QueryOptions(command).Requests()
             .Flag("--spans", "Show the time spent on authorization, on each drive and on sending.")

@@ -26,7 +26,8 @@ internal static class AccountCommand
             "ID"));
         command.Add(NamedCommand.Build(
             "account disable",
-            "Blocks sign-in for all users of an account. Its buckets are kept, and others can use them as their policies allow.",
+            "Blocks sign-in for all users of an account. "
+                + "Its buckets are kept, and users of other accounts can still use them where policies allow.",
             Example,
             "Disabled",
             static (client, id, token) => client.DisableAccountAsync(id, token),

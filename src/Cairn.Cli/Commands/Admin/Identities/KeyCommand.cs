@@ -198,7 +198,7 @@ internal static class KeyCommand
     {
         var command = new CommandWithExamples(
             "show",
-            "Shows an access key with its own policy, without its secret key.",
+            "Shows an access key and the key's own policy. The secret key is not shown.",
             [new("Through any node", $"cairn admin key show BACKUP {AnyNode}")]);
         Argument<string> name = NamedCommand.Name("KEY");
         command.Add(name);

@@ -16,7 +16,7 @@ internal static class UserCommand
         command.Add(BuildShow());
         command.Add(NamedCommand.Build(
             "user remove",
-            "Removes a user with its access keys and group memberships.",
+            "Removes a user, together with the user's access keys and group memberships.",
             "alice",
             "Removed",
             static (client, name, token) => client.RemoveUserAsync(name, token)));

@@ -68,7 +68,8 @@ internal sealed class BucketImport(S3Client client, AdminClient admin, ImportRep
             {
                 report.Refuse(
                     $"lifecycle of bucket {bucket}",
-                    "Set it after all versions have been copied, because the rules act on the versions that are present.");
+                    "Set the lifecycle rules after all versions have been copied. "
+                    + "Otherwise the rules would act on an incomplete set of versions.");
             }
 
             foreach (string file in documents.Keys.Order(StringComparer.Ordinal))

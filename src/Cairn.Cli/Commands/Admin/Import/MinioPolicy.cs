@@ -81,7 +81,8 @@ internal sealed class MinioPolicy
         List<string> actions = Read(statement, element);
         if (isDenial && Has(actions, "s3:ListBucket") != Has(actions, ListVersions))
         {
-            _differences.Add("In Cairn, a Deny blocks version listings. MinIO allows them if either list action is still permitted.");
+            _differences.Add("In Cairn, a Deny blocks version listings. "
+                + "MinIO allows them if either s3:ListBucket or s3:ListBucketVersions is still permitted.");
         }
 
         AddImplied(actions);
@@ -101,7 +102,7 @@ internal sealed class MinioPolicy
             bool hasAction = Has(actions, action);
             if (hasAction != Has(actions, further) && (hasAction ? isGrant : isDenial))
             {
-                _differences.Add($"In Cairn, {request} also needs {further}. Check that it is allowed for the same objects.");
+                _differences.Add($"In Cairn, {request} also needs {further}. Check that this action is allowed for the same objects.");
             }
         }
 
@@ -141,7 +142,7 @@ internal sealed class MinioPolicy
             // A wildcard in the middle of the name would also match the keys of other buckets.
             if (bucket.TrimEnd('*').AsSpan().ContainsAny('*', '?'))
             {
-                _notes.Add($"{resource} includes the buckets themselves in MinIO, but not in Cairn. Add them to {element}.");
+                _notes.Add($"{resource} includes the buckets themselves in MinIO, but not in Cairn. Add the buckets' ARNs to {element}.");
             }
             else
             {
