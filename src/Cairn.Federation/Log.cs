@@ -22,7 +22,7 @@ internal static partial class Log
     [LoggerMessage(
         8006,
         LogLevel.Warning,
-        "This site's state is older than the other sites last saw, as after a restore. "
+        "This site's data is older than what the other sites last saw here, which happens after a restore from a backup. "
         + "Old objects that the other sites lack will be moved to the conflict log")]
     public static partial void Restored(ILogger logger);
 }

@@ -140,7 +140,7 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
         try
         {
             T document = JsonSerializer.Deserialize(body.Span, type)
-                ?? throw new S3Exception(S3Error.InvalidRequest.Because("The document is null."));
+                ?? throw new S3Exception(S3Error.InvalidRequest.Because("The request body must be a JSON document other than null."));
             return JsonTexts.AreValid(body.Span) ? document : throw new S3Exception(S3Error.InvalidRequest.Because(
                 "The document contains an invalid string: bytes that are not UTF-8, or half of a surrogate pair (\\uD800 to \\uDFFF)."));
         }

@@ -116,7 +116,7 @@ internal static class Diagnosis
             yield break;
         }
 
-        const string Remedy = "Raise --memory, or the memory limit of its container or service.";
+        const string Remedy = "Raise --memory, or the memory limit of the node's container or service.";
         bool hasTables = memory.Shares.Any(share => share is { Name: MemoryExposition.Queries, CapacityBytes: > 0 });
         long minimum = hasTables ? MemoryBudget.MinBytesWithTables : MemoryBudget.MinBytes;
         if (memory.LimitBytes < minimum)
@@ -124,7 +124,8 @@ internal static class Diagnosis
             yield return new Advice(
                 "memorySmall",
                 machine.Node,
-                $"The node has {memory.LimitBytes >> 20} MiB but needs {minimum >> 20} MiB{(hasTables ? " with tables" : "")}. {Remedy}",
+                $"The node has {memory.LimitBytes >> 20} MiB of memory but needs {minimum >> 20} MiB"
+                + $"{(hasTables ? " with tables" : "")}. {Remedy}",
                 memory.LimitBytes < MemoryBudget.MinBytes ? Bad : Warn);
         }
 

@@ -33,7 +33,7 @@ internal static class MountRules
             yield return (
                 "mountShared",
                 $"These {sameDevice.Length} drives share one file system, "
-                    + $"so they fail together and its free space is counted once per drive. {Move}",
+                    + $"so they fail together, and the same free space is counted for each of them. {Move}",
                 Diagnosis.Warn);
         }
         else if (sameDevice[0].MountPoint == "/")
@@ -61,9 +61,9 @@ internal static class MountRules
     {
         "xfs" or "ext4" => null,
         "tmpfs" or "ramfs" => ($"{fileSystem} is in memory: the data is lost when the machine restarts.", Diagnosis.Bad),
-        "overlay" => ("overlay is a container's own layer: the data is deleted with the container.", Diagnosis.Bad),
+        "overlay" => ("The drive is on a container's overlay file system: the data is deleted with the container.", Diagnosis.Bad),
         "nfs" or "nfs4" or "cifs" or "smb3" or "9p" or "ceph" =>
-            ($"{fileSystem} is a network file system: drives on one server fail together, and syncs are slow.", Diagnosis.Warn),
+            ($"{fileSystem} is a network file system: drives on the same file server fail together, and syncs are slow.", Diagnosis.Warn),
         _ => ($"Cairn is not tested on {fileSystem}.", Diagnosis.Warn),
     };
 

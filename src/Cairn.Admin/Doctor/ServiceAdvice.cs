@@ -52,7 +52,7 @@ internal static class ServiceAdvice
         }
         catch (S3Exception failure)
         {
-            string cause = $"Their state cannot be read. {failure.Error.Message}";
+            string cause = $"The state of replication and event delivery cannot be read. {failure.Error.Message}";
             found.Add(new Advice("replicationFailing", "Replication and events", cause, Bad));
         }
 

@@ -18,15 +18,15 @@ internal static class SettingRules
         (
             "CAIRN_LIFECYCLE_DAY_SECONDS",
             value => value != "86400",
-            "Lifecycle rules delete objects earlier than they specify. Unset this variable outside tests."),
+            "Objects are deleted earlier than their lifecycle rules specify. Unset this variable outside tests."),
         (
             "CAIRN_WAIT_PERCENT",
             value => value != "100",
-            "Slow drives time out too early, and new drives vote too early. Unset this variable outside tests."),
+            "Slow drives time out too early, and replaced drives count toward quorums too early. Unset this variable outside tests."),
         (
             "CAIRN_SCRUB_SECONDS",
             value => value == "0",
-            "Damaged data is detected only when a client reads it. Unset this variable for a weekly scrub."),
+            "Damaged data is detected only when a client reads it. Unset this variable to check all data weekly."),
         (
             "CAIRN_IDENTITY_LDAP_INSECURE",
             IsOn,

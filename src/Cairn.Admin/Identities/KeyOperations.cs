@@ -80,7 +80,7 @@ internal static class KeyOperations
         KeyRequest request = await call.ReadAsync(IdentityJson.Default.KeyRequest);
         if (request.AccessKey is not { } name || request.User is not null)
         {
-            return S3Error.InvalidRequest.Because("Specify the access key but no user. The owner of a key cannot be changed.");
+            return S3Error.InvalidRequest.Because("Specify the access key, and omit the user. The owner of a key cannot be changed.");
         }
 
         return await call.ChangeAndAnswerAsync(edit => OwnKeys.Update(call, edit, name, request.SecretKey, Change));

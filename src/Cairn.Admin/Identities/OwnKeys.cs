@@ -67,7 +67,8 @@ internal static class OwnKeys
         return own.Length > MaxKeys || own.Sum(key => (key.Policy?.Length ?? 0) + (key.Description?.Length ?? 0)) > MaxTextLength
             ? new IdentityProblem(
                 IdentityError.TooMany,
-                $"You may have at most {MaxKeys} access keys, with a total of {MaxTextLength:N0} characters of policies and descriptions. "
+                $"You may have at most {MaxKeys} access keys, "
+                + $"and their policies and descriptions may have at most {MaxTextLength:N0} characters in total. "
                     + "Remove a key, or ask an administrator.")
             : null;
     }

@@ -25,7 +25,7 @@ internal sealed class RunningSettings(NodeSetup setup, string node)
         int level = Array.IndexOf(Changeable[LevelName], change.Value);
         if (change.Name != LevelName || (change.Value is not null && level < 0))
         {
-            throw new MessageFormatException("This node cannot change the setting while it is running.");
+            throw new MessageFormatException("This node cannot change the setting without a restart.");
         }
 
         setup.Log.ChangedLevel = level < 0 ? null : (LogLevel)level;

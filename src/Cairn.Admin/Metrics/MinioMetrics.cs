@@ -84,12 +84,13 @@ internal static class MinioMetrics
         OfCapacity("usable_total", "Size of all drives, excluding parity.", reading => TotalBytes(reading) * DataShare(reading)),
         OfCapacity("usable_free", "Free bytes of all drives, excluding parity.", reading => FreeBytes(reading) * DataShare(reading)),
         OfQuorum("health_status", "overall_health", "1 if all partitions accept writes.", reading => reading.Quorum.CanWrite ? 1 : 0),
-        OfQuorum("write_quorum", "overall_write_quorum", "Drives that a write needs.", reading => reading.Quorum.WriteQuorum),
-        Gauge("Shards of an object that can be lost.", reading => reading.Cluster.Layout.StandardParity) with
+        OfQuorum("write_quorum", "overall_write_quorum", "Number of drives that must respond to a write.", reading =>
+            reading.Quorum.WriteQuorum),
+        Gauge("Number of shards that an object can lose and still be readable.", reading => reading.Cluster.Layout.StandardParity) with
         {
             Third = (Config, "minio_cluster_config_standard_parity"),
         },
-        Gauge("Shards of a REDUCED_REDUNDANCY object that can be lost.", reading => reading.Cluster.Layout.ReducedParity) with
+        Gauge("Number of shards that a REDUCED_REDUNDANCY object can lose.", reading => reading.Cluster.Layout.ReducedParity) with
         {
             Third = (Config, "minio_cluster_config_rrs_parity"),
         },
@@ -107,8 +108,8 @@ internal static class MinioMetrics
             reading.Quorum.FewestDrives),
         OfSet("healing_drives", "healing_drives_count", "Drives that are being rebuilt.", reading =>
             reading.Drives.Count(pair => pair.Drive.Healing == "rebuilding")),
-        OfSet("read_quorum", "read_quorum", "Drives that a read needs.", reading => reading.Quorum.ReadQuorum),
-        OfSet("write_quorum", "write_quorum", "Drives that a write needs.", reading => reading.Quorum.WriteQuorum),
+        OfSet("read_quorum", "read_quorum", "Number of drives that must respond to a read.", reading => reading.Quorum.ReadQuorum),
+        OfSet("write_quorum", "write_quorum", "Number of drives that must respond to a write.", reading => reading.Quorum.WriteQuorum),
         OfSet("status", "health", "1 if all partitions accept writes.", reading => reading.Quorum.CanWrite ? 1 : 0),
         OfSet(null, "read_health", "1 if everything can be read.", reading => reading.Quorum.CanRead ? 1 : 0),
         OfSet(null, "write_health", "1 if all partitions accept writes.", reading => reading.Quorum.CanWrite ? 1 : 0),

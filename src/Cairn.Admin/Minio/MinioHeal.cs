@@ -81,7 +81,7 @@ internal static class MinioHeal
             return new S3Error(
                 "XMinioHealInvalidClientToken",
                 StatusCodes.Status400BadRequest,
-                "The token does not belong to the most recent check. Start a new check.");
+                "The heal token does not belong to the most recent check. Start a new check.");
         }
 
         bool isRunning = report.State == "running";

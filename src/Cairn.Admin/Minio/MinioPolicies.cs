@@ -15,7 +15,8 @@ namespace Cairn.Admin.Minio;
 internal static class MinioPolicies
 {
     private static readonly S3Error NothingChanges = new(
-        "XMinioAdminPolicyChangeAlreadyApplied", StatusCodes.Status400BadRequest, "The policies are already attached or detached.");
+        "XMinioAdminPolicyChangeAlreadyApplied", StatusCodes.Status400BadRequest,
+        "Nothing changed: the policies are already attached or detached as requested.");
 
     public static async Task<S3Error?> PutAsync(AdminCall call)
     {

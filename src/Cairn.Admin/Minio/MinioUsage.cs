@@ -38,7 +38,8 @@ internal static class MinioUsage
         if (buckets.Any(bucket => bucket.Usage is null) && !await call.Services.Store.Usage.IsKeptAsync(call.Cancellation))
         {
             // The answer cannot say that a size is unknown, and clients would show 0.
-            return S3Error.InvalidRequest.Because("The store is too large to count on demand. Run 'cairn admin usage --keep' once.");
+            return S3Error.InvalidRequest.Because(
+                "The store is too large to count on demand. Run 'cairn admin usage --keep' once to track usage continuously.");
         }
 
         JsonObject counted = [];

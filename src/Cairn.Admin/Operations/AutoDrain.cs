@@ -89,7 +89,8 @@ public sealed class AutoDrain(AdminServices services, LayoutAdministration layou
         Dictionary<string, DriveStatus> known = reading.Drives.ToDictionary(pair => pair.Drive.Id, pair => pair.Drive);
         if (!HasSpace([.. plan.Shares.Zip(plan.Layout.Drives, (share, place) => (share, known.GetValueOrDefault(place.Id.ToString())))]))
         {
-            return "A drive that would receive its data is offline or would be more than 80% full. Add drives.";
+            return "A drive that would receive the node's data is offline or would be more than 80% full. Bring offline drives back, "
+                + "or add drives.";
         }
 
         LayoutAnswer applied = await layout.ApplyAsync(wish, state.Layout.Epoch, stopping);

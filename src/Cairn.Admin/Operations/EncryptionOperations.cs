@@ -83,12 +83,13 @@ internal static class EncryptionOperations
 
         if (from == target.Name)
         {
-            return $"New objects are still encrypted with the master key {from}. Put another key before it in the master key file.";
+            return $"New objects are still encrypted with the master key {from}. Put another key first in the master key file.";
         }
 
         NodeJobs? lacking = (await call.Services.Jobs.AskAsync(call.Cancellation))
             .FirstOrDefault(node => node.MasterKeys?.Keys.Contains(target) != true);
         return lacking is null ? null
-            : $"Node {lacking.Node} is not responding or lacks the master key {target.Name}. Give all nodes the same key file first.";
+            : $"Node {lacking.Node} is not responding or lacks the master key {target.Name}. "
+                + "Make sure that all nodes are running and have the same key file.";
     }
 }

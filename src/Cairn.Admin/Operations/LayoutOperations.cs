@@ -14,7 +14,8 @@ internal static class LayoutOperations
     private static readonly S3Error Refused = new("LayoutRefused", StatusCodes.Status400BadRequest, "");
     private static readonly S3Error Outdated = new("LayoutChanged", StatusCodes.Status409Conflict, "");
     private static readonly S3Error NotAgreed = new(
-        "LayoutNotAgreed", StatusCodes.Status503ServiceUnavailable, "Too few of the nodes that vote on the layout are responding.");
+        "LayoutNotAgreed", StatusCodes.Status503ServiceUnavailable,
+        "Too few nodes are responding to agree on the layout. Start the nodes that are offline.");
 
     public static async Task<S3Error?> GetAsync(AdminCall call) =>
         await LayoutOf(call).GetAsync(call.Cancellation) is { } state

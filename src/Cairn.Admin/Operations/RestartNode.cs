@@ -48,7 +48,7 @@ internal static class RestartNode
             await Topics.Restart.AskAsync(call.Services.Questions, new NoFields(), LiveLimits.AnswerTime, node, call.Cancellation);
         return told.Missing.Count > 0
             ? S3Error.ServiceUnavailable.Because(
-                $"{node} did not confirm the restart. Check whether it is shutting down before you try again.")
+                $"{node} did not confirm the restart. Check whether that node is shutting down before you try again.")
             : await call.AnswerAsync(new RestartReceipt(instance), AdminJson.Default.RestartReceipt, StatusCodes.Status202Accepted);
     }
 

@@ -31,8 +31,8 @@ internal static class ConflictOperations
     private static readonly S3Error StillOpen = new(
         "ConflictOpen",
         StatusCodes.Status409Conflict,
-        "The entry is under retention, or may still become visible because its key has not been written since the conflict. "
-            + "Write or delete the object first.");
+        "The entry is under retention, or it may still become visible because its key has not been written since the conflict. "
+            + "In the first case, wait until the retention ends. In the second, write or delete the object first.");
 
     public static async Task<S3Error?> ListAsync(AdminCall call, Site site)
     {

@@ -21,7 +21,7 @@ internal static class SiteOperations
     private static readonly TimeSpan LeavePatience = TimeSpan.FromSeconds(20);
 
     private static readonly S3Error NoSite = new(
-        "NotASite", StatusCodes.Status409Conflict, "This store is not a site. Start its nodes with CAIRN_FEDERATION=on.");
+        "NotASite", StatusCodes.Status409Conflict, "This store is not a site of a federation. Start its nodes with CAIRN_FEDERATION=on.");
 
     private static readonly SiteReportJson Json = SiteReportJson.Default;
 

@@ -49,7 +49,8 @@ public sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, Se
             yield return new ReadinessReason(
                 "readQuorum",
                 true,
-                $"{quorum.Unreadable} of {quorum.Partitions} partitions have fewer than {quorum.ReadQuorum} responding drives.");
+                $"{quorum.Unreadable} of {quorum.Partitions} partitions have fewer than {quorum.ReadQuorum} responding drives, "
+                + "so reads from them fail.");
         }
 
         if (quorum.Unwritable > quorum.WithoutRoom)

@@ -56,7 +56,7 @@ internal sealed class NatsLink(BrokerOptions options) : IBrokerLink
             JsonNode? receipt = answer.Data is null ? null : JsonNode.Parse(answer.Data);
             if (receipt?["error"] is not null || receipt?["stream"] is null)
             {
-                throw new IOException($"no stream has stored the event: {receipt?["error"]?["description"]}");
+                throw new IOException($"no JetStream stream has stored the event: {receipt?["error"]?["description"]}");
             }
 
             return;

@@ -45,7 +45,7 @@ public sealed class EventWebhook(string id, Uri address, string? token, string r
         }
 
         Check(IsId(id), Endpoint, $"a webhook name can have at most {LongestId} characters: letters, digits, _ and -");
-        Check(token?.Any(letter => letter is < ' ' or > '~') != true, Token, "the token cannot be sent in a header");
+        Check(token?.Any(letter => letter is < ' ' or > '~') != true, Token, "the token may contain only printable ASCII characters");
         bool hasAddress = AuditWebhookOptions.TryParseAddress(values.GetValueOrDefault(Endpoint, ""), out Uri? address);
         Check(hasAddress, Endpoint, "the address is missing or invalid");
         return hasAddress ? new EventWebhook(id, address!, token, region) : null;

@@ -40,7 +40,8 @@ public static class NotificationDocument
         elements = [.. elements.DistinctBy(ReadRule)];
         string[] ids = [.. elements.Select(element => ReadRule(element).Id).Where(id => id.Length > 0)];
         return elements.Count > MostRules || document.Length > MostBytes
-                ? throw Invalid($"A bucket can have at most {MostRules} event rules, with a total size of at most {MostBytes} bytes.")
+                ? throw Invalid(
+                    $"A bucket can have at most {MostRules} event rules, and all rules together can have at most {MostBytes} bytes.")
             : ids.Distinct().Count() < ids.Length ? throw Invalid("Two rules have the same Id.")
             : elements.Count == 0 ? null
             : Render(elements);

@@ -144,7 +144,9 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
             .FirstOrDefault(follower => follower.Name == TargetFollowers.Prefix + target.Id);
         ChangePage? next = follower is null ? null : (await store.Changes.PeekAsync(follower.Position, cancellationToken)).OrThrow();
         string rules = ReplicationDocument.DigestOf(await FindRulesAsync(target, cancellationToken));
-        string? error = follower is null ? "the change log is not kept for this target; add the target again" : state.Error;
+        string? error = follower is null
+            ? "changes are not being recorded for this target, so they cannot be replicated; add the target again"
+            : state.Error;
         return new RemoteTargetReport
         {
             Arn = target.Arn,
@@ -230,7 +232,7 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
         {
             throw Invalid(
                 $"{target.Address} cannot be used: {problem}. "
-                    + "Check the address, the region, the access key and its permission to list the bucket.");
+                    + "Check the address, the region, the access key, and that the key may list the bucket.");
         }
     }
 

@@ -243,7 +243,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         (ReplicaMark? held, long? heldSize, _) = await AskAsync(key, reader.Description.Key, cancellationToken);
         if (held is null || (held.Id == mark.Id && heldSize != size))
         {
-            throw new InvalidDataException("the target confirmed an upload, but does not show the object as it was sent");
+            throw new InvalidDataException("the target confirmed an upload, but the object it reports differs from the one that was sent");
         }
     }
 

@@ -38,7 +38,7 @@ public sealed record ReplicationDocument(IReadOnlyList<ReplicationRule> Rules)
         {
             throw Invalid(
                 "A replication configuration needs at least one rule, a unique ID for each rule, "
-                    + $"and a size of at most {MostBytes} bytes.");
+                    + $"and a total size of at most {MostBytes} bytes.");
         }
 
         using var xml = new XmlOutput();

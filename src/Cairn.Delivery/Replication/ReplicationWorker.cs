@@ -290,7 +290,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         sender.Deleted.Clear();
         if (isFull)
         {
-            throw new IOException($"too many keys were rejected; the last error was: {refused[^1].Error}");
+            throw new IOException($"too many objects were rejected; the last error was: {refused[^1].Error}");
         }
 
         async Task<KeyChange?> TryAsync(KeyChange change)

@@ -140,7 +140,7 @@ public sealed record DriveSetPlan
             throw new DriveIoException(
                 DriveFault.Offline,
                 $"This node was created with {before} drives but was started with {probes.Count}. "
-                + "They are not part of a store yet: specify the same drives, or empty their folders to start over.");
+                + "The drives are not part of a store yet: specify the original drives, or empty their folders to start over.");
         }
 
         // What the node has voted for is on more than half of its drives, and has to be found among twice as many.
@@ -149,7 +149,7 @@ public sealed record DriveSetPlan
             throw new DriveIoException(
                 DriveFault.Offline,
                 $"This node has {before} drives but was started with {probes.Count}. "
-                + $"Add at most {before} at a time; start it with {2 * before} first.");
+                + $"Add at most {before} drives at a time; start it with {2 * before} drives first.");
         }
 
         bool areMountPoints = probes.Take(before).All(probe => probe.IsMountPoint);
@@ -161,7 +161,7 @@ public sealed record DriveSetPlan
             {
                 string why = added.Problem ?? (added.Finding == DriveFinding.Missing
                     ? "it does not exist"
-                    : "it belongs to another deployment, or in another position");
+                    : "it belongs to another deployment, or in another position in the list of drives");
                 throw new DriveIoException(
                     DriveFault.Offline,
                     $"The drive at {added.Path} cannot be added: {why}. "

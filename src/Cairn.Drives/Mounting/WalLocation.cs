@@ -97,7 +97,7 @@ internal sealed class WalLocation(OsDriveFiles files, string index, string token
         {
             throw new DriveIoException(
                 DriveFault.Offline,
-                $"{itsLog}nothing is mounted at {mountPoint}; mount that device, or an empty replacement if it is lost");
+                $"{itsLog}nothing is mounted at {mountPoint}; mount that device or, if the device is lost, an empty replacement");
         }
 
         if (old is { MountPoint: null, Token: not null } && MountPoints.Over(old.Folder) is { } cover)

@@ -97,13 +97,14 @@ public sealed record ReplicationRules
         Filter?.HasGaps == true || Windows?.Any(window => window is null) == true || Destinations?.Any(name => name is null) == true
             ? "A list in the rules contains null. Remove the null entry."
         : !Enum.IsDefined(Mode ?? default) || !Enum.IsDefined(Strategy ?? default) ? "Specify the mode and the strategy by name."
-        : Strategy == ConflictStrategy.Custom != Order is not null ? "The custom strategy requires an order; no other accepts one."
+        : Strategy == ConflictStrategy.Custom != Order is not null
+            ? "The custom strategy requires an order. Other strategies do not accept an order."
         : Order is not null && ConflictOrder.TryParse(Order, _ => 0) is null
             ? "The order must be a list of time, size, priority, tag:NAME or x-amz-meta-NAME, each with asc or desc, "
                 + "such as \"x-amz-meta-revision desc, size desc\"."
         : (Windows ?? []).Select(window => window.BytesPerSecond).Concat(DestinationLimits?.Values ?? []).Append(BytesPerSecond ?? 0)
             .Any(limit => limit is not 0 and < LeastBytesPerSecond)
-                ? $"A limit must be 0 (unlimited) or at least {LeastBytesPerSecond} bytes per second."
+                ? $"A bandwidth limit must be 0 (unlimited) or at least {LeastBytesPerSecond} bytes per second."
         : isOfBucket && (DestinationLimits is not null || Compression is not null)
             ? "destinationLimits and compression can be set only for the whole federation, not for a bucket."
         : null;

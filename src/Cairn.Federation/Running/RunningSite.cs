@@ -161,7 +161,7 @@ internal sealed class RunningSite : IAsyncDisposable
             + "writes are delayed at the site whose clock is behind. Synchronize the clocks."),
         .. others.Select(other => other.Member.Name).Append(Members.Own.Name).CountBy(name => name).Where(name => name.Value > 1)
             .Select(name =>
-            $"Two sites are named {name.Key}. Rename one, or use its ID to remove the one that no longer exists."),
+            $"Two sites are named {name.Key}. Rename one of them. If one no longer exists, remove it by its ID."),
         .. Intake.OtherOwners.Select(bucket =>
             $"The bucket {bucket} belongs to different accounts on two sites, so its objects are not replicated. "
             + "Delete one of the two buckets, then run 'cairn admin site repair'."),
@@ -196,7 +196,7 @@ internal sealed class RunningSite : IAsyncDisposable
         {
             if (await Comparisons.FindAsync(from.Id, token) is not { Cursor: null } || (await Items.FetchAsync(from, token)).Count > 0)
             {
-                throw new IOException("It has not yet received all data from the site that is leaving. Try again later.");
+                throw new IOException("The receiving site does not yet have all data from the site that is leaving. Try again later.");
             }
 
             await Members.ChangeAsync(roster => roster.With(Roster.RemovalOf(from.Id), "{}"), token);

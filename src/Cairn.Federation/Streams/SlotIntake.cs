@@ -148,8 +148,9 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
                 if (failures > 0)
                 {
                     report(new IOException(outcome == MergeOutcome.DateAhead
-                        ? $"{state.Name} has a timestamp ahead of this site's clock and is delayed until then. Synchronize the clocks."
-                        : $"{state.Name} is waiting for its bucket or the bucket's versioning setting."));
+                        ? $"{state.Name} has a timestamp ahead of this site's clock and is delayed until the clock reaches that time. "
+                            + "Synchronize the clocks."
+                        : $"{state.Name} is waiting for its bucket, or the bucket's versioning setting, to be replicated to this site."));
                 }
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)

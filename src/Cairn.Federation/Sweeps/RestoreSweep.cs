@@ -38,7 +38,8 @@ internal sealed class RestoreSweep(
         if (witnesses.Length == 0 && others.Count > 0)
         {
             throw new IOException(
-                "This site was restored from a backup and is waiting for a site that was not. Start such a site, or remove the others.");
+                "This site was restored from a backup and is waiting for a site that was not restored. Start such a site, "
+                + "or remove all other sites from the federation.");
         }
 
         Log.Restored(site.Logger);

@@ -94,7 +94,9 @@ internal sealed class SiteLinks(SiteContext site, Membership members, Traffic tr
 
         // A request that was long on its way shows an old standing, as one of a restored site does.
         bool isOvertaken = refusal is null && answer.Greeting.Standing.IsBehind(site.Id, sent.Greeting.Standing.Burials);
-        string? refused = isOvertaken && answer.Greeting.Refusal is not null ? "A stale call was rejected." : answer.Greeting.Refusal;
+        string? refused = isOvertaken && answer.Greeting.Refusal is not null
+            ? "The other site rejected a request that was out of date when it arrived."
+            : answer.Greeting.Refusal;
         return (refused ?? refusal) is { } problem
             ? throw new IOException(problem)
             : new Parcel<TAnswer>(

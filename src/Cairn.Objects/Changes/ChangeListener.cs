@@ -54,7 +54,7 @@ internal sealed class ChangeListener(ChangeLog log, TimeProvider time)
         ChangePage page = (await _cursor.ReadAsync(cancellationToken)).Demand();
         if (page.HasGap)
         {
-            throw new IOException("The listener has fallen behind the change log.");
+            throw new IOException("The listener has fallen behind the change log and has missed changes.");
         }
 
         _cursor.AdvanceTo(page.Position);

@@ -96,7 +96,8 @@ public sealed class ChangeLog
             ?? (await FollowAsync(follower, cancellationToken)).Error switch
             {
                 ObjectError.None => null,
-                ObjectError.Conflict => $"The change log is busy or has its limit of {MostFollowers} followers. Remove one and try again.",
+                ObjectError.Conflict => $"The change log is busy or has reached its limit of {MostFollowers} followers. Try again, "
+                    + "or remove a follower if the limit is reached.",
                 _ => "Too few drives are responding. Try again.",
             };
     }

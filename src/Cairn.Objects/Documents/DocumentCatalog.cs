@@ -56,7 +56,7 @@ public sealed class DocumentCatalog
     /// <returns>Null if such policies may be stored; otherwise a sentence that says why not.</returns>
     public async ValueTask<string?> AllowNewPolicySyntaxAsync(CancellationToken cancellationToken) =>
         await _requirement.EnsureAsync(ProtocolRange.WithNewPolicySyntax, cancellationToken) is { } obstacle
-            ? $"Not every node can read a policy with \"ID\", a repeated Sid or an action of another service yet. {obstacle}"
+            ? $"Not every node can read this policy yet, because it has \"ID\", a repeated Sid or an action of another service. {obstacle}"
             : null;
 
     /// <summary>The same for what <see cref="ProtocolRange.WithWiderSettings"/> lists.</summary>

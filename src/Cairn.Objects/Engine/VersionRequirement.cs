@@ -20,7 +20,7 @@ internal sealed class VersionRequirement(StoreEngine engine, ILayoutRegister? re
     /// <summary>Steps of movers may come in between.</summary>
     private const int MostAttempts = 10;
 
-    private const string NoMajority = "Too few of the nodes that vote on the layout are responding.";
+    private const string NoMajority = "Too few nodes are responding to agree on the layout. Start the nodes that are offline.";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 

@@ -139,8 +139,9 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
         string reasons = string.Join(
             " ", bays.Where(bay => !answers.ContainsKey(bay.Id)).Select(bay => bay.Problem ?? $"The drive at {bay.Name} cannot be read."));
         return new MissingDrivesException(areLeftOut
-            ? $"The store has {voting} drives on this node, but the node was started with {bays.Count}. Start it with all of them."
-            : $"more drives of this node: {holders} of {voting} can report the layout, and {needed} are needed. {reasons}")
+            ? $"The store has {voting} drives on this node, but the node was started with {bays.Count}. "
+                + "Start the node with all of its drives."
+            : $"more drives of this node: {holders} of {voting} can provide the stored layout, and {needed} are needed. {reasons}")
         {
             AreLeftOut = areLeftOut,
         };

@@ -18,7 +18,7 @@ public sealed class LayoutAdministration(ILayoutRegister register, Candidates ca
     private const int MostAttempts = 5;
 
     private static readonly LayoutAnswer NoMajority = new(
-        LayoutOutcome.NoMajority, Problem: "Too few of the nodes that vote on the layout are responding.");
+        LayoutOutcome.NoMajority, Problem: "Too few nodes are responding to agree on the layout. Start the nodes that are offline.");
 
     /// <returns>Null without a majority.</returns>
     public async ValueTask<LayoutState?> GetAsync(CancellationToken cancellationToken)

@@ -25,8 +25,8 @@ public sealed class LayoutFormation
 
     // A first layout in its place would put another partition table over drives that are full of data.
     private const string Forgotten =
-        "nodes that know the layout of this store (no connected node does; start them with their original drives, "
-        + "and this node with their endpoints)";
+        "nodes that know the layout of this store (no connected node knows it; start those nodes with their original drives, "
+        + "and start this node with their endpoints)";
 
     private readonly IFormationNodes _nodes;
     private readonly AgreementAcceptor _acceptor;

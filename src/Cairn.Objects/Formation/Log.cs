@@ -20,7 +20,7 @@ internal static partial class Log
     [LoggerMessage(
         4003,
         LogLevel.Warning,
-        "This node cannot record its drives in {File}: {Reason}. If it ever starts while none of them is mounted, it will create a new, "
+        "This node cannot record its drives in {File}: {Reason}. If the node ever starts with no drive mounted, it will create a new, "
             + "empty store. Set --credentials-file to a file in a writable folder outside the drives.")]
     public static partial void DrivesNotRemembered(ILogger logger, string file, string reason);
 }

@@ -23,7 +23,7 @@ public static class ChangePlanner
         if (drives.Count(drive => drive.Duty == LayoutDuty.Active) < layout.Width)
         {
             throw new ArgumentException(
-                $"Objects of this store are spread over {layout.Width} drives, but the change would leave fewer than that.");
+                $"Each object in this store is spread over {layout.Width} drives, but the change would leave fewer drives than that.");
         }
 
         ushort[] present = layout.TableAhead();

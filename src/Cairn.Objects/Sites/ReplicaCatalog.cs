@@ -157,7 +157,7 @@ public sealed class ReplicaCatalog
     {
         if (_engine.Clock.Next() <= deadline)
         {
-            throw new IOException($"{name} may still be written: the deadline has not passed on this site's clock.");
+            throw new IOException($"{name} may still have a write in progress: the write's deadline has not passed on this site's clock.");
         }
 
         if (await _reader.FindBucketAsync(name.Bucket, cancellationToken) is { } bucket)

@@ -20,7 +20,7 @@ public sealed record SiteIdentity(ulong Id, IReadOnlyList<string> LocalBuckets)
 
     internal static SiteIdentity Decode(ReadOnlyMemory<byte> content) =>
         JsonSerializer.Deserialize(content.Span, ReplicaJson.Default.SiteIdentity)
-        ?? throw new InvalidDataException("The document of this site is empty.");
+        ?? throw new InvalidDataException("The stored identity of this site is empty.");
 
     internal byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, ReplicaJson.Default.SiteIdentity);
 }

@@ -76,7 +76,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             isPromised = true;
         }
 
-        throw new IOException($"{_name} changes too fast to be merged.");
+        throw new IOException($"{_name} is changing too often to be merged with another site's changes.");
     }
 
     /// <summary>Puts the writes of the state into the conflict log, instead of merging it.</summary>

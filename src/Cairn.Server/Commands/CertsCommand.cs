@@ -38,7 +38,7 @@ internal static class CertsCommand
         {
             DefaultValueFactory = _ => 365,
             HelpName = "days",
-            Description = "How long the node certificates are valid. Default: 365.",
+            Description = "How many days the node certificates are valid. Default: 365.",
         };
         command.Add(nodes);
         command.Add(folder);

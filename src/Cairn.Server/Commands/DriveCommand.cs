@@ -26,7 +26,7 @@ internal static class DriveCommand
     {
         var command = new CommandWithExamples(
             "check",
-            "Compares a stopped node's drives and reports what each drive in doubt has lost. Changes nothing.",
+            "Compares a stopped node's drives and reports what is missing from each drive that may have lost writes. Changes nothing.",
             [new("All drives of the node", "cairn drive check /mnt/drive{1...4}")])
         {
             Notes = Codes,
@@ -41,7 +41,7 @@ internal static class DriveCommand
     {
         var command = new CommandWithExamples(
             "accept",
-            "Runs the same check, then marks a stopped node's drives as usable, although they may have lost writes.",
+            "Runs 'cairn drive check', then marks a stopped node's drives as usable, although they may have lost writes.",
             [
                 new("Only check", "cairn drive accept /mnt/drive{1...4}"),
                 new("Accept the drives that have lost nothing", "cairn drive accept --yes /mnt/drive{1...4}"),
@@ -53,10 +53,10 @@ internal static class DriveCommand
                 """,
         };
         (Argument<string[]> drives, Option<bool> json) = AddCommon(command);
-        var yes = new Option<bool>("--yes") { Description = "Accept the drives that have lost nothing. Without it, nothing changes." };
+        var yes = new Option<bool>("--yes") { Description = "Accept the drives that have lost nothing. By default, nothing changes." };
         var losses = new Option<bool>("--accept-losses")
         {
-            Description = "Also accept drives that have lost data. Data that only they had is lost permanently.",
+            Description = "Also accept drives that have lost data. Data that was stored only on those drives is lost permanently.",
         };
         command.Add(yes);
         command.Add(losses);

@@ -24,7 +24,8 @@ internal static class TablesCommand
             "Serves SQL tables stored on an S3 server. Any number of these nodes can run, and all return the same results.",
             [new("With CAIRN_TABLES_STORE_ACCESS_KEY and _SECRET_KEY set", "cairn tables --tables-store s3.example.com:9000")])
         {
-            Notes = "This command also reads MinIODB's variables and YAML file. cairn server can serve tables without it.",
+            Notes = "This command also reads MinIODB's variables and YAML file. You do not need this command with cairn server, "
+                + "which can serve tables itself.",
         };
         Setting[] shared = [MemorySettings.Memory, .. AuditSettings.All];
         SettingFlags flags = new(command, TableServiceSettings.Of(isOwnProcess: true).Concat(shared));
@@ -55,7 +56,8 @@ internal static class TablesCommand
             string? key = problems.Count > 0 ? throw new InvalidOperationException(problems[0]) : model.FindDerivedKey(() =>
                 server[ServerSettings.RootPassword] ?? (File.Exists(path) ? CredentialsFile.Read(path).Password : null)
                 ?? throw new InvalidOperationException("Set CAIRN_ROOT_PASSWORD to the node's password, or pass --credentials-file."));
-            Console.WriteLine(key ?? throw new InvalidOperationException("No generated key: keys are configured or not required."));
+            Console.WriteLine(key ?? throw new InvalidOperationException(
+                "No generated key: the node has configured API keys, or does not require a key."));
         });
         return command;
     }

@@ -81,7 +81,7 @@ internal static partial class Log
     [LoggerMessage(9035, LogLevel.Warning, "The web console is not available on this node. {Reason}")]
     public static partial void NoConsole(ILogger logger, string reason);
 
-    [LoggerMessage(9010, LogLevel.Information, "Cannot determine yet which node this is: {Reason}")]
+    [LoggerMessage(9010, LogLevel.Information, "Cannot determine yet which of the listed nodes this one is: {Reason}")]
     public static partial void NodeUnknown(ILogger logger, string reason);
 
     [LoggerMessage(7008, LogLevel.Information, "Leaving: reporting unhealthy and serving for another {Seconds} s")]

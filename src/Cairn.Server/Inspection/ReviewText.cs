@@ -20,7 +20,7 @@ internal static class ReviewText
         if (unseen > 0)
         {
             output.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"{unseen} more drives of this node were not compared. Specify all of its drives."));
+                CultureInfo.InvariantCulture, $"{unseen} more drives of this node were not compared. Specify all of the node's drives."));
         }
 
         if (drives.Any(drive => drive is { IsDoubted: true, IsAccepted: false, Problem: null }))

@@ -52,7 +52,7 @@ internal static class AuditSettings
     };
 
     private static readonly Setting Enable = new(
-        "AUDIT_WEBHOOK_ENABLE", "on|off", "Whether the audit webhook is used. By default it is used if it has an address.", "on, off")
+        "AUDIT_WEBHOOK_ENABLE", "on|off", "Whether the audit webhook is used. By default it is used if its URL is set.", "on, off")
     {
         Aliases = ["MINIO_AUDIT_WEBHOOK_ENABLE", "RUSTFS_AUDIT_WEBHOOK_ENABLE", "RUSTFS_AUDIT_ENABLE"],
     };
@@ -79,7 +79,7 @@ internal static class AuditSettings
         AuditWebhookOptions ReadWebhook(string text)
         {
             Demand(Webhook, AuditWebhookOptions.TryParseAddress(text, out Uri? uri), "the address is not valid");
-            Demand(Token, options[Token]?.Any(c => c is < ' ' or > '~') != true, "the token cannot be sent in a header");
+            Demand(Token, options[Token]?.Any(c => c is < ' ' or > '~') != true, "the token may contain only printable ASCII characters");
             bool isNumber = int.TryParse(options[Batch], NumberStyles.None, CultureInfo.InvariantCulture, out int batch);
             Demand(Batch, isNumber && batch is >= 1 and <= AuditWebhookOptions.MaxBatchSize, $"'{options[Batch]}' is out of range");
             return new(uri!, options[Token], batch, Path.GetFullPath(options[Queue] ?? Path.Combine(stateFolder, ".cairn-audit")));

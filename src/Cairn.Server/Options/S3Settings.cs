@@ -12,7 +12,7 @@ internal static class S3Settings
     public static readonly Setting Proxies = new(
         "TRUSTED_PROXIES",
         "networks",
-        "Load balancers whose X-Forwarded-For and X-Forwarded-Proto headers are trusted to identify the client for policies and the "
+        "The trusted load balancers. Their X-Forwarded-For and X-Forwarded-Proto headers identify the client for policies and the "
             + "audit log. By default these headers are ignored.",
         "addresses or networks separated by commas, such as 10.0.0.5,192.168.1.0/24");
 
@@ -37,7 +37,8 @@ internal static class S3Settings
     public static readonly Setting AutoEncryption = new(
         "AUTO_ENCRYPTION",
         "on|off",
-        "Whether new objects are encrypted with the current master key (SSE-KMS) when neither the request nor the bucket asks for it.",
+        "Whether new objects are encrypted with the current master key (SSE-KMS) when neither the request nor the bucket specifies "
+        + "encryption.",
         "on, off")
     {
         Default = "off",

@@ -33,7 +33,7 @@ internal static class ServerSettings
     public static readonly Setting ServerUrl = new(
         "SERVER_URL",
         "url",
-        "The public URL of the S3 API, such as that of a proxy. Share links begin with it. By default they use this machine's name.",
+        "The public URL of the S3 API, such as that of a proxy. Share links begin with it. By default, links use this machine's name.",
         "http://... or https://..., without a path")
     {
         Aliases = ["MINIO_SERVER_URL"],
@@ -121,7 +121,8 @@ internal static class ServerSettings
     public static readonly Setting GossipSeconds = new(
         "GOSSIP_SECONDS",
         "seconds",
-        "How often a node gossips the state of the other nodes. An unresponsive node is detected sooner, within about a second.",
+        "How often a node passes on what it knows about the other nodes (gossip). Whatever this interval is, "
+        + "an unresponsive node is detected within about a second.",
         string.Create(CultureInfo.InvariantCulture, $"1 to {ServerLimits.MaxGossipSeconds}, the same on all nodes"))
     {
         Default = "1",
@@ -141,7 +142,7 @@ internal static class ServerSettings
     public static readonly Setting FailedAfterSeconds = new(
         "FAILED_AFTER_SECONDS",
         "seconds",
-        "How long an unresponsive node stays suspected before it is marked as failed. Once it is suspected, requests try it last.",
+        "How long an unresponsive node stays suspected before it is marked as failed. Requests try a suspected node last.",
         string.Create(
             CultureInfo.InvariantCulture,
             $"2 to {ServerLimits.MaxFailedSeconds}, at least the heartbeat interval, the same on all nodes"))
@@ -152,7 +153,8 @@ internal static class ServerSettings
     public static readonly Setting AutoDrainSeconds = new(
         "AUTO_DRAIN_SECONDS",
         "seconds",
-        "How long a node may stay failed before its data is rebuilt on the other nodes and it is removed permanently; 0 disables this.",
+        "How long a node may stay failed. After this time, its data is rebuilt on the other nodes, and the node is removed permanently. "
+        + "0 disables automatic removal.",
         string.Create(CultureInfo.InvariantCulture, $"0 to {ServerLimits.MaxScrubSeconds}"))
     {
         Default = "0",
@@ -201,8 +203,8 @@ internal static class ServerSettings
     public static readonly Setting CredentialsFile = new(
         "CREDENTIALS_FILE",
         "file",
-        "The file that stores a generated root credential, readable only by its owner. The node keeps a record of its drives next to "
-            + "it. The default is .cairn-credentials in the parent directory of the first drive. If that file does not exist and "
+        "The file that stores a generated root credential, readable only by its owner. The node keeps a record of its drives next to this "
+            + "file. The default is .cairn-credentials in the parent directory of the first drive. If that file does not exist and "
             + "systemd provides a STATE_DIRECTORY, that directory is used instead.",
         "a path in a directory the server may write to");
 
@@ -230,7 +232,7 @@ internal static class ServerSettings
     public static readonly Setting ForgetStore = new(
         "FORGET_STORE",
         "id",
-        "Abandons the store that this node belonged to, and starts a new one on empty drives. Without it, a node whose drives all "
+        "Abandons the store that this node belonged to, and starts a new one on empty drives. Without this option, a node whose drives all "
             + "look empty waits for them, because they are probably not mounted.",
         "the store ID that the node reports while it waits");
 
@@ -265,7 +267,8 @@ internal static class ServerSettings
     public static readonly Setting StandardClass = new(
         "STORAGE_CLASS_STANDARD",
         "EC:m",
-        "The parity of the STANDARD storage class. The default is half of the drives that an object is spread over.",
+        "The parity of the STANDARD storage class, as EC:m, where m is the number of parity shards. "
+        + "The default is half of the drives that an object is spread over.",
         StorageClassParity.Accepted)
     {
         IsProtection = true,
@@ -275,7 +278,8 @@ internal static class ServerSettings
     public static readonly Setting ReducedClass = new(
         "STORAGE_CLASS_RRS",
         "EC:m",
-        "The parity of the REDUCED_REDUNDANCY storage class. The default tolerates the loss of one drive.",
+        "The parity of the REDUCED_REDUNDANCY storage class, as EC:m, where m is the number of parity shards. "
+        + "The default tolerates the loss of one drive.",
         StorageClassParity.Accepted)
     {
         IsProtection = true,
@@ -369,7 +373,8 @@ internal static class ServerSettings
     public static readonly Setting WaitPercent = new(
         "WAIT_PERCENT",
         "percent",
-        "For tests only: scales the deadline of drive operations, and with it the minute that a replaced drive waits before it votes.",
+        "For tests only: scales the timeout of drive operations. "
+        + "It also scales the minute that a replaced drive waits before it counts toward quorums.",
         "1 to 100, the same on all nodes")
     {
         Default = "100",
@@ -426,9 +431,10 @@ internal static class ServerSettings
         OfProvider(
             OpenIdSettings.RolePolicy,
             "policies",
-            "The policies for all users of the provider. If this is set, claims grant no permissions.",
+            "The policies for all users of the provider. If this is set, the claims in a user's token grant no permissions.",
             "policy names separated by commas"),
-        OfProvider(OpenIdSettings.Enable, "on|off", "Whether the provider is used. By default it is used if it has an address.", "on, off"),
+        OfProvider(
+            OpenIdSettings.Enable, "on|off", "Whether the provider is used. By default it is used if its discovery URL is set.", "on, off"),
     ];
 
     /// <summary>In the order of the help text and of the reference page.</summary>

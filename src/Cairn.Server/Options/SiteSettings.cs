@@ -44,7 +44,7 @@ internal static class SiteSettings
     private static readonly Setting Port = new(
         "SITE_PORT",
         "port",
-        "The port on which this node listens for other sites. The default is the port in --site-address, or 9001. If it is 9001, the "
+        "The port on which this node listens for other sites. The default is the port in --site-address, or 9001. If sites use 9001, the "
             + "console moves to 9003.",
         "1 to 65535")
     {
@@ -87,8 +87,8 @@ internal static class SiteSettings
     private static readonly Setting Mode = new(
         "REPLICATION_MODE",
         "mode",
-        "When a write is acknowledged, unless a rule overrides it: once it is stored on this site (async), on a majority of the "
-            + "region's sites (quorum), or on all of them (sync).",
+        "Where a write must be stored before it is acknowledged: on this site (async), on a majority of the "
+            + "region's sites (quorum), or on all of the region's sites (sync). A replication rule can override this setting.",
         "async, quorum, sync")
     {
         Default = "async", Aliases = ["RS3GW_REPLICATION_MODE"], IsProtection = true,
@@ -97,8 +97,8 @@ internal static class SiteSettings
     private static readonly Setting Factor = new(
         "REPLICATION_FACTOR",
         "number",
-        "The number of sites that a quorum assumes at first: until this many are known, seeds that have never responded count as "
-            + "sites. It does not limit the number of copies; every site stores all data.",
+        "The number of sites to assume when computing a quorum. Until this many are known, seeds that have never responded count as "
+            + "sites. This setting does not limit the number of copies; every site stores all data.",
         "1 to 64")
     {
         Default = "2", Aliases = ["RS3GW_REPLICATION_FACTOR"],

@@ -8,7 +8,7 @@ internal static class StorageClassParity
     /// <summary>Half of the widest code.</summary>
     public const int MaxParity = 8;
 
-    public const string Accepted = "EC:m with m from 0 to 8, at most half of the drives";
+    public const string Accepted = "EC:m with m from 0 to 8, where m is the number of parity shards and at most half the number of drives";
 
     public static bool TryParse(string text, out int parity)
     {

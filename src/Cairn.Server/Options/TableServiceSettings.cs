@@ -30,7 +30,8 @@ internal static class TableServiceSettings
     };
 
     public static readonly Setting Metrics = new(
-        "TABLES_METRICS_ADDRESS", "[host:]port", "The listen address for the Prometheus metrics of tables. It requires no key.", Port)
+        "TABLES_METRICS_ADDRESS", "[host:]port",
+        "The listen address for the Prometheus metrics of tables. Reading them requires no API key.", Port)
     {
         Default = "9090", YamlKeys = ["server.metrics_port", "metrics.port"],
     };
@@ -43,7 +44,8 @@ internal static class TableServiceSettings
     };
 
     public static readonly Setting Endpoint = new(
-        "TABLES_STORE", "host:port", "The S3 server that stores the tables. Without it, cairn server stores them itself.",
+        "TABLES_STORE", "host:port",
+        "The S3 server that stores the tables. If this is not set, cairn server stores the tables on its own drives.",
         "host:port, http://host:port or https://host:port")
     {
         YamlKeys = ["storage.minio.endpoint", "network.pools.minio.endpoint"], UnprefixedAlias = "MINIO_ENDPOINT",
@@ -102,8 +104,8 @@ internal static class TableServiceSettings
 
     public static readonly Setting Authentication = new(
         "", "on|off",
-        "If on, an API key is required even if none is configured. With cairn server, tables without configured keys are open only "
-            + "if this is off. Configured keys are always required.",
+        "If on, an API key is required even if none is configured. With cairn server, tables can be used without a key only "
+            + "if this is off and no keys are configured. If keys are configured, a key is always required.",
         Switch + ", api_key, jwt, disabled")
     {
         YamlKeys = ["server.auth_enabled", "security.mode"], UnprefixedAlias = "AUTH_MODE", IsProtection = true,
@@ -120,7 +122,7 @@ internal static class TableServiceSettings
     public static readonly Setting Tls = new(
         "",
         "on|off",
-        "Whether REST and gRPC use TLS with the certificate below. By default they do if a certificate is configured.",
+        "Whether REST and gRPC use TLS with the configured certificate. By default they do if a certificate is configured.",
         Switch)
     {
         YamlKeys = ["server.tls_enabled", "security.enable_tls"], IsProtection = true,
@@ -152,7 +154,7 @@ internal static class TableServiceSettings
     };
 
     public static readonly Setting ResultCache = new(
-        "TABLES_RESULT_CACHE", "on|off", "Whether query results are cached. A write invalidates them immediately.", Switch)
+        "TABLES_RESULT_CACHE", "on|off", "Whether query results are cached. A write invalidates cached results immediately.", Switch)
     {
         Default = "on", YamlKeys = ["query.cache_enabled", "query_optimization.query_cache.enabled"],
     };
@@ -181,18 +183,18 @@ internal static class TableServiceSettings
         YamlKeys = ["query.file_cache_size", "query_optimization.file_cache.max_cache_size"],
     };
 
-    public static readonly Setting Memory = new("TABLES_QUERY_MEMORY", "MiB", "The memory limit for one statement.", Size)
+    public static readonly Setting Memory = new("TABLES_QUERY_MEMORY", "MiB", "The memory limit for one SQL statement.", Size)
     {
         YamlKeys = ["query.memory_limit", "query_optimization.duckdb.performance.memory_limit"],
     };
 
-    public static readonly Setting Timeout = new("TABLES_QUERY_SECONDS", "seconds", "The timeout for one statement.", Duration)
+    public static readonly Setting Timeout = new("TABLES_QUERY_SECONDS", "seconds", "The timeout for one SQL statement.", Duration)
     {
         YamlKeys = ["query.timeout"],
     };
 
     public static readonly Setting Workers = new(
-        "TABLES_WORKERS", "count", "The maximum number of concurrent statements.", "1 to 256")
+        "TABLES_WORKERS", "count", "The maximum number of concurrent SQL statements.", "1 to 256")
     {
         YamlKeys = ["query.workers", "query_optimization.duckdb.pool_size"],
     };

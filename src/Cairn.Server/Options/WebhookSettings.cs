@@ -17,7 +17,7 @@ internal static class WebhookSettings
                 + "webhook, arn:minio:sqs::NAME:webhook.",
             "http://... or https://..., without a password"),
         Of(EventWebhook.Token, "token", "The bearer token sent with each event.", "printable ASCII") with { IsSecret = true },
-        Of(EventWebhook.Enable, "on|off", "Whether the event webhook is used. By default it is used if it has an address.", "on, off"),
+        Of(EventWebhook.Enable, "on|off", "Whether the event webhook is used. By default it is used if its URL is set.", "on, off"),
     ];
 
     public static IReadOnlyList<EventWebhook> Read(ServerOptions options, Action<string> refuse) =>

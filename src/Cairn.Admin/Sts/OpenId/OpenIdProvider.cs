@@ -80,7 +80,8 @@ public sealed class OpenIdProvider(OpenIdOptions options, TimeProvider time, ILo
             return (null, result.Exception is SecurityTokenInvalidLifetimeException
                 ? StsErrors.ExpiredIdentityToken
                 : StsErrors.InvalidIdentityToken.Because(
-                    $"The token was not signed by {Name} with one of its keys and an asymmetric algorithm."));
+                    $"The token was not signed by {Name}. It must be signed with one of that provider's keys, "
+                    + "using an asymmetric algorithm."));
         }
 
         FederatedUser? user = OpenIdClaims.Read(token.EncodedPayload, options);

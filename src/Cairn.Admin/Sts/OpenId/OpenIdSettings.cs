@@ -53,7 +53,7 @@ public sealed record OpenIdSettings(string Ending)
         if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? uri) || uri.Scheme is not ("https" or "http") || uri.UserInfo.Length > 0)
         {
             refuse(Configuration, uri?.UserInfo.Length > 0
-                ? "the URL must not contain a password, because it appears in responses"
+                ? "the URL must not contain a password, because the URL appears in responses"
                 : $"'{AddressText.HideQueries(address)}' is not a valid URL");
             return null;
         }
