@@ -31,7 +31,7 @@ public static class RequestGuard
         bool isReading = HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method);
         if (!isReading && (headers[Header] != "1" || HttpMethods.IsOptions(request.Method)))
         {
-            return S3Error.AccessForbidden.Because($"On this port, a request that changes anything must have the header {Header}: 1.");
+            return S3Error.AccessForbidden.Because($"On this port, a request that changes anything must have the header '{Header}: 1'.");
         }
 
         // No rule of a bucket may let another page read answers, and what a proxy wants of its users signs nothing here.

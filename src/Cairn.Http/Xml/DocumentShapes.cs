@@ -17,7 +17,8 @@ internal static class DocumentShapes
     /// <summary>MinIO's rules by which all versions of an object go at once.</summary>
     private const string AllVersions = "Expiration of all versions of an object at once is not implemented.";
 
-    private const string OtherTargets = "Events can be sent only to the store's own targets. Specify one in a QueueConfiguration.";
+    private const string OtherTargets =
+        "Events can be sent only to targets that are configured on this store. Specify the target's ARN in a QueueConfiguration.";
 
     public static readonly FrozenDictionary<string, DocumentShape> ByRoot = new[]
     {
@@ -100,7 +101,7 @@ internal static class DocumentShapes
             Text("MfaDelete"),
             Refused("ExcludedPrefixes", PartialVersioning),
             Refused("ExcludeFolders", PartialVersioning),
-            Refused("PurgeOnDelete", "Deleting all versions of an object with the last one is not implemented.")),
+            Refused("PurgeOnDelete", "PurgeOnDelete, which deletes all versions of an object together, is not implemented.")),
     }.ToFrozenDictionary(shape => shape.Name, StringComparer.Ordinal);
 
     /// <summary>The error for the first element of a document that no operation reads.</summary>
@@ -125,8 +126,12 @@ internal static class DocumentShapes
                 "Destination",
                 Text("Bucket"),
                 Text("StorageClass"),
-                Refused("Account", "The target's access key determines who owns the replicas."),
-                Refused("AccessControlTranslation", "The target's access key determines who owns the replicas."),
+                Refused(
+                    "Account",
+                    "Choosing the owner of replicas is not implemented. The target's access key determines who owns the replicas."),
+                Refused(
+                    "AccessControlTranslation",
+                    "Choosing the owner of replicas is not implemented. The target's access key determines who owns the replicas."),
                 Refused("EncryptionConfiguration", "Choosing the encryption key for replicas is not implemented."),
                 Refused("Metrics", "Metrics are always enabled for every target. Thresholds are not implemented."),
                 Refused("ReplicationTime", "Replication Time Control is not implemented.")),

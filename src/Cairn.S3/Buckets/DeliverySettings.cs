@@ -16,7 +16,8 @@ internal static class DeliverySettings
         if (!call.BucketOwner.IsStore)
         {
             return S3Error.AccessDenied.Because(
-                "Only the store's own account can use event targets. Listen for the bucket's events instead.");
+                "Only the store's own account can use event targets, and this bucket belongs to another account. Listen for the bucket's "
+                + "events instead (ListenBucketNotification).");
         }
 
         EventRule[] rules = NotificationDocument.Read(text);

@@ -60,7 +60,7 @@ internal static class ForcedDelete
 
         return isSelective
             ? S3Error.InvalidRequest.Because(
-                $"{Header} removes every version. Omit it to delete a single version or to delete conditionally.")
+                $"{Header} removes every version. Omit this header to delete a single version or to delete conditionally.")
             : null;
     }
 

@@ -16,7 +16,8 @@ public sealed class S3Endpoint(HostStyle hosts) : IRequestEndpoint
     {
         if (IsForS3Control(call))
         {
-            return S3Error.MethodNotAllowed.Because("S3 Control is not implemented. Use GetBucketTagging and PutBucketTagging.");
+            return S3Error.MethodNotAllowed.Because(
+                "S3 Control is not implemented. To manage bucket tags, use GetBucketTagging and PutBucketTagging.");
         }
 
         string? hostBucket = hosts.FindBucket(call.Request.Headers.Host.ToString());

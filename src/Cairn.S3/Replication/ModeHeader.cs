@@ -25,7 +25,9 @@ internal static class ModeHeader
             not ("quorum" or "sync") => throw new S3Exception(
                 S3Error.InvalidArgument.Because("The header x-cairn-replication must be async, quorum or sync.")),
             _ when call.Store.Replicas.Guard is null => throw new S3Exception(
-                S3Error.InvalidRequest.Because("This store is not a site, so a write cannot wait for other sites. Omit the header.")),
+                S3Error.InvalidRequest.Because(
+                    "This store is not a site in a federation, so a write cannot wait for other sites. Omit the "
+                    + "x-cairn-replication header.")),
             "quorum" => ReplicationMode.Quorum,
             _ => ReplicationMode.Sync,
         };

@@ -107,7 +107,9 @@ internal static class ReplicationHeaders
                 text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out modified)
             && modified > DateTimeOffset.UnixEpoch
                 ? null
-                : Refuse(Modified, text, "It must be the time when the source store created the version, such as 2026-01-31T12:00:00Z.");
+                : Refuse(
+                    Modified, text,
+                    "The header must contain the time when the source store created the version, such as 2026-01-31T12:00:00Z.");
     }
 
     private static S3Error Refuse(string name, string value, string reason) =>

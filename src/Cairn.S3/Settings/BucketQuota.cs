@@ -13,7 +13,7 @@ public static class BucketQuota
     public static long Read(BucketSettings settings) =>
         long.TryParse(settings.Find(Name) ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out long bytes)
             ? bytes
-            : throw new S3Exception(S3Error.InvalidArgument.Because("The quota is not a number of bytes."));
+            : throw new S3Exception(S3Error.InvalidArgument.Because("The quota must be a number of bytes."));
 
     public static BucketSettings With(BucketSettings settings, long bytes) =>
         settings.With(Name, bytes == 0 ? null : bytes.ToString(CultureInfo.InvariantCulture));

@@ -311,7 +311,8 @@ public sealed class IdentityStore(
         return problem is not null ? (problem, null)
             : isOvertaken ? await RenewStoreKeyAsync(cancellationToken)
             : renewed.Wraps.Count > 1
-                ? (null, "The new root password decrypts the users' secret keys. The old one does too, until a node starts without it.")
+                ? (null, "The new root password decrypts the users' secret keys. The old password also decrypts them "
+                    + "until a node starts without CAIRN_ROOT_PASSWORD_OLD.")
                 : (null, "The old root password no longer decrypts the users' secret keys.");
     }
 
@@ -439,7 +440,8 @@ public sealed class IdentityStore(
                 return new IdentityProblem(IdentityError.TooMany, string.Create(
                     CultureInfo.InvariantCulture,
                     $"The users, keys and policies would take {content.Length:N0} bytes ({unpacked:N0} uncompressed); the limits "
-                    + $"are {DocumentCatalog.MostContentBytes:N0} and {IdentityCodec.MostUnpacked:N0}. Remove unused ones."));
+                    + $"are {DocumentCatalog.MostContentBytes:N0} and {IdentityCodec.MostUnpacked:N0} bytes, respectively. Remove unused "
+                    + "users, keys or policies."));
             }
 
             DocumentResult written = found.IsOk // (4)
@@ -506,7 +508,7 @@ public sealed class IdentityStore(
             ObjectError.ReadQuorumLost => "Too few drives are responding to read users and policies. Only root has access; try again.",
             ObjectError.WriteQuorumLost => "Too few drives are accepting writes. Nothing has changed; try again.",
             ObjectError.OutcomeUnknown => "Too few drives confirmed the change: it may or may not take effect. Check before you retry.",
-            ObjectError.StorageFull => "The drives are full. Nothing has changed.",
+            ObjectError.StorageFull => "The drives are full. Nothing has changed. Free some space, or add drives.",
             _ => $"The users and policies cannot be read or written ({result.Error}). Try again.",
         });
 }

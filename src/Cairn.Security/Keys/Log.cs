@@ -39,8 +39,8 @@ internal static partial class Log
     [LoggerMessage(
         5006,
         LogLevel.Error,
-        "The master key {Name} in {Source} is ignored because it is not the key that objects are encrypted with. Restore the original key, "
-            + "whose fingerprint is {Fingerprint}, and rename the new one")]
+        "The master key {Name} in {Source} is ignored because objects are encrypted with a different key of the same name. Restore the "
+            + "original key, whose fingerprint is {Fingerprint}, and give the new key another name")]
     public static partial void Exchanged(ILogger logger, string name, string fingerprint, string source);
 
     [LoggerMessage(

@@ -127,7 +127,10 @@ public sealed class LdapOptionsReader
     {
         if (_find(one) is null != _find(other) is null)
         {
-            _refuse(_find(one) is null ? one : other, "is missing, but the setting that it is paired with is set");
+            _refuse(
+                _find(one) is null ? one : other,
+                "is missing, but the setting that it is paired with is set (LOOKUP_BIND_DN requires LOOKUP_BIND_PASSWORD, GROUP_BASE "
+                + "requires GROUP_FILTER, and vice versa)");
         }
     }
 }

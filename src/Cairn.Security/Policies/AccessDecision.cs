@@ -20,11 +20,11 @@ public readonly record struct AccessDecision(
         AccessReason.UnknownAction => "Denied: no policy can allow an action that does not exist.",
         AccessReason.StatementDenies => $"Denied by {Source}.",
         AccessReason.SessionPolicyLimits =>
-            "Denied: the user's policies allow it, but the policy of the session or service account does not.",
+            "Denied: the user's policies allow the request, but the policy of the session or service account does not.",
         AccessReason.OwnAccountDoesNotAllow =>
-            "Denied: the other account's bucket allows it, but none of the caller's policies does.",
+            "Denied: the bucket belongs to another account. The bucket allows the request, but none of the caller's policies does.",
         AccessReason.OtherAccountDoesNotAllow =>
-            "Denied: the bucket belongs to another account, and neither its policy nor an ACL allows it.",
+            "Denied: the bucket belongs to another account, and neither the bucket policy nor an ACL allows the request.",
         AccessReason.PublicAccessIsBlocked => "Denied: the bucket blocks public access.",
         AccessReason.ValueIsNotKnown => "Denied: a policy condition uses a value that is not known until the request runs.",
         AccessReason.Root => "Allowed: the root of an account has full access to that account.",

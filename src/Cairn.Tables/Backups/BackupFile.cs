@@ -19,7 +19,8 @@ internal sealed record BackupFile(int Format, string NodeId, IReadOnlyList<Backu
             && file.Checksum == ChecksumOf(file.Tables)
             ? file
             : throw new TableException(
-                TableError.Damaged, $"The backup {name} is damaged or has a newer format. Use another backup, or set from_latest.");
+                TableError.Damaged,
+                $"The backup {name} is damaged or has a newer format. Use another backup, or set from_latest, which needs no backup.");
 
     private static string ChecksumOf(IReadOnlyList<BackupEntry> tables) =>
         Convert.ToHexStringLower(SHA256.HashData(JsonText.Encode(tables)));

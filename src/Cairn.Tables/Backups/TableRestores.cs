@@ -103,7 +103,8 @@ public sealed class TableRestores
         string key = newest.Count() == 1 ? newest.First()
             : newest.FirstOrDefault(file => file == entry?.Metadata || request.ChosenMetadata.Contains(file))
                 ?? throw new TableException(TableError.Conflict, $"These files have the same version: {string.Join(", ", newest)}. "
-                    + "One is left over from a node that lost a commit race and stopped. Specify the other in metadata_files.");
+                    + "Only one was committed; a node that stopped during a concurrent commit left the rest behind. Specify the committed "
+                    + "file in metadata_files.");
         TableRoot root = TableRoot.After(null, newest.Key, key);
         TableState? state = await _core.Roots.ReadStateAsync(id, root, "", cancellationToken);
         if (state is null || request.IsDryRun || !IsWanted(request, state.Name.ToString()))
@@ -159,7 +160,8 @@ public sealed class TableRestores
         if (files.Live.Select(entry => (entry.File.Key, entry.File.SizeBytes)).Except(listed.Select(item => (item.Key, item.SizeBytes)))
             .ToArray() is [var first, ..] missing)
         {
-            throw new TableException(TableError.Damaged, $"{missing.Length} of its files are missing or truncated, such as {first.Key}.");
+            throw new TableException(
+                TableError.Damaged, $"{missing.Length} of the table's files are missing or truncated, such as {first.Key}.");
         }
     }
 
@@ -176,7 +178,10 @@ public sealed class TableRestores
             }
         }
 
-        throw new TableException(TableError.Exists, $"Its name and {stem}_restored are both in use. Drop one of those tables.");
+        throw new TableException(
+            TableError.Exists,
+            $"The table cannot be restored because its name and the fallback name {stem}_restored are both in use. Drop one of the tables "
+            + "that have those names.");
     }
 
     /// <summary>The fold puts the latest rows into a snapshot, so that this can be undone.</summary>

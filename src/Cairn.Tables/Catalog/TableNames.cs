@@ -161,7 +161,9 @@ internal sealed class TableNames(TableEnvironment parts, TableRoots roots)
             ?? ((await parts.Store.ListAsync(StoreKeys.FolderOf(id), "", cancellationToken)).Objects.Count == 0
                 ? null
                 : throw new TableException(
-                    TableError.Damaged, $"The root of the table {name} is missing. Restore it with POST /api/v1/metadata/restore."));
+                    TableError.Damaged,
+                    $"The root of the table {name} is missing. The root is the object that points to the table's current metadata. "
+                    + "Restore it with POST /api/v1/metadata/restore."));
     }
 
     private TableState Remember(TableState state)

@@ -49,7 +49,8 @@ internal sealed class TableCore
             catch (FileGoneException failure)
             {
                 gone = gone == failure.Message ? throw new TableException(TableError.Damaged, $"{gone} Restore it from a copy.", failure)
-                    : attempt == Plans ? throw new TableException(TableError.Busy, "The table is changing too fast. Try again.", failure)
+                    : attempt == Plans ? throw new TableException(
+                        TableError.Busy, "Concurrent changes to the table kept removing files that this request needs. Try again.", failure)
                     : failure.Message;
             }
         }

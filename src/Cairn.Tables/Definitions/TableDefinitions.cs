@@ -95,7 +95,9 @@ public sealed class TableDefinitions
             table.RequireManaged().Id,
             state => change(state.Settings) is var next && next.HasUniqueIds == state.Settings.HasUniqueIds
                 ? _core.Roots.Edit(state).SetProperty(TableProperties.Settings, SettingRules.Encode(next))
-                : throw TableException.Invalid("unique_id can be set only when a table is created. Load the rows into a new table."),
+                : throw TableException.Invalid(
+                    "unique_id can be set only when a table is created. Create a new table with the setting you want, and load the "
+                    + "rows into it."),
             cancellationToken);
     }
 

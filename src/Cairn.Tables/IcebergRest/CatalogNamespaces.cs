@@ -76,7 +76,8 @@ internal sealed class CatalogNamespaces(TableCore core)
     /// <summary>A node of an earlier release could list no tables beside one whose name needs quotes.</summary>
     public async Task AllowNameAsync(string name, CancellationToken cancellationToken)
     {
-        if (!TableName.IsPlainName(name) && await core.Parts.AllowWiderTablesAsync("such a name", cancellationToken) is { } obstacle)
+        if (!TableName.IsPlainName(name)
+            && await core.Parts.AllowWiderTablesAsync("a namespace or table name of this form", cancellationToken) is { } obstacle)
         {
             throw TableException.Invalid(obstacle);
         }

@@ -139,13 +139,16 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
             && after.Columns.Where(column => column.IsRequired).ToHashSet().SetEquals([FixedColumns.Id, FixedColumns.Timestamp])
             && after.Columns.Except(before.Metadata.Columns).All(SchemaPlan.CanBeWritten)))
         {
-            throw TableException.Invalid("Cairn writes to this table, so it must keep id, timestamp and its partitioning by day. All other "
+            throw TableException.Invalid(
+                "Cairn writes to this table, so the table must keep the columns id and timestamp and stay partitioned by day. All other "
                 + "columns must be optional, have lowercase names and use types that Cairn can write.");
         }
 
         if (before is { IsManaged: true } && before.Metadata.Schemas.Keys.Except(after.Schemas.Keys).Any())
         {
-            throw TableException.Invalid("Cairn writes to this table and needs its earlier schemas for rows that are not flushed yet.");
+            throw TableException.Invalid(
+                "Schemas cannot be removed from this table. Cairn writes to the table and needs the earlier schemas for rows that are not "
+                + "flushed yet.");
         }
 
         // A node of an earlier release matches the fields of a structure by name, and would read old files wrongly.
@@ -172,8 +175,9 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
                     && files.Live.Any(entry => entry is { Status: EntryStatus.Added, File.IsDeletes: false }
                         && entry.SnapshotId == snapshot.Id))
                 {
-                    throw TableException.Invalid("The table has unique_id, which rows from other engines could violate. Write rows through "
-                        + "Cairn's API. Other engines can read the table, compact it and write position deletes.");
+                    throw TableException.Invalid(
+                        "Other engines cannot add rows to a table with unique_id, because they could create duplicate IDs. Write "
+                        + "rows through Cairn's API. Other engines can read the table, compact it and write position deletes.");
                 }
             }
         }

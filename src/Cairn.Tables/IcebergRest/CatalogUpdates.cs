@@ -32,7 +32,8 @@ internal static class CatalogUpdates
                     : throw TableException.Invalid($"The requirement {type} is unknown.");
             if (!holds)
             {
-                throw new TableException(TableError.Conflict, $"The table has changed: {type} failed. Reload the table and retry.");
+                throw new TableException(
+                    TableError.Conflict, $"The table has changed: the requirement {type} failed. Reload the table and retry.");
             }
         }
     }

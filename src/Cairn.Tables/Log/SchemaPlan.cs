@@ -66,7 +66,8 @@ internal static class SchemaPlan
             Column column = columns[index];
             if (FixedColumns.IsReserved(column.Name) && change.Action != "move")
             {
-                throw TableException.Invalid($"The column {column.Name} is built in and can only be moved.");
+                throw TableException.Invalid(
+                    $"The column {column.Name} is built in and can only be moved, not dropped, renamed or widened.");
             }
 
             columns.RemoveAt(index);
@@ -96,7 +97,8 @@ internal static class SchemaPlan
 
     private static void Add(List<Column> columns, Column column) => columns.Add(columns.Count < TableLimits.Columns
         ? column
-        : throw TableException.Invalid($"A table can have at most {TableLimits.Columns} columns. Put rare values in one JSON object."));
+        : throw TableException.Invalid(
+            $"A table can have at most {TableLimits.Columns} columns. Group rarely used fields into one nested JSON object."));
 
     private static string FreeName(List<Column> columns, string? wanted)
     {

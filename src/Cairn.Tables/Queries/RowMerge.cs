@@ -17,7 +17,8 @@ internal static class RowMerge
         DateTimeOffset time = update.Timestamp
             ?? (TimeText.TryParse(before.RootElement.GetProperty("timestamp").ToString(), out DateTimeOffset kept)
                 ? kept
-                : throw TableException.Invalid("The row's timestamp is outside the years 1 to 9999. Specify a new timestamp."));
+                : throw TableException.Invalid(
+                    "The stored row's timestamp is outside the years 1 to 9999. Specify a new timestamp in the update."));
         if (!isPartial)
         {
             return update with { Timestamp = time };

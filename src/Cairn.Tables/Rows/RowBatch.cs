@@ -197,7 +197,8 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     {
         if (members.IsCut || members.Items.Length > TableLimits.Columns)
         {
-            throw TableException.Invalid($"A row can have at most {TableLimits.Columns} keys. Put rare values in one JSON object.");
+            throw TableException.Invalid(
+                $"A row can have at most {TableLimits.Columns} keys. Group rarely used fields into one nested JSON object.");
         }
 
         (int place, int sizeBytes) = (0, 0);

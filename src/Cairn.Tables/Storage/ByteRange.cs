@@ -9,7 +9,8 @@ public sealed record ByteRange(long Offset, long Length)
     {
         if (destination.Position != End)
         {
-            throw new TableException(TableError.Damaged, $"The file {key} is shorter than its manifest says.");
+            throw new TableException(
+                TableError.Damaged, $"The file {key} is shorter than its manifest says. Restore the file from a copy.");
         }
     }
 }

@@ -18,7 +18,8 @@ internal static partial class ProducerLane
     {
         if (!ValidName().IsMatch(producer.Producer) || producer.Sequence is < 1 or > MaxSequence)
         {
-            throw TableException.Invalid("A producer name must be 1 to 64 letters, digits, - or _, and its sequence must start at 1.");
+            throw TableException.Invalid(
+                "A producer name must be 1 to 64 letters, digits, - or _, and the producer's sequence numbers must start at 1.");
         }
 
         // As for a query, the log comes before the root.
@@ -41,7 +42,8 @@ internal static partial class ProducerLane
         if (folded == 0 && entry.Number == 1 && state.Folded.Count >= TableLimits.Lanes)
         {
             throw new TableException(
-                TableError.Busy, $"The table has reached its limit of {TableLimits.Lanes} producers in a day. Reuse a producer name.");
+                TableError.Busy,
+                $"The table has reached its limit of {TableLimits.Lanes} producers in a day. Reuse the name of an existing producer.");
         }
 
         long written = await core.Log.ReadNextTimeAsync(tableId, batch, core.Time.GetUtcNow(), cancellationToken);

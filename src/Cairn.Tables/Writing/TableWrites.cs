@@ -52,7 +52,8 @@ public sealed class TableWrites
         if (rows.Count is 0 or > TableLimits.BatchRows || size > BatchBytes)
         {
             throw TableException.Invalid(
-                $"A batch must have 1 to {TableLimits.BatchRows} rows and at most {BatchBytes >> 20} MiB. Split it, or load a file.");
+                $"A batch must have 1 to {TableLimits.BatchRows} rows and at most {BatchBytes >> 20} MiB in total. Split it, or "
+                + "load a file.");
         }
 
         try
@@ -109,10 +110,14 @@ public sealed class TableWrites
 
         // Without a root the table was purged, or the catalog is lost. In the second case a restore brings these rows back.
         return seen is null && (await _core.Store.ListAsync(StoreKeys.FolderOf(table.Id), "", cancellationToken)).Objects.Count > 0
-            ? throw new TableException(TableError.Unavailable, $"The root of the table {name} is missing. Restore the metadata.")
+            ? throw new TableException(
+                TableError.Unavailable,
+                $"The root of the table {name} is missing. The root is the object that points to the table's current metadata. Restore it "
+                + "with POST /api/v1/metadata/restore.")
             : seen is not { Dropped: null } ? null
             : seen.Name == name ? receipt with { IsRepeat = isRepeat }
-            : throw new TableException(TableError.Unavailable, $"The table {name} was just renamed. The rows are in {seen.Name}.");
+            : throw new TableException(
+                TableError.Unavailable, $"The table {name} was just renamed. The rows were written to it under its new name, {seen.Name}.");
     }
 
     private WriteReceipt Fill(RowBatch batch, IReadOnlyList<RowInput> rows)

@@ -36,7 +36,8 @@ internal sealed class Gate
         {
             throw new TableException(
                 TableError.Forbidden,
-                "These tables require no API key, so requests from browsers are rejected. To use a browser, set server.api_keys.");
+                "Requests from browsers are rejected because these tables are not protected by an API key. To use a browser, set "
+                + "server.api_keys.");
         }
 
         if (Rights.Of(operation) is not { } right)
@@ -47,7 +48,7 @@ internal sealed class Gate
         Caller caller = _isOpen ? Caller.Anybody : await AuthenticateAsync(request);
         return caller.May(right) ? caller : throw new TableException(TableError.Forbidden, right == TableRight.Write
             ? "This API key is read-only. Use a key with write permission."
-            : "This API key may not manage tables. Use a key from server.api_keys.");
+            : "This API key does not have permission to manage tables. Use a key from server.api_keys.");
     }
 
     /// <summary>Finds who asks for a token: a pair, or a key in either field.</summary>

@@ -93,9 +93,11 @@ internal sealed class Tokens(IEnumerable<(ApiKey Key, Caller Caller)> keys, Node
     private async Task<JsonWebToken> ReadLiveAsync(string? token, string use, CancellationToken cancellationToken)
     {
         JsonWebToken read = await ReadAsync(token);
-        return read.GetPayloadValue<string>("use") != use ? throw new NotSignedInException($"Send the {use} token here.")
+        return read.GetPayloadValue<string>("use") != use
+            ? throw new NotSignedInException($"This is the wrong kind of token. Send the {use} token here.")
             : read.ValidTo <= time.GetUtcNow().UtcDateTime ? throw new NotSignedInException("The token has expired. Get a new one.")
-            : await marks.IsRevokedAsync(SessionOf(read), cancellationToken) ? throw new NotSignedInException("The token was revoked.")
+            : await marks.IsRevokedAsync(SessionOf(read), cancellationToken)
+                ? throw new NotSignedInException("The token was revoked. Sign in again.")
             : read;
     }
 

@@ -13,7 +13,7 @@ internal static partial class Log
     [LoggerMessage(7003, LogLevel.Warning, "Tables are not served on this port: {Reason}")]
     public static partial void PortTaken(ILogger logger, string reason);
 
-    [LoggerMessage(7004, LogLevel.Warning, "Tables are waiting for their store: {Reason}")]
+    [LoggerMessage(7004, LogLevel.Warning, "Tables are waiting for their store to become available: {Reason}")]
     public static partial void Waiting(ILogger logger, string reason);
 
     [LoggerMessage(7005, LogLevel.Error, "Tables are not served: {Reason}")]

@@ -39,7 +39,9 @@ internal sealed class NodeHealth(TableService service)
     {
         if (!_isStarted && operation is not (Operation.HealthCheck or Operation.GetOpenApi))
         {
-            throw new TableException(TableError.Unavailable, Obstacle ?? "This node is waiting for its store. Try again, or see its log.");
+            throw new TableException(
+                TableError.Unavailable,
+                Obstacle ?? "This node is waiting for its store to become available. Try again, or see the node's log.");
         }
     }
 

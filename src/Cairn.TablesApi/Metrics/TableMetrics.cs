@@ -30,10 +30,11 @@ internal sealed class TableMetrics
         _httpTime = Histogram("http_request", "Duration of REST requests.", "method", "endpoint");
         _grpc = Counter("grpc_requests", "gRPC calls.", "method", "status");
         _grpcTime = Histogram("grpc_request", "Duration of gRPC calls.", "method");
-        _store = Counter("minio_operations", "Calls to the store.", "operation", "status");
-        _storeTime = Histogram("minio_operation", "Duration of calls to the store.", "operation");
+        _store = Counter("minio_operations", "Calls to the object store that holds the tables.", "operation", "status");
+        _storeTime = Histogram("minio_operation", "Duration of calls to the object store that holds the tables.", "operation");
         _queries = Counter("queries", "SQL statements.", "type", "status");
-        _queryTime = Histogram("query", "Duration of SQL statements, by their first table.", "query_type", "table");
+        _queryTime = Histogram(
+            "query", "Duration of SQL statements, labeled with the first table in each statement.", "query_type", "table");
         _slowQueries = Counter("slow_queries", "Statements that took more than a second.", "table");
         _hits = Counter("cache_hits", "Statements served from the result cache.");
         _misses = Counter("cache_misses", "Statements that missed the result cache and were executed.");
@@ -126,8 +127,9 @@ internal sealed class TableMetrics
         LogBacklog backlog, bool isHealthy, (int All, int Running)? nodes) =>
     [
         Gauge("cache_hit_rate", "Fraction of statements served from the result cache since startup.", HitRate),
-        Gauge("pending_writes", "Rows waiting to be acknowledged.", PendingRows),
-        Gauge("buffer_size", "Rows in the logs that this node flushes. They are already durable.", backlog.Rows),
+        Gauge("pending_writes", "Rows that were received in write requests and are not acknowledged yet.", PendingRows),
+        Gauge(
+            "buffer_size", "Rows waiting to be flushed to Parquet by this node. They are already durable in the table logs.", backlog.Rows),
         Gauge("buffer_size_bytes", "Total size of the logs of all tables.", backlog.SizeBytes),
         Gauge("health_check_status", "1 if this node reports itself healthy, otherwise 0.", isHealthy ? 1 : 0),
         Gauge("cluster_nodes_total", "Nodes that have served these tables recently.", nodes?.All),

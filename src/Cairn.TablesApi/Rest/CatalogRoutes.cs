@@ -92,7 +92,8 @@ internal static class CatalogRoutes
         ReadOnlyMemory<byte> body = await call.ReadBodyAsync();
         if (!call.Caller.May(TableRight.Manage) && path is [_, _, "tables", _] && ChangesMoreThanRows(body))
         {
-            throw new TableException(TableError.Forbidden, "To change columns or remove snapshots, use a key that may manage tables.");
+            throw new TableException(
+                TableError.Forbidden, "To change columns or remove snapshots, use a key that has permission to manage tables.");
         }
 
         CatalogAnswer answer = await call.Tables.Service.Iceberg.AnswerAsync(

@@ -66,7 +66,9 @@ internal static class RouteTable
         Plain("GET", "metadata/backups", Operation.ListBackups, "Lists backups, newest first.", call => call.Tables.Backups.ListAsync(
             int.TryParse(call.Query("days") ?? "0", out int days) ? days : throw TableException.Invalid("days must be an integer."),
             call.Cancellation)) with { Parameters = ["days"] },
-        Plain("GET", "metadata/status", Operation.GetMetadataStatus, "Returns the times of backups.",
+        Plain(
+            "GET", "metadata/status", Operation.GetMetadataStatus,
+            "Returns the backup settings and the times of the last and next backups.",
             call => call.Tables.Backups.ReadStateAsync(call.Cancellation)),
         Plain(
             "GET", "status", Operation.GetStatus, "Returns the status of table logs and nodes.",
@@ -75,7 +77,8 @@ internal static class RouteTable
             call => Task.FromResult(call.Tables.Node.GetFigures())),
         Json<Requests.SignIn, Answers.Token>("POST", "auth/token", Operation.GetToken, "Issues tokens for an API key.",
             (call, request) => Task.FromResult(call.Tables.Gate.Tokens.Issue(call.Tables.Gate.SignIn(request.ApiKey, request.ApiSecret)))),
-        Json<Requests.Refresh, Answers.Token>("POST", "auth/refresh", Operation.RefreshToken, "Redeems a single-use refresh token.",
+        Json<Requests.Refresh, Answers.Token>(
+            "POST", "auth/refresh", Operation.RefreshToken, "Exchanges a single-use refresh token for new tokens.",
             (call, request) => call.Tables.Gate.Tokens.RefreshAsync(request.RefreshToken, call.Cancellation)),
         Json<Requests.Revoke, Answers.Done>("DELETE", "auth/token", Operation.RevokeToken, "Revokes a token on all nodes.",
             (call, request) => call.Tables.Gate.Tokens.RevokeAsync(request.Token, call.Cancellation)),

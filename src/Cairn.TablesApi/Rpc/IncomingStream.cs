@@ -99,7 +99,9 @@ internal sealed class IncomingStream(RowCalls rows, Metadata trailers, Cancellat
     private Exception? Explain(Exception failure)
     {
         string progress = $"The first {_handled} records of the stream were processed"
-            + (_uncertain > 0 ? $", and the next {_uncertain} may have been written. Then it failed:" : ". Then it failed:");
+            + (_uncertain > 0
+                ? $", and the next {_uncertain} may have been written. Then the stream failed:"
+                : ". Then the stream failed:");
         return failure switch
         {
             TableException known => new TableException(known.Error, $"{progress} {known.Message}", known),

@@ -29,7 +29,7 @@ internal static class OutgoingStream
         long skipped = 0;
         if (request.Cursor.Length > 0 && !long.TryParse(request.Cursor, NumberStyles.None, CultureInfo.InvariantCulture, out skipped))
         {
-            throw TableException.Invalid("The cursor was not returned by StreamQuery.");
+            throw TableException.Invalid("The cursor is not valid. Use a cursor that StreamQuery returned.");
         }
 
         CancellationToken cancellation = context.CancellationToken;

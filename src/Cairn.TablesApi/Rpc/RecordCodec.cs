@@ -31,7 +31,8 @@ internal static class RecordCodec
         }
         catch (InvalidOperationException)
         {
-            throw TableException.Invalid("The timestamp is outside the years 1 to 9999. Its seconds count from 1970.");
+            throw TableException.Invalid(
+                "The timestamp is outside the years 1 to 9999. Its seconds field must be the number of seconds since 1970.");
         }
     }
 

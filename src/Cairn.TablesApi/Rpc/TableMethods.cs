@@ -44,7 +44,8 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
         IAsyncStreamReader<StreamWriteRequest> requestStream, ServerCallContext context) =>
         RowCalls.ReadProducer(context.GetHttpContext().Request.Headers) is null
             ? new IncomingStream(calls.Rows, context.ResponseTrailers, context.CancellationToken).WriteAsync(requestStream)
-            : throw TableException.Invalid("Streams do not support numbered batches. Use WriteData or the REST batch route.");
+            : throw TableException.Invalid(
+                "Streams do not support numbered batches (a producer name and sequence number). Use WriteData or the REST batch route.");
 
     public override Task StreamQuery(
         StreamQueryRequest request, IServerStreamWriter<StreamQueryResponse> responseStream, ServerCallContext context) =>

@@ -10,7 +10,7 @@ public sealed record AuditRotation(long SizeBytes, TimeSpan Period, int Files)
 {
     /// <summary>Completes "accepted: ...".</summary>
     public const string Accepted =
-        "size, period and number of files to keep, such as 100MiB,24h,10 (1 to 100000 MiB, 1 to 8760 h, 1 to 1000); or off";
+        "file size (1 to 100000 MiB), rotation period (1 to 8760 h) and number of files to keep (1 to 1000), such as 100MiB,24h,10; or off";
 
     private const int MaxMebibytes = 100_000;
     private const int MaxHours = 365 * 24;

@@ -31,7 +31,7 @@ public static class CairnMetrics
     public static readonly MetricFamily Condition = Gauge(
         "cairn_condition", "1 for each current problem, labeled with its code from /health/ready.");
 
-    public static readonly MetricFamily CanRead = Gauge("cairn_reads_possible", "1 if all objects have enough drives for reads.");
+    public static readonly MetricFamily CanRead = Gauge("cairn_reads_possible", "1 if enough drives are available to read every object.");
 
     public static readonly MetricFamily CanWrite = Gauge("cairn_writes_possible", "1 if all partitions accept writes.");
 
@@ -54,12 +54,13 @@ public static class CairnMetrics
     public static readonly MetricFamily LayoutWidth = Gauge("cairn_layout_width", "Number of drives that hold each object.");
 
     public static readonly MetricFamily LayoutParity = Gauge(
-        "cairn_layout_parity", "Number of drives that an object can lose, by storage class.");
+        "cairn_layout_parity", "Number of parity shards per object, by storage class. An object survives the loss of this many drives.");
 
     public static readonly MetricFamily NodeOnline = Gauge("cairn_node_online", "1 if the node is online, as seen by the scraped node.");
 
     public static readonly MetricFamily NodeClock = Gauge(
-        "cairn_node_clock_deviation_seconds", "How far the clock of a node is ahead of the median of all clocks.");
+        "cairn_node_clock_deviation_seconds",
+        "How far a node's clock is ahead of the median of all nodes' clocks. Negative if it is behind.");
 
     public static readonly MetricFamily NodeRoundTrip = Gauge(
         "cairn_node_round_trip_seconds", "Round-trip time to another node.");
@@ -68,7 +69,7 @@ public static class CairnMetrics
         "cairn_node_probes_total", "Pings that the scraped node sent to another node.");
 
     public static readonly MetricFamily NodeLostProbes = Counter(
-        "cairn_node_probes_lost_total", "Pings that got no response in time.");
+        "cairn_node_probes_lost_total", "Pings from the scraped node to another node that got no response in time.");
 
     public static readonly MetricFamily LinkSent = Counter(
         "cairn_link_sent_bytes_total", "Bytes sent to other nodes.");
@@ -92,7 +93,8 @@ public static class CairnMetrics
     public static readonly MetricFamily DriveFull = Gauge("cairn_drive_full", "1 if a drive has too little free space to accept data.");
 
     public static readonly MetricFamily DriveAside = Gauge(
-        "cairn_drive_set_aside", "1 if the scraped node prefers other drives because this drive or its node is slow or unresponsive.");
+        "cairn_drive_set_aside",
+        "1 if the scraped node avoids this drive when it can, because the drive or the drive's node is slow or unresponsive.");
 
     public static readonly MetricFamily DriveReads = Counter(
         "cairn_drive_reads_total", "Reads from a drive by the scraped node, excluding reads served from the node's own memory.");
@@ -113,16 +115,17 @@ public static class CairnMetrics
         "cairn_drive_heal_progress", "Completed fraction of the current healing run, from 0 to 1. It is 1 when there is nothing to heal.");
 
     public static readonly MetricFamily DriveUnhealed = Gauge(
-        "cairn_drive_heal_failures", "Values that could not be healed in the last pass over a drive.");
+        "cairn_drive_heal_failures", "Stored items that could not be healed in the last healing pass over a drive.");
 
-    public static readonly MetricFamily BucketBytes = Gauge("cairn_bucket_bytes", "Size of all versions in a bucket, excluding parity.");
+    public static readonly MetricFamily BucketBytes = Gauge(
+        "cairn_bucket_bytes", "Total size of all object versions in a bucket, excluding parity.");
 
     public static readonly MetricFamily BucketObjects = Gauge("cairn_bucket_objects", "Current objects in a bucket.");
 
     public static readonly MetricFamily BucketVersions = Gauge("cairn_bucket_versions", "Versions in a bucket, excluding delete markers.");
 
     public static readonly MetricFamily Whole = Gauge(
-        "cairn_whole", "1 if every drive is online and nothing is known to be missing, as reported by /health/whole.");
+        "cairn_whole", "1 if every drive is online and no data is known to be missing from any drive, as reported by /health/whole.");
 
     public static readonly MetricFamily QueuedRepairs = Gauge(
         "cairn_repairs_queued", "Damaged shards that the node has detected and that are waiting for repair.");
@@ -163,14 +166,18 @@ public static class CairnMetrics
         "cairn_memory_limit_bytes", "Memory that the node may use, including its SQL workers.");
 
     public static readonly MetricFamily MemoryCapacity = Gauge(
-        "cairn_memory_capacity_bytes", "Size of each share of the memory budget: small_requests, large_requests, downloads and queries.");
+        "cairn_memory_capacity_bytes",
+        "Size of each share of the node's memory budget. The shares are small_requests, large_requests, downloads and queries.");
 
-    public static readonly MetricFamily MemoryUsed = Gauge("cairn_memory_used_bytes", "Reserved memory, by share.");
+    public static readonly MetricFamily MemoryUsed = Gauge(
+        "cairn_memory_used_bytes", "Reserved memory, by share of the node's memory budget.");
 
-    public static readonly MetricFamily MemoryWaiting = Gauge("cairn_memory_waiting_requests", "Requests waiting for memory, by share.");
+    public static readonly MetricFamily MemoryWaiting = Gauge(
+        "cairn_memory_waiting_requests", "Requests waiting for memory, by share of the node's memory budget.");
 
     public static readonly MetricFamily MemoryRefused = Counter(
-        "cairn_memory_refused_total", "Requests that were rejected because no memory became free in time, by share.");
+        "cairn_memory_refused_total",
+        "Requests that were rejected because no memory became free in time, by share of the node's memory budget.");
 
     public static readonly MetricFamily Started = Gauge(
         "process_start_time_seconds", "Start time of the process, as Unix time in seconds.");
@@ -194,22 +201,23 @@ public static class CairnMetrics
     public static readonly MetricFamily TargetBytes = Counter(
         "cairn_replication_sent_bytes_total", "Size of the versions delivered to a replication target.");
 
-    public static readonly MetricFamily TargetFailing = Gauge("cairn_replication_failing", "1 while nothing can be sent to a target.");
+    public static readonly MetricFamily TargetFailing = Gauge(
+        "cairn_replication_failing", "1 while nothing can be sent to a replication target.");
 
     public static readonly MetricFamily TargetRefused = Gauge(
-        "cairn_replication_refused_keys", "Keys that a target has rejected and that will be retried.");
+        "cairn_replication_refused_keys", "Object keys that a replication target has rejected and that will be retried.");
 
     public static readonly MetricFamily TargetBehind = Gauge(
-        "cairn_replication_behind_seconds", "Age of the change that is being sent to a target, or 0 if there is none.");
+        "cairn_replication_behind_seconds", "Age of the change that is being sent to a replication target, or 0 if there is none.");
 
     public static readonly MetricFamily SiteQuorum = Gauge(
-        "cairn_federation_has_quorum", "1 while enough sites are connected for writes in the default mode.");
+        "cairn_federation_has_quorum", "1 while enough sites are connected for writes in the default replication mode.");
 
     public static readonly MetricFamily SiteProblems = Gauge(
-        "cairn_federation_problems", "Problems that impede replication between sites. The site status lists them.");
+        "cairn_federation_problems", "Number of problems that impede replication between sites. The site status lists them.");
 
     public static readonly MetricFamily SiteUp = Gauge(
-        "cairn_federation_site_up", "0 if another site has not been heard from for 15 seconds.");
+        "cairn_federation_site_up", "0 if the labeled site has not been heard from for 15 seconds, otherwise 1.");
 
     public static readonly MetricFamily SitePending = Gauge(
         "cairn_federation_pending_events", "Changes from this site that another site has not applied yet.");
@@ -222,7 +230,7 @@ public static class CairnMetrics
         "95th percentile of the time until a change was durable at another site, over the last five minutes.");
 
     public static readonly MetricFamily SiteClock = Gauge(
-        "cairn_federation_clock_skew_seconds", "How far the clock of another site is ahead.");
+        "cairn_federation_clock_skew_seconds", "How far the clock of another site is ahead of this site's clock.");
 
     public static readonly MetricFamily SiteEventsSent = Counter(
         "cairn_federation_sent_events_total", "Changes that this node sent and another site has applied.");
@@ -243,16 +251,17 @@ public static class CairnMetrics
         "rs3gw_replication_events_total", "Changes that this node sent and other sites have applied.");
 
     public static readonly MetricFamily GatewayLag = Gauge(
-        "rs3gw_replication_lag_seconds", "Average lag over five minutes, or the age of the oldest pending change if that is greater.");
+        "rs3gw_replication_lag_seconds",
+        "Average replication lag between sites over five minutes, or the age of the oldest pending change if that is greater.");
 
     public static readonly MetricFamily GatewayBandwidth = Gauge(
         "rs3gw_replication_bandwidth_bytes_per_sec", "Bytes that this node sent to other sites in the last second.");
 
     public static readonly MetricFamily GatewayConflicts = Counter(
-        "rs3gw_conflicts_total", "Conflicts that this node has detected, by strategy.");
+        "rs3gw_conflicts_total", "Conflicts between sites that this node has detected, by resolution strategy.");
 
     public static readonly MetricFamily GatewayResolved = Counter(
-        "rs3gw_conflicts_resolved_total", "Conflicts that this node has resolved.");
+        "rs3gw_conflicts_resolved_total", "Conflicts between sites that this node has resolved.");
 
     /// <summary>In the order of the reference page.</summary>
     public static IReadOnlyList<MetricFamily> All => Known;

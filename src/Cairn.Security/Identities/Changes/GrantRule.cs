@@ -62,7 +62,8 @@ internal static class GrantRule
 
     private static IdentityProblem Refuse(string whom, string missing) => new(
         IdentityError.ExceedsOwnRights,
-        $"This would give {whom} permission to {missing}, which you do not have unconditionally. Ask root to make this change.");
+        $"This would give {whom} permission to {missing}, which you do not have unconditionally. You can grant only permissions that you "
+        + "hold without conditions. Ask root to make this change.");
 
     /// <summary>Whether a user counts again, or for longer: that gives it all rights that it has.</summary>
     private static bool IsRevived(UserRecord? before, UserRecord after, DateTimeOffset now) =>

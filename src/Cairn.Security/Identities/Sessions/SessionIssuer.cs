@@ -69,7 +69,8 @@ public sealed class SessionIssuer
         {
             return (null, new IdentityProblem(
                 IdentityError.InvalidPolicy,
-                "The access key has its own policy, which also limits its temporary credentials. Omit the session policy."));
+                "A session policy cannot be used with this access key. The access key has its own policy, which also limits its temporary "
+                + "credentials. Omit the session policy."));
         }
 
         return await IssueAsync(

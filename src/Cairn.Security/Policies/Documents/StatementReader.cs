@@ -109,7 +109,9 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         {
             if (json is not null)
             {
-                Refuse($"{name} is allowed only in a bucket policy; omit it, since this policy applies to the identities that have it");
+                Refuse(
+                    $"{name} is allowed only in a bucket policy; omit it, because this policy applies to the identities that it is "
+                    + "attached to");
             }
 
             return null;
