@@ -132,7 +132,7 @@ public sealed class BackupTests
 
         ProgramResult result = await cairn.CallAsync(["backup", "run", scratch.Combine("backup"), "--endpoint", $"{node.Endpoint}"]);
 
-        Assert.Contains("Allow s3:GetObjectLegalHold", result.Output, StringComparison.Ordinal);
+        Assert.Contains("Grant the access key s3:GetObjectLegalHold", result.Output, StringComparison.Ordinal);
         Assert.DoesNotContain("s3:GetObjectRetention", result.Output, StringComparison.Ordinal);
     }
 

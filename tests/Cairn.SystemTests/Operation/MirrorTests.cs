@@ -65,7 +65,7 @@ public sealed class MirrorTests
 
         ProgramResult result = await cairn.CallAsync(["mirror", "--endpoint", $"{node.Endpoint}", "from", $"{node.Endpoint}copy"]);
 
-        Assert.Contains("Allow s3:GetObjectTagging", result.Output, StringComparison.Ordinal);
+        Assert.Contains("Grant the access key s3:GetObjectTagging", result.Output, StringComparison.Ordinal);
         Assert.Equal("tagged", await ListAsync(client));
     }
 

@@ -93,7 +93,7 @@ public sealed class DriveSetPlanTests
         DriveSetPlan first = Decide([.. Paths.Select(path => new DriveProbe(path, DriveFinding.Empty))]);
         DriveProbe[] added = [.. Enumerable.Range(4, 4).Select(i => new DriveProbe($"/mnt/d{i}", DriveFinding.Empty))];
         DriveIoException refused = Assert.Throws<DriveIoException>(() => Decide([.. Formatted(first, areMountPoints: false), .. added]));
-        Assert.Contains("Add at most 3 at a time", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Add at most 3 drives at a time", refused.Message, StringComparison.Ordinal);
         Assert.Equal(6, Decide([.. Formatted(first, areMountPoints: false), .. added.Take(3)]).Formats.Count);
     }
 

@@ -207,8 +207,8 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
     [InlineData("{'action':'add-snapshot','snapshot':{'timestamp-ms':1,'sequence-number':9223372036854775807}}", "next sequence number")]
     [InlineData("{'action':'set-location','location':'s3://tables/elsewhere'}", "not supported")]
     [InlineData("{'action':'upgrade-format-version','format-version':3}", "not supported")]
-    [InlineData("{'action':'add-schema','schema':" + Schema + "},{'action':'set-current-schema','schema-id':-1}", "keep id")]
-    [InlineData("{'action':'add-spec','spec':{'fields':[]}}", "partitioning by day")]
+    [InlineData("{'action':'add-schema','schema':" + Schema + "},{'action':'set-current-schema','schema-id':-1}", "columns id")]
+    [InlineData("{'action':'add-spec','spec':{'fields':[]}}", "partitioned by day")]
     public async Task An_engine_cannot_change_what_Cairn_relies_on(string updates, string cause)
     {
         await _service.Definitions.CreateAsync("t", new(), [], ifNotExists: false, Cancellation);

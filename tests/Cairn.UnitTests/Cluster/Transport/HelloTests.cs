@@ -107,7 +107,7 @@ public sealed class HelloTests
             {
                 Assert.Equal(
                     "Node scenario supports cluster protocol versions 1 to 16, but node newcomer supports versions 17 to 18. "
-                    + "Update scenario to a newer release; nodes may be one version apart.",
+                    + "Update scenario to a newer release; nodes may be at most one version apart.",
                     link.Problem);
             }
         });

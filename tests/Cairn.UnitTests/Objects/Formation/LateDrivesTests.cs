@@ -27,7 +27,7 @@ public sealed class LateDrivesTests
         Task<StoreLayout> start = StartAsync(world, disks);
         await world.DelayAsync(TimeSpan.FromMinutes(1));
         Assert.False(start.IsCompleted);
-        Assert.Contains("1 of 4 can report the layout, and 2 are needed", _waits[^1], StringComparison.Ordinal);
+        Assert.Contains("1 of 4 can provide the stored layout, and 2 are needed", _waits[^1], StringComparison.Ordinal);
         disks[2].Return();
         AssertSame(first, await start);
     });

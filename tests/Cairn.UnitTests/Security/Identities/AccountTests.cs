@@ -175,7 +175,7 @@ public sealed class AccountTests
             IdentityStore renewing = Open(store, store.Store, "new password", "old password");
             renewing.StartRenewing((text, _) => told.Add(text), default);
             await store.SettleAsync();
-            Assert.Contains("The old one does too", Assert.Single(told), StringComparison.Ordinal);
+            Assert.Contains("old password also decrypts", Assert.Single(told), StringComparison.Ordinal);
             CredentialDirectory renewed = new(Root, Open(store, store.Store, "new password"));
             Assert.NotNull((await FindAsync(renewed, AccountKey.Create(Account.Of("100000000025"), "ABCDEFGH"))).Signer);
         },

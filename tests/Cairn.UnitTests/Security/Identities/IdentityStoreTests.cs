@@ -113,7 +113,7 @@ public sealed class IdentityStoreTests
             Assert.Equal(IdentityError.SecretsLocked, (await AddAsync(locked, "bob"))?.Error);
 
             IdentityStore told = Open(store, store.Store, "new password", "old password");
-            Assert.Contains("The old one does too", (await told.RenewStoreKeyAsync(default)).Done, StringComparison.Ordinal);
+            Assert.Contains("old password also decrypts", (await told.RenewStoreKeyAsync(default)).Done, StringComparison.Ordinal);
             Assert.Equal((null, null), await told.RenewStoreKeyAsync(default));
             IdentityStore other = Open(store, store.Store, "old password");
             Assert.Equal((null, null), await other.RenewStoreKeyAsync(default)); // A node that was not told yet is restarted.
