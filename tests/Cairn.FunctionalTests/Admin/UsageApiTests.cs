@@ -46,6 +46,7 @@ public sealed class UsageApiTests(S3Server server) : IClassFixture<S3Server>
     public async Task Both_admin_apis_tell_the_kept_figures()
     {
         using TestUser root = TestUser.Root(server);
+        Assert.Contains(await root.Admin.ListFollowersAsync(Token), follower => follower.Name == "cairn:usage");
         await root.Admin.KeepUsageAsync(Token);
         string bucket = await server.NewBucketAsync();
         await server.Raw.PutAsync($"/{bucket}/a", "12345");

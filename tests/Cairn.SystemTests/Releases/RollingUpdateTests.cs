@@ -42,6 +42,10 @@ public sealed class RollingUpdateTests
         Assert.All((await StatusAsync(dev)).Nodes, node => Assert.Equal(current, node.Version));
         await objects.WriteAsync("updated", 1);
 
+        // Only a new store tracks usage without being asked to.
+        using AdminClient admin = new(dev.Endpoints[0].ToOptions());
+        Assert.Empty(await admin.ListFollowersAsync(default));
+
         dev.InstallProgram($"echo old >>{starts}; exec {released} \"$@\"");
         (await dev.AdminAsync("restart", "--patience", "60")).EnsureSuccess();
         Assert.Equal(["new", "new", "new", "new", "old"], await File.ReadAllLinesAsync(starts));

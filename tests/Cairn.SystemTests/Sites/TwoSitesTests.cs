@@ -82,7 +82,8 @@ public sealed class TwoSitesTests
         {
             BucketName = "work", Key = "both", ContentBody = "of the north", ServerSideEncryptionMethod = ServerSideEncryptionMethod.AES256,
         });
-        await admin.EndFollowingAsync(Assert.Single(await admin.ListFollowersAsync(default)).Name, default);
+        IReadOnlyList<FollowerReport> followers = await admin.ListFollowersAsync(default);
+        await admin.EndFollowingAsync(Assert.Single(followers, follower => follower.Name != "cairn:usage").Name, default);
         await north.KillAsync();
         await south.StartAsync();
         await there.WriteAsync("work", "both", "of the south");

@@ -1,3 +1,4 @@
+using Cairn.Client.Admin;
 using Cairn.SystemTests.Faults;
 using Cairn.SystemTests.Harness;
 
@@ -15,6 +16,10 @@ public sealed class ClusterSmokeTests
         StoredObjects objects = new(writer);
         await objects.CreateBucketAsync();
         await objects.WriteAsync("before", 1);
+
+        // A new store tracks usage without being asked to.
+        using AdminClient admin = new(TestEndpoint.Of(writer).ToOptions());
+        await Eventually.HoldsAsync(async () => (await admin.ListFollowersAsync(default)).Any(follower => follower.Name == "cairn:usage"));
 
         await victim.KillAsync();
         await objects.WriteAsync("meanwhile", 1);
