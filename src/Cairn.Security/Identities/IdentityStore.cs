@@ -441,7 +441,7 @@ public sealed class IdentityStore(
                     CultureInfo.InvariantCulture,
                     $"The users, keys and policies would take {content.Length:N0} bytes ({unpacked:N0} uncompressed); the limits "
                     + $"are {DocumentCatalog.MostContentBytes:N0} and {IdentityCodec.MostUnpacked:N0} bytes, respectively. Remove unused "
-                    + "users, keys or policies."));
+                    + $"users, keys or policies."));
             }
 
             DocumentResult written = found.IsOk // (4)
