@@ -15,24 +15,30 @@ namespace Cairn.Objects.Usage;
 /// </remarks>
 internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents, ChangeLog log, UsageCatalog catalog)
 {
-    /// <summary>Bounds the keys in memory to 16 MiB. The log gets so many segments in a minute of steady writes.</summary>
+    /// <summary>Limits the keys in memory to 16 MiB. A minute of steady writes produces this many segments.</summary>
     private const int MostSegments = 256;
 
-    /// <summary>Buckets in one step that have stale ranges and no new changes.</summary>
+    /// <summary>The number of buckets with stale ranges but no new changes that one step works on.</summary>
     private const int MostResumed = 32;
 
-    /// <summary>The worker rests so many times as long as it has worked: it takes a twentieth of the time.</summary>
+    /// <summary>After a step, the worker rests this many times as long as the step took, so it uses a twentieth of the time.</summary>
     private const int Rest = 19;
 
-    /// <summary>The same while a bucket has no figures yet, for which somebody waits.</summary>
+    /// <summary>The factor while clients write heavily. They need the processor, and would make most counts outdated at once.</summary>
+    private const int BusyRest = 79;
+
+    /// <summary>The store is busy if the log has at least this many new changes in one step.</summary>
+    private const int BusyChanges = 5000;
+
+    /// <summary>The factor while a bucket has no totals yet, because a user may be waiting for them.</summary>
     private const int FirstRest = 3;
 
     private static readonly TimeSpan ShortestPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>A step that was slow because drives were must not leave quotas without figures for long.</summary>
+    /// <summary>Even after a slow step, quotas must not work with outdated totals for long.</summary>
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
 
-    /// <summary>The log does not tell of deleted buckets.</summary>
+    /// <summary>The log does not report deleted buckets, so the worker looks for them this often.</summary>
     private static readonly TimeSpan SurveyPeriod = TimeSpan.FromHours(1);
 
     private readonly TimeProvider _time = engine.Environment.Time;
@@ -67,7 +73,8 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
             _stale.AddRange(summary.IsStale ? [bucket] : []);
         }
 
-        long pause = _time.GetElapsedTime(started).Ticks * (isFirstCount ? FirstRest : Rest);
+        int rest = changed.Sum(keys => keys.Count()) >= BusyChanges ? BusyRest : Rest;
+        long pause = _time.GetElapsedTime(started).Ticks * (isFirstCount ? FirstRest : rest);
         if (cursor.Position > follower.Position && await cursor.ConfirmAsync(stopping) == ObjectError.None)
         {
             _confirmed = cursor.Position;
