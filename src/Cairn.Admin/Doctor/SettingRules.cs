@@ -55,7 +55,10 @@ internal static class SettingRules
         let values = nodes.ToLookup(node => FindValue(node, name) ?? "not set", node => node.Node)
         where values.Count > 1
         select new Advice(
-            "settingDiffers", name, $"The value is {Diagnosis.Describe(values)}. Restart the nodes with the same value.", Diagnosis.Warn);
+            "settingDiffers",
+            name,
+            $"The value is {Diagnosis.Describe(values)}. Set the same value on all nodes, and restart them.",
+            Diagnosis.Warn);
 
     public static IEnumerable<Advice> Find(IReadOnlyList<NodeSettings> nodes) =>
     [

@@ -17,7 +17,8 @@ internal static class BenchCommand
             [
                 new("Small writes", "cairn bench --op put --size 4KiB --clients 64"),
                 new("Large uploads in parts", "cairn bench --op put --size 64MiB --part-size 16MiB --clients 8"),
-                new("A realistic mix, checked byte by byte, as JSON", "cairn bench --op mixed --size 4KiB:80,1MiB:20 --verify --json"),
+                new("Run a realistic mix of requests, verify every byte, and print the report as JSON",
+                    "cairn bench --op mixed --size 4KiB:80,1MiB:20 --verify --json"),
                 new("Listing a million keys", "cairn bench --op list --objects 1000000 --clients 1"),
                 new("Another S3 server", "cairn bench --endpoint https://s3.example.com --access-key KEY --op get"),
             ]);

@@ -4,13 +4,9 @@ namespace Cairn.Client.Admin;
 public sealed record JobReport
 {
     /// <summary>
-    /// heal (brings a drive what it lacks), repair (damaged objects), scrub (reads a drive through), check (an operator asked
-    /// for it), move (partitions to other drives), settle (writes whose node died), sweep (what a crash left), layout (watches
-    /// for changes), propose (drives that wait to be taken in), master-keys (watches their file), rotate-keys (wraps the
-    /// keys of objects anew), lifecycle (deletes what the rules of buckets say), calendar (starts that after midnight), changes
-    /// (writes the change log), usage (counts buckets), events:TARGET (sends events),
-    /// calls (work that is left of requests), root-password (watches its file), site-* (replication between sites) and tables-*
-    /// (background work of tables). There may be more.
+    /// The kind of work: heal, repair, scrub, check, move, settle, sweep, layout, propose, master-keys, rotate-keys, lifecycle, calendar,
+    /// changes, usage, usage-setup, events:TARGET, calls, root-password, site-* or tables-*. Later releases may add names.
+    /// docs/operating/healing.md describes each job.
     /// </summary>
     public required string Name { get; init; }
 

@@ -154,7 +154,7 @@ internal sealed class RunningSite : IAsyncDisposable
     private IEnumerable<string> FindProblems(SiteState state, MemberStatus[] others) =>
     [
         .. state == SiteState.Left
-            ? ["This site was removed from the federation or replaced. It can rejoin with empty drives."]
+            ? ["This site was removed from the federation, or was replaced. To rejoin, use empty drives."]
             : (string[])[],
         .. others.Where(other => other.ClockLead?.Duration() > ReplicaCatalog.MostLead).Select(other =>
             $"The clock of site {other.Member.Name} differs by {other.ClockLead!.Value.TotalSeconds:0} s: "

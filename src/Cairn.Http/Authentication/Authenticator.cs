@@ -21,7 +21,8 @@ public sealed class Authenticator(ApiOptions options, CredentialDirectory direct
     public SessionCookie? Cookie { get; init; }
 
     /// <summary>No answer for a client: load the identities and authenticate again.</summary>
-    public static S3Error IdentitiesNotLoaded { get; } = S3Error.ServiceUnavailable.Because("This node has not loaded the users.");
+    public static S3Error IdentitiesNotLoaded { get; } = S3Error.ServiceUnavailable.Because(
+        "This node cannot check credentials until it has loaded the list of users.");
 
     /// <summary>Notes whose identities a request needs.</summary>
     public static S3Error Demand(ApiCall call, ReadOnlySpan<char> accessKey)

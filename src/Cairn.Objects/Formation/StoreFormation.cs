@@ -27,12 +27,15 @@ public sealed class StoreFormation : IAsyncDisposable
     // Calls of a drive that hangs do not end. The other drives are closed all the same, and their calls end at once.
     private static readonly TimeSpan CloseLimit = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan UsageRetryDelay = TimeSpan.FromMilliseconds(200);
+    private const string UsageJob = "usage-setup";
+
+    private static readonly Backoff UsageRetries = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(30));
 
     private readonly ILogger _logger;
     private readonly OwnDrives _own;
     private readonly FormedLayout _formed;
     private readonly TimeProvider _time;
+    private int _usageAttempts;
 
     /// <returns>The delay before the next attempt, or null if no further attempt is needed.</returns>
     private async ValueTask<TimeSpan?> TryTrackUsageAsync(CancellationToken stop)
@@ -44,7 +47,19 @@ public sealed class StoreFormation : IAsyncDisposable
             return null;
         }
 
-        return await Store.Usage.KeepAsync(stop) is null ? null : UsageRetryDelay;
+        if (await Store.Usage.KeepAsync(stop) is not { } problem)
+        {
+            return null;
+        }
+
+        // The first attempts usually fail, because the other nodes are still starting. Only a lasting problem is shown.
+        TimeSpan delay = UsageRetries.After(++_usageAttempts);
+        if (delay == UsageRetries.Max)
+        {
+            Store.Jobs.All.NoteError(UsageJob, problem);
+        }
+
+        return delay;
     }
 
     private StoreFormation(
@@ -157,7 +172,7 @@ public sealed class StoreFormation : IAsyncDisposable
     {
         if (_formed.IsNewStore && (Connections is not null || await TryTrackUsageAsync(stop) is not null))
         {
-            Store.Jobs.Start("usage-setup", TryTrackUsageAsync);
+            Store.Jobs.Start(UsageJob, TryTrackUsageAsync);
         }
     }
 

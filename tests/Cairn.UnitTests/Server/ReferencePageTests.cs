@@ -75,7 +75,7 @@ public sealed class ReferencePageTests
 
             if (setting.IsRepeatable)
             {
-                page.Append("- For an additional provider or target: the same names with a suffix, such as `_KEYCLOAK`\n");
+                page.Append("- For an additional provider or target: add a suffix of your choice to the variable, such as `_SECOND`\n");
             }
 
             page.Append(null, $"- Accepted: {setting.Accepted}\n");

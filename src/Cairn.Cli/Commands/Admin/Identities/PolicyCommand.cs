@@ -159,7 +159,8 @@ internal static class PolicyCommand
             DefaultValueFactory = _ => "",
         };
         Option<string?> user = NamedCommand.Text("--user", "name", "The user who sends the request.");
-        Option<string?> key = NamedCommand.Text("--key", "access key", "The access key that signs the request; its own policy applies.");
+        Option<string?> key = NamedCommand.Text(
+            "--key", "access key", "The access key to simulate the request with. The key's policy also applies.");
         Option<string[]> context = NamedCommand.List("--context", "key=value", "A condition key and its value.");
         Option<bool> json = NamedCommand.Json();
         command.Add(action);
