@@ -18,7 +18,7 @@ internal sealed class ObjectCopy(S3Location source, S3Location target, Action<st
     /// <summary>S3 allows 2 KiB of metadata. Above this size the source's ETag is left out, so the object may be copied again.</summary>
     private const int MaxMetadataBytes = 1900;
 
-    private readonly Transfer _transfer = new(target.Client, target.Bucket, _ => RemoteCall.Timeout);
+    private readonly Transfer _transfer = new(target.Client, target.Bucket, _ => RemoteCall.Timeout) { AcceptsOtherETags = true };
     private readonly TagReader _tags = new(source.Client, source.Bucket, warn);
 
     /// <summary>Whether the target's object was copied from content with this ETag.</summary>

@@ -18,32 +18,37 @@ public sealed partial class S3Client
         ReadOnlyMemory<byte> content,
         IEnumerable<KeyValuePair<string, string>> headers,
         CancellationToken cancellationToken) =>
-        await SendVerifiedAsync(new S3Request(HttpMethod.Put, bucket, key) { Body = content }.WithHeaders(headers), cancellationToken);
+        await SendVerifiedAsync(PutRequestOf(bucket, key, content, headers), acceptsOtherETags: false, cancellationToken);
 
     /// <summary>As UploadPartAsync.</summary>
     public Task<string> UploadVerifiedAsync(
         S3Upload upload, int partNumber, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(upload);
-        S3Request request = new(HttpMethod.Put, upload.Bucket, upload.Key) { Body = content };
-        return SendVerifiedAsync(request.With("partNumber", Number(partNumber)).With("uploadId", upload.Id), cancellationToken);
+        return SendVerifiedAsync(PartRequestOf(upload, partNumber, content), acceptsOtherETags: false, cancellationToken);
     }
+
+    internal static S3Request PutRequestOf(
+        string bucket, string key, ReadOnlyMemory<byte> content, IEnumerable<KeyValuePair<string, string>> headers) =>
+        new S3Request(HttpMethod.Put, bucket, key) { Body = content }.WithHeaders(headers);
+
+    internal static S3Request PartRequestOf(S3Upload upload, int partNumber, ReadOnlyMemory<byte> content) =>
+        new S3Request(HttpMethod.Put, upload.Bucket, upload.Key) { Body = content }
+            .With("partNumber", Number(partNumber)).With("uploadId", upload.Id);
 
     /// <summary>With the keys of a key service, an ETag is no digest. The server has checked Content-MD5 all the same.</summary>
     internal static bool HasOpaqueETag(HttpResponseMessage response) =>
         response.Headers.TryGetValues("x-amz-server-side-encryption", out IEnumerable<string>? kinds)
         && kinds.First().StartsWith("aws:kms", StringComparison.Ordinal);
 
-    private async Task<string> SendVerifiedAsync(S3Request request, CancellationToken cancellationToken)
+    internal async Task<string> SendVerifiedAsync(S3Request request, bool acceptsOtherETags, CancellationToken cancellationToken)
     {
         string expected = ComputeETag(request.Body.Span);
         request.Headers.Add(new("content-md5", Convert.ToBase64String(Convert.FromHexString(expected))));
         using HttpResponseMessage response = await SendAsync(request, cancellationToken);
         string given = ETagOf(response);
-
-        // Some servers return ETags of another form. These cannot be compared, and the server has checked Content-MD5.
-        bool isDigest = given.Trim('"').Length == expected.Length && !HasOpaqueETag(response);
-        return !isDigest || given.Trim('"').Equals(expected, StringComparison.OrdinalIgnoreCase)
+        bool isOpaque = HasOpaqueETag(response) || (acceptsOtherETags && given.Trim('"').Length != expected.Length);
+        return isOpaque || given.Trim('"').Equals(expected, StringComparison.OrdinalIgnoreCase)
             ? given
             : throw new InvalidDataException($"the server returned the ETag {given} for data whose ETag is \"{expected}\"");
     }

@@ -22,6 +22,9 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
     /// <summary>Whether cancellation also aborts a multipart upload. Turn it off if cancellation must not wait for the server.</summary>
     public bool AbortsWhenCanceled { get; init; } = true;
 
+    /// <summary>Whether to accept an ETag that does not have the length of an MD5 digest, and rely on Content-MD5 instead.</summary>
+    public bool AcceptsOtherETags { get; init; }
+
     /// <summary>Returns the part size for an object: the preferred size, unless the object is smaller or needs too many parts.</summary>
     public static int ComputePartBytes(long sizeBytes, int preferredBytes) =>
         (int)Math.Min(sizeBytes, Math.Max(preferredBytes, (sizeBytes / MaxParts) + 1));
@@ -60,7 +63,7 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
         }
 
         using CancellationTokenSource limit = StartTimeout(sizeBytes, cancellationToken);
-        await client.PutVerifiedAsync(bucket, key, content, headers, limit.Token);
+        await client.SendVerifiedAsync(S3Client.PutRequestOf(bucket, key, content, headers), AcceptsOtherETags, limit.Token);
     }
 
     private static InvalidDataException WrongSize(long sizeBytes) => new($"the source did not deliver exactly {sizeBytes} bytes");
@@ -77,7 +80,8 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
             do
             {
                 using CancellationTokenSource partLimit = StartTimeout(source.Current.Length, cancellationToken);
-                eTags.Add(await client.UploadVerifiedAsync(upload, eTags.Count + 1, source.Current, partLimit.Token));
+                S3Request part = S3Client.PartRequestOf(upload, eTags.Count + 1, source.Current);
+                eTags.Add(await client.SendVerifiedAsync(part, AcceptsOtherETags, partLimit.Token));
                 sentBytes += source.Current.Length;
             }
             while (await source.MoveNextAsync());

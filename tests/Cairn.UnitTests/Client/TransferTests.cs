@@ -27,7 +27,6 @@ public sealed class TransferTests
     [Theory]
     [InlineData(0, "", "put:")]
     [InlineData(3, "abc", "put:abc")]
-    [InlineData(3, "odd", "put:odd")]
     [InlineData(5, "abc de", "create part1:abc part2:de complete")]
     public async Task Only_an_object_of_several_parts_uses_a_multipart_upload(int sizeBytes, string parts, string requests)
     {
@@ -38,12 +37,23 @@ public sealed class TransferTests
 
     [Theory]
     [InlineData(3, "bad", "put:bad")]
+    [InlineData(3, "odd", "put:odd")]
     [InlineData(9, "abc bad def", "create part1:abc part2:bad abort")]
     public async Task A_wrong_ETag_fails_the_transfer(int sizeBytes, string parts, string requests)
     {
         await Assert.ThrowsAsync<InvalidDataException>(() => SendAsync(sizeBytes, parts));
 
         Assert.Equal(requests, string.Join(' ', _requests));
+    }
+
+    [Fact]
+    public async Task An_ETag_of_another_form_is_accepted_on_request_but_a_wrong_digest_is_not()
+    {
+        await SendAsync(3, "odd", acceptsOtherETags: true);
+        await SendAsync(6, "abc odd", acceptsOtherETags: true);
+        await Assert.ThrowsAsync<InvalidDataException>(() => SendAsync(3, "bad", acceptsOtherETags: true));
+
+        Assert.Equal("put:odd create part1:abc part2:odd complete put:bad", string.Join(' ', _requests));
     }
 
     [Theory]
@@ -59,7 +69,7 @@ public sealed class TransferTests
     }
 
     /// <summary>Sends each word as a part.</summary>
-    private async Task SendAsync(int sizeBytes, string words)
+    private async Task SendAsync(int sizeBytes, string words, bool acceptsOtherETags = false)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
@@ -71,7 +81,8 @@ public sealed class TransferTests
         IAsyncEnumerable<ReadOnlyMemory<byte>> parts = words.Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(word => new ReadOnlyMemory<byte>(Encoding.UTF8.GetBytes(word)))
             .ToAsyncEnumerable();
-        await new Transfer(client, "bucket", _ => Timeout.InfiniteTimeSpan).SendAsync("key", [], sizeBytes, parts, Token);
+        Transfer transfer = new(client, "bucket", _ => Timeout.InfiniteTimeSpan) { AcceptsOtherETags = acceptsOtherETags };
+        await transfer.SendAsync("key", [], sizeBytes, parts, Token);
     }
 
     /// <summary>Records the request. The body "bad" gets a wrong ETag, and "odd" gets one that is not an MD5 digest.</summary>

@@ -26,7 +26,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
         .. ContentHeaders.Names, "x-amz-storage-class", "x-amz-server-side-encryption", "x-amz-server-side-encryption-aws-kms-key-id",
     ];
 
-    private readonly Transfer _transfer = new(client, bucket, _ => RemoteCall.Timeout);
+    private readonly Transfer _transfer = new(client, bucket, _ => RemoteCall.Timeout) { AcceptsOtherETags = true };
     private readonly TagReader _tags = new(client, bucket, tell);
     private readonly PermissionProbe _retentions = CreateProbe(bucket, "Retention periods", "s3:GetObjectRetention", tell);
     private readonly PermissionProbe _holds = CreateProbe(bucket, "Legal holds", "s3:GetObjectLegalHold", tell);
