@@ -37,31 +37,6 @@ public sealed class StoreFormation : IAsyncDisposable
     private readonly TimeProvider _time;
     private int _usageAttempts;
 
-    /// <returns>The delay before the next attempt, or null if no further attempt is needed.</returns>
-    private async ValueTask<TimeSpan?> TryTrackUsageAsync(CancellationToken stop)
-    {
-        IReadOnlyList<NodeStanding> nodes = await _formed.Register.AskAsync(stop);
-        if (nodes.Any(node => node.Version is > 0 and < ProtocolRange.WithUsage))
-        {
-            // The store began with an older release, so updating that node later must not prevent a rollback.
-            return null;
-        }
-
-        if (await Store.Usage.KeepAsync(stop) is not { } problem)
-        {
-            return null;
-        }
-
-        // The first attempts usually fail, because the other nodes are still starting. Only a lasting problem is shown.
-        TimeSpan delay = UsageRetries.After(++_usageAttempts);
-        if (delay == UsageRetries.Max)
-        {
-            Store.Jobs.All.NoteError(UsageJob, problem);
-        }
-
-        return delay;
-    }
-
     private StoreFormation(
         FormedLayout formed, ObjectStore store, OwnDrives own, ClusterConnections? connections, StoreFormationParts parts)
     {
@@ -227,6 +202,31 @@ public sealed class StoreFormation : IAsyncDisposable
         await Arrival.AwaitKnownAsync(formed.Register, Layout, environment.Time, stop); // (3)
         Store.Jobs.StartWatch("layout", formed.Watch.WaitAsync, stopping => formed.Watch.LookAsync(TakeAsync, stopping)); // (4)
         Store.Layouts.StartMoving(_own.Node, new MovePace());
+    }
+
+    /// <returns>The delay before the next attempt, or null if no further attempt is needed.</returns>
+    private async ValueTask<TimeSpan?> TryTrackUsageAsync(CancellationToken stop)
+    {
+        IReadOnlyList<NodeStanding> nodes = await _formed.Register.AskAsync(stop);
+        if (nodes.Any(node => node.Version is > 0 and < ProtocolRange.WithUsage))
+        {
+            // The store began with an older release, so updating that node later must not prevent a rollback.
+            return null;
+        }
+
+        if (await Store.Usage.KeepAsync(stop) is not { } problem)
+        {
+            return null;
+        }
+
+        // The first attempts usually fail, because the other nodes are still starting. Only a lasting problem is shown.
+        TimeSpan delay = UsageRetries.After(++_usageAttempts);
+        if (delay == UsageRetries.Max)
+        {
+            Store.Jobs.All.NoteError(UsageJob, problem);
+        }
+
+        return delay;
     }
 
     private void Propose(DriveProposal proposal)
