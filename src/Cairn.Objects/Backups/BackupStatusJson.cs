@@ -1,0 +1,7 @@
+using System.Text.Json.Serialization;
+
+namespace Cairn.Objects.Backups;
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(BackupStatus))]
+internal sealed partial class BackupStatusJson : JsonSerializerContext;
