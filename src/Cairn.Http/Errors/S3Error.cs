@@ -285,6 +285,9 @@ public sealed record S3Error(string Code, int Status, string Message)
     public static readonly S3Error NoSuchVersion = new(
         "NoSuchVersion", 404, "The specified version does not exist.");
 
+    public static readonly S3Error NoSuchWebsiteConfiguration = new(
+        "NoSuchWebsiteConfiguration", 404, "The specified bucket does not have a website configuration");
+
     public static readonly S3Error NotModified = new("NotModified", 304, "Not Modified");
 
     public static readonly S3Error PreconditionFailed = new(

@@ -102,6 +102,12 @@ internal static class DocumentShapes
             Refused("ExcludedPrefixes", PartialVersioning),
             Refused("ExcludeFolders", PartialVersioning),
             Refused("PurgeOnDelete", "PurgeOnDelete, which deletes all versions of an object together, is not implemented.")),
+        Of(
+            "WebsiteConfiguration",
+            Of("IndexDocument", Text("Suffix")),
+            Of("ErrorDocument", Text("Key")),
+            Of("RedirectAllRequestsTo", Text("HostName"), Text("Protocol")),
+            Of("RoutingRules", RoutingRuleShape())),
     }.ToFrozenDictionary(shape => shape.Name, StringComparer.Ordinal);
 
     /// <summary>The error for the first element of a document that no operation reads.</summary>
@@ -142,6 +148,11 @@ internal static class DocumentShapes
                 Repeated("RemoveMetadata"),
                 Of("SetTags", Pair("Tag")),
                 Repeated("RemoveTag"))));
+
+    private static DocumentShape RoutingRuleShape() => Repeated(
+        "RoutingRule",
+        Of("Condition", Text("KeyPrefixEquals"), Text("HttpErrorCodeReturnedEquals")),
+        Of("Redirect", Text("HostName"), Text("Protocol"), Text("HttpRedirectCode"), Text("ReplaceKeyPrefixWith"), Text("ReplaceKeyWith")));
 
     private static DocumentShape Pair(string name) => Repeated(name, Text("Key"), Text("Value"));
 

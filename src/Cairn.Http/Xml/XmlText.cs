@@ -21,7 +21,8 @@ public static class XmlText
         if (element.Children.Count == 0)
         {
             // White space can belong to a key, and a rule for keys that begin with less would be about more objects.
-            xml.Text(element.Name is "Prefix" or "Key" or "Value" ? element.Text : element.Text.AsSpan().Trim());
+            bool isExact = element.Name is "Prefix" or "Key" or "Value" or "KeyPrefixEquals" or "ReplaceKeyPrefixWith" or "ReplaceKeyWith";
+            xml.Text(isExact ? element.Text : element.Text.AsSpan().Trim());
             return;
         }
 

@@ -47,6 +47,9 @@ internal sealed record BucketSetting(string Name, S3Error Missing, Func<S3Call, 
     public static readonly BucketSetting Cors =
         new(SettingNames.Cors, S3Error.NoSuchCorsConfiguration, static (_, document) => CorsRules.Parse(document));
 
+    public static readonly BucketSetting Website =
+        new(SettingNames.Website, S3Error.NoSuchWebsiteConfiguration, static (_, document) => WebsiteDocument.Parse(document));
+
     public static readonly BucketSetting Encryption =
         new(BucketEncryption.Name, S3Error.NoSuchEncryptionConfiguration, static (_, document) => BucketEncryption.Parse(document))
         {

@@ -16,7 +16,7 @@ internal static class StoredHeaders
     /// </summary>
     private const int MaxUserBytes = 2048;
 
-    private const string RedirectLocation = "x-amz-website-redirect-location";
+    public const string RedirectLocation = "x-amz-website-redirect-location";
 
     private static readonly string[] Verbatim =
     [

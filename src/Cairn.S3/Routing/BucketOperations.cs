@@ -198,13 +198,26 @@ internal static class BucketOperations
         {
             Handler = BucketSetting.Cors.DeleteAsync,
         },
+        new("GetBucketWebsite", "GET", Level, "website", "s3:GetBucketWebsite")
+        {
+            Handler = BucketSetting.Website.GetAsync,
+        },
+        new("PutBucketWebsite", "PUT", Level, "website", "s3:PutBucketWebsite")
+        {
+            Heeds = KnownInputs.Body,
+            Handler = BucketSetting.Website.PutAsync,
+        },
+        new("DeleteBucketWebsite", "DELETE", Level, "website", "s3:DeleteBucketWebsite")
+        {
+            Handler = BucketSetting.Website.DeleteAsync,
+        },
         new("GetBucketEncryption", "GET", Level, "encryption", "s3:GetEncryptionConfiguration")
         {
             Handler = BucketSetting.Encryption.GetAsync,
         },
         new("PutBucketEncryption", "PUT", Level, "encryption", "s3:PutEncryptionConfiguration")
         {
-            Missing = "dual-layer encryption; blocking an encryption type",
+            Missing = "dual-layer encryption",
             Heeds = KnownInputs.Body,
             Handler = BucketSetting.Encryption.PutAsync,
         },
@@ -369,9 +382,6 @@ internal static class BucketOperations
         },
         new("GetBucketRequestPayment", "GET", Level, "requestPayment", "s3:GetBucketRequestPayment"),
         new("PutBucketRequestPayment", "PUT", Level, "requestPayment", "s3:PutBucketRequestPayment"),
-        new("GetBucketWebsite", "GET", Level, "website", "s3:GetBucketWebsite"),
-        new("PutBucketWebsite", "PUT", Level, "website", "s3:PutBucketWebsite"),
-        new("DeleteBucketWebsite", "DELETE", Level, "website", "s3:DeleteBucketWebsite"),
         new("ListenBucketNotification", "GET", Level, "events", "s3:ListenBucketNotification")
         {
             Missing = "events other than object creation and removal",

@@ -69,6 +69,9 @@ public sealed record BucketModel
     /// <summary>Why nobody can know who may use the bucket; null when the settings were read.</summary>
     public S3Error? Problem { get; private init; }
 
+    /// <summary>The website configuration, or the error that visitors get instead.</summary>
+    internal S3Result<WebsiteModel> Website { get; private init; } = S3Error.NoSuchWebsiteConfiguration;
+
     public static BucketModel Unknown(S3Error problem) => new() { Problem = problem };
 
     /// <summary>The same of a bucket with that owner. It is made once, and not for every request.</summary>
@@ -115,6 +118,7 @@ public sealed record BucketModel
                 HasReplication = settings.Find(ReplicationDocument.Name) is not null,
                 Quota = BucketQuota.Read(settings),
                 Cors = settings.Find(SettingNames.Cors) is { } cors ? CorsRules.Read(cors) : null,
+                Website = WebsiteDocument.Find(settings),
             };
         }
         catch (S3Exception exception)

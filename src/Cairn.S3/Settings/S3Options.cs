@@ -15,6 +15,9 @@ public sealed record S3Options : ApiOptions
     /// <summary>Base domains: a request to bucket.domain is virtual-host style. Empty: path style only.</summary>
     public IReadOnlyList<string> Domains { get; init; } = [];
 
+    /// <summary>The base domains on the port for static websites.</summary>
+    public IReadOnlyList<string> WebsiteDomains { get; init; } = [];
+
     /// <summary>
     /// Who owns the objects of buckets that do not say so themselves: <see cref="OwnershipEnforced"/>, under which access control
     /// lists are refused, or BucketOwnerPreferred or ObjectWriter, under which they count.

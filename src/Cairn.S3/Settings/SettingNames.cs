@@ -9,4 +9,5 @@ internal static class SettingNames
     public const string Ownership = "ownershipControls";
     public const string Policy = "policy";
     public const string PublicAccessBlock = "publicAccessBlock";
+    public const string Website = "website";
 }

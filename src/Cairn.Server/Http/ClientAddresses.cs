@@ -18,6 +18,9 @@ internal sealed class ClientAddresses : IDisposable
     /// <summary>For metrics alone; null: there is none.</summary>
     public ReservedAddress? Metrics { get; private set; }
 
+    /// <summary>Null if the node serves no static websites.</summary>
+    public ReservedAddress? Website { get; private set; }
+
     /// <summary>Null: there is none, or somebody else has it.</summary>
     public ReservedAddress? Console { get; private set; }
 
@@ -50,6 +53,7 @@ internal sealed class ClientAddresses : IDisposable
             taken.Metrics = model.MetricsAddress is { } metrics
                 ? ReservedAddress.Take(ServerSettings.MetricsAddress.Key, metrics, https)
                 : null;
+            taken.Website = model.WebsiteAddress is { } website ? ReservedAddress.Take(WebsiteSettings.Address.Key, website, https) : null;
             taken.Console = TakeConsole(model, https, logger);
             return taken;
         }
@@ -64,6 +68,7 @@ internal sealed class ClientAddresses : IDisposable
     {
         Api.Dispose();
         Metrics?.Dispose();
+        Website?.Dispose();
         Console?.Dispose();
     }
 

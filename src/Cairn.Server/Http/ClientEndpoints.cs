@@ -22,6 +22,9 @@ internal sealed class ClientEndpoints : IAsyncDisposable
     /// <summary>Where browsers reach the console; empty where there is none.</summary>
     public IReadOnlyCollection<string> ConsoleAddresses { get; private set; } = [];
 
+    /// <summary>Where browsers reach static websites; empty if the node serves none.</summary>
+    public IReadOnlyCollection<string> WebsiteAddresses { get; private set; } = [];
+
     /// <summary>Begins to accept connections. The console comes last: its port may be one that another program has by now.</summary>
     public static async Task<ClientEndpoints> StartAsync(ClientAddresses taken, ApiEndpoint api, MemoryBudget memory, ILoggerFactory logs)
     {
@@ -35,6 +38,12 @@ internal sealed class ClientEndpoints : IAsyncDisposable
 
             endpoints._all.Add(await HttpEndpoint.StartAsync(taken.Api, api.HandleAsync, logs, readAheadBytes: memory.ReadAheadBytes));
             endpoints.Addresses = endpoints._all[^1].Addresses;
+            if (taken.Website is { } website)
+            {
+                endpoints._all.Add(await HttpEndpoint.StartAsync(website, api.HandleWebsiteAsync, logs));
+                endpoints.WebsiteAddresses = endpoints._all[^1].Addresses;
+            }
+
             await endpoints.StartConsoleAsync(taken.Console, api, logs);
             return endpoints;
         }

@@ -25,6 +25,12 @@ internal static class StartSummary
         output.WriteLine($"Cairn {ProgramVersion.Text}");
         output.WriteLine($"  S3 API        {Join(node.Addresses)}");
         output.WriteLine($"  Console       {(node.ConsoleAddresses.Count == 0 ? "none" : Join(node.ConsoleAddresses))}");
+        if (node.WebsiteAddresses.Select(address => new Uri(address)).FirstOrDefault() is { } website)
+        {
+            string domain = model.S3.WebsiteDomains is [var first, ..] ? first : "localhost";
+            output.WriteLine($"  Websites      {website.Scheme}://BUCKET.{domain}:{website.Port}");
+        }
+
         if (node.Site?.GetStatus().Own.Member is { } site)
         {
             string moved = model.Site!.Listen.Port == SiteSettings.DefaultPort ? "; sites use port 9001, so the console uses another" : "";

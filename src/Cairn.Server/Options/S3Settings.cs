@@ -61,11 +61,18 @@ internal static class S3Settings
 
         string? region = Check(ServerSettings.Region, text => text.Length is > 0 and <= 64 && text.All(IsOfRegion));
         string? domains = Check(ServerSettings.Domain, text => text.Split(',').All(IsHostName));
+        string? websiteDomains = Check(WebsiteSettings.Domain, text => text.Split(',').All(IsHostName));
+        if (websiteDomains is not null && options[WebsiteSettings.Address] is null)
+        {
+            validator.Refuse(WebsiteSettings.Domain, "websites need their own port, so also set --website-address", null);
+        }
+
         return new S3Options
         {
             Region = region ?? ApiOptions.DefaultRegion,
             AcceptsAnyRegion = region is null,
             Domains = [.. Split(domains).Select(name => name.Trim('.').ToLowerInvariant())],
+            WebsiteDomains = Split(websiteDomains),
             TrustedProxies = TrustedProxies.Parse(Check(Proxies, text => TrustedProxies.Parse(text) is not null) ?? "")!,
             CorsOrigins = Split(Check(CorsOrigins, text => Split(text).All(origin => origin.AsSpan().Count('*') <= 1))),
             ConsoleRoot = ConsoleRoot.Parse(Check(ConsolePath, text => ConsoleRoot.Parse(text) is not null) ?? "")!,

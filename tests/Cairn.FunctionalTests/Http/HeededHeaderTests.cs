@@ -94,6 +94,8 @@ public sealed class HeededHeaderTests(S3Server server)
         await TryAsync("PutBucketPolicy", new RawRequest("PUT", $"/{bucket}") { Query = "policy" }.WithText(
             $$"""{"Statement":{"Effect":"Deny","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::{{bucket}}/none"} }"""));
         await TryAsync("PutBucketCors", new RawRequest("PUT", $"/{bucket}") { Query = "cors" }.WithText(Cors));
+        await TryAsync("PutBucketWebsite", new RawRequest("PUT", $"/{bucket}") { Query = "website" }.WithText(
+            "<WebsiteConfiguration><IndexDocument><Suffix>index.html</Suffix></IndexDocument></WebsiteConfiguration>"));
         await TryAsync("PutBucketNotificationConfiguration", new RawRequest("PUT", $"/{bucket}") { Query = "notification" }.WithText(
             "<NotificationConfiguration/>"));
 

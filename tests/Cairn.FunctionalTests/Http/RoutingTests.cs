@@ -34,10 +34,8 @@ public sealed class RoutingTests(S3Server server)
     [Theory]
     [InlineData("PUT", "accelerate")]
     [InlineData("GET", "accelerate")]
-    [InlineData("GET", "website")]
     [InlineData("GET", "inventory&id=1")]
     [InlineData("PUT", "logging")]
-    [InlineData("DELETE", "website")]
     [InlineData("DELETE", "metadataTable")]
     [InlineData("DELETE", "somethingNew")]
     public async Task Sub_resource_of_a_bucket_that_is_not_built_is_501(string method, string query)

@@ -494,8 +494,8 @@ def buckets(s3):
     refused("BucketNotEmpty", 409, s3.delete_bucket, Bucket=BUCKET)
     # botocore's own rule is laxer than the server's: digits as an address pass it.
     refused("InvalidBucketName", 400, s3.create_bucket, Bucket="192.168.0.1")
-    refused("NotImplemented", 501, s3.put_bucket_website, Bucket=BUCKET,
-            WebsiteConfiguration={"IndexDocument": {"Suffix": "i"}})
+    refused("NotImplemented", 501, s3.put_bucket_accelerate_configuration, Bucket=BUCKET,
+            AccelerateConfiguration={"Status": "Enabled"})
     dotted = BUCKET + ".with.dots"
     s3.create_bucket(Bucket=dotted)
     s3.put_object(Bucket=dotted, Key="k", Body=b"dot")
