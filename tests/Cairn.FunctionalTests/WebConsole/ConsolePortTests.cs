@@ -32,6 +32,20 @@ public sealed class ConsolePortTests(S3Server server)
         Assert.Equal(HttpStatusCode.NoContent, await browser.StatusOfAsync(HttpMethod.Delete, bucket, ("Origin", own)));
     }
 
+    [Fact]
+    public async Task Browser_reads_without_the_header_only_if_it_reports_the_console_as_the_source()
+    {
+        using Browser browser = await Browser.SignInAsync(await server.StartConsoleAsync());
+        Assert.Equal(HttpStatusCode.Forbidden, await ReadAsync("Accept", "image/*"));
+        Assert.Equal(HttpStatusCode.Forbidden, await ReadAsync("Referer", "http://127.0.0.1:1/"));
+        Assert.Equal(HttpStatusCode.OK, await ReadAsync("Referer", $"{browser.Console}buckets"));
+        Assert.Equal(HttpStatusCode.OK, await ReadAsync("Sec-Fetch-Site", "none"));
+        Assert.Equal(HttpStatusCode.OK, await ReadAsync("User-Agent", "curl/8"));
+
+        Task<HttpStatusCode> ReadAsync(string name, string value) =>
+            browser.StatusOfAsync(HttpMethod.Get, "/s3/", ("X-Cairn-Console", ""), ("User-Agent", "Mozilla/5.0"), (name, value));
+    }
+
     [Theory]
     [InlineData("/tools/store")]
     [InlineData("")]
