@@ -9,14 +9,17 @@ const axe = createRequire(import.meta.url).resolve('axe-core/axe.min.js');
 const pictures = process.env['CAIRN_PICTURES'];
 const failures = resolve(import.meta.dirname, '../../../../artifacts/journeys');
 
+/** The options that `page.request` needs to use the page's session. */
+export const asConsole = { headers: { 'X-Cairn-Console': '1' } };
+
 /** Chromium as the machine has it: CHROMIUM names it, or it is on the path. */
-export function openBrowser(): Promise<Browser> {
+export function openBrowser(args: string[] = []): Promise<Browser> {
   const places = (process.env['PATH'] ?? '')
     .split(delimiter)
     .flatMap(p => ['chromium', 'chromium-browser', 'google-chrome'].map(n => join(p, n)));
   const found = process.env['CHROMIUM'] ?? places.find(existsSync);
   if (found === undefined) throw new Error('Chromium is missing; install it or name it in CHROMIUM');
-  return chromium.launch({ executablePath: found });
+  return chromium.launch({ executablePath: found, args });
 }
 
 /** A page in which any script error, refused file or request to another host fails the journey. */

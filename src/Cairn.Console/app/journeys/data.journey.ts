@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { findings, openBrowser, openPage, picture, signIn } from './browser.ts';
+import { asConsole, findings, openBrowser, openPage, picture, signIn } from './browser.ts';
 import { Store } from './nodes.ts';
 
 const MiB = 1 << 20;
@@ -64,7 +64,7 @@ it('makes a bucket, refuses a wrong name at its field, and deletes it by name', 
   await page.getByLabel(/^Type/).fill('short-lived');
   await deed.click();
   await page.getByText('short-lived was deleted.').waitFor();
-  expect((await page.request.get(`${address}/s3/short-lived`)).status()).toBe(404);
+  expect((await page.request.get(`${address}/s3/short-lived`, asConsole)).status()).toBe(404);
   expect(faults).toEqual([]);
 });
 
@@ -94,7 +94,7 @@ it('uploads a folder, and after an interruption only what is missing', async () 
   await page.locator('[data-upload=folder]').setInputFiles(trip);
   await page.getByText('1 file uploaded, 20 already present').waitFor();
   expect(sent).toEqual(['3']);
-  const stored = await page.request.get(`${address}/s3/uploads/trip/raw/big.bin`);
+  const stored = await page.request.get(`${address}/s3/uploads/trip/raw/big.bin`, asConsole);
   expect(big.equals(await stored.body())).toBe(true);
   expect(faults).toEqual([]);
 });
@@ -124,7 +124,7 @@ it('deletes with Undo, and restores what was deleted long ago', async () => {
   await page.getByRole('link', { name: 'one.txt' }).click();
   await page.getByRole('button', { name: 'Restore' }).first().click();
   await page.getByText('was restored').waitFor();
-  expect(await (await page.request.get(`${address}/s3/kept/letters/one.txt`)).text()).toBe('first');
+  expect(await (await page.request.get(`${address}/s3/kept/letters/one.txt`, asConsole)).text()).toBe('first');
   expect(faults).toEqual([]);
 });
 
@@ -157,7 +157,7 @@ it('says what a rule would remove before there is one, and then it goes', async 
   await page.getByRole('cell', { name: 'deletes objects after 1 day' }).waitFor();
   await picture(page, 'rules');
   expect(await findings(page)).toEqual([]);
-  const status = async (key: string) => (await page.request.get(`${address}/s3/cleaned/${key}`)).status();
+  const status = async (key: string) => (await page.request.get(`${address}/s3/cleaned/${key}`, asConsole)).status();
   await expect.poll(() => status('rejected/a.txt'), { timeout: 60_000 }).toBe(404);
   expect(await status('other.txt')).toBe(200);
   expect(faults).toEqual([]);
@@ -200,7 +200,7 @@ it('gives a new user one folder and nothing else', async () => {
   expect(await hers.getByRole('link', { name: 'Access' }).count()).toBe(0);
   await hers.goto(`${address}/buckets/shared/`);
   await hers.getByRole('alert').first().waitFor();
-  expect((await hers.request.get(`${address}/s3/shared/secret.txt`)).status()).toBe(403);
+  expect((await hers.request.get(`${address}/s3/shared/secret.txt`, asConsole)).status()).toBe(403);
   expect(faults).toEqual([]);
 });
 

@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, expect, it } from 'vitest';
-import { findings, openBrowser, openPage, picture, signIn } from './browser.ts';
+import { asConsole, findings, openBrowser, openPage, picture, signIn } from './browser.ts';
 import { Store } from './nodes.ts';
 
 let store: Store;
@@ -31,6 +31,6 @@ it('drains a drive, and shows the move to its end', { timeout: 300_000 }, async 
 
   await page.goto(`${address}/cluster`);
   await page.getByRole('heading', { name: '4 nodes, 7 drives' }).waitFor();
-  for (const url of objects) expect(await (await page.request.get(url)).text()).toBe(url);
+  for (const url of objects) expect(await (await page.request.get(url, asConsole)).text()).toBe(url);
   expect(faults).toEqual([]);
 });

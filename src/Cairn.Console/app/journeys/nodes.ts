@@ -4,7 +4,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
-const program = process.env['CAIRN_EXECUTABLE'] ?? resolve(import.meta.dirname, '../../../../artifacts/bin/Cairn.Server/release/cairn');
+export const program =
+  process.env['CAIRN_EXECUTABLE'] ?? resolve(import.meta.dirname, '../../../../artifacts/bin/Cairn.Server/release/cairn');
 
 export const user = 'cairn-journeys';
 export const password = 'a secret of journeys';
@@ -115,7 +116,7 @@ export class Node {
 /** Nodes on 127.0.0.1 that are gone, with all they stored, when the journey ends. */
 export class Store {
   private constructor(
-    private readonly folder: string,
+    readonly folder: string,
     readonly nodes: Node[],
   ) {}
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { findings, openBrowser, openPage, picture, signIn } from './browser.ts';
+import { asConsole, findings, openBrowser, openPage, picture, signIn } from './browser.ts';
 import { Store } from './nodes.ts';
 
 let store: Store;
@@ -30,7 +30,7 @@ async function open(bucket: string, ...keys: string[]) {
   await page.goto(`${address}/buckets/${bucket}/`);
   const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
   const select = (name: string) => page.getByRole('row').filter({ hasText: name }).getByRole('checkbox').check();
-  return { page, faults, click, select, get: (key: string) => page.request.get(`${url}/${key}`) };
+  return { page, faults, click, select, get: (key: string) => page.request.get(`${url}/${key}`, asConsole) };
 }
 
 it('moves a folder with its encryption, and replaces nothing', async () => {

@@ -2,6 +2,7 @@
 export {
   IconActivity,
   IconAlertTriangle,
+  IconArchive,
   IconArrowRight,
   IconBookmark,
   IconBucket,

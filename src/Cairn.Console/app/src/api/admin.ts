@@ -68,6 +68,7 @@ export const admin = {
   /** Times are seconds since 1970; negative ones count back from now. */
   metrics: (question: { from: string; to?: string | null; node?: string | null; names?: string }, signal?: AbortSignal) =>
     get<T.MetricHistory>(`metrics${query(question)}`, signal),
+  backup: (signal?: AbortSignal) => get<T.Backup>('backup', signal),
   capacity: (signal?: AbortSignal) => get<T.Capacity>('capacity', signal),
   /** With the background work and the drives' paths of all nodes; a silent node takes two seconds. */
   cluster: (signal?: AbortSignal) => get<T.Cluster>('cluster?jobs=all', signal).then(sortDrives),

@@ -13,6 +13,8 @@ export type Verdict = Narrow<Responses['GetVerdict'], { code: VerdictCode; advic
 export type MetricHistory = Responses['GetMetricHistory'];
 export type MetricMark = MetricHistory['marks'][number];
 export type Capacity = Responses['GetCapacity'];
+export type Backup = Narrow<Responses['GetBackup'], { state: 'off' | 'pending' | 'ok' | 'overdue' | 'failing' }>;
+export type BackupTask = Backup['tasks'][number];
 
 type NodeStatus = Responses['GetCluster']['nodes'][number];
 export type Job = Narrow<NonNullable<NodeStatus['jobs']>[number], { state: 'idle' | 'running' | 'failing' }>;

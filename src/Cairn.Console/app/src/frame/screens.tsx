@@ -1,5 +1,16 @@
 import { lazy, type ComponentType, type ReactNode } from 'react';
-import { IconActivity, IconBucket, IconChartLine, IconHome, IconSettings, IconStack2, IconTable, IconUsers, IconWorld } from '../icons';
+import {
+  IconActivity,
+  IconArchive,
+  IconBucket,
+  IconChartLine,
+  IconHome,
+  IconSettings,
+  IconStack2,
+  IconTable,
+  IconUsers,
+  IconWorld,
+} from '../icons';
 
 export interface Screen {
   /** The first segment of its addresses; empty: the overview. */
@@ -69,6 +80,15 @@ export const screens: Screen[] = [
     icon: <IconWorld size={20} stroke={1.6} />,
     needs: ['admin:SiteReplicationInfo'],
     view: load(() => import('../screens/sites')),
+  },
+  {
+    path: 'backup',
+    name: 'Backup',
+    isMore: true,
+    group: 'Infrastructure',
+    icon: <IconArchive size={20} stroke={1.6} />,
+    needs: ['admin:ServerInfo'],
+    view: load(() => import('../screens/backup')),
   },
   {
     path: 'live',

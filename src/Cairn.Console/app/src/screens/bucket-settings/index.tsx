@@ -20,6 +20,7 @@ import { Quota } from './Quota';
 import { Readers } from './Readers';
 import { useRules } from './useRules';
 import { Versions } from './Versions';
+import { Website } from './Website';
 import css from './Settings.module.css';
 
 /** One section for each matter; each is saved by itself. */
@@ -94,6 +95,7 @@ export default function BucketSettings({ bucket }: { bucket: string }) {
       about: 'Choose which websites can access the bucket from a browser.',
       content: <Cors bucket={bucket} />,
     },
+    { id: 'website', title: 'Website', about: 'Serve the bucket as a static website.', content: <Website bucket={bucket} /> },
     {
       id: 'delete',
       title: 'Delete',

@@ -72,6 +72,8 @@ function Versions({ cluster }: { cluster: Cluster }) {
             {
               name: 'Status',
               cell: n => {
+                // The last cluster status can be older than the restart, above all when the node that serves this page is down.
+                if (isRolling && rolling.current === n.name && rolling.hasLeft) return <StateWord state="work">not ready</StateWord>;
                 const s = nodeStanding(n);
                 return <StateWord state={s.state}>{s.words}</StateWord>;
               },
@@ -107,7 +109,9 @@ function Versions({ cluster }: { cluster: Cluster }) {
           ) : (
             <>
               {rolling?.error !== undefined && <Failure title={`Restarted: ${rolling.done.join(', ') || 'none'}.`} error={rolling.error} />}
-              {rolling !== null && rolling.error === undefined && <Note state="ok">All nodes are back online and healthy.</Note>}
+              {rolling !== null && rolling.error === undefined && cluster.isWhole && (
+                <Note state="ok">All nodes are back online and healthy.</Note>
+              )}
               {inTurn.length > 1 && may('admin:ServiceRestart') && (
                 <div>
                   <Button kind="main" onClick={() => ask('all')}>

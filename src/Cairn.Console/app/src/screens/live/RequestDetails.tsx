@@ -75,7 +75,7 @@ function Spans({ spans, totalMs }: { spans: Span[]; totalMs: number }) {
           <Link to={`/cluster?drive=${odd.driveId}`}>View drive</Link>
         </Note>
       )}
-      <ul className={css.spans} aria-label="Time spent, in milliseconds">
+      <ul className={css.spans} aria-label="Time spent">
         {[...new Set(spans.map(s => s.step))].map(step => {
           const [text, usual] = steps[step] ?? [step, 'c6'];
           const own = spans.filter(s => s.step === step);
@@ -94,7 +94,7 @@ function Spans({ spans, totalMs }: { spans: Span[]; totalMs: number }) {
                     </span>
                     <span className="number note" title={s.isUnanswered ? 'The request did not wait for this drive.' : undefined}>
                       {s.isUnanswered && '>'}
-                      {s.durationMs.toFixed(s.durationMs < 1000 ? 1 : 0)}
+                      {took(s.durationMs)}
                     </span>
                   </li>
                 );

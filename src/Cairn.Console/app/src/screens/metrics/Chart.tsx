@@ -44,15 +44,16 @@ export function Chart({ kind, history, isInner }: { kind: ChartKind; history: Me
   });
   const known = figures.filter(v => v !== null);
   const at = cursor ?? figures.length - 1;
+  const hasLineValues = kind.isHistoryOnly ? cursor !== null : columns.length > 1;
   const Heading = isInner ? 'h3' : 'h2';
   return (
     <div className={isInner ? css.inner : css.chart}>
       <Heading>{kind.title}</Heading>
-      <strong className={css.figure}>{text(figures[at])}</strong>
+      {!kind.isHistoryOnly && <strong className={css.figure}>{text(figures[at])}</strong>}
       <p className={css.legend}>
         {kind.lines.map((line, i) => (
           <span key={line.series} style={{ borderColor: `var(--${line.colour})` }}>
-            {columns.length > 1 ? `${line.name}: ${text(columns[i]![at])}` : line.name}
+            {hasLineValues ? `${line.name}: ${text(columns[i]![at])}` : line.name}
           </span>
         ))}
         {cursor !== null && timeAt(cursor)}

@@ -15,6 +15,8 @@ export interface ChartKind {
   lines: Line[];
   isSum?: boolean;
   isHighest?: boolean;
+  /** The page shows the current value elsewhere, so the chart shows values only under the cursor. */
+  isHistoryOnly?: boolean;
   format: (value: number) => string;
   /** The axis reaches at least so high, so that a flat line of zeros has a scale. */
   least: number;

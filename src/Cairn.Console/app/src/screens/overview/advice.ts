@@ -41,6 +41,8 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
     case 'eventsFailing':
     case 'tablesFailing':
       return { title: `${subject}: failing`, button: 'View', to: code === 'tablesFailing' ? '/tables' : '/buckets' };
+    case 'backupFailing':
+      return { title: 'The backup needs attention', button: 'View backup', to: '/backup' };
     case 'clock':
       return show('Node clocks are out of sync');
     case 'jobFailing':

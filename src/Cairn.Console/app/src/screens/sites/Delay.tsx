@@ -33,6 +33,7 @@ function Lines({ history }: { history: MetricHistory }) {
         colour: `c${(i % Colours) + 1}`,
       })),
       isHighest: true,
+      isHistoryOnly: true,
       format: seconds => delayText(seconds * 1000),
       least: 2,
     }),

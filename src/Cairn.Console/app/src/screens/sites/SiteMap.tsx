@@ -1,5 +1,5 @@
 import type { Other, Site } from '../../api/sites';
-import { delayMs, delayText, standing } from './verdict';
+import { delayText, standing } from './verdict';
 import css from './Sites.module.css';
 
 const Width = 520;
@@ -22,9 +22,9 @@ function Stones({ x, y, site, isOwn }: { x: number; y: number; site: Site; isOwn
   );
 }
 
-/** This site above the others, with an arrow to each that says how late it gets changes. The table beside it has all sites. */
+/** This site above the others, with an arrow to each that shows its current lag. The table beside it has all sites. */
 export function SiteMap({ own, others }: { own: Site; others: Other[] }) {
-  const drawn = others.toSorted((a, b) => delayMs(b) - delayMs(a)).slice(0, MostDrawn);
+  const drawn = others.toSorted((a, b) => b.behind_ms - a.behind_ms).slice(0, MostDrawn);
   return (
     <svg viewBox={`0 0 ${Width} 300`} className={css.map} role="img" aria-label="Replication lag from this site to each other site">
       <Stones x={Width / 2} y={40} site={own} isOwn />
@@ -41,7 +41,7 @@ export function SiteMap({ own, others }: { own: Site; others: Other[] }) {
                 <path d={`M${start} 86L${x} 178`} />
                 <path d="M-9 -5L0 0L-9 5" transform={`translate(${x} 178) rotate(${angle})`} />
                 <text x={(start + x) / 2 + (x < Width / 2 ? -14 : 14)} y={128} textAnchor={x < Width / 2 ? 'end' : 'start'}>
-                  {state === 'bad' ? 'offline' : delayText(delayMs(site))}
+                  {state === 'bad' ? 'offline' : delayText(site.behind_ms)}
                 </text>
               </g>
               <Stones x={x} y={220} site={site} />

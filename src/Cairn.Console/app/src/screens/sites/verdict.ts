@@ -5,9 +5,6 @@ import type { State } from '../../parts/State';
 /** A healthy link takes about a second. */
 const BehindMs = 10_000;
 
-/** How late a site gets changes: what waits now, or else what it took lately. */
-export const delayMs = (site: Other) => Math.max(site.behind_ms, site.lag.p95_ms);
-
 export const delayText = (ms: number) => (ms < 10_000 ? `${(ms / 1000).toFixed(1)} s` : duration(ms / 1000));
 
 export function standing(site: Other): { state: State; text: string } {
