@@ -68,6 +68,24 @@ groups:
           summary: "The job {{ $labels.job_name }} on {{ $labels.instance }} keeps failing."
           description: "Run 'cairn admin status', or check the node's log, to see the error."
 
+      - alert: BackupFails
+        expr: max without (instance) (cairn_backup_failing) == 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The latest backup run, verification, sample restore or pruning failed."
+          description: "'cairn admin verdict' and the console's Backup page show the error."
+
+      - alert: BackupOverdue
+        expr: max without (instance) (cairn_backup_overdue) == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No scheduled backup has succeeded for two intervals and an hour."
+          description: "Changes since the last backup cannot be restored. Run 'cairn admin verdict'."
+
       - alert: CertificateEnds
         expr: cairn_certificate_end_seconds - time() < 14 * 24 * 3600
         labels:

@@ -33,7 +33,7 @@ internal static class Diagnosis
         {
             "certificate" => "certificates",
             "driveFailing" or "driveFull" or "dataLost" => "drives",
-            "replicationFailing" or "eventsFailing" or "tablesFailing" => "services",
+            "replicationFailing" or "eventsFailing" or "tablesFailing" or "backupFailing" => "services",
             _ => "nodes",
         });
         return

@@ -7,16 +7,29 @@ using Cairn.Objects.Events;
 
 namespace Cairn.Admin.Doctor;
 
-/// <summary>Finds what fails beside the drives and nodes: tables, replication targets and event targets.</summary>
+/// <summary>Finds what fails beside the drives and nodes: tables, the backup, replication targets and event targets.</summary>
 internal static class ServiceAdvice
 {
     private const string Bad = "bad";
 
     /// <summary>The reading with its failing services. Without a quorum all of them fail, and nobody is asked.</summary>
-    public static async Task<MetricReading> AddAsync(MetricReading reading, AdminServices services, CancellationToken cancellationToken) =>
-        reading.Quorum is { CanRead: true, CanWrite: true }
-            ? reading with { FailingServices = await FindAsync(services, reading.Node, cancellationToken) }
-            : reading;
+    public static async Task<MetricReading> AddAsync(MetricReading reading, AdminServices services, CancellationToken cancellationToken)
+    {
+        if (reading.Quorum is not { CanRead: true, CanWrite: true })
+        {
+            return reading;
+        }
+
+        // The metrics give up on slow drives, but the verdict must not miss a failing backup.
+        BackupReport? backup = await services.Metrics.ReadBackupAsync(cancellationToken);
+        List<Advice> failing = await FindAsync(services, reading.Node, cancellationToken);
+        if (backup?.Problem is { } problem)
+        {
+            failing.Add(new Advice("backupFailing", "Backup", problem, Bad));
+        }
+
+        return reading with { Backup = backup, FailingServices = failing };
+    }
 
     private static async Task<List<Advice>> FindAsync(AdminServices services, string node, CancellationToken cancellationToken)
     {

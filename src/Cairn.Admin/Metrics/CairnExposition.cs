@@ -38,6 +38,11 @@ public static class CairnExposition
             MemoryExposition.Write(writer, memory);
         }
 
+        if (reading.Backup is { } backup)
+        {
+            BackupExposition.Write(writer, backup);
+        }
+
         TargetProgress.Write(writer, reading.Targets);
         if (reading.Site is { } site)
         {

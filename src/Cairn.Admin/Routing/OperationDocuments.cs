@@ -29,6 +29,7 @@ internal static class OperationDocuments
             ["GetVerdict"] = (null, Cluster.VerdictReport, []),
             ["GetMetricHistory"] = (null, Cluster.MetricHistory, ["from", "to", "node", "names"]),
             ["GetCapacity"] = (null, Cluster.CapacityReport, []),
+            ["GetBackup"] = (null, Cluster.BackupReport, []),
             ["GetHeal"] = (null, Cluster.HealReport, []),
             ["StartHeal"] = (Cluster.HealRequest, Cluster.HealReport, []),
             ["GetTrace"] = (null, Diagnostics.TraceReport, [.. RequestFilter.Parameters, "rate", "spans"]),

@@ -31,6 +31,7 @@ internal static class ClusterVerdict
             PartitionsWithoutWrites = quorum.Unwritable,
             PartitionsWithoutReads = quorum.Unreadable,
             Since = silence is { } seconds ? now - TimeSpan.FromSeconds(seconds) : null,
+            Backup = reading.Backup?.State == BackupReports.Off ? null : reading.Backup,
             AsOf = now,
             Missing = [.. away.Select(node => node.Name)],
             Advice = [.. ClusterAdvice.Find(reading, waiting, now).OrderBy(advice => advice.Urgency, StringComparer.Ordinal)],

@@ -57,6 +57,9 @@ public sealed record MetricReading(
     /// <summary>As ServiceAdvice finds it. It costs reads, so only the verdict and the doctor fill it in.</summary>
     public IReadOnlyList<Advice> FailingServices { get; init; } = [];
 
+    /// <summary>Null if the status of the scheduled backup could not be read.</summary>
+    public BackupReport? Backup { get; init; }
+
     /// <summary>Null: the store is no site.</summary>
     public SiteStatus? Site { get; init; }
 

@@ -27,6 +27,9 @@ public sealed class MetricSource(
 {
     private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(1);
 
+    /// <summary>Drives that hang must not delay the metrics that report them.</summary>
+    private static readonly TimeSpan BackupTimeout = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     private readonly BucketFigures _buckets = new(store.Usage, time);
     private Task<MetricReading>? _last;
@@ -66,6 +69,22 @@ public sealed class MetricSource(
         }
     }
 
+    /// <summary>Reads the state of the scheduled backup; null if too few drives respond.</summary>
+    public async Task<BackupReport?> ReadBackupAsync(CancellationToken cancellationToken) =>
+        (await BackupReports.ReadAsync(store, time.GetUtcNow(), cancellationToken)).Value;
+
+    private async Task<BackupReport?> TryReadBackupAsync()
+    {
+        try
+        {
+            return await ReadBackupAsync(CancellationToken.None).WaitAsync(BackupTimeout, time);
+        }
+        catch (Exception failure) when (failure is TimeoutException or InvalidDataException or RecordFormatException)
+        {
+            return null;
+        }
+    }
+
     // Without the token of a caller: the others want the answer, too. Each step has a limit of its own.
     private async Task<MetricReading> ReadAsync()
     {
@@ -74,6 +93,7 @@ public sealed class MetricSource(
 
         ClusterStatus status = cluster.Create([jobs.Own], ready);
         Dictionary<string, string> devices = await Devices.FindAsync(status.Nodes.SelectMany(node => node.Drives));
+        BackupReport? backup = quorum.CanRead ? await TryReadBackupAsync() : null;
 
         // The age counts from here. Otherwise a slow reading would be too old for the very next caller.
         _readAt = time.GetTimestamp();
@@ -81,6 +101,7 @@ public sealed class MetricSource(
         {
             Requests = requests,
             Devices = devices,
+            Backup = backup,
             Memory = MemoryExposition.Read(Memory),
             Machine = MachineReading.Take(),
             Buckets = _buckets.Get(),

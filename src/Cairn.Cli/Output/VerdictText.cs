@@ -11,7 +11,7 @@ internal static class VerdictText
         output.WriteLine(verdict.Code switch
         {
             "well" => "All is well.",
-            "serviceFailing" => "Objects can be read and written, but tables, replication or events are failing.",
+            "serviceFailing" => "Objects can be read and written, but tables, replication, events or backups are failing.",
             "writesAtRisk" => $"If one more drive fails, writes to {Count(verdict.PartitionsAtRisk, verdict)} will stop.",
             "writesFail" => $"Writes to {Count(verdict.PartitionsWithoutWrites, verdict)} are refused. All reads still work.",
             "siteQuorumLost" => "Writes are refused, because too few of the other sites are connected.",
@@ -27,6 +27,12 @@ internal static class VerdictText
             output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{shared} drives share one disk and would fail together."));
         }
 
+        if (verdict.Backup is { } backup)
+        {
+            string age = backup.AgeSeconds is { } seconds ? $" The latest successful run began {FormatAge(seconds)} ago." : "";
+            output.WriteLine($"Backup: {SafeText.Of(backup.State)}.{age}");
+        }
+
         if (verdict.Missing.Count > 0)
         {
             output.WriteLine($"Not included: {string.Join(", ", verdict.Missing)} (unreachable).");
@@ -38,6 +44,13 @@ internal static class VerdictText
             output.WriteLine($"{advice.Urgency}: {SafeText.Of(advice.Subject)}: {SafeText.Of(advice.Message)}{deadline}");
         }
     }
+
+    private static string FormatAge(double seconds) => TimeSpan.FromSeconds(seconds) switch
+    {
+        { Days: > 0 } age => $"{age.Days} d {age.Hours} h",
+        { Hours: > 0 } age => $"{age.Hours} h {age.Minutes} min",
+        var age => $"{age.Minutes} min {age.Seconds} s",
+    };
 
     private static string Count(int partitions, VerdictReport verdict) =>
         string.Create(CultureInfo.InvariantCulture, $"{partitions} of {verdict.Partitions} partitions");

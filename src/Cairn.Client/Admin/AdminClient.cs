@@ -28,6 +28,10 @@ public sealed partial class AdminClient(S3ClientOptions options) : IDisposable
     public Task<VerdictReport> GetVerdictAsync(CancellationToken cancellationToken) =>
         SendAsync(Request(HttpMethod.Get, AdminPaths.Verdict), AdminJson.Default.VerdictReport, cancellationToken);
 
+    /// <summary>Reads the age and results of the store's scheduled backup. Requires admin:ServerInfo.</summary>
+    public Task<BackupReport> GetBackupAsync(CancellationToken cancellationToken) =>
+        SendAsync(Request(HttpMethod.Get, AdminPaths.Backup), AdminJson.Default.BackupReport, cancellationToken);
+
     /// <summary>How much room there is, and how much is left.</summary>
     public Task<CapacityReport> GetCapacityAsync(CancellationToken cancellationToken) =>
         SendAsync(Request(HttpMethod.Get, AdminPaths.Capacity), AdminJson.Default.CapacityReport, cancellationToken);

@@ -7,6 +7,7 @@ namespace Cairn.Client.Admin;
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(AdminError))]
+[JsonSerializable(typeof(BackupReport))]
 [JsonSerializable(typeof(BucketsReport))]
 [JsonSerializable(typeof(CapacityReport))]
 [JsonSerializable(typeof(ChangeReport))]

@@ -18,6 +18,9 @@ public static class AdminPaths
     /// <summary>GET: <see cref="VerdictReport"/>, whether all is well, and what to do.</summary>
     public const string Verdict = "verdict";
 
+    /// <summary>GET: <see cref="BackupReport"/>, the age and results of the scheduled backup.</summary>
+    public const string Backup = "backup";
+
     /// <summary>GET: the description of this API for programs, by the OpenAPI specification.</summary>
     public const string OpenApi = "openapi.json";
 

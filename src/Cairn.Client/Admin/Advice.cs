@@ -3,7 +3,7 @@ namespace Cairn.Client.Admin;
 /// <summary>Something that an operator should see to.</summary>
 /// <param name="Code">
 /// nodeAway, driveFailing, driveFull, dataLost, clock, certificate, siteQuorumLost, siteProblem, drivesWait, jobFailing,
-/// replicationFailing, eventsFailing or tablesFailing. There may be more.
+/// replicationFailing, eventsFailing, backupFailing or tablesFailing. There may be more.
 /// </param>
 /// <param name="Subject">What it is about, such as "node2 /data3".</param>
 /// <param name="Message">What is wrong and what to do, for people.</param>

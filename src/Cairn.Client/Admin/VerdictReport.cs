@@ -6,7 +6,7 @@ public sealed record VerdictReport
     /// <summary>
     /// The first that is true: dataLost (something cannot be rebuilt), readsFail, writesFail (somewhere too few drives answer),
     /// siteQuorumLost (too few other sites are connected for a write), writesAtRisk (a further failure would stop writes),
-    /// serviceFailing (tables, a replication target or an event target), well.
+    /// serviceFailing (tables, the backup, a replication target or an event target), well.
     /// </summary>
     public required string Code { get; init; }
 
@@ -39,4 +39,7 @@ public sealed record VerdictReport
 
     /// <summary>What somebody should do, the most urgent first; empty when nobody is needed.</summary>
     public required IReadOnlyList<Advice> Advice { get; init; }
+
+    /// <summary>The scheduled backup; null if none is configured or the store has no quorum.</summary>
+    public BackupReport? Backup { get; init; }
 }

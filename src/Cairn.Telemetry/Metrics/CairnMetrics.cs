@@ -143,6 +143,21 @@ public static class CairnMetrics
     public static readonly MetricFamily JobSetAside = Gauge(
         "cairn_job_records_set_aside", "Records that a background job skips because it cannot read them.");
 
+    public static readonly MetricFamily BackupConfigured = Gauge(
+        "cairn_backup_configured", "1 if the store has a backup schedule.");
+
+    public static readonly MetricFamily BackupFailing = Gauge(
+        "cairn_backup_failing", "1 if the latest backup run, verification, sample restore or pruning failed.");
+
+    public static readonly MetricFamily BackupOverdue = Gauge(
+        "cairn_backup_overdue", "1 if no scheduled backup has succeeded for two intervals and an hour.");
+
+    public static readonly MetricFamily BackupAge = Gauge(
+        "cairn_backup_age_seconds", "Time since the latest successful backup run began.");
+
+    public static readonly MetricFamily BackupLastSuccess = Gauge(
+        "cairn_backup_last_success_seconds", "Start of the latest successful attempt at each backup task, as Unix time in seconds.");
+
     public static readonly MetricFamily QueuedAudit = Gauge(
         "cairn_audit_queued_bytes", "Size of the audit records that are waiting for delivery.");
 

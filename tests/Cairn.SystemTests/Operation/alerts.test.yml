@@ -134,3 +134,24 @@ tests:
         eval_time: 65m
         exp_samples:
           - value: 9
+
+  # Both nodes report the same backup, which first fails and later becomes overdue.
+  - interval: 1m
+    input_series:
+      - series: 'cairn_backup_failing{job="cairn", instance="node1:9000"}'
+        values: "0x20 1x60"
+      - series: 'cairn_backup_failing{job="cairn", instance="node2:9000"}'
+        values: "0x20 1x60"
+      - series: 'cairn_backup_overdue{job="cairn", instance="node1:9000"}'
+        values: "0x50 1x30"
+    promql_expr_test:
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 25m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 60m
+        exp_samples:
+          - labels: '{alertname="BackupFails"}'
+            value: 1
+          - labels: '{alertname="BackupOverdue"}'
+            value: 1
