@@ -40,7 +40,9 @@ internal sealed class MinioHealth(ObjectStore store, ClusterSources cluster, Ser
         if (path is Cluster or ClusterRead)
         {
             QuorumStatus quorum = await store.ReadQuorumStatusAsync(isMaintenance, context.RequestAborted);
-            isGood = path == Cluster ? quorum.CanWrite : quorum.CanRead;
+
+            // "mc ready" asks here, and whatever waits for it expects the startup work to be done.
+            isGood = (path == Cluster ? quorum.CanWrite : quorum.CanRead) && (isMaintenance || serving.Startup is null);
             if (path == Cluster && !isMaintenance && Site?.GetStatus().HasQuorum == false)
             {
                 isGood = false;

@@ -39,6 +39,11 @@ public sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, Se
 
     private IEnumerable<ReadinessReason> FindReasons(QuorumStatus quorum)
     {
+        if (serving.Startup is { } startup)
+        {
+            yield return new ReadinessReason("starting", true, startup.Reason);
+        }
+
         if (serving.IsLeaving)
         {
             yield return new ReadinessReason("leaving", true, "The node is shutting down and is finishing the requests in progress.");

@@ -4,7 +4,7 @@ using Cairn.S3.Requests;
 namespace Cairn.Admin.WebConsole;
 
 /// <summary>Answers a request that was refused before anybody looked at it, in the words of its protocol.</summary>
-internal sealed class RefusedEndpoint(IRequestEndpoint refused, S3Error error) : IRequestEndpoint
+public sealed class RefusedEndpoint(IRequestEndpoint refused, S3Error error) : IRequestEndpoint
 {
     public S3Error? Route(S3Call call) => error;
 

@@ -29,6 +29,12 @@ public sealed record S3ClientOptions
     /// <summary>Accept any certificate, as of a test endpoint that signs its own.</summary>
     public bool AcceptsAnyCertificate { get; init; }
 
+    /// <summary>
+    /// Opens the connections of S3Client and AdminClient, which then use neither the network nor a proxy, and dispose each stream.
+    /// If it is null, they connect to the endpoint.
+    /// </summary>
+    public Func<CancellationToken, ValueTask<Stream>>? ConnectAsync { get; init; }
+
     /// <summary>Signatures carry the time; a server refuses what is too far from its own.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 

@@ -28,6 +28,8 @@ internal sealed class SignedHttp : IDisposable
             MaxConnectionsPerServer = options.MaxConnections,
             AllowAutoRedirect = false,
             UseCookies = false,
+            UseProxy = options.ConnectAsync is null,
+            ConnectCallback = options.ConnectAsync is { } connect ? (_, cancellationToken) => connect(cancellationToken) : null,
             SslOptions = options.BuildTls(host: null),
             AutomaticDecompression = DecompressionMethods.None,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,

@@ -9,11 +9,19 @@ public sealed class ServingState
 {
     private readonly TaskCompletionSource _restart = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isLeaving;
+    private volatile StartupState? _startup;
 
     /// <summary>New for every process: tells a node that came back from one that has not gone yet.</summary>
     public string Instance { get; } = Guid.NewGuid().ToString("N");
 
     public bool IsLeaving => _isLeaving;
+
+    /// <summary>The work that keeps the node from being ready, or null if there is none.</summary>
+    public StartupState? Startup
+    {
+        get => _startup;
+        set => _startup = value;
+    }
 
     /// <summary>Ends when somebody asked for a restart.</summary>
     public Task RestartRequested => _restart.Task;

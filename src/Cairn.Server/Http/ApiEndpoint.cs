@@ -14,6 +14,7 @@ using Cairn.Delivery.Replication;
 using Cairn.Http.Audit;
 using Cairn.Http.Authentication;
 using Cairn.Http.Calls;
+using Cairn.Http.Errors;
 using Cairn.Http.Hosting;
 using Cairn.Http.Targets;
 using Cairn.Http.Tracing;
@@ -21,6 +22,7 @@ using Cairn.Objects.Jobs;
 using Cairn.S3.Pipeline;
 using Cairn.S3.Requests;
 using Cairn.S3.Routing;
+using Cairn.Security.Identities;
 using Cairn.Security.Keys;
 using Cairn.Telemetry.Metrics;
 using Microsoft.AspNetCore.Http;
@@ -48,12 +50,14 @@ public sealed class ApiEndpoint
     private readonly CatalogEndpoint _catalog;
     private readonly ClusterRoutes? _sites;
     private readonly ConsoleEndpoint _console;
+    private readonly S3Services _services;
+    private readonly ILoggerFactory _logs;
 
     public ApiEndpoint(ApiParts parts)
     {
         ArgumentNullException.ThrowIfNull(parts);
-        (_serving, _proxies) = (parts.Serving, parts.Options.TrustedProxies);
-        S3Services services = CreateServices(parts);
+        (_serving, _proxies, _logs) = (parts.Serving, parts.Options.TrustedProxies, parts.Logs);
+        S3Services services = _services = CreateServices(parts);
         if (services.Audit is { } audit)
         {
             parts.Tables?.UseAudit(audit.End);
@@ -133,14 +137,8 @@ public sealed class ApiEndpoint
             return _health.HandleAsync(context);
         }
 
-        return _sites?.Matches(context) == true ? HandleSitesAsync(_sites, context) : _requests.HandleAsync(
-            context,
-            _admin.Matches(context) ? _admin
-            : _minio.Matches(context) ? _minio
-            : _metrics.Matches(context) ? _metrics
-            : _sts.Matches(context) ? _sts
-            : _catalog.Matches(context) ? _catalog
-            : _s3);
+        return RefuseDuringStartup(context)
+            ?? (_sites?.Matches(context) == true ? HandleSitesAsync(_sites, context) : _requests.HandleAsync(context, Choose(context)));
     }
 
     /// <summary>Answers one request that came to the port for metrics, where there is nothing else.</summary>
@@ -151,8 +149,29 @@ public sealed class ApiEndpoint
     {
         ArgumentNullException.ThrowIfNull(context);
         _proxies.Apply(context);
-        return _console.HandleAsync(context);
+        return RefuseDuringStartup(context) ?? _console.HandleAsync(context);
     }
+
+    /// <summary>Creates the handler for the node's own requests. It knows only the given credential, and treats it as root.</summary>
+    internal RequestDelegate CreateOwnHandler(Credential credential)
+    {
+        Authenticator authenticator = new(_services.Options, new CredentialDirectory(credential), _services.Time);
+        RequestPipeline requests = new(_services with { Authenticator = authenticator }, _logs.CreateLogger<RequestPipeline>());
+        return context => requests.HandleAsync(context, Choose(context));
+    }
+
+    private IRequestEndpoint Choose(HttpContext context) =>
+        _admin.Matches(context) ? _admin
+        : _minio.Matches(context) ? _minio
+        : _metrics.Matches(context) ? _metrics
+        : _sts.Matches(context) ? _sts
+        : _catalog.Matches(context) ? _catalog
+        : _s3;
+
+    /// <summary>Responds with status 503 if startup work excludes clients. Otherwise returns null.</summary>
+    private Task? RefuseDuringStartup(HttpContext context) => _serving.Startup is { RefusesClients: true } startup
+        ? _requests.HandleAsync(context, new RefusedEndpoint(Choose(context), S3Error.ServiceUnavailable.Because(startup.Reason)))
+        : null;
 
     private static (string Api, IApiOperation Row)[] ListOperations() =>
     [
