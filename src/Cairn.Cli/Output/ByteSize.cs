@@ -1,33 +1,12 @@
 using System.Globalization;
+using Cairn.Provisioning.Schema;
 
 namespace Cairn.Cli.Output;
 
 /// <summary>Sizes as people write them: 4096, 4KiB, 64MiB. K, M, G and T alone are binary too.</summary>
 internal static class ByteSize
 {
-    private static readonly (string Suffix, long Bytes)[] Units =
-    [
-        ("KiB", 1L << 10), ("MiB", 1L << 20), ("GiB", 1L << 30), ("TiB", 1L << 40),
-        ("K", 1L << 10), ("M", 1L << 20), ("G", 1L << 30), ("T", 1L << 40), ("B", 1),
-    ];
-
-    public static bool TryParse(string text, out long bytes)
-    {
-        long unit = 1;
-        foreach ((string suffix, long size) in Units)
-        {
-            if (text.EndsWith(suffix, StringComparison.OrdinalIgnoreCase))
-            {
-                text = text[..^suffix.Length];
-                unit = size;
-                break;
-            }
-        }
-
-        bool isNumber = long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number);
-        bytes = number * unit;
-        return isNumber && number <= long.MaxValue / unit;
-    }
+    public static bool TryParse(string text, out long bytes) => SizeText.TryParse(text, out bytes);
 
     public static string Format(double bytes) => bytes switch
     {

@@ -31,6 +31,12 @@ internal sealed class ServerOptions
 
     public string? this[Setting setting] => _values[setting];
 
+    /// <summary>Returns the flag or variable through which a setting was set.</summary>
+    public string NameOf(Setting setting) => _values.NameOf(setting);
+
+    /// <summary>Returns the value of any variable, or null if it is unset or empty.</summary>
+    public string? FindVariable(string name) => _values.FindVariable(name)?.Text;
+
     /// <summary>Returns the file that a secret was read from, or null if it came from elsewhere.</summary>
     public string? FileOf(Setting secret) => _values.Find(secret)?.File;
 

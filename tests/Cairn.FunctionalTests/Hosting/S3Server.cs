@@ -59,6 +59,8 @@ public sealed class S3Server : IAsyncLifetime
 
     internal string NodeName => Node.Parts.Cluster.OwnNode;
 
+    internal Client.S3.S3ClientOptions OwnApi => Node.OwnApi.Options;
+
     internal string MasterKeyFile => Path.Combine(_root, "master-keys");
 
     private Node Node { get; set; } = null!;

@@ -1,0 +1,103 @@
+using Cairn.Client.S3;
+using Cairn.Provisioning.Declarations;
+using Cairn.Provisioning.Planning;
+using Cairn.Provisioning.Stores;
+
+namespace Cairn.Provisioning.Applying;
+
+/// <summary>Plans, applies and exports declarations through the S3 and admin APIs of one store.</summary>
+/// <remarks>
+/// Failure: a ProvisioningException means that the declaration or the permissions must be corrected. The exceptions of the clients are
+/// passed on for other failures. Earlier changes stay in effect, and a new plan continues from there.
+/// Concurrency: one call at a time. A plan does not notice what others change after it was made.
+/// </remarks>
+public sealed class Provisioner(S3ClientOptions options) : IDisposable
+{
+    private readonly StoreConnection _store = new(options);
+
+    /// <summary>Is called after each change that was applied.</summary>
+    public Action<Change>? Applied { get; init; }
+
+    /// <summary>Receives the number of uploaded files of a seed folder, and the number of files to upload.</summary>
+    public Action<long, long>? ShowSeedProgress { get; init; }
+
+    /// <summary>Returns the changes that make the store match the declaration. It changes nothing.</summary>
+    /// <param name="declaration">What the store should have.</param>
+    /// <param name="prunes">Whether to remove the identities and bucket settings that the declaration's sections omit.</param>
+    /// <param name="cancellationToken">Cancels the comparison.</param>
+    public async Task<IReadOnlyList<Change>> PlanAsync(Declaration declaration, bool prunes, CancellationToken cancellationToken)
+    {
+        Planner planner = new(_store, declaration, prunes) { ShowSeedProgress = ShowSeedProgress };
+        return (await planner.PlanAsync(declaration.Items, cancellationToken)).FindAll(change => !change.IsEmpty);
+    }
+
+    /// <summary>Applies a plan of this instance, and stops at the first failure.</summary>
+    public Task ApplyAsync(IEnumerable<Change> changes, CancellationToken cancellationToken) =>
+        ApplyAsync(changes, static (_, _) => Task.CompletedTask, cancellationToken);
+
+    /// <summary>Creates the items that are missing, each at most once, and completes those that an earlier call left incomplete.</summary>
+    /// <param name="declaration">What the store should start with.</param>
+    /// <param name="journal">The states that earlier calls have recorded, by item ID. Only one caller may use it at a time.</param>
+    /// <param name="recordAsync">Durably records the state of an item. It must throw if another caller has taken over.</param>
+    /// <param name="cancellationToken">Stops the work, which a later call continues.</param>
+    public async Task InitializeAsync(
+        Declaration declaration,
+        IReadOnlyDictionary<string, ItemState> journal,
+        Func<string, ItemState, Task> recordAsync,
+        CancellationToken cancellationToken)
+    {
+        Planner planner = new(_store, declaration, prunes: false)
+        {
+            Skips = (id, exists) => journal.GetValueOrDefault(id) == (exists ? ItemState.New : ItemState.Created),
+            ShowSeedProgress = ShowSeedProgress,
+        };
+        List<Change> changes = await planner.PlanAsync(
+            declaration.Items.Where(item => journal.GetValueOrDefault(item.Id) != ItemState.Done), cancellationToken);
+
+        // Existing items are recorded first, so that a later failure cannot cause them to be created after their removal.
+        await ApplyAsync(changes.OrderByDescending(change => change.IsEmpty), recordAsync, cancellationToken);
+    }
+
+    /// <summary>Returns the YAML that declares the caller's account as it is, without secrets and objects.</summary>
+    public Task<string> ExportAsync(CancellationToken cancellationToken) => StoreExport.WriteAsync(_store, cancellationToken);
+
+    public void Dispose() => _store.Dispose();
+
+    private async Task ApplyAsync(
+        IEnumerable<Change> changes, Func<string, ItemState, Task> recordAsync, CancellationToken cancellationToken)
+    {
+        foreach (Change change in changes)
+        {
+            if (change.Creation is { } creation)
+            {
+                await recordAsync(change.ItemId, ItemState.Claimed);
+                try
+                {
+                    await creation.RunAsync(cancellationToken);
+                }
+                catch (ProvisioningException)
+                {
+                    // The item was not created, so one that appears under this name belongs to someone else.
+                    await recordAsync(change.ItemId, ItemState.New);
+                    throw;
+                }
+            }
+
+            if (change.Steps.Count > 0)
+            {
+                await recordAsync(change.ItemId, ItemState.Created);
+            }
+
+            foreach (Step step in change.Steps)
+            {
+                await step.RunAsync(cancellationToken);
+            }
+
+            await recordAsync(change.ItemId, ItemState.Done);
+            if (!change.IsEmpty)
+            {
+                Applied?.Invoke(change);
+            }
+        }
+    }
+}

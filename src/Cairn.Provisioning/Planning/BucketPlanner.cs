@@ -1,0 +1,100 @@
+using System.Text.Json.Nodes;
+using Cairn.Client.Admin;
+using Cairn.Provisioning.Declarations;
+using Cairn.Provisioning.Schema;
+using Cairn.Provisioning.Stores;
+using Cairn.Provisioning.Yaml;
+
+namespace Cairn.Provisioning.Planning;
+
+/// <summary>Plans the change of one bucket, with its settings and replication targets.</summary>
+internal sealed class BucketPlanner(StoreConnection store, DeclaredItem bucket, bool exists)
+{
+    private readonly Change _change = new(bucket.Id, exists ? ChangeKind.Update : ChangeKind.Create);
+
+    public async Task<Change> PlanAsync(Declaration declaration, bool prunes, CancellationToken cancellationToken)
+    {
+        _change.Creation = exists ? null : new Step(bucket.Source.At, token => store.S3.CreateBucketAsync(bucket.Name, token));
+        foreach (JsonNode? target in bucket.Values["replicationTargets"]?.AsArray() ?? [])
+        {
+            await PlanTargetAsync(declaration, target!.AsObject(), cancellationToken);
+        }
+
+        List<(BucketSetting Setting, JsonNode? Value, bool IsEarly)> writes = [];
+        foreach (BucketSetting setting in BucketSettings.All)
+        {
+            if (!bucket.Values.ContainsKey(setting.Name) && (!prunes || setting.IsPermanent))
+            {
+                continue;
+            }
+
+            JsonNode? current = exists ? await store.ReadAsync(bucket.Name, setting, cancellationToken) : null;
+            JsonNode? wanted = FindWanted(setting, current);
+            if (_change.Compare(setting.Name, current, wanted))
+            {
+                // An old ACL can forbid the new ownership, and an old public access block can forbid the new policy or ACL.
+                writes.Add((setting, wanted, wanted is null || (setting == BucketSettings.PublicAccessBlock && current is not null)));
+            }
+        }
+
+        foreach ((BucketSetting setting, JsonNode? value, _) in writes.OrderByDescending(write => write.IsEarly))
+        {
+            _change.Add(bucket.At(setting.Name), token => store.WriteAsync(bucket.Name, setting, value, token));
+        }
+
+        return _change;
+    }
+
+    private JsonNode? FindWanted(BucketSetting setting, JsonNode? current)
+    {
+        JsonNode? wanted = bucket.Values[setting.Name];
+        if (setting == BucketSettings.Versioning && (string?)wanted == "Disabled")
+        {
+            // Once versioning has been enabled, it can only be suspended.
+            return current is null ? null : "Suspended";
+        }
+
+        if (setting.IsPermanent && wanted is null && current is not null)
+        {
+            throw bucket.At(setting.Name).Error("The bucket has this setting, and it cannot be turned off. Remove the field.");
+        }
+
+        return setting == BucketSettings.Acl ? AclGrants.Normalize(wanted) : wanted;
+    }
+
+    private async Task PlanTargetAsync(Declaration declaration, JsonObject target, CancellationToken cancellationToken)
+    {
+        Location at = bucket.At("replicationTargets");
+        string address = Uri.TryCreate((string?)target["address"], UriKind.Absolute, out Uri? url)
+            && url is { Scheme: "http" or "https", UserInfo: "" }
+            ? url.AbsoluteUri.TrimEnd('/')
+            : throw at.Error("Expected an address such as https://s3.example.com/copies, without credentials.");
+        RemoteTargetReport? current = (await store.Admin.ListRemoteTargetsAsync(cancellationToken))
+            .FirstOrDefault(known => exists && known.Bucket == bucket.Name && known.Address == address);
+        long bandwidth = target.ContainsKey("bandwidth") ? SizeText.ToLimit((string?)target["bandwidth"]) : current?.BytesPerSecond ?? 0;
+        if (bandwidth == current?.BytesPerSecond && target.All(field => field.Key is "address" or "bandwidth"))
+        {
+            return;
+        }
+
+        if (target["accessKey"] is not { } accessKey || target["secret"] is not { } secret)
+        {
+            throw at.Error($"To add or change the target {address}, specify its accessKey and secret.");
+        }
+
+        RemoteTargetRequest request = new()
+        {
+            Address = address,
+            AccessKey = (string)accessKey!,
+            SecretKey = declaration.ReadSecret(secret, at),
+            Region = (string?)target["region"],
+            BytesPerSecond = bandwidth,
+            IsVirtualHost = (bool?)target["virtualHost"] ?? false,
+        };
+        _change.Note(current is null
+            ? $"+ replication target: {address}"
+            : $"~ replication target: {address} (set again, because its credentials cannot be compared)");
+        _change.Compare("bandwidth", SizeText.FromLimit(current?.BytesPerSecond ?? 0), SizeText.FromLimit(bandwidth));
+        _change.Add(at, token => store.Admin.SetRemoteTargetAsync(bucket.Name, request, token));
+    }
+}

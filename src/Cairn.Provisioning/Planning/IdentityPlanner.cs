@@ -1,0 +1,202 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Cairn.Client.Admin;
+using Cairn.Provisioning.Declarations;
+using Cairn.Provisioning.Schema;
+using Cairn.Provisioning.Stores;
+
+namespace Cairn.Provisioning.Planning;
+
+/// <summary>Plans the change of one policy, user, group or key.</summary>
+/// <param name="store">The store.</param>
+/// <param name="item">The item as it should be.</param>
+/// <param name="current">The item as it is, or null if it does not exist.</param>
+internal sealed class IdentityPlanner(StoreConnection store, DeclaredItem item, JsonObject? current)
+{
+    private static readonly string[] KeyFields = ["policy", "description", "expires"];
+
+    private readonly AdminClient _admin = store.Admin;
+    private readonly Change _change = new(item.Id, current is null ? ChangeKind.Create : ChangeKind.Update);
+
+    public async Task<Change> PlanAsync(Declaration declaration, CancellationToken cancellationToken)
+    {
+        if (item.Kind == ItemKind.Policy)
+        {
+            PlanPolicy();
+        }
+        else if (item.Kind == ItemKind.User)
+        {
+            PlanUser();
+            PlanSwitch(_admin.EnableUserAsync, _admin.DisableUserAsync);
+        }
+        else if (item.Kind == ItemKind.Group)
+        {
+            PlanGroup();
+            PlanSwitch(_admin.EnableGroupAsync, _admin.DisableGroupAsync);
+        }
+        else
+        {
+            PlanKey();
+            await PlanSecretAsync(declaration, cancellationToken);
+            PlanSwitch(_admin.EnableKeyAsync, _admin.DisableKeyAsync);
+        }
+
+        return _change;
+    }
+
+    private void PlanPolicy()
+    {
+        if (current is not null && StoredIdentities.IsBuiltIn(current))
+        {
+            throw item.Source.At.Error("This policy is built in and cannot be changed. Give yours another name.");
+        }
+
+        if (Compare("document"))
+        {
+            byte[] document = Encoding.UTF8.GetBytes(PolicyJson.Write(item.Values["document"]!));
+            CreateOrUpdate(token => _admin.PutPolicyAsync(item.Name, document, token));
+        }
+    }
+
+    private void PlanUser()
+    {
+        if (Compare("expires") && current is not null)
+        {
+            throw item.At("expires").Error("The expiry of an existing user cannot be changed. Remove this field or the user.");
+        }
+
+        UserRequest user = new()
+        {
+            Name = item.Name,
+            Policies = FieldValues.ToNames(item.Values["policies"]),
+            Expires = FieldValues.ToTime(item.Values["expires"]),
+            HasNoKey = true,
+        };
+        if (Compare("policies") || current is null)
+        {
+            CreateOrUpdate(token => current is null ? _admin.AddUserAsync(user, token) : _admin.SetUserPoliciesAsync(user, token));
+        }
+    }
+
+    private void PlanGroup()
+    {
+        (string[] joining, string[] leaving) = CompareNames("members");
+        (string[] attached, string[] detached) = CompareNames("policies");
+        if (current is null && !StoredIdentities.IsLdapName(item.Name))
+        {
+            CreateOrUpdate(token => _admin.AddGroupAsync(new() { Name = item.Name, Policies = attached }, token));
+        }
+        else
+        {
+            // Members leave first and join last, so that none of them briefly has a policy that was never meant for them.
+            ChangeMembers(new() { Name = item.Name, Remove = leaving });
+            foreach (string policy in attached)
+            {
+                _change.Add(item.At("policies"), token => _admin.AttachPolicyAsync(new() { Policy = policy, Group = item.Name }, token));
+            }
+
+            foreach (string policy in detached)
+            {
+                _change.Add(item.At("policies"), token => _admin.DetachPolicyAsync(new() { Policy = policy, Group = item.Name }, token));
+            }
+        }
+
+        ChangeMembers(new() { Name = item.Name, Add = joining });
+    }
+
+    private void ChangeMembers(GroupRequest request)
+    {
+        if (request.Add.Count + request.Remove.Count > 0)
+        {
+            _change.Add(item.At("members"), token => _admin.SetGroupMembersAsync(request, token));
+        }
+    }
+
+    private void PlanKey()
+    {
+        string? user = (string?)item.Values["user"];
+        if (Compare(user is null ? "root" : "user") && current is not null)
+        {
+            throw item.At("user").Error("The key exists and has another owner. Choose another name, or remove the key first.");
+        }
+
+        string[] changed = [.. KeyFields.Where(Compare)];
+        KeyRequest key = new()
+        {
+            AccessKey = item.Name,
+            Policy = item.Values["policy"] is { } policy ? JsonElement.Parse(PolicyJson.Write(policy)) : null,
+            Description = (string?)item.Values["description"],
+            Expires = FieldValues.ToTime(item.Values["expires"]),
+            Clear = [.. changed.Where(field => item.Values[field] is null)],
+        };
+        if (current is null)
+        {
+            // The key gets its real secret in a later step, after --init has recorded the creation. A key that has ever worked is
+            // therefore never created again, wherever the node crashes.
+            KeyRequest unusable = key with { User = user ?? "", SecretKey = RandomNumberGenerator.GetHexString(40) };
+            CreateOrUpdate(token => _admin.CreateKeyAsync(unusable, token));
+        }
+        else if (changed.Length > 0)
+        {
+            CreateOrUpdate(token => _admin.EditKeyAsync(key, token));
+        }
+    }
+
+    private async Task PlanSecretAsync(Declaration declaration, CancellationToken cancellationToken)
+    {
+        if (item.Values["secret"] is null && current is not null)
+        {
+            return;
+        }
+
+        string secret = declaration.ReadSecret(
+            item.Values["secret"] ?? throw item.Source.At.Error("A new key needs \"secret: {env: NAME}\" or \"secret: {file: PATH}\"."),
+            item.At("secret"));
+        if (secret.Length is < 8 or > 128 || secret.AsSpan().ContainsAnyExceptInRange(' ', '~') || secret.Trim() != secret)
+        {
+            throw item.At("secret").Error("A secret key must have 8 to 128 ASCII characters, without spaces at either end.");
+        }
+
+        bool? isSame = current is null ? false : await store.HasSecretAsync(item.Name, secret, cancellationToken);
+        if (isSame != true)
+        {
+            _change.Note(current is null ? "+ secret: (hidden)"
+                : isSame is null ? "~ secret: (set again, because the secret of an inactive key cannot be compared)"
+                : "~ secret: (changed)");
+            _change.Add(item.At("secret"), token => _admin.EditKeyAsync(new() { AccessKey = item.Name, SecretKey = secret }, token));
+        }
+    }
+
+    /// <summary>An item is disabled before its other changes and enabled after them, so that it is never usable in between.</summary>
+    private void PlanSwitch(Func<string, CancellationToken, Task> enableAsync, Func<string, CancellationToken, Task> disableAsync)
+    {
+        if ((bool?)item.Values["enabled"] is { } isEnabled && !(isEnabled && current is null) && Compare("enabled"))
+        {
+            bool isFirst = !isEnabled && (current is not null || _change.Creation is not null);
+            Step step = new(item.At("enabled"), token => (isEnabled ? enableAsync : disableAsync)(item.Name, token));
+            _change.Steps.Insert(isFirst ? 0 : _change.Steps.Count, step);
+        }
+    }
+
+    private void CreateOrUpdate(Func<CancellationToken, Task> sendAsync)
+    {
+        if (current is null)
+        {
+            _change.Creation = new Step(item.Source.At, sendAsync);
+        }
+        else
+        {
+            _change.Add(item.Source.At, sendAsync);
+        }
+    }
+
+    private bool Compare(string field) => item.Values.ContainsKey(field) && _change.Compare(field, current?[field], item.Values[field]);
+
+    private (string[] Added, string[] Removed) CompareNames(string field)
+    {
+        (string[] before, string[] after) = (FieldValues.ToNames(current?[field]), FieldValues.ToNames(item.Values[field]));
+        return Compare(field) ? ([.. after.Except(before)], [.. before.Except(after)]) : ([], []);
+    }
+}

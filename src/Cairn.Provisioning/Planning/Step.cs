@@ -1,0 +1,26 @@
+using System.Net;
+using Cairn.Client.Admin;
+using Cairn.Client.S3;
+using Cairn.Provisioning.Yaml;
+
+namespace Cairn.Provisioning.Planning;
+
+/// <summary>Requests to the store, and the place in the declaration that causes them.</summary>
+internal sealed class Step(Location at, Func<CancellationToken, Task> sendAsync)
+{
+    /// <summary>Sends the requests. A temporary failure is passed on unchanged.</summary>
+    /// <exception cref="ProvisioningException">The store has refused a request.</exception>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await sendAsync(cancellationToken);
+        }
+        catch (Exception failure) when (failure
+            is S3Exception { IsTransient: false, Code: not ("OperationAborted" or "ConditionalRequestConflict") }
+            or AdminException { Status: < HttpStatusCode.TooManyRequests or HttpStatusCode.NotImplemented, Code: not "Conflict" })
+        {
+            throw at.Error($"The store refused the request with {failure.Message}");
+        }
+    }
+}
