@@ -1,0 +1,31 @@
+namespace Cairn.Migration.Runs;
+
+/// <summary>The choices for one run of a migration.</summary>
+public sealed record MigrationOptions
+{
+    /// <summary>The buckets to migrate. An empty list means all of them.</summary>
+    public IReadOnlyList<string> Buckets { get; init; } = [];
+
+    /// <summary>The number of keys that are copied or compared at once.</summary>
+    public int Concurrency { get; init; } = 16;
+
+    /// <summary>Whether the run ends after the plan, without changing anything.</summary>
+    public bool IsDryRun { get; init; }
+
+    /// <summary>Whether the comparison also reads the content of every version from both sides.</summary>
+    public bool ComparesContent { get; init; }
+
+    /// <summary>Whether copies are deleted when the source no longer has their originals.</summary>
+    public bool Deletes { get; init; } = true;
+
+    /// <summary>Whether unencrypted content must match an ETag that looks like an MD5 digest.</summary>
+    public bool ChecksETags { get; init; } = true;
+
+    /// <summary>Whether a bucket setting that differs in the target is replaced instead of reported.</summary>
+    public bool OverwritesSettings { get; init; }
+
+    public RuleActivation Rules { get; init; }
+
+    /// <summary>The wait before the first retry of a key. Each further wait is twice as long.</summary>
+    public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(500);
+}

@@ -1,0 +1,8 @@
+namespace Cairn.Migration.Runs;
+
+public enum MigrationPhase
+{
+    Planning,
+    Copying,
+    Comparing,
+}

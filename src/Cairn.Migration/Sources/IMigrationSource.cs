@@ -1,0 +1,19 @@
+namespace Cairn.Migration.Sources;
+
+/// <summary>A store that a migration reads and never changes.</summary>
+/// <remarks>
+/// Concurrency: several versions are read at once, while the listing that returned them continues.
+/// Failure: an <see cref="InvalidDataException"/> means that one item cannot be read, and its message goes into the report. An
+/// <see cref="IOException"/> is retried first. A listing that throws ends the work on its bucket.
+/// </remarks>
+public interface IMigrationSource
+{
+    /// <summary>Reads everything except the objects.</summary>
+    Task<SourceCatalog> ReadCatalogAsync(CancellationToken cancellationToken);
+
+    /// <summary>Lists each key of a bucket once, in <see cref="KeyOrder"/>. A migration lists each bucket three times.</summary>
+    IAsyncEnumerable<SourceKey> ListKeysAsync(string bucket, CancellationToken cancellationToken);
+
+    /// <summary>Lists one key again. A source that cannot change returns <paramref name="listed"/>.</summary>
+    Task<SourceKey> RefreshAsync(string bucket, SourceKey listed, CancellationToken cancellationToken);
+}

@@ -1,0 +1,14 @@
+namespace Cairn.Migration.Sources;
+
+/// <summary>A bucket of a source.</summary>
+/// <param name="Name">The bucket's name.</param>
+/// <param name="Created">Distinguishes the bucket from others with the same name, so it must be the same in every run.</param>
+/// <param name="Settings">
+/// S3's documents, by the name of the subresource: versioning, object-lock, encryption, tagging, policy, cors, website, lifecycle,
+/// notification and replication. The entry quota holds MinIO's JSON. Empty documents are ignored, and unknown names are reported.
+/// </param>
+public sealed record SourceBucket(string Name, DateTimeOffset Created, IReadOnlyDictionary<string, byte[]> Settings)
+{
+    /// <summary>Whether the policy follows MinIO's rules instead of those of AWS, so that it must be rewritten.</summary>
+    public bool HasMinioPolicy { get; init; } = true;
+}
