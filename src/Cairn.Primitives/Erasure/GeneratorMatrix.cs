@@ -42,6 +42,23 @@ internal sealed class GeneratorMatrix
 
     public int DataShards { get; }
 
+    /// <summary>Creates the matrix that MinIO writes with. Cairn uses it only to read MinIO's drives.</summary>
+    /// <remarks>Shard r is the value at r of the polynomial through the data shards, so each cell is a Lagrange coefficient.</remarks>
+    public static GeneratorMatrix CreateVandermonde(int dataShards, int parityShards)
+    {
+        var matrix = new GeneratorMatrix(dataShards, parityShards);
+        for (var cell = dataShards * dataShards; cell < matrix._cells.Length; cell++)
+        {
+            var (row, column) = Math.DivRem(cell, dataShards);
+            matrix._cells[cell] = Enumerable.Range(0, dataShards)
+                .Where(other => other != column)
+                .Select(other => GaloisField.Multiply((byte)(row ^ other), GaloisField.Invert((byte)(column ^ other))))
+                .Aggregate((byte)1, GaloisField.Multiply);
+        }
+
+        return matrix;
+    }
+
     public ReadOnlySpan<byte> Row(int shard) => _cells.AsSpan(shard * DataShards, DataShards);
 
     /// <summary>

@@ -23,7 +23,7 @@ public sealed class ReedSolomon
     private readonly CodingPlan _encoding;
     private readonly PlanCache _plans = new();
 
-    internal ReedSolomon(int dataShards, int parityShards, ShardKernel kernel)
+    internal ReedSolomon(int dataShards, int parityShards, ShardKernel kernel, bool isVandermonde = false)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(dataShards, 1);
         ArgumentOutOfRangeException.ThrowIfNegative(parityShards);
@@ -31,7 +31,7 @@ public sealed class ReedSolomon
         DataShards = dataShards;
         ParityShards = parityShards;
         _kernel = kernel;
-        _matrix = new GeneratorMatrix(dataShards, parityShards);
+        _matrix = isVandermonde ? GeneratorMatrix.CreateVandermonde(dataShards, parityShards) : new(dataShards, parityShards);
         _encoding = Solve(ShardMask.All(dataShards), ShardMask.All(TotalShards).Without(ShardMask.All(dataShards)));
     }
 
@@ -49,6 +49,10 @@ public sealed class ReedSolomon
         Codes.TryGetValue((dataShards, parityShards), out var code)
             ? code
             : Codes.GetOrAdd((dataShards, parityShards), new ReedSolomon(dataShards, parityShards, ShardKernel.Fastest));
+
+    /// <summary>Creates the code that MinIO writes with. Its parity differs from that of <see cref="Get"/>.</summary>
+    public static ReedSolomon CreateVandermonde(int dataShards, int parityShards) =>
+        new(dataShards, parityShards, ShardKernel.Fastest, isVandermonde: true);
 
     /// <summary>Fills the last m of <paramref name="shards"/> from the first k. All have the same length, and none
     /// overlaps another. Nothing is retained.</summary>
