@@ -5,7 +5,7 @@ using System.Xml.Linq;
 namespace Cairn.Client.S3;
 
 /// <summary>Reads answers. External entities and document types are refused.</summary>
-internal static class S3Xml
+public static class S3Xml
 {
     private static readonly XmlReaderSettings Settings = new() { Async = true, DtdProcessing = DtdProcessing.Prohibit };
 

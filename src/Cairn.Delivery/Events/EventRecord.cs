@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.Objects.Events;
+using Cairn.Objects.Versions;
 using Cairn.Primitives.Codecs;
 
 namespace Cairn.Delivery.Events;
@@ -75,7 +76,7 @@ public static class EventRecord
         if (told is { Version: { IsDeleteMarker: false } version, Change.IsDeleteMarker: false })
         {
             JsonObject metadata = [];
-            foreach ((string name, string value) in version.Metadata)
+            foreach ((string name, string value) in version.Metadata.Where(entry => entry.Key != VersionOrigin.MigrationMark))
             {
                 metadata[name.StartsWith("x-amz-meta-", StringComparison.Ordinal) ? Capitalize(name) : name] = value;
             }

@@ -24,8 +24,13 @@ public sealed record MigrationOptions
     /// <summary>Whether a bucket setting that differs in the target is replaced instead of reported.</summary>
     public bool OverwritesSettings { get; init; }
 
+    /// <summary>Whether users, groups, policies and access keys are copied.</summary>
+    public bool CopiesIdentities { get; init; } = true;
+
     public RuleActivation Rules { get; init; }
 
-    /// <summary>The wait before the first retry of a key. Each further wait is twice as long.</summary>
+    /// <summary>The wait before the first retry of a request. Each further wait is twice as long.</summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(500);
+
+    internal bool Includes(string bucket) => Buckets.Count == 0 || Buckets.Contains(bucket);
 }

@@ -4,7 +4,7 @@ namespace Cairn.Migration.Sources;
 /// <remarks>
 /// Concurrency: several versions are read at once, while the listing that returned them continues.
 /// Failure: an <see cref="InvalidDataException"/> means that one item cannot be read, and its message goes into the report. An
-/// <see cref="IOException"/> is retried first. A listing that throws ends the work on its bucket.
+/// <see cref="IOException"/> is retried first. From a listing, the former skips the bucket and the latter ends the run.
 /// </remarks>
 public interface IMigrationSource
 {

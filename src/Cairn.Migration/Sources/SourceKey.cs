@@ -8,4 +8,7 @@ public sealed record SourceKey(string Key, IReadOnlyList<SourceVersion> Versions
     /// key is the directory's prefix. A migration reports each reason and deletes nothing from that bucket.
     /// </summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
+
+    /// <summary>Sentences for the report about conditions that lose no data.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
 }

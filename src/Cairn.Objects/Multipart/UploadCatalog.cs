@@ -30,6 +30,7 @@ internal sealed class UploadCatalog(
         {
             Owner = record.Fields.Owner,
             Initiator = record.Fields.Initiator,
+            IsMigration = VersionOrigin.HasMigrationMark(record.Metadata),
         };
 
     public async ValueTask<ObjectResult<UploadDescription>> CreateAsync(

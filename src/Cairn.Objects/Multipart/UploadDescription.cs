@@ -25,4 +25,7 @@ public sealed record UploadDescription(
 
     /// <summary>The ARN of whoever started the upload; null for the root of the bucket's account, and for anonymous users.</summary>
     public string? Initiator { get; init; }
+
+    /// <summary>Whether a migration started the upload.</summary>
+    public bool IsMigration { get; init; }
 }

@@ -12,6 +12,9 @@ namespace Cairn.Objects.Versions;
 /// <param name="Modified">When the other store made the version.</param>
 public sealed record VersionOrigin(Guid Id, DateTimeOffset Modified)
 {
+    /// <summary>The name of the metadata entry by which a migration recognizes its copies. Other clients never see the entry.</summary>
+    public const string MigrationMark = "x-cairn-migration";
+
     private const int CountBits = 16;
 
     /// <summary>
@@ -37,6 +40,9 @@ public sealed record VersionOrigin(Guid Id, DateTimeOffset Modified)
 
     /// <summary>The slot that the version has in the register of its key.</summary>
     internal VersionId Slot => IsNullVersion ? VersionId.Null : new VersionId(Birth);
+
+    internal static bool HasMigrationMark(IEnumerable<KeyValuePair<string, string>> metadata) =>
+        metadata.Any(entry => entry.Key == MigrationMark);
 
     /// <summary>A version id as clients know it.</summary>
     internal static string NameOf(VersionId version, Guid? origin) =>

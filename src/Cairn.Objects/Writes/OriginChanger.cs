@@ -29,6 +29,12 @@ internal sealed class OriginChanger(BucketWrites buckets, VersionChanger changer
 
         ObjectResult<VersionRecord> Apply(FoundVersion found)
         {
+            // A client may have replaced the null version since the migration looked at it. Its object must not get the mark.
+            if (VersionOrigin.HasMigrationMark(request.Metadata) && !VersionOrigin.HasMigrationMark(found.Record.Metadata))
+            {
+                return ObjectError.PreconditionFailed;
+            }
+
             RecordFields fields = found.Record.Fields;
             if (request.Retention is not null || endsRetention)
             {

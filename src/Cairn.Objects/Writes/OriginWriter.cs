@@ -38,7 +38,7 @@ internal sealed class OriginWriter(
     public async ValueTask<ObjectError> CheckAsync(
         BucketDescription bucket, string key, VersionOrigin origin, CancellationToken cancellationToken)
     {
-        ObjectError error = await AllowAsync(bucket, cancellationToken);
+        ObjectError error = await AllowAsync(bucket, origin, cancellationToken);
         error = error == ObjectError.None ? await AwaitDateAsync(origin, cancellationToken) : error;
         if (error != ObjectError.None)
         {
@@ -58,7 +58,7 @@ internal sealed class OriginWriter(
     public async ValueTask<ObjectError> CheckUploadAsync(
         BucketDescription bucket, string key, VersionOrigin origin, CancellationToken cancellationToken)
     {
-        ObjectError error = await AllowAsync(bucket, cancellationToken);
+        ObjectError error = await AllowAsync(bucket, origin, cancellationToken);
         return error == ObjectError.None ? await CheckIdAsync(bucket, key, origin, cancellationToken) : error;
     }
 
@@ -95,7 +95,9 @@ internal sealed class OriginWriter(
             return bucket.Error;
         }
 
-        ObjectError error = await CheckAsync(bucket.Value, key, origin, cancellationToken);
+        ObjectError error = bucket.Value.ShowsVersions()
+            ? await CheckAsync(bucket.Value, key, origin, cancellationToken)
+            : ObjectError.VersioningRequired;
         if (error == ObjectError.None)
         {
             VersionRecord marker = VersionRecord.DeleteMarker with { Fields = RecordFields.None.WithOrigin(origin.Id) };
@@ -163,10 +165,10 @@ internal sealed class OriginWriter(
         return ObjectError.None;
     }
 
-    /// <summary>Whether the bucket and all nodes can have versions of another store.</summary>
+    /// <summary>Whether the bucket and all nodes can store the version. Only the null version needs no versioning.</summary>
     /// <returns>None, VersioningRequired or NodesOutdated.</returns>
-    public async ValueTask<ObjectError> AllowAsync(BucketDescription bucket, CancellationToken cancellationToken) =>
-        bucket.Versioning != BucketVersioning.Enabled ? ObjectError.VersioningRequired
+    private async ValueTask<ObjectError> AllowAsync(BucketDescription bucket, VersionOrigin origin, CancellationToken cancellationToken) =>
+        !bucket.ShowsVersions() && !origin.IsNullVersion ? ObjectError.VersioningRequired
         : await requirement.EnsureAsync(ProtocolRange.WithOrigins, cancellationToken) is not null ? ObjectError.NodesOutdated
         : ObjectError.None;
 

@@ -35,7 +35,7 @@ internal readonly struct ListedMetadata
             xml.Open("UserMetadata"u8);
             foreach ((string name, string value) in entry.Metadata)
             {
-                if (IsElementName(name))
+                if (IsElementName(name) && name != VersionOrigin.MigrationMark)
                 {
                     xml.Element(ToMinio(name), value);
                 }

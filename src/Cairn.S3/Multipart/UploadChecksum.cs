@@ -63,7 +63,8 @@ internal static class UploadChecksum
             return null;
         }
 
-        return claim.Kind is null && upload.ChecksumType == ChecksumType.FullObject
+        // A migration knows only the checksum of the whole upload, which the completion verifies.
+        return claim.Kind is null && (upload.ChecksumType == ChecksumType.FullObject || upload.IsMigration)
             ? null
             : S3Error.InvalidRequest.Because(
                 $"Checksum Type mismatch occurred, expected checksum Type: {NameOf(expected)}, actual checksum Type: "

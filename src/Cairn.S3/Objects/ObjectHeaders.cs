@@ -28,8 +28,9 @@ internal static class ObjectHeaders
     ];
 
     /// <summary>Everything that GET and HEAD say about a version, except the length.</summary>
-    public static void Write(HttpResponse response, ObjectDescription description)
+    public static void Write(S3Call call, ObjectDescription description)
     {
+        HttpResponse response = call.Response;
         IHeaderDictionary headers = response.Headers;
         WriteValidators(response, description);
         headers.AcceptRanges = "bytes";
@@ -50,6 +51,11 @@ internal static class ObjectHeaders
             if (!HeaderText.IsName(name))
             {
                 missing++;
+                continue;
+            }
+
+            if (name == VersionOrigin.MigrationMark && !ReplicationHeaders.MaySeeMark(call, description))
+            {
                 continue;
             }
 

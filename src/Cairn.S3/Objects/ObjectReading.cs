@@ -51,7 +51,7 @@ internal static class ObjectReading
         }
 
         HttpResponse response = call.Response;
-        ObjectHeaders.Write(response, description);
+        ObjectHeaders.Write(call, description);
         ObjectHeaders.WriteTags(call, description);
         LockHeaders.Write(call, description);
         EncryptionHeaders.Write(call, description.Encryption);

@@ -31,6 +31,11 @@ internal static class ListParts
             return UploadAddress.ToError(call, result.Error);
         }
 
+        if (result.Value.Upload.IsMigration)
+        {
+            call.Response.Headers[VersionOrigin.MigrationMark] = "true";
+        }
+
         using var xml = new XmlOutput();
         xml.OpenResult("ListPartsResult"u8);
         xml.Element("Bucket"u8, call.Bucket);

@@ -22,6 +22,9 @@ internal static class ReplicationHeaders
     private const string Modified = "x-minio-source-mtime";
     private const string ETag = "x-minio-source-etag";
 
+    /// <summary>A mark has 50 characters. The limit leaves space for further fields.</summary>
+    private const int MaxMarkLength = 128;
+
     /// <summary>What requests that replicate may have, and no other.</summary>
     public static readonly string[] Guarded = [S3Headers.ReplicationRequest, DeleteMarker, "versionId"];
 
@@ -29,16 +32,27 @@ internal static class ReplicationHeaders
     public static bool MakeVersion(S3Call call) =>
         call.IsReplication && (call.Operation?.Name == "PutObject" || call.IsSet(DeleteMarker));
 
+    /// <summary>Whether a read asks for a migration's mark and may see it. The mark contains a digest of the tags and locks.</summary>
+    public static bool MaySeeMark(S3Call call, ObjectDescription version) =>
+        call.Request.Headers.ContainsKey(VersionOrigin.MigrationMark) && call.MaySee("s3:ReplicateObject", version);
+
     /// <summary>Has a request say which version is handed over, and ask for nothing that only the other store knows.</summary>
     public static S3Error? TryComplete(S3Call call, PutRequest request, out PutRequest completed)
     {
         S3Error? error = TryReadOrigin(call, out VersionOrigin? origin);
+        string mark = call.Request.Headers[VersionOrigin.MigrationMark].ToString();
+        if (mark.Length > MaxMarkLength || !mark.All(character => char.IsAsciiLetterOrDigit(character) || character == '.'))
+        {
+            error ??= Refuse(VersionOrigin.MigrationMark, mark, $"The header may have up to {MaxMarkLength} letters, digits and dots.");
+        }
+
         completed = request with
         {
             Origin = origin,
+            Metadata = mark.Length == 0 ? request.Metadata : [.. request.Metadata, new(VersionOrigin.MigrationMark, mark)],
 
-            // The name of a key of the other store means nothing here, and the data comes in clear.
-            Encryption = request.Encryption?.Kind == EncryptionKind.SseKms
+            // The name of a key of the other store means nothing here, and the data comes in clear. A migration names no key.
+            Encryption = request.Encryption?.Kind == EncryptionKind.SseKms && mark.Length == 0
                 ? call.BucketModel.Encryption ?? new EncryptionRequest(EncryptionKind.SseS3)
                 : request.Encryption,
             StorageClass = request.StorageClass == StorageClasses.ReducedRedundancy ? request.StorageClass : StorageClasses.Standard,

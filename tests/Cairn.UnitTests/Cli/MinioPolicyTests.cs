@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Cairn.Cli.Commands.Admin.Import;
+using Cairn.Migration.Import;
 using Xunit;
 
 namespace Cairn.UnitTests.Cli;

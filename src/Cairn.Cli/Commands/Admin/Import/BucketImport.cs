@@ -1,8 +1,6 @@
-using System.Text;
-using System.Xml;
-using System.Xml.Linq;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Migration.Import;
 
 namespace Cairn.Cli.Commands.Admin.Import;
 
@@ -36,7 +34,7 @@ internal sealed class BucketImport(S3Client client, AdminClient admin, ImportRep
                 continue;
             }
 
-            Dictionary<string, byte[]> documents = exported.Where(file => HasContent(file.Value))
+            Dictionary<string, byte[]> documents = exported.Where(file => SettingDocument.HasContent(file.Value))
                 .ToDictionary(file => file.Key[(bucket.Length + 1)..], file => file.Value);
             if (documents.ContainsKey(Lock))
             {
@@ -80,25 +78,5 @@ internal sealed class BucketImport(S3Client client, AdminClient admin, ImportRep
 
         report.Note("By default, MinIO allows CORS requests from any origin and Cairn allows none. If browser applications use these "
             + "buckets, start the nodes with --cors-allow-origin (or MINIO_API_CORS_ALLOW_ORIGIN), or give each bucket CORS rules.");
-    }
-
-    /// <summary>MinIO exports some settings that nobody has made: elements without content, and a quota of 0.</summary>
-    private static bool HasContent(byte[] document)
-    {
-        string text = Encoding.UTF8.GetString(document).Trim();
-        if (text.StartsWith('{'))
-        {
-            return text.Any(character => character is >= '1' and <= '9');
-        }
-
-        try
-        {
-            return XDocument.Parse(text).Root!.HasElements;
-        }
-        catch (XmlException)
-        {
-            // The server says what is wrong with it.
-            return text.Length > 0;
-        }
     }
 }

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Migration.Import;
 
 namespace Cairn.Cli.Commands.Admin.Import;
 
@@ -34,7 +36,7 @@ internal static class ImportCommand
         {
             // All are read before anything is changed.
             ExportedFiles[] archives = [.. parsed.GetRequiredValue(files).Select(ExportedFiles.Read)];
-            var report = new ImportReport(Console.Out);
+            var report = new ImportReport(Print);
             using var admin = new AdminClient(target);
             using var s3 = new S3Client(target);
             foreach (ExportedFiles archive in archives)
@@ -44,8 +46,15 @@ internal static class ImportCommand
                     : new BucketImport(s3, admin, report).RunAsync(archive, cancellationToken));
             }
 
-            return report.End();
+            Console.WriteLine($"{report.Imported} imported, {report.Refused} refused");
+            return report.Refused == 0 ? ExitCodes.Success : ExitCodes.Findings;
         });
         return command;
+    }
+
+    private static void Print(ImportOutcome outcome, string name, string text)
+    {
+        string label = outcome == ImportOutcome.Refused ? "REFUSED" : outcome.ToString().ToLowerInvariant();
+        Console.WriteLine($"{label,-8} {SafeText.Of(name.Length > 0 && text.Length > 0 ? $"{name}: {text}" : name + text)}");
     }
 }

@@ -3,11 +3,17 @@ using System.Text;
 using System.Text.Json;
 using Cairn.Client.Admin;
 
-namespace Cairn.Cli.Commands.Admin.Import;
+namespace Cairn.Migration.Import;
 
 /// <summary>Takes over users, groups, policies and access keys. Applications go on with the secret keys that they have.</summary>
-internal sealed class IdentityImport(AdminClient client, ImportReport report)
+/// <param name="client">The target.</param>
+/// <param name="report">Receives the outcome of each item.</param>
+/// <param name="rootUser">The name of MinIO's root user, whose keys go to Cairn's root. If it is null, those keys are refused.</param>
+public sealed class IdentityImport(AdminClient client, ImportReport report, string? rootUser = null)
 {
+    /// <summary>The key with which MinIO's sites call each other. It has root's permissions, and no application uses it.</summary>
+    private const string SiteReplicator = "site-replicator-0";
+
     public async Task RunAsync(ExportedFiles files, CancellationToken cancellationToken)
     {
         // In the order in which they need each other.
@@ -86,24 +92,28 @@ internal sealed class IdentityImport(AdminClient client, ImportReport report)
         bool hasPolicy = key.TryGetProperty("sessionPolicy", out JsonElement policy) && policy.ValueKind == JsonValueKind.Object;
         (byte[] rewritten, IReadOnlyList<string> notes) =
             hasPolicy ? MinioPolicy.Rewrite(Encoding.UTF8.GetBytes(policy.GetRawText())) : ([], []);
-        bool isExpiring = DateTimeOffset.TryParse(
-            Text(key, "expiration"), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset expires);
+
+        // A request without a user would create a key of the caller, with the caller's permissions.
+        if (Text(key, "parent") is not { } parent)
+        {
+            report.Refuse($"access key {name}", "The export does not name its owner.");
+            return;
+        }
+
         var request = new KeyRequest
         {
             AccessKey = name,
             SecretKey = Text(key, "secretKey"),
-            User = Text(key, "parent"),
+            User = parent == rootUser && name != SiteReplicator ? "" : parent,
             Policy = hasPolicy ? JsonElement.Parse(rewritten) : null,
-
-            // What stands for "never" in the file.
-            Expires = isExpiring && expires.Year > 1970 ? expires : null,
+            Expires = ExpiryOf(key),
             Description = Text(key, "description") ?? Text(key, "name"),
         };
         bool isThere = await report.TryAsync(
-            $"access key {name} of {request.User}",
+            $"access key {name} of {parent}",
             () => client.CreateKeyAsync(request, cancellationToken),
             () => Task.FromResult(present.Contains((name, request.User))),
-            notes);
+            request.User.Length == 0 ? [.. notes, "It belonged to MinIO's root user, so it belongs to Cairn's root."] : notes);
         if (isThere && Text(key, "status") == "off")
         {
             await report.TryAsync($"access key {name} is disabled", () => client.DisableKeyAsync(name, cancellationToken));
@@ -114,8 +124,7 @@ internal sealed class IdentityImport(AdminClient client, ImportReport report)
     {
         foreach (JsonProperty mapping in mappings)
         {
-            string[] policies = Text(mapping.Value, "policy")?.Split(',', StringSplitOptions.TrimEntries) ?? [];
-            foreach (string policy in policies)
+            foreach (string policy in PoliciesOf(mapping.Value))
             {
                 var attachment = new PolicyAttachment
                 {
@@ -130,7 +139,16 @@ internal sealed class IdentityImport(AdminClient client, ImportReport report)
         }
     }
 
-    private static string? Text(JsonElement element, string name) =>
+    internal static string[] PoliciesOf(JsonElement mapping) => Text(mapping, "policy")?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+
+    /// <summary>Returns null for a key that never expires, which MinIO exports with a date in 1970 or earlier.</summary>
+    internal static DateTimeOffset? ExpiryOf(JsonElement key) =>
+        DateTimeOffset.TryParse(Text(key, "expiration"), CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var expires)
+        && expires.Year > 1970
+            ? expires
+            : null;
+
+    internal static string? Text(JsonElement element, string name) =>
         element.ValueKind == JsonValueKind.Object && element.TryGetProperty(name, out JsonElement value)
             && value.ValueKind == JsonValueKind.String && value.GetString() is { Length: > 0 } text
                 ? text

@@ -3,10 +3,10 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Cairn.Cli.Commands.Admin.Import;
+namespace Cairn.Migration.Import;
 
 /// <summary>Rewrites a policy of MinIO so that it means here what it meant there. Cairn reads policies as AWS does.</summary>
-internal sealed class MinioPolicy
+public sealed class MinioPolicy
 {
     private const string Arn = "arn:aws:s3:::";
     private const string GetObject = "s3:GetObject";

@@ -1,10 +1,10 @@
 using System.IO.Compression;
 using System.Text.Json;
 
-namespace Cairn.Cli.Commands.Admin.Import;
+namespace Cairn.Migration.Import;
 
 /// <summary>The files of an archive that MinIO's client has written.</summary>
-internal sealed class ExportedFiles
+public sealed class ExportedFiles
 {
     /// <summary>Of all files together, unpacked: hundreds of thousands of users. A damaged archive must not fill the memory.</summary>
     private const long MostBytes = 256 << 20;
@@ -27,14 +27,28 @@ internal sealed class ExportedFiles
     public IEnumerable<IGrouping<string, KeyValuePair<string, byte[]>>> Buckets =>
         _files.GroupBy(file => file.Key.Split('/')[0]).OrderBy(bucket => bucket.Key, StringComparer.Ordinal);
 
+    /// <summary>The files with users and policies, named without their folder.</summary>
+    internal Dictionary<string, byte[]> Identities => _files.Where(file => file.Key.StartsWith(IdentityFolder, StringComparison.Ordinal))
+        .ToDictionary(file => file.Key[IdentityFolder.Length..], file => file.Value);
+
     /// <exception cref="IOException">The file cannot be read, or is no such archive.</exception>
     public static ExportedFiles Read(string path)
+    {
+        using FileStream file = File.OpenRead(path);
+        return Read(file, path);
+    }
+
+    /// <summary>Wraps the files of an IAM export, which are named without their folder.</summary>
+    internal static ExportedFiles OfIdentities(IEnumerable<KeyValuePair<string, byte[]>> files) =>
+        new("The source's identities", files.ToDictionary(file => IdentityFolder + file.Key, file => file.Value));
+
+    internal static ExportedFiles Read(Stream zip, string path)
     {
         var files = new Dictionary<string, byte[]>(StringComparer.Ordinal);
         long size = 0;
         try
         {
-            using ZipArchive archive = ZipFile.OpenRead(path);
+            using var archive = new ZipArchive(zip);
             foreach (ZipArchiveEntry entry in archive.Entries.Where(entry => entry.Name.Length > 0))
             {
                 using Stream content = entry.Open();

@@ -1,0 +1,137 @@
+using System.Net;
+using System.Xml.Linq;
+using Cairn.Client.S3;
+using Cairn.Migration.Import;
+using Cairn.Migration.Runs;
+using Cairn.Migration.Sources;
+
+namespace Cairn.Migration.Servers;
+
+/// <summary>Reads any S3 server. From MinIO, it also reads identities and quotas through the admin API.</summary>
+/// <remarks>Invariant: it sends only GET and HEAD requests.</remarks>
+public sealed class S3Source(S3ClientOptions server, MigrationOptions options) : IMigrationSource, IDisposable
+{
+    private readonly ServerReader _reader = new(server with { MaxConnections = 2 * options.Concurrency }, options.RetryDelay);
+    private readonly Dictionary<string, ServerBucket> _buckets = [];
+
+    private bool IsAws => server.Endpoint.Host.EndsWith(".amazonaws.com", StringComparison.Ordinal);
+
+    public void Dispose() => _reader.Dispose();
+
+    public IAsyncEnumerable<SourceKey> ListKeysAsync(string bucket, CancellationToken cancellationToken) =>
+        _buckets[bucket].ListKeysAsync(cancellationToken);
+
+    public Task<SourceKey> RefreshAsync(string bucket, SourceKey listed, CancellationToken cancellationToken) =>
+        _buckets[bucket].ListKeyAsync(listed.Key, cancellationToken);
+
+    public async Task<SourceCatalog> ReadCatalogAsync(CancellationToken cancellationToken)
+    {
+        (bool isMinio, S3Bucket[] listed) = await _reader.ReadAsync(new S3Request(HttpMethod.Get), ParseBucketsAsync, cancellationToken);
+        List<UnreadableItem> unreadable = [];
+        ExportedFiles? export = null;
+        try
+        {
+            // A proxy may hide the name of the product, so other servers get this request too.
+            export = IsAws || (isMinio && !options.CopiesIdentities) ? null
+                : await _reader.ReadAsync(CreateAdminRequest("export-iam"), ParseExportAsync, cancellationToken);
+        }
+        catch (Exception failure) when (failure is InvalidDataException or IOException)
+        {
+            if (isMinio)
+            {
+                unreadable.Add(new("users and policies", $"{failure.Message} Use MinIO's root credentials, or pass --no-identities."));
+            }
+        }
+
+        isMinio |= export is not null;
+        List<SourceBucket> buckets = [];
+        foreach (S3Bucket bucket in listed.Where(bucket => options.Includes(bucket.Name)))
+        {
+            buckets.Add(await ReadBucketAsync(bucket, isMinio, unreadable, cancellationToken));
+        }
+
+        return new SourceCatalog(buckets)
+        {
+            Identities = export?.Identities ?? new Dictionary<string, byte[]>(),
+            RootUser = export is not null && IsRoot(export) ? server.AccessKey : null,
+            Unreadable = unreadable,
+            Notes = isMinio ? [] : ["Users, access keys, quotas and ACLs are not copied from this server. Create them in Cairn."],
+        };
+    }
+
+    internal static bool IsMinio(Dictionary<string, string> responseHeaders) =>
+        responseHeaders.GetValueOrDefault("server", "").StartsWith("MinIO", StringComparison.OrdinalIgnoreCase);
+
+    private static S3Request CreateAdminRequest(string operation) => new(HttpMethod.Get, key: $"minio/admin/v3/{operation}");
+
+    private static async Task<(bool IsMinio, S3Bucket[] Buckets)> ParseBucketsAsync(
+        HttpResponseMessage response, CancellationToken cancellationToken)
+    {
+        XElement root = await S3Xml.ReadAsync(response, cancellationToken);
+        IEnumerable<S3Bucket> buckets = root.Descendants(root.Name.Namespace + "Bucket")
+            .Select(bucket => new S3Bucket(S3Xml.Text(bucket, "Name"), S3Xml.Time(bucket, "CreationDate")));
+        return root.Name.LocalName == "ListAllMyBucketsResult"
+            ? (IsMinio(ServerReader.HeadersOf(response)), [.. buckets])
+            : throw new FormatException("Expected a list of buckets. Check that the URL has the port of the S3 API.");
+    }
+
+    private static async Task<ExportedFiles> ParseExportAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    {
+        // On another server, this path names an object in the bucket "minio". Its author must not be able to create users in Cairn.
+        if (response.Headers.NonValidated.Contains("etag") || response.Content.Headers.LastModified is not null)
+        {
+            throw new FormatException("Expected an export of identities, but received an object.");
+        }
+
+        using var archive = new MemoryStream(await response.Content.ReadAsByteArrayAsync(cancellationToken));
+        try
+        {
+            return ExportedFiles.Read(archive, "The export");
+        }
+        catch (IOException damage)
+        {
+            throw new FormatException(damage.Message, damage);
+        }
+    }
+
+    // The export lists every permanent access key except root's.
+    private bool IsRoot(ExportedFiles export) => server.SessionToken is null
+        && !export.ReadIdentities("users.json").Concat(export.ReadIdentities("svcaccts.json")).Any(key => key.Name == server.AccessKey);
+
+    private async Task<SourceBucket> ReadBucketAsync(
+        S3Bucket bucket, bool isMinio, List<UnreadableItem> unreadable, CancellationToken cancellationToken)
+    {
+        (string name, DateTimeOffset created) = bucket;
+        Dictionary<string, byte[]> settings = [];
+        bool mayHaveVersions = false;
+        foreach (string setting in SettingDocument.Names.Where(setting => isMinio || setting != SettingDocument.Quota))
+        {
+            S3Request request = setting == SettingDocument.Quota
+                ? CreateAdminRequest("get-bucket-quota").With("bucket", name)
+                : new S3Request(HttpMethod.Get, name).With(setting, "");
+            try
+            {
+                // A server that does not know a subresource may list the bucket instead.
+                byte[] document = await _reader.ReadBytesAsync(request, cancellationToken);
+                if (document.AsSpan().IndexOf("<ListBucketResult"u8) < 0 && SettingDocument.HasContent(document))
+                {
+                    settings[setting] = document;
+                }
+            }
+            catch (InvalidDataException refusal)
+            {
+                if (ServerReader.StatusOf(refusal) != HttpStatusCode.NotFound && !ServerReader.IsUnsupported(refusal))
+                {
+                    unreadable.Add(new($"{setting} of bucket {name}", refusal.Message));
+                    mayHaveVersions |= setting == SettingDocument.Versioning;
+                }
+            }
+        }
+
+        mayHaveVersions |= settings.ContainsKey(SettingDocument.Versioning);
+        _buckets[name] = new ServerBucket(_reader, name, mayHaveVersions) { MayHideTags = !isMinio };
+
+        // AWS changes a bucket's creation date when its settings change. Its bucket names are unique anyway.
+        return new SourceBucket(name, IsAws ? DateTimeOffset.UnixEpoch : created, settings) { HasMinioPolicy = isMinio };
+    }
+}

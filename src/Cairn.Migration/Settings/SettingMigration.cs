@@ -1,0 +1,152 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Xml;
+using Cairn.Client.Admin;
+using Cairn.Client.S3;
+using Cairn.Migration.Import;
+using Cairn.Migration.Runs;
+using Cairn.Migration.Sources;
+using static Cairn.Migration.Import.SettingDocument;
+
+namespace Cairn.Migration.Settings;
+
+/// <summary>Creates one bucket in the target and copies its settings.</summary>
+/// <remarks>
+/// Only versioning and object lock are enabled before the objects arrive. Lifecycle rules would act on incomplete histories, a quota or
+/// a policy could reject copies, and event rules would announce old objects as new.
+/// </remarks>
+internal sealed class SettingMigration(SourceBucket bucket, S3Client client, AdminClient admin, RunState run)
+{
+    private const string EnabledVersioning = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
+    private const string EnabledLock = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>";
+
+    private readonly Dictionary<string, string> _documents = bucket.Settings.Where(setting => HasContent(setting.Value))
+        .ToDictionary(setting => setting.Key, setting => Encoding.UTF8.GetString(setting.Value));
+
+    public bool HasLock => _documents.ContainsKey(Lock);
+
+    /// <summary>Prepares the bucket for its objects.</summary>
+    /// <exception cref="S3Exception">The target cannot create the bucket.</exception>
+    public async Task PrepareAsync(CancellationToken cancellationToken)
+    {
+        if (!await client.HasBucketAsync(bucket.Name, cancellationToken))
+        {
+            await client.CreateBucketAsync(bucket.Name, cancellationToken);
+        }
+
+        if (HasLock)
+        {
+            _documents.TryAdd(Versioning, EnabledVersioning);
+        }
+
+        await TryCopyAsync(Versioning, isAllowed: true, cancellationToken);
+        if (HasLock && await FindAsync(Lock, cancellationToken) is null)
+        {
+            await PutAsync(Lock, EnabledLock, cancellationToken);
+        }
+    }
+
+    /// <summary>Copies the remaining settings after the comparison.</summary>
+    public async Task FinishAsync(bool areObjectsEqual, CancellationToken cancellationToken)
+    {
+        bool activatesRules = run.Options.Rules == RuleActivation.Always || (run.Options.Rules == RuleActivation.Auto && areObjectsEqual);
+        foreach (string setting in Names.Except([Versioning, Replication]))
+        {
+            await TryCopyAsync(setting, activatesRules || setting is not (Lock or Lifecycle or Notification or Quota), cancellationToken);
+        }
+
+        foreach (string setting in _documents.Keys.Except(Names))
+        {
+            Report(FindingKind.SettingProblem, setting, "A migration does not copy this setting.");
+        }
+
+        if (_documents.ContainsKey(Replication) && await FindAsync(Replication, cancellationToken) is null)
+        {
+            Report(FindingKind.SettingProblem, Replication, "The rules refer to the source's remote targets. Set up replication in Cairn.");
+        }
+    }
+
+    private async Task TryCopyAsync(string setting, bool isAllowed, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (_documents.TryGetValue(setting, out string? document))
+            {
+                await CopyAsync(setting, document, isAllowed, cancellationToken);
+            }
+            else if (await FindAsync(setting, cancellationToken) is not null)
+            {
+                Report(FindingKind.Note, setting, "It is set only in Cairn. If you removed it from the source, remove it from Cairn too.");
+            }
+        }
+        catch (Exception failure) when (failure is S3Exception or AdminException or FormatException or XmlException or JsonException)
+        {
+            if (_documents.ContainsKey(setting))
+            {
+                Report(FindingKind.SettingProblem, setting, failure.Message);
+            }
+        }
+    }
+
+    private async Task CopyAsync(string setting, string original, bool isAllowed, CancellationToken cancellationToken)
+    {
+        (string wanted, IReadOnlyList<string> notes) = Translate(setting, original);
+        string? present = await FindAsync(setting, cancellationToken);
+        if (present is not null && AreEquivalent(present, wanted))
+        {
+            return;
+        }
+
+        if (!isAllowed)
+        {
+            Report(FindingKind.SettingProblem, setting, run.Options.Rules == RuleActivation.Never
+                ? "It is not applied yet. Run the last migration without --rules never."
+                : "It is not applied yet, because the bucket's objects differ. To apply it anyway, pass --rules always.");
+        }
+        else if (present is null || run.Options.OverwritesSettings || (setting == Lock && AreEquivalent(present, EnabledLock)))
+        {
+            await PutAsync(setting, wanted, cancellationToken);
+            foreach (string note in notes)
+            {
+                Report(FindingKind.Note, setting, note);
+            }
+        }
+        else
+        {
+            Report(FindingKind.SettingProblem, setting, "It has another value in Cairn. To replace that value, pass --overwrite-settings.");
+        }
+    }
+
+    private (string Document, IReadOnlyList<string> Notes) Translate(string setting, string document)
+    {
+        switch (setting)
+        {
+            case Policy when bucket.HasMinioPolicy:
+                (byte[] policy, IReadOnlyList<string> notes) = MinioPolicy.Rewrite(bucket.Settings[Policy]);
+                return (Encoding.UTF8.GetString(policy), notes);
+            case Versioning:
+                string plain = Without(document, "ExcludedPrefixes", "ExcludeFolders", "MfaDelete");
+                return (plain, AreEquivalent(plain, document) ? [] : ["Only the status was copied, without exclusions or MFA delete."]);
+            case Lifecycle:
+                return (Without(document, "ExpiryUpdatedAt"), []);
+            case Quota:
+                return (MinioQuota.Parse(bucket.Settings[Quota]).ToString(CultureInfo.InvariantCulture), []);
+            default:
+                return (document, []);
+        }
+    }
+
+    private async Task<string?> FindAsync(string setting, CancellationToken cancellationToken) =>
+        setting != Quota ? await client.FindBucketSettingAsync(bucket.Name, setting, cancellationToken)
+        : (await admin.GetQuotaAsync(bucket.Name, cancellationToken)).Size is > 0 and long size
+            ? size.ToString(CultureInfo.InvariantCulture)
+            : null;
+
+    private Task PutAsync(string setting, string document, CancellationToken cancellationToken) => setting == Quota
+        ? admin.SetQuotaAsync(bucket.Name, long.Parse(document, CultureInfo.InvariantCulture), cancellationToken)
+        : client.PutBucketSettingAsync(bucket.Name, setting, Encoding.UTF8.GetBytes(document), cancellationToken);
+
+    private void Report(FindingKind kind, string setting, string message) =>
+        run.Add(kind, $"{(setting == Lock && HasLock ? "default retention" : setting)} of bucket {bucket.Name}", message);
+}

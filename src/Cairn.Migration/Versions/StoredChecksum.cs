@@ -1,0 +1,23 @@
+namespace Cairn.Migration.Versions;
+
+/// <summary>The S3 checksum of a version.</summary>
+/// <param name="Algorithm">The name in lower case.</param>
+/// <param name="Value">The Base64 text, without the number of parts.</param>
+/// <param name="IsComposite">Whether the server says that it is a checksum of the parts' checksums.</param>
+internal sealed record StoredChecksum(string Algorithm, string Value, bool IsComposite)
+{
+    public const string TypeHeader = Prefix + "type";
+
+    private const string Prefix = "x-amz-checksum-";
+
+    private static readonly string[] Algorithms = ["sha256", "sha1", "crc32c", "crc32", "crc64nvme"];
+
+    public KeyValuePair<string, string> Header => new(Prefix + Algorithm, Value);
+
+    public static StoredChecksum? Find(IReadOnlyDictionary<string, string> headers) => (
+        from algorithm in Algorithms
+        where !string.IsNullOrEmpty(headers.GetValueOrDefault(Prefix + algorithm))
+        let fields = headers[Prefix + algorithm].Split('-')
+        select new StoredChecksum(algorithm, fields[0], fields.Length > 1 || headers.GetValueOrDefault(TypeHeader) == "COMPOSITE"))
+        .FirstOrDefault();
+}

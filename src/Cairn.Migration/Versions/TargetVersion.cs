@@ -1,0 +1,9 @@
+namespace Cairn.Migration.Versions;
+
+/// <summary>A version in the target. It has a mark only if a migration from the same source bucket wrote it.</summary>
+internal sealed record TargetVersion(
+    string Key, string Id, DateTimeOffset Modified, string ETag, VersionProperties Properties, CopyMark? Mark)
+{
+    /// <summary>Whether the migration wrote the version and no client has changed it. No other version may be changed or deleted.</summary>
+    public bool IsUntouchedCopy => Mark?.Properties == Properties.Digest;
+}

@@ -1,0 +1,155 @@
+using System.Net;
+using Cairn.Client.S3;
+using Cairn.Migration.Runs;
+using Cairn.Migration.Sources;
+using Cairn.Primitives.Memory;
+
+namespace Cairn.Migration.Versions;
+
+/// <summary>Copies or compares one version.</summary>
+/// <remarks>
+/// Invariant: it replaces or updates only an untouched copy. If a client writes the null version in the meantime, the target keeps
+/// that write, because it is newer than the copy.
+/// Failure: a difference that must remain is an <see cref="InvalidDataException"/>.
+/// </remarks>
+internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunState run)
+{
+    private const int BlockBytes = 128 << 10;
+
+    private const string Conflict = "Cairn has different data, which this migration did not write or which a client has changed. "
+        + "That data was kept. To copy the source's version, delete the version in Cairn and migrate again.";
+
+    /// <summary>Writes the version unless the target has it.</summary>
+    /// <param name="isListed">Whether the target's listing showed a version with the same ID.</param>
+    /// <param name="cancellationToken">The version may or may not be written.</param>
+    public async Task CopyAsync(bool isListed, CancellationToken cancellationToken)
+    {
+        // The listing may be minutes old, and a write would replace a null version that a client has created since.
+        TargetVersion? present = isListed || plan.IsNull ? await target.FindAsync(plan.Key, plan.Id, cancellationToken) : null;
+        if (present?.Mark?.Content == CopyMark.ComputeContent(plan.Source))
+        {
+            return;
+        }
+
+        if (present is { IsUntouchedCopy: false })
+        {
+            throw new InvalidDataException(Conflict);
+        }
+
+        VersionProperties? properties = plan.Source.IsDeleteMarker ? null : new(await plan.Source.DescribeAsync(cancellationToken));
+
+        // The target replaces only a null version, and only with a newer one.
+        bool isWritten = (present is null || plan.IsNull) && await TryWriteAsync(properties, cancellationToken);
+        if (!isWritten && present is not null)
+        {
+            await DeleteOutdatedAsync(present, cancellationToken);
+            isWritten = await TryWriteAsync(properties, cancellationToken);
+        }
+
+        if (isWritten)
+        {
+            run.Count(sum => sum with { CopiedVersions = sum.CopiedVersions + 1, CopiedBytes = sum.CopiedBytes + plan.Source.Size });
+            run.Advance(MigrationPhase.Copying, versions: 1, bytes: 0);
+        }
+    }
+
+    /// <summary>Compares the version with its copy, and updates the copy's metadata, tags and locks if the source changed them.</summary>
+    /// <returns>A sentence for each property that Cairn cannot keep.</returns>
+    public async Task<IReadOnlyList<string>> CompareAsync(SourceVersion? listed, CancellationToken cancellationToken)
+    {
+        if (listed is null || listed.IsDeleteMarker || plan.Source.IsDeleteMarker)
+        {
+            return plan.Matches(listed) ? [] : throw new InvalidDataException(listed is null ? "It is missing from Cairn." : Conflict);
+        }
+
+        VersionProperties wanted = new(await plan.Source.DescribeAsync(cancellationToken));
+        TargetVersion copy = await ReadCopyAsync(cancellationToken);
+        if (copy.Mark is not null && copy.Mark.Content != CopyMark.ComputeContent(plan.Source))
+        {
+            // The object was written twice within one second, which the target's listing cannot show.
+            await CopyAsync(isListed: true, cancellationToken);
+            copy = await ReadCopyAsync(cancellationToken);
+        }
+
+        if (listed.Size != plan.Source.Size || listed.ETag != copy.ETag || (copy.Mark is null && !plan.Matches(listed)))
+        {
+            throw new InvalidDataException(Conflict);
+        }
+
+        if (copy.Properties.Digest != wanted.Digest && copy.IsUntouchedCopy)
+        {
+            await target.UpdateAsync(plan, copy, wanted, cancellationToken);
+            run.Count(sum => sum with { UpdatedVersions = sum.UpdatedVersions + 1 });
+            copy = await ReadCopyAsync(cancellationToken);
+        }
+
+        if (copy.Properties.Digest != wanted.Digest)
+        {
+            throw new InvalidDataException(
+                $"These properties differ: {wanted.NameDifferences(copy.Properties)}. "
+                + "Cairn's values were kept, because this migration did not write them.");
+        }
+
+        return run.Options.ComparesContent && !await HasSameContentAsync(listed, cancellationToken)
+            ? throw new InvalidDataException("The content differs. Delete the version in Cairn and migrate again.")
+            : [.. DescribeChanges(wanted, copy)];
+    }
+
+    private async Task<TargetVersion> ReadCopyAsync(CancellationToken cancellationToken) =>
+        await target.FindAsync(plan.Key, plan.Id, cancellationToken) ?? throw new InvalidDataException("It was deleted from Cairn.");
+
+    private async Task<bool> TryWriteAsync(VersionProperties? properties, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await (properties is null
+                ? target.PutMarkerAsync(plan, cancellationToken)
+                : new VersionUpload(target, plan, properties, run).RunAsync(cancellationToken));
+            return true;
+        }
+        catch (S3Exception refusal) when (refusal.Status == HttpStatusCode.PreconditionFailed)
+        {
+            // The target already has this version or a newer null version. The comparison finds out which.
+            return false;
+        }
+    }
+
+    private Task DeleteOutdatedAsync(TargetVersion copy, CancellationToken cancellationToken) =>
+        copy.Modified > plan.Modified || !run.Options.Deletes
+            ? throw new InvalidDataException(
+                "Cairn has another copy with this version ID, which may be newer. To replace it, delete it and migrate again.")
+            : target.DeleteAsync(copy, cancellationToken);
+
+    private IEnumerable<string> DescribeChanges(VersionProperties wanted, TargetVersion copy)
+    {
+        (string Name, string? Original, string? Copy)[] properties =
+        [
+            ("ETag", plan.Source.ETag, copy.ETag),
+            ("date", $"{plan.Source.Modified:u}", $"{copy.Modified:u}"),
+            ("storage class", wanted.StorageClass, copy.Properties.StorageClass),
+            ("encryption", wanted.Encryption, copy.Properties.Encryption),
+            ("checksum", wanted.Checksum?.Value, copy.Properties.Checksum?.Value),
+        ];
+        return properties.Where(property => property.Original is not null && property.Original != property.Copy)
+            .Select(property => $"The {property.Name} is {property.Copy ?? "none"} in Cairn and {property.Original} in the source.");
+    }
+
+    private async Task<bool> HasSameContentAsync(SourceVersion copy, CancellationToken cancellationToken)
+    {
+        await using Stream left = await plan.Source.OpenAsync(cancellationToken);
+        await using Stream right = await copy.OpenAsync(cancellationToken);
+        using PooledBuffer<byte> buffer = BufferPool.Rent(2 * BlockBytes);
+        Memory<byte> leftBlock = buffer.Memory[..BlockBytes];
+        Memory<byte> rightBlock = buffer.Memory.Slice(BlockBytes, BlockBytes);
+        while (true)
+        {
+            int leftSize = await left.ReadAtLeastAsync(leftBlock, BlockBytes, throwOnEndOfStream: false, cancellationToken);
+            int rightSize = await right.ReadAtLeastAsync(rightBlock, BlockBytes, throwOnEndOfStream: false, cancellationToken);
+            bool isSame = leftBlock.Span[..leftSize].SequenceEqual(rightBlock.Span[..rightSize]);
+            if (!isSame || leftSize < BlockBytes)
+            {
+                return isSame;
+            }
+        }
+    }
+}
