@@ -57,7 +57,10 @@ public sealed record ReplicationRule
     public List<KeyValuePair<string, string>> Describe(ObjectDescription version)
     {
         List<KeyValuePair<string, string>> headers =
-            [.. Apply(version.Metadata, MetadataChanges).Where(header => header.Key is not (ReplicaMark.Header or VersionOrigin.MigrationMark))];
+        [
+            .. Apply(version.Metadata, MetadataChanges)
+                .Where(header => header.Key is not (ReplicaMark.Header or VersionOrigin.MigrationMark)),
+        ];
         if (Apply(version.Tags, TagChanges) is { Count: > 0 } tags)
         {
             headers.Add(new("x-amz-tagging", TagSet.Format(tags)));

@@ -9,7 +9,7 @@ namespace Cairn.Migration.Import;
 public static class SettingDocument
 {
     internal const string Versioning = "versioning";
-    internal const string Lock = "object-lock";
+    internal const string ObjectLock = "object-lock";
     internal const string Policy = "policy";
     internal const string Lifecycle = "lifecycle";
     internal const string Notification = "notification";
@@ -19,8 +19,8 @@ public static class SettingDocument
     /// <summary>The settings that a migration reads. The policy comes last, because it may deny the other changes.</summary>
     internal static readonly string[] Names =
     [
-        Versioning, Lock, "encryption", "tagging", "cors", "website", Lifecycle, Notification, Quota, Replication, "publicAccessBlock",
-        Policy,
+        Versioning, ObjectLock, "encryption", "tagging", "cors", "website", Lifecycle, Notification, Quota, Replication,
+        "publicAccessBlock", Policy,
     ];
 
     /// <summary>Whether a document sets anything. For an unused setting, MinIO returns an empty element or a quota of 0.</summary>

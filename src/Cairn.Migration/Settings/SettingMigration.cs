@@ -24,7 +24,7 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
     private readonly Dictionary<string, string> _documents = bucket.Settings.Where(setting => HasContent(setting.Value))
         .ToDictionary(setting => setting.Key, setting => Encoding.UTF8.GetString(setting.Value));
 
-    public bool HasLock => _documents.ContainsKey(Lock);
+    public bool HasLock => _documents.ContainsKey(ObjectLock);
 
     /// <summary>Prepares the bucket for its objects.</summary>
     /// <exception cref="S3Exception">The target cannot create the bucket.</exception>
@@ -41,9 +41,9 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
         }
 
         await TryCopyAsync(Versioning, isAllowed: true, cancellationToken);
-        if (HasLock && await FindAsync(Lock, cancellationToken) is null)
+        if (HasLock && await FindAsync(ObjectLock, cancellationToken) is null)
         {
-            await PutAsync(Lock, EnabledLock, cancellationToken);
+            await PutAsync(ObjectLock, EnabledLock, cancellationToken);
         }
     }
 
@@ -53,7 +53,8 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
         bool activatesRules = run.Options.Rules == RuleActivation.Always || (run.Options.Rules == RuleActivation.Auto && areObjectsEqual);
         foreach (string setting in Names.Except([Versioning, Replication]))
         {
-            await TryCopyAsync(setting, activatesRules || setting is not (Lock or Lifecycle or Notification or Quota), cancellationToken);
+            bool isRule = setting is ObjectLock or Lifecycle or Notification or Quota;
+            await TryCopyAsync(setting, activatesRules || !isRule, cancellationToken);
         }
 
         foreach (string setting in _documents.Keys.Except(Names))
@@ -104,7 +105,7 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
                 ? "It is not applied yet. Run the last migration without --rules never."
                 : "It is not applied yet, because the bucket's objects differ. To apply it anyway, pass --rules always.");
         }
-        else if (present is null || run.Options.OverwritesSettings || (setting == Lock && AreEquivalent(present, EnabledLock)))
+        else if (present is null || run.Options.OverwritesSettings || (setting == ObjectLock && AreEquivalent(present, EnabledLock)))
         {
             await PutAsync(setting, wanted, cancellationToken);
             foreach (string note in notes)
@@ -148,5 +149,5 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
         : client.PutBucketSettingAsync(bucket.Name, setting, Encoding.UTF8.GetBytes(document), cancellationToken);
 
     private void Report(FindingKind kind, string setting, string message) =>
-        run.Add(kind, $"{(setting == Lock && HasLock ? "default retention" : setting)} of bucket {bucket.Name}", message);
+        run.Add(kind, $"{(setting == ObjectLock && HasLock ? "default retention" : setting)} of bucket {bucket.Name}", message);
 }
