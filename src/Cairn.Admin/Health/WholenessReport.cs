@@ -35,7 +35,7 @@ internal static class WholenessReport
 
             if (drive.Failed > 0)
             {
-                report.Append(culture, $", {drive.Failed} values could not be healed yet");
+                report.Append(culture, $", {drive.Failed} stored items could not be healed yet");
             }
 
             report.Append('\n');

@@ -104,14 +104,14 @@ internal static class MinioMetrics
     /// <summary>The weakest partition stands for MinIO's one erasure set, so that its alerts on the quorum fire when they should.</summary>
     private static MinioMetric[] OfErasureSet() =>
     [
-        OfSet("online_drives", "online_drives_count", "Online drives in the partition that has the fewest.", reading =>
+        OfSet("online_drives", "online_drives_count", "Lowest number of online drives in any partition.", reading =>
             reading.Quorum.FewestDrives),
         OfSet("healing_drives", "healing_drives_count", "Drives that are being rebuilt.", reading =>
             reading.Drives.Count(pair => pair.Drive.Healing == "rebuilding")),
         OfSet("read_quorum", "read_quorum", "Number of drives that must respond to a read.", reading => reading.Quorum.ReadQuorum),
         OfSet("write_quorum", "write_quorum", "Number of drives that must respond to a write.", reading => reading.Quorum.WriteQuorum),
         OfSet("status", "health", "1 if all partitions accept writes.", reading => reading.Quorum.CanWrite ? 1 : 0),
-        OfSet(null, "read_health", "1 if everything can be read.", reading => reading.Quorum.CanRead ? 1 : 0),
+        OfSet(null, "read_health", "1 if all partitions can be read.", reading => reading.Quorum.CanRead ? 1 : 0),
         OfSet(null, "write_health", "1 if all partitions accept writes.", reading => reading.Quorum.CanWrite ? 1 : 0),
         OfSet(null, "read_tolerance", "Number of drives that can fail without making reads fail.", reading =>
             reading.Quorum.FewestDrives - reading.Quorum.ReadQuorum),

@@ -44,7 +44,7 @@ internal static class MinioHeal
     }
 
     public static Task<S3Error?> HealAsync(AdminCall call) =>
-        call.GetFlag("forceStop") ? throw Lacks("--force-stop", "A check runs to completion, and is throttled in favor of clients.")
+        call.GetFlag("forceStop") ? throw Lacks("--force-stop", "A check cannot be stopped. It slows down while clients are active.")
         : call.Query("clientToken") is { } token ? FollowAsync(call, token)
         : StartAsync(call);
 

@@ -106,7 +106,7 @@ internal static class MinioKeys
     {
         if (call.Query("tokenRevokeType") is not null)
         {
-            return S3Error.NotImplemented.Because("Cairn has no session types. Use fullRevoke, which ends all of the user's sessions.");
+            return S3Error.NotImplemented.Because("tokenRevokeType is not supported. Use fullRevoke to end all of the user's sessions.");
         }
 
         string user = call.Query("user") ?? CallerOf(call);

@@ -66,7 +66,7 @@ public sealed class AutoDrain(AdminServices services, LayoutAdministration layou
     {
         if (reading.Quorum is not { CanRead: true, CanWrite: true } || await layout.GetAsync(stopping) is not { } state)
         {
-            return "The other nodes have no quorum.";
+            return "The other nodes have too few available drives for a read and write quorum.";
         }
 
         if (state.Standings.Any(standing => standing.Node == node) || state.Layout.Epoch != services.Cluster.Layout.Epoch)

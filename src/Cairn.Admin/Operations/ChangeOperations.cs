@@ -48,7 +48,7 @@ internal static class ChangeOperations
 
         if (await call.Services.Store.Changes.AllowAsync(call.Cancellation) is { } problem)
         {
-            return S3Error.ServiceUnavailable.Because($"The change log cannot be followed yet. {problem}");
+            return S3Error.ServiceUnavailable.Because($"The change log cannot accept followers yet. {problem}");
         }
 
         ObjectResult<ChangeFollower> taken = await call.Services.Store.Changes.FollowAsync(name, call.Cancellation);

@@ -14,7 +14,7 @@ namespace Cairn.Admin.Operations;
 internal static class HealOperations
 {
     private static readonly S3Error NoCheck = new(
-        "NoSuchCheck", StatusCodes.Status404NotFound, "No check has run since the nodes started. POST heal starts one.");
+        "NoSuchCheck", StatusCodes.Status404NotFound, "No check has run since the nodes started. 'cairn admin heal' starts one.");
 
     public static async Task<S3Error?> GetAsync(AdminCall call) =>
         JobReports.OfCheck(await call.Services.Jobs.AskAsync(call.Cancellation)) is { } report
@@ -36,7 +36,7 @@ internal static class HealOperations
         {
             if (!string.IsNullOrEmpty(request.Prefix))
             {
-                throw new S3Exception(S3Error.InvalidRequest.Because("A prefix requires a bucket."));
+                throw new S3Exception(S3Error.InvalidRequest.Because("To check only a prefix, also specify its bucket."));
             }
         }
         else if (await FindAsync(call, request.Bucket) is { } problem)

@@ -67,7 +67,7 @@ internal static class DevCommand
         if (plan.Nodes is < 1 or > MaxNodes || plan.DrivesPerNode is < 1 or > MaxDrives || !plan.HasPorts)
         {
             await Console.Error.WriteLineAsync(
-                $"cairn dev: expected 1 to {MaxNodes} nodes, 1 to {MaxDrives} drives, and a port low enough to fit all nodes");
+                $"cairn dev: expected 1 to {MaxNodes} nodes, 1 to {MaxDrives} drives, and a --port that leaves 10 ports per node");
             return ExitCodes.Usage;
         }
 

@@ -94,7 +94,7 @@ internal static class HealText
         [
             (contents.CustomerKey, "encrypted with a client's key (SSE-C)"),
             (contents.MissingMasterKey, "encrypted with a master key that the node lacks"),
-            (contents.ForeignEtag, "with an ETag from another store that is not their MD5; the logs list them"),
+            (contents.ForeignEtag, "whose ETag comes from another store and is not an MD5 of the content; the logs list them"),
             (contents.Unreadable, "that could not be read; the logs list them"),
         ];
         output.WriteLine($"Version contents: {Text(contents.Intact)} intact, {Text(contents.Damaged)} damaged, "

@@ -21,7 +21,7 @@ internal static class LayoutText
         {
             output.WriteLine(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{report.Moved.Shards} moved, with {report.Moved.Objects} objects and {report.Moved.Bytes} bytes, "
+                $"{report.Moved.Shards} partition shards moved, with {report.Moved.Objects} objects and {report.Moved.Bytes} bytes, "
                 + $"in {report.Moved.Seconds:F0} s{Left(report)}"));
         }
 

@@ -97,7 +97,7 @@ public sealed partial class AdminClient
                 document = default;
             }
 
-            yield return document ?? throw new HttpRequestException("The stream was interrupted: the node or the connection was lost.");
+            yield return document ?? throw new HttpRequestException("The stream was interrupted: the node or its connection failed.");
         }
     }
 }

@@ -105,7 +105,7 @@ public static class AgreementCodec
         bytes.IsEmpty ? throw Damaged()
         : bytes[0] == FormatVersion ? bytes[1..]
         : throw new InvalidDataException(
-            $"The agreement data has format {bytes[0]}, but this release supports formats up to {FormatVersion}. Update Cairn.");
+            $"The consensus data has format {bytes[0]}, but this release supports formats up to {FormatVersion}. Update Cairn.");
 
     private static AcceptorState ReadState(ReadOnlySpan<byte> body) => new(
         Ballot.Read(Take(ref body, Ballot.Size)), Ballot.Read(Take(ref body, Ballot.Size)), ReadDocument(body));
@@ -134,5 +134,5 @@ public static class AgreementCodec
         return taken;
     }
 
-    private static InvalidDataException Damaged() => new("An agreement message or the stored agreement state is damaged.");
+    private static InvalidDataException Damaged() => new("A consensus message or the stored consensus state is damaged.");
 }

@@ -94,7 +94,7 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
         problem ??= await store.Targets.EnsureAsync(target.Id, cancellationToken);
         if (problem is not null)
         {
-            throw new S3Exception(S3Error.ServiceUnavailable.Because($"The store cannot replicate yet. {problem}"));
+            throw new S3Exception(S3Error.ServiceUnavailable.Because($"Replication cannot be set up yet. {problem}"));
         }
 
         string? box =
@@ -103,7 +103,7 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
         {
             Secret = box
                 ?? throw new S3Exception(S3Error.ServiceUnavailable.Because(
-                    "Secrets cannot be stored right now. 'cairn admin status' shows why.")),
+                    "The target's secret key cannot be encrypted right now. 'cairn admin status' shows why.")),
         };
         await ChangeAsync(targets => targets.Where(other => other.Id != target.Id).Append(target), cancellationToken);
         return target;
@@ -221,7 +221,7 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
         string? problem;
         try
         {
-            problem = await client.HasBucketAsync(target.TargetBucket, limit.Token) ? null : "the bucket does not exist there";
+            problem = await client.HasBucketAsync(target.TargetBucket, limit.Token) ? null : "the bucket does not exist on the target";
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
@@ -232,7 +232,7 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
         {
             throw Invalid(
                 $"{target.Address} cannot be used: {problem}. "
-                    + "Check the address, the region, the access key, and that the key may list the bucket.");
+                    + "Check the address, the region, the access key, and the key's permission to list the bucket.");
         }
     }
 

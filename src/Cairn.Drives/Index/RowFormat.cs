@@ -22,7 +22,7 @@ internal static class RowFormat
         {
             throw new DriveIoException(
                 DriveFault.NewerFormat,
-                $"A row has format {version}, but this release reads up to {supported}. Start a newer release of Cairn on this drive.");
+                $"An index row has format {version}, but this release reads up to {supported}. Start a newer release on this drive.");
         }
     }
 }

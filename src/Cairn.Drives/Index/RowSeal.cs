@@ -23,7 +23,7 @@ internal static class RowSeal
         Index.IndexFamily family, ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row) =>
         IsIntact(family, key, row.Span)
             ? row[..^Size]
-            : throw new DriveIoException(DriveFault.Corrupt, $"A row of {family} fails its checksum.");
+            : throw new DriveIoException(DriveFault.Corrupt, $"An index row in {family} fails its checksum.");
 
     public static bool IsIntact(Index.IndexFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> row) =>
         row.Length > Size

@@ -102,7 +102,7 @@ internal sealed class DriveThreads : IDisposable
             }
             else if (_queue.Count >= _limit)
             {
-                refusal = new DriveIoException(DriveFault.Busy, "Too many calls are waiting for the device.");
+                refusal = new DriveIoException(DriveFault.Busy, "The drive is overloaded: its I/O queue is full.");
             }
             else
             {

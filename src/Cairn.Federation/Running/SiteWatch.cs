@@ -84,7 +84,7 @@ internal sealed class SiteWatch(RunningSite running, SiteMember first) : IAsyncD
             Breaker = !running.Links.IsConnected(other) ? BreakerState.Open : failure is null ? BreakerState.Closed : BreakerState.HalfOpen,
             Problem = failure ?? running.Work.FindProblem(SlotIntake.WorkOf(other)) ?? (items.Count == 0 ? null
                 : running.Ledger.LastFailure is { } last && items.Any(item => last.StartsWith(item + ": ", StringComparison.Ordinal)) ? last
-                : $"{items[0]} is waiting to be applied. Either its timestamp is in the future, its user is missing, "
+                : $"{items[0]} is waiting to be applied: its timestamp is in the future, a user that it refers to is missing, "
                     + "or a bucket of another account has the same name at this site."),
             Pending = waiting?.Changes,
             Behind = now - waiting?.Oldest is { Ticks: > 0 } age ? age : TimeSpan.Zero,

@@ -76,7 +76,7 @@ internal sealed record Envelope(Greeting Greeting, ReadOnlyMemory<byte> Body, IR
             return greeting is { From: { Name: not null, Addresses: not null, Region: not null }, Standing.Forgotten: not null,
                 Items: not null }
                 ? new Envelope(greeting, body, runs)
-                : throw new MessageFormatException("It does not identify its sender.");
+                : throw new MessageFormatException("The message does not identify its sender.");
         }
         catch (Exception problem) when (problem is MessageFormatException or JsonException)
         {

@@ -33,7 +33,7 @@ public static class ObjectErrors
             + "the new version."),
         ObjectError.VersioningRequired => S3Error.InvalidBucketState,
         ObjectError.DateAhead => S3Error.InvalidArgument.Because(
-            "The version's date is ahead of this store's clock, so it cannot be accepted until that time. Synchronize the clocks."),
+            "The version cannot be accepted yet because its timestamp is ahead of this store's clock. Synchronize the clocks."),
         ObjectError.ReadQuorumLost => S3Error.ServiceUnavailable.Because(
             "Read quorum lost: too few drives are responding. Nothing was changed; try again."),
         ObjectError.WriteQuorumLost => S3Error.ServiceUnavailable.Because(

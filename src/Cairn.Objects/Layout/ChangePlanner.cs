@@ -58,7 +58,7 @@ public static class ChangePlanner
         {
             if (layout.HasHad(added.Id))
             {
-                throw new ArgumentException($"Drive {added.Id} is or was part of this store.");
+                throw new ArgumentException($"Drive {added.Id} cannot be added: it is or was part of this store.");
             }
         }
 

@@ -227,13 +227,13 @@ public sealed class StoreLayout
         parity >= 0 && parity <= width / 2
             ? new ErasureCode((byte)(width - parity), (byte)parity)
             : throw new ArgumentException(
-                $"{storageClass}: EC:{parity} does not fit {width} drives; use EC:0 to EC:{width / 2}.");
+                $"{storageClass}: EC:{parity} is not a valid parity for {width} drives; use EC:0 to EC:{width / 2}.");
 
     private void Validate()
     {
         if (Drives.Count < Width || Width < 1 || Width > WidthTable.MaxWidth)
         {
-            throw new ArgumentException($"A layout of {Drives.Count} drives cannot have partitions of {Width}.");
+            throw new ArgumentException($"A layout of {Drives.Count} drives cannot spread each object over {Width} drives.");
         }
 
         if (Drives.Select(drive => drive.Id).Distinct().Count() != Drives.Count)

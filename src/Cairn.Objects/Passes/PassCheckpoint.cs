@@ -61,12 +61,12 @@ internal sealed record PassCheckpoint
             return pass is null ? throw RecordFormatException.Malformed("a pass is null")
                 : pass.Format != Newest ? throw RecordFormatException.Newer("pass", pass.Format, Newest)
                 : pass.Shares.Count == 0 || !VersionId.TryParse(pass.Before, out _)
-                    ? throw RecordFormatException.Malformed("a pass has no shares or no start time")
+                    ? throw RecordFormatException.Malformed("the checkpoint of a background scan has no work ranges or no start time")
                 : pass;
         }
         catch (JsonException problem)
         {
-            throw RecordFormatException.Malformed("the state of a pass is not the expected JSON: " + problem.Message);
+            throw RecordFormatException.Malformed("the checkpoint of a background scan is not the expected JSON: " + problem.Message);
         }
     }
 }

@@ -266,7 +266,7 @@ internal sealed class ShareWalk
             (string key, string id) = RegisterNames.ParseUpload(row.Name.Span);
             RegisterValue value = row.Values[0];
             return !VersionId.TryParse(id, out VersionId start)
-                ? throw new RecordFormatException("The name of an upload has no ID.")
+                ? throw new RecordFormatException("The record name of a multipart upload has no upload ID.")
                 : _visitor.VisitAsync(
                     _run, bucket, new HeldUpload(bucket.Id, key, id, start.Birth, value, UploadRecordCodec.Decode(value)), stopping);
         }

@@ -193,7 +193,7 @@ internal sealed class VersionPass
         DocumentResult read = await _documents.ReadAsync(Document, stopping);
         if (read.Error is not (ObjectError.None or ObjectError.NoSuchDocument))
         {
-            throw new IOException("Cannot read the progress of the pass: too few drives are responding.");
+            throw new IOException("Cannot read the progress of the background scan: too few drives are responding.");
         }
 
         PassCheckpoint? pass = read.IsOk ? PassCheckpoint.Decode(read.Document.Content) : null;
@@ -359,7 +359,7 @@ internal sealed class VersionPass
             cancellationToken);
         if (written.Error is not (ObjectError.None or ObjectError.NoSuchDocument))
         {
-            throw new IOException("Cannot save the progress of the pass: too few drives are responding.");
+            throw new IOException("Cannot save the progress of the background scan: too few drives are responding.");
         }
 
         walk.IsLost |= isLost;

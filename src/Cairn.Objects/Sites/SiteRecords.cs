@@ -34,7 +34,7 @@ internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents,
 
     /// <exception cref="IOException">The store is no site, or too few drives answer.</exception>
     public async ValueTask<SiteIdentity> DemandAsync(CancellationToken cancellationToken) =>
-        (await FindAsync(cancellationToken)).Demand() ?? throw new IOException("This store is not a site.");
+        (await FindAsync(cancellationToken)).Demand() ?? throw new IOException("This store is not a federation site.");
 
     /// <exception cref="IOException">It may or may not be changed.</exception>
     public async ValueTask<SiteIdentity> ChangeAsync(Func<SiteIdentity?, SiteIdentity> change, CancellationToken cancellationToken) =>

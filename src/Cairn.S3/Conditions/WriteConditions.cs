@@ -53,7 +53,7 @@ internal static class WriteConditions
         {
             if (!HttpDate.TryParse(lastModified, out DateTimeOffset time))
             {
-                return S3Error.InvalidArgument.Because("The last-modified time in the condition is not a valid date.");
+                return S3Error.InvalidArgument.Because("The last-modified time in the precondition is not a valid date.");
             }
 
             condition = condition with { IfLastModified = time };
@@ -63,7 +63,7 @@ internal static class WriteConditions
         {
             if (!long.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out long bytes))
             {
-                return S3Error.InvalidArgument.Because("The size in the condition is not a number.");
+                return S3Error.InvalidArgument.Because("The size in the precondition is not a number.");
             }
 
             condition = condition with { IfSize = bytes };

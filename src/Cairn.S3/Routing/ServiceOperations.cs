@@ -29,7 +29,7 @@ internal static class ServiceOperations
             "s3-object-lambda:WriteGetObjectResponse"),
         new("ListenNotification", "GET", Level, "events", "s3:ListenNotification")
         {
-            Alternative = " Listen to each bucket separately.",
+            Alternative = " Listen for the events of each bucket separately.",
         },
     ];
 }

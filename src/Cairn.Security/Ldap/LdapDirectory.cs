@@ -190,7 +190,7 @@ internal sealed class LdapDirectory(LdapOptions options, FailureLimit failures)
         }
         catch (DirectoryOperationException failure) when (failure.Response is SearchResponse { ResultCode: ResultCode.NoSuchObject })
         {
-            throw new LdapFailureException($"The directory has no entry {root}, or the entry is not visible.", failure);
+            throw new LdapFailureException($"The directory has no entry {root}, or denies access to it.", failure);
         }
         catch (DirectoryOperationException failure) when (failure.Response is SearchResponse { ResultCode: ResultCode.SizeLimitExceeded })
         {

@@ -54,7 +54,7 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
         {
             if (Interlocked.Add(ref leased, need.File.LocalBytes) > Math.Max(capacityBytes, LeastLeaseBytes))
             {
-                throw new TableException(TableError.Stopped, $"The statement reads more than fits in the {capacityBytes >> 20} MiB "
+                throw new TableException(TableError.Stopped, $"The statement reads more data than fits in the {capacityBytes >> 20} MiB "
                     + "cache of this node. Select fewer columns or days, or increase the cache size (--tables-cache-size).");
             }
         }

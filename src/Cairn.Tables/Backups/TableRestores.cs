@@ -50,7 +50,7 @@ public sealed class TableRestores
             {
                 await AttemptAsync(table, async () => state is { IsPurged: false }
                     ? await RestoreAsync(state, hasRoot, entry, request, cancellationToken)
-                    : new RestoredTable(table, RestoreOutcome.Failed, "The table's files were deleted."));
+                    : new RestoredTable(table, RestoreOutcome.Failed, "The table cannot be restored because its files were deleted."));
             }
         }
 

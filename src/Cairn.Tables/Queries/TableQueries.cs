@@ -64,7 +64,7 @@ public sealed class TableQueries
     {
         if (ChangeStatement.Parse(request.Sql) is not null)
         {
-            throw TableException.Invalid("UPDATE and DELETE have no rows to export. Send them without a format.");
+            throw TableException.Invalid("UPDATE and DELETE have no rows to export. Omit the format for these statements.");
         }
 
         return await TableCore.PlanAsync(async () => await _core.Parts.Engine.QueryAsync(

@@ -10,7 +10,7 @@ public sealed record ByteRange(long Offset, long Length)
         if (destination.Position != End)
         {
             throw new TableException(
-                TableError.Damaged, $"The file {key} is shorter than its manifest says. Restore the file from a copy.");
+                TableError.Damaged, $"The file {key} is shorter than the size in its manifest. Restore the file from a copy.");
         }
     }
 }

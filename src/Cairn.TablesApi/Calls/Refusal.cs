@@ -20,7 +20,7 @@ internal sealed record Refusal(int Status, string Message, int? Position = null)
             NotSignedInException => new(StatusCodes.Status401Unauthorized, failure.Message),
             BadHttpRequestException bad => new(bad.StatusCode, bad.Message),
             OutOfMemoryException => new(
-                StatusCodes.Status503ServiceUnavailable, "The node ran out of memory. Send less data at a time, or give it more memory."),
+                StatusCodes.Status503ServiceUnavailable, "The node ran out of memory. Send less data at a time, or add memory."),
             _ => new(StatusCodes.Status500InternalServerError, "The request failed unexpectedly. See the node's log for the cause."),
         };
         if (refusal.Status == StatusCodes.Status500InternalServerError || failure is OutOfMemoryException)

@@ -6,7 +6,7 @@ namespace Cairn.TablesApi.Contracts;
 internal static class Given
 {
     public static string Text(string? value, string field) =>
-        string.IsNullOrEmpty(value) ? throw TableException.Invalid($"The request has no {field}.") : value;
+        string.IsNullOrEmpty(value) ? throw TableException.Invalid($"The request is missing the field {field}.") : value;
 
     /// <summary>A list without null in it; a missing list is empty.</summary>
     public static IReadOnlyList<T> List<T>(IReadOnlyList<T>? items, string field) =>

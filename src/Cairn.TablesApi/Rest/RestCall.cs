@@ -86,7 +86,7 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
             return body.IsEmpty ? new T()
                 : body.Length > UncountedBytes && CountItems(body.Span) > 2 * TableLimits.BatchRows
                     ? throw TableException.Invalid($"A list in a request can have at most {TableLimits.BatchRows} items.")
-                : !Utf8.IsValid(body.Span) ? throw TableException.Invalid("The body is not UTF-8. Save or send it in that encoding.")
+                : !Utf8.IsValid(body.Span) ? throw TableException.Invalid("The body is not UTF-8. Encode it as UTF-8.")
                 : JsonSerializer.Deserialize<T>(body.Span, RestJson.Options) ?? throw TableException.Invalid("The body is null.");
         }
         catch (JsonException failure)

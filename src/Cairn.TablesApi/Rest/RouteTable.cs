@@ -52,7 +52,7 @@ internal static class RouteTable
             (call, request) => call.Tables.Definitions.AlterAsync(call.Values[0], request, call.Cancellation)),
         Json<TableConfig, Answers.Done>("PUT", "tables/{table}/config", Operation.ConfigureTable, "Changes the given table settings.",
             (call, request) => call.Tables.Definitions.ConfigureAsync(call.Values[0], request, call.Cancellation)),
-        Plain("POST", "tables/{table}/load", Operation.LoadFile, "Loads the body: CSV, TSV, JSON, JSON lines, Excel or Parquet.",
+        Plain("POST", "tables/{table}/load", Operation.LoadFile, "Loads the request body: CSV, TSV, JSON, JSON lines, Excel or Parquet.",
             call => call.Tables.Loads.LoadAsync(call.Values[0], call.Http.Request, ImportOptions.Parse(call.Query), call.Cancellation))
             with { Parameters = ImportFlags.Parameters },
         Plain("POST", "tables/{table}/compact", Operation.FoldTable, "Merges small files now.",

@@ -110,7 +110,7 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
     {
         if (range.End > reader.Description.Size)
         {
-            throw new TableException(TableError.Damaged, $"The object {key} is shorter than the table's metadata says.");
+            throw new TableException(TableError.Damaged, $"The object {key} is shorter than the size in the table's metadata.");
         }
 
         int bufferBytes = (int)Math.Clamp(range.Length, 1, MaxBufferBytes);

@@ -34,7 +34,7 @@ internal sealed class S3TableStore(S3Client client, string bucket) : ITableStore
         {
             await (found.Description.Length == length
                 ? found.Content.CopyToAsync(destination, cancellationToken)
-                : throw new TableException(TableError.Damaged, $"The object {key} is shorter than the table's metadata says."));
+                : throw new TableException(TableError.Damaged, $"The object {key} is shorter than the size in the table's metadata."));
         }
 
         return found is not null;

@@ -35,7 +35,7 @@ internal sealed class BoundedDocuments(bool isSecure) : IDocumentRetriever
         if (!Uri.TryCreate(address, UriKind.Absolute, out Uri? uri)
             || (uri.Scheme != Uri.UriSchemeHttps && (isSecure || uri.Scheme != Uri.UriSchemeHttp)))
         {
-            throw new HttpRequestException($"{address} is not an acceptable URL for the provider's keys");
+            throw new HttpRequestException($"{address} is not an acceptable URL for the provider's keys; use an https:// URL");
         }
 
         using HttpResponseMessage answer = await Http.GetAsync(uri, cancel);

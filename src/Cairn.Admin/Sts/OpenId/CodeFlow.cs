@@ -58,7 +58,7 @@ internal sealed class CodeFlow(OpenIdProvider provider, string secret, string re
             token.Audiences.Contains(Client) && token.TryGetPayloadValue("nonce", out string nonce) && nonce == Derive("nonce");
         (FederatedUser? user, S3Error? problem) = isForThis ? await provider.VerifyAsync(token, cancellationToken) : default;
         return user ?? throw new S3Exception(
-            problem ?? StsErrors.InvalidIdentityToken.Because("The identity provider's token is not for this sign-in. Sign in again."));
+            problem ?? StsErrors.InvalidIdentityToken.Because("The identity provider's token is for another sign-in. Sign in again."));
     }
 
     private static string Hash(string text) => Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

@@ -60,7 +60,7 @@ internal static class ChangesCommand
             if (taken.IsNew)
             {
                 await Console.Error.WriteLineAsync(
-                    $"{follower} is a new follower of the change log, so earlier changes are not printed. A subscriber also "
+                    $"{follower} is a new follower of the change log, so earlier changes are not printed. A follower also "
                     + "counts as new if the store dropped it after 7 days or because it fell too far behind.");
             }
 

@@ -76,7 +76,7 @@ internal static class LayoutCommand
             [
                 new("Add all nodes that are waiting to join", $"cairn admin layout apply {AnyNode}"),
                 new(
-                    "Apply a plan, unless the layout has changed since",
+                    "Apply a plan only if the layout is still the one it was based on",
                     $"cairn admin layout apply --drain node2:9000 --epoch 7 {AnyNode}"),
                 new("Give a node with larger drives twice as much data", $"cairn admin layout apply --weight node3:9000=2 {AnyNode}"),
                 new(

@@ -17,10 +17,10 @@ internal static class MetricsCommand
             "metrics",
             "Shows the traffic, errors, latencies and memory use that the nodes recorded in the last 30 days.",
             [
-                new("The last hour of all nodes", "cairn admin metrics --endpoint http://node1:9000"),
-                new("All values of one node for the last week", "cairn admin metrics --last 7d --node node2:9000 --json"),
+                new("Metrics of all nodes for the last hour", "cairn admin metrics --endpoint http://node1:9000"),
+                new("All metrics of one node for the last week", "cairn admin metrics --last 7d --node node2:9000 --json"),
             ]);
-        var last = new Option<string>("--last") { Description = "How far to look back.", DefaultValueFactory = _ => "1h" };
+        var last = new Option<string>("--last") { Description = "The period to show, ending now.", DefaultValueFactory = _ => "1h" };
         last.AcceptOnlyFromAmong([.. Hours.Keys]);
         var node = new Option<string?>("--node") { Description = "Show only this node.", HelpName = "name" };
         Option<bool> json = NamedCommand.Json();

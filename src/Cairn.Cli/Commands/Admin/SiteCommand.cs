@@ -20,7 +20,7 @@ internal static class SiteCommand
         BuildEntry("restore", "Restores a write from the conflict log to its original key, or to another key."),
         BuildEntry("drop", "Removes an entry from the conflict log of this site."),
         Build(
-            "repair", "Makes this site and the others compare all their data and fetch what they lack.", "", async (_, client, token) =>
+            "repair", "Starts a full resync: the sites compare all their data and fetch what is missing.", "", async (_, client, token) =>
         {
             RepairReceipt receipt = await client.RepairSitesAsync(token);
             Console.WriteLine("Resync started. 'cairn admin site status' shows its progress.");

@@ -84,7 +84,7 @@ internal static class UsageCommand
         table.Write(output);
         if (!report.IsComplete)
         {
-            output.WriteLine("There is too much to count in one request. If you have not already, run 'cairn admin usage --keep'.");
+            output.WriteLine("Too many objects to count in one request. If usage tracking is off, run 'cairn admin usage --keep'.");
         }
     }
 

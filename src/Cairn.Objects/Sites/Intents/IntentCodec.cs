@@ -59,7 +59,7 @@ public static class IntentCodec
         }
         catch (RecordFormatException problem)
         {
-            throw new InvalidDataException($"Another site sent an intent that cannot be read: {problem.Message}", problem);
+            throw new InvalidDataException($"Another site sent a write intent that cannot be read: {problem.Message}", problem);
         }
     }
 }

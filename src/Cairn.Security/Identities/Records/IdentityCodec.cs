@@ -34,7 +34,7 @@ internal static class IdentityCodec
         {
             using var packed = new ZLibStream(new MemoryStream(content.ToArray()), CompressionMode.Decompress);
             IdentityState state = JsonSerializer.Deserialize(packed, IdentityStateJson.Default.IdentityState)
-                ?? throw new InvalidDataException("The users and policies are stored as null.");
+                ?? throw new InvalidDataException("The stored users and policies are damaged (JSON null).");
             return state.Format <= IdentityState.CurrentFormat
                 ? state
                 : throw new InvalidDataException(

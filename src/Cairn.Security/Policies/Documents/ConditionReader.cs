@@ -56,7 +56,7 @@ internal sealed class ConditionReader(string where, PolicyTextSyntax variables, 
 
         if (comparison?.Compares(key.Key.Type) == false)
         {
-            problems.Add($"{place} cannot compare {name}; use an operator for its type, or one for strings.");
+            problems.Add($"{place} cannot compare {name}; use an operator for that key's type, or a string operator.");
             return null;
         }
 

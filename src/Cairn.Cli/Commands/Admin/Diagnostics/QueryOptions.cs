@@ -33,7 +33,7 @@ internal sealed class QueryOptions(Command command)
         .Text("--user", "name", "Only requests from this user or access key.")
         .Text("--operation", "name", "Only this operation, such as PutObject.")
         .Flag("--errors", "Only requests with a status of 400 or above.")
-        .Flag("--changes", "Only operations that change something.")
+        .Flag("--changes", "Only operations that modify data or settings.")
         .Text("--slower-than", "ms", "Only requests that took at least this many milliseconds.", "slowerThanMs");
 
     public QueryOptions Period() =>
