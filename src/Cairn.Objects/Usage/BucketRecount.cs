@@ -16,8 +16,14 @@ internal sealed class BucketRecount(StoreEngine engine, DocumentCatalog document
     /// <summary>Ranges grow with their bucket, so that it has about so many at most.</summary>
     private const int MostRanges = 1000;
 
-    /// <summary>Then other buckets get their turn, and what was counted is saved.</summary>
-    private const int RangesAtOnce = 16;
+    /// <summary>One run counts at most this many ranges. It then saves the result, and other buckets get their turn.</summary>
+    private const int MaxRangesPerRun = 16;
+
+    /// <summary>The limit on a busy store. The pause between runs has a maximum, so only shorter runs keep counting cheap.</summary>
+    private const int MaxRangesPerBusyRun = 4;
+
+    /// <summary>Whether clients are writing heavily. This does not slow down the first count of a bucket.</summary>
+    public bool IsStoreBusy { get; init; }
 
     /// <returns>What was written; null: another node came in between, and the changes are not recorded.</returns>
     /// <exception cref="IOException">Too few drives answer.</exception>
@@ -57,10 +63,11 @@ internal sealed class BucketRecount(StoreEngine engine, DocumentCatalog document
         return summary;
     }
 
-    private static async ValueTask<byte[]> CountAsync(
+    private async ValueTask<byte[]> CountAsync(
         RangeCounter counter, List<KeyRange> ranges, byte[] cursor, long size, CancellationToken stopping)
     {
-        for (int done = 0; done < RangesAtOnce; done++)
+        int limit = IsStoreBusy && ranges[^1].WasCounted ? MaxRangesPerBusyRun : MaxRangesPerRun;
+        for (int done = 0; done < limit; done++)
         {
             int index = ranges.FindIndex(RangeTable.IndexOf(ranges, cursor), range => range.IsStale);
             index = index >= 0 ? index : ranges.FindIndex(range => range.IsStale);

@@ -59,7 +59,8 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
         ChangeCursor cursor = new(log, follower.Name, follower.Position);
         ILookup<BucketId, byte[]> changed = await ReadLogAsync(cursor, stopping);
         BucketId[] buckets = [.. changed.Select(keys => keys.Key).Union(_stale.Take(MostResumed))];
-        BucketRecount recount = new(engine, documents, catalog.SmallestRange);
+        bool isBusy = changed.Sum(keys => keys.Count()) >= BusyChanges;
+        BucketRecount recount = new(engine, documents, catalog.SmallestRange) { IsStoreBusy = isBusy };
         bool isFirstCount = false;
         foreach (BucketId bucket in buckets)
         {
@@ -73,7 +74,7 @@ internal sealed class UsageWorker(StoreEngine engine, DocumentCatalog documents,
             _stale.AddRange(summary.IsStale ? [bucket] : []);
         }
 
-        int rest = changed.Sum(keys => keys.Count()) >= BusyChanges ? BusyRest : Rest;
+        int rest = isBusy ? BusyRest : Rest;
         long pause = _time.GetElapsedTime(started).Ticks * (isFirstCount ? FirstRest : rest);
         if (cursor.Position > follower.Position && await cursor.ConfirmAsync(stopping) == ObjectError.None)
         {
