@@ -72,5 +72,6 @@ build_program() {
 
 # Prints where the system has a library: find_library 'libssl\.so\.3'. ldconfig is not on every user's path.
 find_library() {
-  PATH=$PATH:/usr/sbin:/sbin ldconfig -p | awk -v name="^$1\$" '$1 ~ name { print $NF; exit }'
+  # awk reads to the end, or ldconfig could die of SIGPIPE, which would silently end the calling script.
+  PATH=$PATH:/usr/sbin:/sbin ldconfig -p | awk -v name="^$1\$" '$1 ~ name && !found++ { print $NF }'
 }
