@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Cairn.Cli;
 using Cairn.Cli.Commands;
+using Cairn.Cli.Commands.Migrate;
 using Cairn.Cli.Input;
 using Cairn.Server.Commands;
 using Cairn.Server.Lifecycle;
@@ -20,4 +21,7 @@ if (args is [WorkerProgram.CommandName, .. var ofWorker])
 
 return await CairnCommandLine.RunAsync(
     MinioStart.Translate(ImageCommand.Translate(args, ServerCommand.Variables), ServerCommand.Variables),
-    [ServerCommand.Build(), TablesCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build()]);
+    [
+        MigrateCommand.Build(_ => throw new InvalidDataException("SOURCE must be the URL of an S3 server.")),
+        ServerCommand.Build(), TablesCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build(),
+    ]);

@@ -3,7 +3,7 @@ using Cairn.Primitives.Codecs;
 namespace Cairn.Client.S3;
 
 /// <summary>A request before it is signed. Bucket and key as the user writes them, the query encoded.</summary>
-internal sealed class S3Request(HttpMethod method, string bucket = "", string key = "")
+public sealed class S3Request(HttpMethod method, string bucket = "", string key = "")
 {
     public HttpMethod Method { get; } = method;
 
@@ -16,6 +16,9 @@ internal sealed class S3Request(HttpMethod method, string bucket = "", string ke
 
     /// <summary>Headers that are signed besides the usual ones.</summary>
     public List<KeyValuePair<string, string>> Headers { get; } = [];
+
+    /// <summary>Whether the body waits for "100 Continue", so that a refusal arrives as an error and not as a lost connection.</summary>
+    public bool ExpectsContinue { get; init; }
 
     public string? ContentType { get; init; }
 

@@ -116,6 +116,7 @@ internal sealed class SignedHttp : IDisposable
         {
             message.Content = new StreamContent(request.Stream);
             message.Content.Headers.ContentLength = request.StreamLength;
+            message.Headers.ExpectContinue = request.ExpectsContinue;
         }
         else if (request.Method == HttpMethod.Put || request.Method == HttpMethod.Post)
         {

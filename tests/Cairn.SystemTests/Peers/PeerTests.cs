@@ -20,6 +20,7 @@ public sealed class PeerTests
     [InlineData("metrics.py")]
     [InlineData("opentofu.py")]
     [InlineData("proxy.py")]
+    [InlineData("pull.py")]
     public async Task A_session_with_a_peer_succeeds(string script) => Assert.Equal("ok", (await RunAsync(script)).Trim());
 
     private static async Task<string> RunAsync(string script, params string[] arguments)

@@ -1,6 +1,8 @@
 """Garage ignores If-None-Match and SSE-S3. A backup to it and a replication to it must say so."""
 
 import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 from servers import PROGRAMS, REGION, Workspace, connect, find_port, is_listening, wait_until
@@ -21,13 +23,19 @@ api_bind_addr = "127.0.0.1:{port}"
 """
 
 
-def set_up(workspace: Workspace) -> None:
-    garage = PROGRAMS / "garage"
-    workspace.run([garage, "layout", "assign", "--zone", "here", "--capacity", "1G", workspace.run([garage, "node", "id", "-q"])[:16]])
-    workspace.run([garage, "layout", "apply", "--version", "1"])
-    workspace.run([garage, "key", "import", "--yes", ACCESS_KEY, SECRET_KEY])
-    workspace.run([garage, "bucket", "create", "far"])
-    workspace.run([garage, "bucket", "allow", "--read", "--write", "far", "--key", ACCESS_KEY])
+@contextmanager
+def run_garage(workspace: Workspace, buckets: list[str]) -> Iterator[str]:
+    garage, port = PROGRAMS / "garage", find_port()
+    (workspace.folder / "garage.toml").write_text(CONFIGURATION.format(rpc=find_port(), port=port, region=REGION, secret=SECRET_KEY))
+    workspace.environment |= {"GARAGE_CONFIG_FILE": f"{workspace.folder}/garage.toml", "RUST_LOG": "error"}
+    with workspace.serve([garage, "server"], {}, lambda: is_listening(port)):
+        workspace.run([garage, "layout", "assign", "--zone", "here", "--capacity", "1G", workspace.run([garage, "node", "id", "-q"])[:16]])
+        workspace.run([garage, "layout", "apply", "--version", "1"])
+        workspace.run([garage, "key", "import", "--yes", ACCESS_KEY, SECRET_KEY])
+        for bucket in buckets:
+            workspace.run([garage, "bucket", "create", bucket])
+            workspace.run([garage, "bucket", "allow", "--read", "--write", "--owner", bucket, "--key", ACCESS_KEY])
+        yield f"http://127.0.0.1:{port}"
 
 
 def check(workspace: Workspace, url: str, far: str) -> None:
@@ -54,17 +62,10 @@ def check(workspace: Workspace, url: str, far: str) -> None:
 
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
-        workspace, port = Workspace(Path(folder)), find_port()
-        (workspace.folder / "garage.toml").write_text(CONFIGURATION.format(rpc=find_port(), port=port, region=REGION, secret=SECRET_KEY))
-        workspace.environment |= {
-            "GARAGE_CONFIG_FILE": f"{folder}/garage.toml",
-            "RUST_LOG": "error",
-            "TARGET_ACCESS_KEY_ID": ACCESS_KEY,
-            "TARGET_SECRET_ACCESS_KEY": SECRET_KEY,
-        }
-        with workspace.serve([PROGRAMS / "garage", "server"], {}, lambda: is_listening(port)), workspace.start_cairn() as url:
-            set_up(workspace)
-            check(workspace, url, f"http://127.0.0.1:{port}/far")
+        workspace = Workspace(Path(folder))
+        workspace.environment |= {"TARGET_ACCESS_KEY_ID": ACCESS_KEY, "TARGET_SECRET_ACCESS_KEY": SECRET_KEY}
+        with run_garage(workspace, ["far"]) as garage, workspace.start_cairn() as url:
+            check(workspace, url, f"{garage}/far")
     print("ok")
 
 
