@@ -62,6 +62,8 @@ public static class CairnCommandLine
 
         root.Add(BenchCommand.Build());
         root.Add(AdminCommand.Build());
+        root.Add(ProvisioningCommands.BuildApply());
+        root.Add(ProvisioningCommands.BuildExport());
         root.Add(BackupCommand.Build());
         root.Add(MirrorCommand.Build());
         root.Add(SqlCommand.Build());

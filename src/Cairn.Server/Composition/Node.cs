@@ -23,6 +23,7 @@ using Cairn.Security.Ldap;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Http;
 using Cairn.Server.Options;
+using Cairn.Server.Startup;
 using Cairn.TablesApi.Hosting;
 using Cairn.Telemetry.Audit;
 using Microsoft.Extensions.Logging;
@@ -66,6 +67,11 @@ internal sealed class Node : IAsyncDisposable
     public required ApiParts Parts { get; init; }
 
     public required NodeTelemetry Telemetry { private get; init; }
+
+    public required OwnApi OwnApi { get; init; }
+
+    /// <summary>The node is not ready until its host has run this work.</summary>
+    public required StartupWork Startup { get; init; }
 
     public MemoryBudget Memory => Parts.Memory;
 
@@ -140,14 +146,14 @@ internal sealed class Node : IAsyncDisposable
                 Time = environment.Time,
                 Logs = logs,
             };
-            ApiEndpoint api = new(parts);
-            api.Telemetry.Start(model.Otlp);
+            (ApiEndpoint api, OwnApi ownApi, StartupWork startup) = CreateApis(model, parts);
             ClientEndpoints endpoints = await ClientEndpoints.StartAsync(addresses, api, environment.Memory, logs); // (5)
             formation.Connections?.Membership.Agent.Activate();
             store.Healing.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
             store.Jobs.StartLifecycle(LifecycleOf(model, own, formation));
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
-            return new(drives, formation, endpoints, driveLog, logger) { Parts = parts, Telemetry = api.Telemetry, Tables = tables };
+            return new(drives, formation, endpoints, driveLog, logger)
+                { Parts = parts, Telemetry = api.Telemetry, Tables = tables, OwnApi = ownApi, Startup = startup };
         }
         catch
         {
@@ -192,6 +198,7 @@ internal sealed class Node : IAsyncDisposable
         await using (Site)
         await using (Telemetry)
         await using (Tables)
+        await using (OwnApi)
         {
             await _endpoints.DisposeAsync();
         }
@@ -202,6 +209,17 @@ internal sealed class Node : IAsyncDisposable
         {
             Log.Stopped(_logger);
         }
+    }
+
+    /// <summary>Creates the APIs, and schedules the work that uses them.</summary>
+    private static (ApiEndpoint Api, OwnApi OwnApi, StartupWork Startup) CreateApis(ServerModel model, ApiParts parts)
+    {
+        ApiEndpoint api = new(parts);
+        api.Telemetry.Start(model.Otlp);
+        OwnApi ownApi = new(api, parts);
+        StartupWork startup = new(parts.Serving);
+        Initialization.Schedule(model.Init, ownApi.Options, parts, startup);
+        return (api, ownApi, startup);
     }
 
     private static StoreEnvironment EnvironmentOf(ServerModel model) =>

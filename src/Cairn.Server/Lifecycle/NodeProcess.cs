@@ -38,6 +38,7 @@ internal static class NodeProcess
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
             await using Node node = await Node.StartAsync(model, root.Credential, logs, signals.Token); // (3)
+            await node.Startup.RunAsync(signals.Token);
             TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
             TextWriter output = model.HasStartSummary || root.IsNew ? Console.Out : TextWriter.Null;
             StartSummary.Write(node, model, root, await node.ReadQuorumStatusAsync(signals.Token), elapsed, output); // (4)
@@ -52,7 +53,7 @@ internal static class NodeProcess
         }
         catch (OperationCanceledException) when (signals.Token.IsCancellationRequested)
         {
-            // It was waiting for other nodes, and serves nobody yet.
+            // It was waiting for other nodes or doing its startup work, and was not ready yet.
             return ExitCodes.Success;
         }
         catch (Exception failure) when (failure is NodeStartException or FormationException or DriveIoException or IOException

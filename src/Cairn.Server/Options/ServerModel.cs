@@ -7,6 +7,7 @@ using Cairn.Http.Hosting;
 using Cairn.Objects.Events;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Memory;
+using Cairn.Provisioning.Declarations;
 using Cairn.S3.Settings;
 using Cairn.Security.Keys;
 using Cairn.Security.Ldap;
@@ -100,6 +101,9 @@ internal sealed record ServerModel
     public string? AuthoritiesDirectory { get; init; }
 
     public required S3Options S3 { get; init; }
+
+    /// <summary>What the node creates at startup, or null if nothing is declared.</summary>
+    public Declaration? Init { get; init; }
 
     public required bool IsRootAllowed { get; init; }
 

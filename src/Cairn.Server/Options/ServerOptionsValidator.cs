@@ -84,6 +84,7 @@ internal sealed class ServerOptionsValidator
             Certificate = ReadCertificate(),
             AuthoritiesDirectory = FindAuthorities(),
             S3 = S3Settings.Read(_options, this),
+            Init = InitSettings.Read(_options, _problems),
             IsRootAllowed = IsOn(ServerSettings.RootAccess),
             HasStartSummary = IsOn(ServerSettings.StartSummary),
             AutoDrainAfter = TimeSpan.FromSeconds(ReadNumber(ServerSettings.AutoDrainSeconds, 0, ServerLimits.MaxScrubSeconds)),

@@ -443,7 +443,7 @@ internal static class ServerSettings
         Drives, Address, ServerUrl, ConsoleAddress, ConsoleEnable, MetricsAddress, MetricsAccess, OtlpEndpoint, OtlpTracePercent,
         ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode,
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, AutoDrainSeconds,
-        RootUser, RootPassword, RootAccess, OldRootPassword, CredentialsFile,
+        RootUser, RootPassword, RootAccess, OldRootPassword, CredentialsFile, InitSettings.Buckets, InitSettings.File,
         MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         S3Settings.Proxies, S3Settings.CorsOrigins, S3Settings.ConsolePath, S3Settings.AutoEncryption,
