@@ -28,6 +28,8 @@ internal sealed class SignedHttp : IDisposable
             MaxConnectionsPerServer = options.MaxConnections,
             AllowAutoRedirect = false,
             UseCookies = false,
+            UseProxy = options.ConnectAsync is null,
+            ConnectCallback = options.ConnectAsync is { } connect ? (_, cancellationToken) => connect(cancellationToken) : null,
             SslOptions = options.BuildTls(host: null),
             AutomaticDecompression = DecompressionMethods.None,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
@@ -116,6 +118,7 @@ internal sealed class SignedHttp : IDisposable
         {
             message.Content = new StreamContent(request.Stream);
             message.Content.Headers.ContentLength = request.StreamLength;
+            message.Headers.ExpectContinue = request.ExpectsContinue;
         }
         else if (request.Method == HttpMethod.Put || request.Method == HttpMethod.Post)
         {
