@@ -17,6 +17,7 @@ public static class AdminTable
         new("GetVerdict", "GET", AdminPaths.Verdict, "admin:ServerInfo", VerdictOperations.GetAsync),
         new("GetMetricHistory", "GET", AdminPaths.Metrics, "admin:Prometheus", GetMetricHistory.HandleAsync),
         new("GetCapacity", "GET", AdminPaths.Capacity, "admin:ServerInfo", VerdictOperations.GetCapacityAsync),
+        new("GetBackup", "GET", AdminPaths.Backup, "admin:ServerInfo", GetBackup.HandleAsync),
         new("GetOpenApi", "GET", AdminPaths.OpenApi, "admin:ServerInfo", AdminOpenApi.HandleAsync),
         new("GetTrace", "GET", AdminPaths.Trace, "admin:ServerTrace", LiveOperations.TraceAsync),
         new("GetLog", "GET", AdminPaths.Log, "admin:ConsoleLog", LiveOperations.GetLogAsync),

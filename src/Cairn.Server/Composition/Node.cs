@@ -87,6 +87,8 @@ internal sealed class Node : IAsyncDisposable
     /// <summary>Where browsers reach the console; empty where there is none.</summary>
     public IReadOnlyCollection<string> ConsoleAddresses => _endpoints.ConsoleAddresses;
 
+    public IReadOnlyCollection<string> WebsiteAddresses => _endpoints.WebsiteAddresses;
+
     /// <summary>Starts a node.</summary>
     /// <exception cref="NodeStartException">The configuration stands against it.</exception>
     /// <exception cref="FormationException">The drives or their layout stand against it.</exception>

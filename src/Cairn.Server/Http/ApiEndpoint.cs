@@ -22,6 +22,7 @@ using Cairn.Objects.Jobs;
 using Cairn.S3.Pipeline;
 using Cairn.S3.Requests;
 using Cairn.S3.Routing;
+using Cairn.S3.Websites;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
 using Cairn.Telemetry.Metrics;
@@ -43,6 +44,7 @@ public sealed class ApiEndpoint
     private readonly HealthEndpoint _health;
     private readonly RequestPipeline _requests;
     private readonly S3Endpoint _s3;
+    private readonly WebsiteEndpoint _websites;
     private readonly AdminEndpoint _admin;
     private readonly AdminEndpoint _minio;
     private readonly StsEndpoint _sts;
@@ -67,6 +69,7 @@ public sealed class ApiEndpoint
         _health = new HealthEndpoint(parts.Store, parts.Cluster, parts.Serving, services.Hosts, readiness, parts.Site);
         _requests = new RequestPipeline(services, parts.Logs.CreateLogger<RequestPipeline>());
         _s3 = new S3Endpoint(services.Hosts);
+        _websites = new WebsiteEndpoint(_requests, _s3, parts.Options.WebsiteDomains);
         ClusterJobs jobs = parts.Cluster.Jobs ?? new ClusterJobs(parts.Store, parts.Cluster.OwnNode, static () => [], parts.Time);
         ClusterQuestions questions = parts.Cluster.Questions ?? new ClusterQuestions(parts.Cluster.OwnNode, parts.Time);
         ClusterReport cluster = new(parts.Cluster, parts.Store, parts.Serving);
@@ -150,6 +153,19 @@ public sealed class ApiEndpoint
         ArgumentNullException.ThrowIfNull(context);
         _proxies.Apply(context);
         return RefuseDuringStartup(context) ?? _console.HandleAsync(context);
+    }
+
+    /// <summary>Answers one request that came to the port for static websites.</summary>
+    public Task HandleWebsiteAsync(HttpContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        _proxies.Apply(context);
+        if (_serving.IsLeaving)
+        {
+            context.Response.OnStarting(static state => CloseAfter((HttpContext)state), context);
+        }
+
+        return RefuseDuringStartup(context) ?? _websites.HandleAsync(context);
     }
 
     /// <summary>Creates the handler for the node's own requests. It knows only the given credential, and treats it as root.</summary>

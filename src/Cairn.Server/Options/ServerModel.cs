@@ -53,6 +53,9 @@ internal sealed record ServerModel
     /// <summary>Null: metrics have no port of their own.</summary>
     public ListenAddress? MetricsAddress { get; init; }
 
+    /// <summary>Null if the node serves no static websites.</summary>
+    public ListenAddress? WebsiteAddress { get; init; }
+
     /// <summary>Everybody may read the metrics.</summary>
     public bool AreMetricsOpen { get; init; }
 

@@ -63,6 +63,7 @@ internal sealed class ServerOptionsValidator
             ServerUrl = ReadServerUrl(),
             Site = site,
             ConsoleAddress = ReadConsoleAddress(address, site?.Listen.Port == ConsolePort ? ConsolePortOfSite : ConsolePort),
+            WebsiteAddress = _options[WebsiteSettings.Address] is null ? null : ReadAddress(WebsiteSettings.Address),
             MetricsAddress = _options[ServerSettings.MetricsAddress] is null ? null : ReadAddress(ServerSettings.MetricsAddress),
             AreMetricsOpen = ReadChoice(ServerSettings.MetricsAccess, "token", "jwt", "public") == "public",
             Otlp = ReadOtlp(),

@@ -441,6 +441,7 @@ internal static class ServerSettings
     public static IReadOnlyList<Setting> All { get; } =
     [
         Drives, Address, ServerUrl, ConsoleAddress, ConsoleEnable, MetricsAddress, MetricsAccess, OtlpEndpoint, OtlpTracePercent,
+        WebsiteSettings.Address, WebsiteSettings.Domain,
         ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode,
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, AutoDrainSeconds,
         RootUser, RootPassword, RootAccess, OldRootPassword, CredentialsFile, InitSettings.Buckets, InitSettings.File,
