@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cairn.Admin.Calls;
 using Cairn.Http.Errors;
+using Cairn.MinioCiphers;
 
 namespace Cairn.Admin.Minio;
 

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Cairn.Admin.Minio;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.MinioCiphers;
 using Cairn.Primitives.SigV4;
 using Xunit;
 

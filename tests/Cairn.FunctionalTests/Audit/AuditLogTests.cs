@@ -1,9 +1,9 @@
 using System.Text;
 using System.Text.Json;
-using Cairn.Admin.Minio;
 using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Sessions;
+using Cairn.MinioCiphers;
 using Cairn.Primitives.SigV4;
 using Cairn.S3.Settings;
 using Cairn.Telemetry.Audit;

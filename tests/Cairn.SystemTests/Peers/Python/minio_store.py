@@ -211,6 +211,18 @@ def fill(workspace: Workspace, url: str, objects: int, *, large: bool = True) ->
     fill_identities(workspace)
 
 
+def change(workspace: Workspace, url: str) -> None:
+    """Changes a filled store in each way that a stale drive can miss."""
+    store = connect(url)
+    put(store, "plain", "clear/dir0", 21)
+    put(store, "versions", "history", 22)
+    store.delete_object(Bucket="plain", Key="clear/dir-1")
+    store.delete_object(Bucket="suspended", Key="deleted", VersionId="null")
+    store.put_object_tagging(Bucket="plain", Key="clear/dir/file", Tagging={"TagSet": [{"Key": "state", "Value": "changed"}]})
+    store.delete_bucket(Bucket="empty")
+    workspace.mc("tag", "set", "old/settings", "team=changed")
+
+
 def record_version(store: S3Client, bucket: str, listed: Document) -> Document:
     version = {name: listed[name] for name in ["VersionId", "IsLatest", "LastModified"]}
     if "ETag" in listed:
@@ -267,11 +279,22 @@ def find_differences(path: str, expected: object, actual: object, ignore: Sequen
         yield f"{path}: expected {expected!r:.300}, found {actual!r:.300}"
 
 
+def round_dates(exact: Record) -> Record:
+    """Cairn lists whole seconds, as AWS does. Within one second, boto3 does not show how versions and delete markers interleave."""
+
+    def round_key(versions: list[Document]) -> list[Document]:
+        rounded = [version | {"LastModified": version["LastModified"].partition(".")[0]} for version in versions]
+        return sorted(rounded, key=lambda version: (version["IsLatest"], version["LastModified"], "ETag" in version), reverse=True)
+
+    return {name: bucket | {"keys": {key: round_key(value) for key, value in bucket["keys"].items()}} for name, bucket in exact.items()}
+
+
 def compare(expected: Record, url: str, ignore: Sequence[str] = ()) -> list[str]:
     """Lists how the server differs from the record, apart from the ignored fields. It does not look at further buckets, or at quotas."""
     store = connect(url)
     names = {bucket["Name"] for bucket in store.list_buckets()["Buckets"]}
-    return list(find_differences("", expected, {name: record_bucket(store, name) for name in expected if name in names}, ignore))
+    actual = {name: record_bucket(store, name) for name in expected if name in names}
+    return list(find_differences("", round_dates(expected), round_dates(actual), ignore))
 
 
 def check_identities(url: str) -> list[str]:

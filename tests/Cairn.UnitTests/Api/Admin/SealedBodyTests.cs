@@ -1,5 +1,5 @@
 using System.Text;
-using Cairn.Admin.Minio;
+using Cairn.MinioCiphers;
 using Cairn.UnitTests.Tidy;
 using Xunit;
 

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Konscious.Security.Cryptography;
 
-namespace Cairn.Admin.Minio;
+namespace Cairn.MinioCiphers;
 
 /// <summary>Bodies with secrets, as MinIO's administration encrypts them under the secret key of the caller.</summary>
 /// <remarks>
@@ -10,13 +10,13 @@ namespace Cairn.Admin.Minio;
 /// Failure: a body that was changed, or encrypted under another key, is not opened, and nothing of it is given out.
 /// See: <see cref="FragmentCipher"/>.
 /// </remarks>
-internal static class SealedBody
+public static class SealedBody
 {
     private const int SaltSize = 32;
     private const int NonceAt = SaltSize + 1;
     private const int TextAt = NonceAt + FragmentCipher.NonceSize;
-    private const int TextSize = 16 << 10;
-    private const int FragmentSize = TextSize + FragmentCipher.TagSize;
+    private const int TextSize = FragmentCipher.TextSize;
+    private const int FragmentSize = FragmentCipher.FragmentSize;
 
     private const byte Argon2WithChaCha = 1;
     private const byte Pbkdf2WithAes = 2;
@@ -30,7 +30,7 @@ internal static class SealedBody
     /// <returns>Null when it is no such body, was changed, or another key closed it.</returns>
     public static async Task<byte[]?> OpenAsync(ReadOnlyMemory<byte> body, string secretKey, CancellationToken cancellationToken)
     {
-        if (body.Length < TextAt + FragmentCipher.TagSize || body.Span[SaltSize] > Pbkdf2WithAes)
+        if (body.Length < TextAt + Aead.TagSize || body.Span[SaltSize] > Pbkdf2WithAes)
         {
             return null;
         }
@@ -42,7 +42,7 @@ internal static class SealedBody
             : await DeriveArgon2Async(secretKey, salt, cancellationToken);
         using FragmentCipher cipher = new(
             key, body.Span.Slice(NonceAt, FragmentCipher.NonceSize), isChaCha: algorithm == Argon2WithChaCha);
-        return Open(cipher, body.Span[TextAt..]);
+        return cipher.Decrypt(body.Span[TextAt..]);
     }
 
     /// <summary>Closes a body.</summary>
@@ -53,7 +53,7 @@ internal static class SealedBody
     public static byte[] Seal(ReadOnlySpan<byte> text, string secretKey)
     {
         int fragments = Math.Max(1, (text.Length + TextSize - 1) / TextSize);
-        byte[] body = new byte[TextAt + text.Length + (fragments * FragmentCipher.TagSize)];
+        byte[] body = new byte[TextAt + text.Length + (fragments * Aead.TagSize)];
         RandomNumberGenerator.Fill(body.AsSpan(0, TextAt));
         body[SaltSize] = Pbkdf2WithAes;
         using FragmentCipher cipher = new(
@@ -65,38 +65,14 @@ internal static class SealedBody
                 index + 1,
                 isLast: index == fragments - 1,
                 piece,
-                body.AsSpan(TextAt + (index * FragmentSize), piece.Length + FragmentCipher.TagSize));
+                body.AsSpan(TextAt + (index * FragmentSize), piece.Length + Aead.TagSize));
         }
 
         return body;
     }
 
-    private static byte[]? Open(FragmentCipher cipher, ReadOnlySpan<byte> fragments)
-    {
-        int count = (fragments.Length + FragmentSize - 1) / FragmentSize;
-        int size = fragments.Length - (count * FragmentCipher.TagSize);
-        if (size < (count - 1) * TextSize)
-        {
-            // The last one is shorter than a tag.
-            return null;
-        }
-
-        byte[] text = new byte[size];
-        for (int index = 0; index < count; index++)
-        {
-            Range sealedRange = (index * FragmentSize)..Math.Min((index + 1) * FragmentSize, fragments.Length);
-            Range openRange = (index * TextSize)..Math.Min((index + 1) * TextSize, size);
-            if (!cipher.TryDecrypt(index + 1, isLast: index == count - 1, fragments[sealedRange], text.AsSpan()[openRange]))
-            {
-                return null;
-            }
-        }
-
-        return text;
-    }
-
     private static byte[] DerivePbkdf2(string secretKey, ReadOnlySpan<byte> salt) => Rfc2898DeriveBytes.Pbkdf2(
-        Encoding.UTF8.GetBytes(secretKey), salt, Pbkdf2Iterations, HashAlgorithmName.SHA256, FragmentCipher.KeySize);
+        Encoding.UTF8.GetBytes(secretKey), salt, Pbkdf2Iterations, HashAlgorithmName.SHA256, Aead.KeySize);
 
     private static async Task<byte[]> DeriveArgon2Async(string secretKey, byte[] salt, CancellationToken cancellationToken)
     {
@@ -110,7 +86,7 @@ internal static class SealedBody
                 MemorySize = Argon2Kibibytes,
                 Iterations = 1,
             };
-            return await argon.GetBytesAsync(FragmentCipher.KeySize);
+            return await argon.GetBytesAsync(Aead.KeySize);
         }
         finally
         {

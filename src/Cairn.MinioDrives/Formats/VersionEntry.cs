@@ -1,0 +1,64 @@
+using System.Text;
+
+namespace Cairn.MinioDrives.Formats;
+
+/// <summary>What one drive records about one version of a key.</summary>
+internal sealed class VersionEntry
+{
+    private const string MinioPrefix = "x-minio-internal-";
+    private const string RustFsPrefix = "x-rustfs-internal-";
+
+    /// <summary>The version id as S3 shows it: a UUID, or "null".</summary>
+    public string Id { get; init; } = "null";
+
+    /// <summary>The time of modification, in nanoseconds since 1970.</summary>
+    public long ModifiedNs { get; init; }
+
+    public bool IsDeleteMarker { get; init; }
+
+    public Guid DataFolder { get; init; }
+
+    public ErasureScheme Scheme { get; init; }
+
+    /// <summary>The shard that this drive holds, counted from 0.</summary>
+    public int ShardIndex { get; init; }
+
+    /// <summary>The offset of the shard in xl.meta, if it is stored there.</summary>
+    public int? InlineOffset { get; set; }
+
+    public IReadOnlyList<StoredPart> Parts { get; init; } = [];
+
+    /// <summary>The metadata of S3, with names in lower case.</summary>
+    public SortedList<string, string> Headers { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>MinIO's own metadata, with names in lower case and without their common prefix.</summary>
+    public SortedList<string, byte[]> Internal { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Whether the version was deleted, and only waits for MinIO to clean a tier or to replicate the deletion.</summary>
+    public bool IsPurged => Internal.ContainsKey("free-version") || GetInternal("purgestatus") != "";
+
+    public string GetHeader(string name) => Headers.GetValueOrDefault(name, "");
+
+    public string GetInternal(string name) => Encoding.UTF8.GetString(Internal.GetValueOrDefault(name, []));
+
+    public void AddMetadata(string name, ReadOnlySpan<byte> value, bool isInternal)
+    {
+        name = name.ToLowerInvariant();
+        if (name.StartsWith(RustFsPrefix, StringComparison.Ordinal))
+        {
+            Internal[name[RustFsPrefix.Length..]] = value.ToArray();
+        }
+        else if (name.StartsWith(MinioPrefix, StringComparison.Ordinal))
+        {
+            Internal.TryAdd(name[MinioPrefix.Length..], value.ToArray());
+        }
+        else if (isInternal)
+        {
+            Internal.TryAdd(name, value.ToArray());
+        }
+        else
+        {
+            Headers[name] = Encoding.UTF8.GetString(value);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using Cairn.Migration.Sources;
+using Cairn.MinioDrives.Formats;
+
+namespace Cairn.MinioDrives.Storage;
+
+/// <summary>Drives that hold the same keys. This class lists the keys, and its subclasses read them.</summary>
+/// <remarks>
+/// Invariants: MinIO acknowledges a write only when more than half of a set has it. So a listing is complete if at least half of the
+/// drives contribute to it, and it reports a problem otherwise.
+/// </remarks>
+/// <param name="drives">The drives that are present.</param>
+/// <param name="size">The number of drives including the missing ones.</param>
+internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
+{
+    private static readonly Comparer<Step> StepOrder = Comparer<Step>.Create(
+        (left, right) => KeyOrder.Compare(left.Name, right.Name) is not 0 and int order ? order : left.Kind - right.Kind);
+
+    protected enum StepKind
+    {
+        Key,
+        Shards,
+        ForeignFile,
+        Folder,
+    }
+
+    public IReadOnlyList<Drive> Drives => drives;
+
+    public int Size => size;
+
+    /// <summary>Half of the drives, rounded up.</summary>
+    public int Half => (size + 1) / 2;
+
+    /// <summary>Whether enough drives are present to know which keys exist.</summary>
+    public bool IsListable => drives.Count(drive => !drive.IsHealing) >= Half;
+
+    /// <summary>Reads the metadata of a key. The versions are in no particular order.</summary>
+    public abstract StoredKey Read(string bucket, string key);
+
+    /// <summary>Lists the keys in S3's order. A key can repeat, and can be empty.</summary>
+    /// <param name="bucket">A top folder.</param>
+    /// <param name="prefix">Empty, or a folder with a slash at its end.</param>
+    /// <param name="pageSize">The most names of one folder to keep in memory. A larger folder is scanned several times.</param>
+    public IEnumerable<StoredKey> List(string bucket, string prefix, int pageSize)
+    {
+        SortedSet<Step> page = new(StepOrder);
+        do
+        {
+            Step? after = page.Count > 0 ? page.Max : null;
+            if (ReadPage(Path.Join(bucket, prefix), after, page, pageSize) is { } problem)
+            {
+                // The prefix sorts before the keys that earlier pages returned, so it cannot follow them.
+                yield return after is null ? new StoredKey(prefix) { Problems = { problem } } : throw new IOException(problem);
+            }
+
+            foreach (StoredKey key in page.SelectMany(step => Visit(bucket, prefix + step.Name, step.Kind, pageSize)))
+            {
+                yield return key;
+            }
+        }
+        while (page.Count == pageSize);
+    }
+
+    /// <summary>Decides what a listing does with a name in a folder.</summary>
+    protected abstract Step[] Plan(FolderEntry entry);
+
+    private IEnumerable<StoredKey> Visit(string bucket, string key, StepKind kind, int pageSize) => kind switch
+    {
+        StepKind.Key => [Read(bucket, key)],
+        StepKind.Folder => List(bucket, key, pageSize),
+        StepKind.Shards when drives.Any(drive => HasMetadata(Path.Join(drive.Root, bucket, key))) => [],
+        StepKind.Shards => [new StoredKey(key) { Notes = { "The folder holds shards without an xl.meta, so they belong to no object." } }],
+        _ => [new StoredKey(key) { Problems = { "This file or link is not an object of MinIO. Move it off the drives." } }],
+    };
+
+    private static bool HasMetadata(string dataFolder) =>
+        File.Exists(Path.Join(dataFolder, "..", XlMeta.FileName)) || File.Exists(Path.Join(dataFolder, XlMeta.LegacyFileName));
+
+    /// <summary>Fills the page with the next steps of a folder. Returns a reason if failures may hide some of them.</summary>
+    private string? ReadPage(string folder, Step? after, SortedSet<Step> page, int pageSize)
+    {
+        page.Clear();
+        int listed = 0;
+        string? failure = null;
+        foreach (Drive drive in drives)
+        {
+            try
+            {
+                foreach (Step step in ListSteps(Path.Join(drive.Root, folder)))
+                {
+                    if ((after is null || StepOrder.Compare(step, after.Value) > 0) && page.Add(step) && page.Count > pageSize)
+                    {
+                        page.Remove(page.Max);
+                    }
+                }
+
+                listed += drive.IsHealing ? 0 : 1;
+            }
+            catch (Exception error) when (Decoding.IsReadFailure(error))
+            {
+                failure = $"The folder cannot be listed on enough drives. {error.Message}";
+            }
+        }
+
+        return listed < Half ? failure : null;
+    }
+
+    // A name that is not valid UTF-8 is listed with replacement characters, and cannot be opened under that name.
+    private IEnumerable<Step> ListSteps(string folder) => !DriveFiles.IsFolder(folder) ? [] : DriveFiles.List(folder).SelectMany(entry =>
+        (entry.IsLink && entry.IsFolder) || (entry.Name.Contains('\uFFFD') && !Path.Exists(Path.Join(folder, entry.Name)))
+            ? [new Step(entry.Name, StepKind.ForeignFile)]
+            : Plan(entry));
+
+    /// <summary>One step of a listing. The name of a folder ends in a slash, which sorts it where its keys belong.</summary>
+    protected readonly record struct Step(string Name, StepKind Kind);
+}

@@ -1,0 +1,118 @@
+using Cairn.MinioDrives.Formats;
+
+namespace Cairn.MinioDrives.Storage;
+
+/// <summary>Decides which versions exist, from the xl.meta files of an erasure set. A single drive is a set of one.</summary>
+/// <remarks>
+/// Invariants: an object exists if as many drives agree on it as it has data shards. A delete marker or an empty object needs half of
+/// the set. Any other entry is a leftover if most drives are known to lack it, and is reported as a possible loss otherwise.
+/// </remarks>
+internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveSet(drives, size)
+{
+    /// <summary>Replaces the slash at the end of a key.</summary>
+    private const string FolderSuffix = "__XLDIR__";
+
+    public override StoredKey Read(string bucket, string key)
+    {
+        StoredKey result = new(key);
+        List<VersionCopy> copies = [];
+        int unknown = Size;
+        string failure = "";
+        foreach (Drive drive in Drives)
+        {
+            string folder = Path.Join(drive.Root, bucket, key.EndsWith('/') ? key[..^1] + FolderSuffix : key);
+            try
+            {
+                copies.AddRange(ReadCopies(folder));
+                unknown -= drive.IsHealing ? 0 : 1;
+            }
+            catch (Exception error) when (Decoding.IsReadFailure(error))
+            {
+                failure = $" {folder}: {error.Message}";
+            }
+        }
+
+        if (failure != "" && (copies.Count == 0 || Size - unknown < Half))
+        {
+            (unknown >= Half ? result.Problems : result.Notes).Add($"Too few drives have readable metadata for this key.{failure}");
+        }
+
+        foreach (IGrouping<string, VersionCopy> version in copies.GroupBy(copy => copy.Entry.Id))
+        {
+            Decide(result, version, unknown, failure);
+        }
+
+        return result;
+    }
+
+    protected override Step[] Plan(FolderEntry entry) => entry switch
+    {
+        { IsFolder: true } when entry.Name.EndsWith(FolderSuffix, StringComparison.Ordinal) =>
+            [new(entry.Name[..^FolderSuffix.Length] + "/", StepKind.Key), new(entry.Name + "/", StepKind.Folder)],
+        { IsFolder: true } => [new(entry.Name, StepKind.Key), new(entry.Name + "/", StepKind.Folder)],
+        { Name: XlMeta.FileName or XlMeta.LegacyFileName or "xl.meta.bkp" or ".DS_Store" } => [],
+        _ when entry.Name.StartsWith("part.", StringComparison.Ordinal) && entry.Name.Any(char.IsAsciiDigit) => [new("", StepKind.Shards)],
+        _ => [new(entry.Name, StepKind.ForeignFile)],
+    };
+
+    private static List<VersionCopy> ReadCopies(string folder)
+    {
+        if (DriveFiles.Find(Path.Join(folder, XlMeta.FileName)) is { } file)
+        {
+            return XlMeta.Parse(file.Content).ConvertAll(entry => new VersionCopy(entry, folder, file.Modified));
+        }
+
+        return DriveFiles.IsFile(Path.Join(folder, XlMeta.LegacyFileName)) ? throw new InvalidDataException(XlMeta.LegacyReason) : [];
+    }
+
+    /// <summary>Finds the newest write of one version id that enough drives have. Every overwrite reuses the id "null".</summary>
+    private void Decide(StoredKey result, IEnumerable<VersionCopy> copies, int unknown, string failure)
+    {
+        IEnumerable<VersionCopy[]> writes =
+            from copy in copies
+            let entry = copy.Entry
+            orderby entry.ModifiedNs descending
+            group copy by (entry.ModifiedNs, entry.IsDeleteMarker, entry.DataFolder, entry.Scheme, string.Concat(entry.Parts)) into write
+            select write.ToArray();
+        foreach (VersionCopy[] write in writes)
+        {
+            VersionEntry entry = write[0].Entry;
+            int required = entry.Parts.Any(part => part.StoredSize > 0) ? entry.Scheme.DataShards : Half;
+            if (write.Length >= required)
+            {
+                Accept(result, write);
+                return;
+            }
+
+            string count = $"Version {entry.Id} is on only {write.Length} of {Size} drives";
+            if (write.Length + unknown >= Half && !entry.IsPurged)
+            {
+                result.Problems.Add($"{count}, but needs {required}. It is lost, or was deleted.{failure} Add any missing drives.");
+            }
+            else
+            {
+                result.Notes.Add($"{count}. It is a leftover of a deletion or a failed write.");
+            }
+        }
+    }
+
+    /// <summary>Takes the metadata that most drives have, because tags and locks change without a new modification time.</summary>
+    private static void Accept(StoredKey result, VersionCopy[] write)
+    {
+        VersionEntry[][] variants =
+            [.. write.Select(copy => copy.Entry).GroupBy(Summarize, (_, same) => same.ToArray()).OrderByDescending(same => same.Length)];
+        if (variants is [var first, var second, ..] && first.Length == second.Length)
+        {
+            result.Problems.Add(
+                $"The drives disagree about the tags, locks or other metadata of version {first[0].Id}, and there is no majority. "
+                + "The version may have been copied with outdated metadata. Add any missing drives, or omit the outdated ones.");
+        }
+
+        result.Versions.Add(new StoredVersion(variants[0][0], part => ShardReader.ReadBlocks(write, part)));
+    }
+
+    private static (string, bool, string) Summarize(VersionEntry entry) => (
+        string.Join('\n', entry.Headers.Where(header => header.Key != "x-amz-replication-status")),
+        entry.IsPurged,
+        entry.GetInternal("transition-status"));
+}

@@ -1,0 +1,23 @@
+using Cairn.MinioDrives.Formats;
+using Microsoft.Win32.SafeHandles;
+
+namespace Cairn.MinioDrives.Storage;
+
+/// <summary>One drive's copy of a version.</summary>
+/// <param name="Entry">The version's entry in the drive's xl.meta.</param>
+/// <param name="Folder">The folder of that file.</param>
+/// <param name="Modified">The modification time of that file, which shows whether the offset of an inline shard is still valid.</param>
+internal sealed record VersionCopy(VersionEntry Entry, string Folder, DateTime Modified)
+{
+    /// <summary>Opens the file with this drive's shards of a part, and returns the offset at which they start.</summary>
+    public (SafeFileHandle File, long Start) OpenShards(StoredPart part)
+    {
+        string path = Path.Join(Folder, Entry.DataFolder.ToString(), $"part.{part.Number}");
+
+        // Old releases did not mark inline data, and could leave outdated inline data beside a part file.
+        return Entry.InlineOffset is { } offset
+            && (Entry.Id == "null" || Entry.Internal.ContainsKey("inline-data") || !DriveFiles.IsFile(path))
+                ? (DriveFiles.Open(Path.Join(Folder, XlMeta.FileName), Modified), offset)
+                : (DriveFiles.Open(path), 0);
+    }
+}
