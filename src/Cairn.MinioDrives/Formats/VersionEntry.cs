@@ -20,8 +20,11 @@ internal sealed class VersionEntry
 
     public ErasureScheme Scheme { get; init; }
 
-    /// <summary>The shard that this drive holds, counted from 0.</summary>
-    public int ShardIndex { get; init; }
+    /// <summary>For each position in the set, the shard that belongs there, counted from 0.</summary>
+    public IReadOnlyList<int> Distribution { get; init; } = [];
+
+    /// <summary>The shard that this drive claims to hold. It is wrong after an object was copied onto itself.</summary>
+    public int ClaimedShard { get; init; }
 
     /// <summary>The offset of the shard in xl.meta, if it is stored there.</summary>
     public int? InlineOffset { get; set; }

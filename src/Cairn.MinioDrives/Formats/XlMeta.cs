@@ -83,10 +83,12 @@ internal static class XlMeta
             IsDeleteMarker = isMarker,
             DataFolder = fields.GetValueOrDefault("DDir").Uuid,
             Scheme = isMarker ? default : new ErasureScheme(fields["EcM"].Number32, fields["EcN"].Number32, fields["EcBSize"].Number32),
-            ShardIndex = isMarker ? 0 : fields["EcIndex"].Number32 - 1,
+            Distribution = fields.GetValueOrDefault("EcDist").ToList().ConvertAll(shard => shard.Number32 - 1),
+            ClaimedShard = fields.GetValueOrDefault("EcIndex").Number32 - 1,
             Parts = isMarker ? [] : ReadParts(fields),
         };
-        if (!isMarker && (!entry.Scheme.IsValid || (uint)entry.ShardIndex >= entry.Scheme.TotalShards || fields["EcAlgo"].Number != 1))
+        bool hasEachShard = entry.Distribution.Order().SequenceEqual(Enumerable.Range(0, entry.Scheme.TotalShards));
+        if (!isMarker && (!entry.Scheme.IsValid || !hasEachShard || fields["EcAlgo"].Number != 1))
         {
             throw new FormatException();
         }

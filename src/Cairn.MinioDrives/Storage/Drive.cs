@@ -14,6 +14,9 @@ internal sealed record Drive(string Root, string SystemFolder, Guid DeploymentId
     /// <summary>The ids of the drives in each erasure set of this drive's pool. The plain-file mode has no sets.</summary>
     public Guid[][] Sets { get; private init; } = [];
 
+    /// <summary>The index of the drive in its set.</summary>
+    public int Position => Sets.Max(set => Array.IndexOf(set, Id));
+
     /// <summary>Whether MinIO was still rebuilding the drive. If so, the absence of a file means nothing.</summary>
     public bool IsHealing { get; private init; }
 

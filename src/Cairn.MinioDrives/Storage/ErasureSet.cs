@@ -23,7 +23,7 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
             string folder = Path.Join(drive.Root, bucket, key.EndsWith('/') ? key[..^1] + FolderSuffix : key);
             try
             {
-                copies.AddRange(ReadCopies(folder));
+                copies.AddRange(ReadCopies(folder, drive.Position));
                 unknown -= drive.IsHealing ? 0 : 1;
             }
             catch (Exception error) when (Decoding.IsReadFailure(error))
@@ -55,11 +55,13 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
         _ => [new(entry.Name, StepKind.ForeignFile)],
     };
 
-    private static List<VersionCopy> ReadCopies(string folder)
+    private List<VersionCopy> ReadCopies(string folder, int position)
     {
         if (DriveFiles.Find(Path.Join(folder, XlMeta.FileName)) is { } file)
         {
-            return XlMeta.Parse(file.Content).ConvertAll(entry => new VersionCopy(entry, folder, file.Modified));
+            return XlMeta.Parse(file.Content).ConvertAll(entry => entry.IsDeleteMarker || entry.Scheme.TotalShards == Size
+                ? new VersionCopy(entry, folder, file.Modified, position)
+                : throw new InvalidDataException("The file xl.meta belongs to an erasure set of another size."));
         }
 
         return DriveFiles.IsFile(Path.Join(folder, XlMeta.LegacyFileName)) ? throw new InvalidDataException(XlMeta.LegacyReason) : [];
@@ -71,8 +73,9 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
         IEnumerable<VersionCopy[]> writes =
             from copy in copies
             let entry = copy.Entry
+            let layout = (entry.DataFolder, entry.Scheme, string.Join(',', entry.Distribution), string.Concat(entry.Parts))
             orderby entry.ModifiedNs descending
-            group copy by (entry.ModifiedNs, entry.IsDeleteMarker, entry.DataFolder, entry.Scheme, string.Concat(entry.Parts)) into write
+            group copy by (entry.ModifiedNs, entry.IsDeleteMarker, layout) into write
             select write.ToArray();
         foreach (VersionCopy[] write in writes)
         {

@@ -20,15 +20,19 @@ internal sealed class ShardReader : IDisposable
     private readonly ErasureScheme _scheme;
     private readonly (SafeFileHandle File, long Start)?[] _files;
 
-    private ShardReader(IEnumerable<VersionCopy> copies, StoredPart part)
+    private ShardReader(VersionCopy[] copies, StoredPart part)
     {
-        _copies = [.. copies.OrderBy(copy => copy.Entry.ShardIndex)];
         _part = part;
-        _scheme = _copies[0].Entry.Scheme;
+        _scheme = copies[0].Entry.Scheme;
+
+        // A hash does not cover the shard's index. If a few drives claim another index than their position implies, their files may
+        // come from another drive. If most do, MinIO has overwritten the claims, and it goes by the position as well.
+        VersionCopy[] confirmed = Array.FindAll(copies, copy => copy.ShardIndex == copy.Entry.ClaimedShard);
+        _copies = [.. (confirmed.Length >= _scheme.DataShards ? confirmed : copies).OrderBy(copy => copy.ShardIndex)];
         _files = new (SafeFileHandle, long)?[_copies.Length];
     }
 
-    public static IEnumerable<ReadOnlyMemory<byte>> ReadBlocks(IEnumerable<VersionCopy> copies, StoredPart part)
+    public static IEnumerable<ReadOnlyMemory<byte>> ReadBlocks(VersionCopy[] copies, StoredPart part)
     {
         using ShardReader reader = new(copies, part);
         ErasureScheme scheme = reader._scheme;
@@ -50,14 +54,11 @@ internal sealed class ShardReader : IDisposable
         string failure = "";
         for (int copy = 0; copy < _copies.Length && present.Count < _scheme.DataShards; copy++)
         {
-            int index = _copies[copy].Entry.ShardIndex;
+            int index = _copies[copy].ShardIndex;
             try
             {
-                if (!present.Contains(index))
-                {
-                    ReadShard(copy, stripe.Slice(index * shardSize, shardSize), offset);
-                    present = present.With(index);
-                }
+                ReadShard(copy, stripe.Slice(index * shardSize, shardSize), offset);
+                present = present.With(index);
             }
             catch (Exception error) when (Decoding.IsReadFailure(error))
             {

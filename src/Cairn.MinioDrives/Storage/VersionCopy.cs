@@ -7,8 +7,11 @@ namespace Cairn.MinioDrives.Storage;
 /// <param name="Entry">The version's entry in the drive's xl.meta.</param>
 /// <param name="Folder">The folder of that file.</param>
 /// <param name="Modified">The modification time of that file, which shows whether the offset of an inline shard is still valid.</param>
-internal sealed record VersionCopy(VersionEntry Entry, string Folder, DateTime Modified)
+/// <param name="Position">The drive's position in its set.</param>
+internal sealed record VersionCopy(VersionEntry Entry, string Folder, DateTime Modified, int Position)
 {
+    public int ShardIndex => Entry.Distribution[Position];
+
     /// <summary>Opens the file with this drive's shards of a part, and returns the offset at which they start.</summary>
     public (SafeFileHandle File, long Start) OpenShards(StoredPart part)
     {

@@ -8,8 +8,8 @@ import tempfile
 from pathlib import Path
 
 import boto3
-from minio_store import ENCRYPTIONS, MIB, VARIABLES, Record, change, fill, put, record, run_minio
-from servers import PROGRAMS, REGION, ROOT_PASSWORD, ROOT_USER, Workspace, connect, find_port, is_listening, wait_until
+from minio_store import ENCRYPTIONS, MIB, MINIO, VARIABLES, Record, change, fill, put, record, run_minio
+from servers import REGION, ROOT_PASSWORD, ROOT_USER, Workspace, connect, find_port, is_listening, wait_until
 
 # Three data shards do not divide a block evenly.
 FIVE_DRIVES = ["d{1...5}"]
@@ -34,7 +34,7 @@ def add_customer_encrypted_object(workspace: Workspace) -> None:
     port, certificate = find_port(), str(workspace.folder / "public.crt")
     subject = ["-subj", "/CN=minio", "-addext", "subjectAltName=IP:127.0.0.1"]
     workspace.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", "private.key", "-out", certificate, *subject])
-    command: list[str | Path] = [PROGRAMS / "minio", "server", "--address", f"127.0.0.1:{port}", "--certs-dir", ".", *FIVE_DRIVES]
+    command: list[str | Path] = [MINIO, "server", "--address", f"127.0.0.1:{port}", "--certs-dir", ".", *FIVE_DRIVES]
     with workspace.serve(command, VARIABLES, lambda: is_listening(port)):
         store = boto3.Session(ROOT_USER, ROOT_PASSWORD).client("s3", REGION, endpoint_url=f"https://127.0.0.1:{port}", verify=certificate)
         put(store, "unreadable", "sse-c", 10, SSECustomerAlgorithm="AES256", SSECustomerKey="k" * 32)
@@ -65,13 +65,20 @@ def write_pools(workspace: Workspace) -> Record:
         return record(url)
 
 
+def write_single(workspace: Workspace) -> Record:
+    """Every feature on one drive. The committed sample comes from conda-forge's minio-server 2023.08.23.10.07.06."""
+    with run_minio(workspace, ["d1"]) as url:
+        fill(workspace, url, 0, large=False)
+        return record(url)
+
+
 def without_temporary_files(entry: tarfile.TarInfo) -> tarfile.TarInfo | None:
     return None if ".minio.sys/tmp" in entry.name or ".usage" in entry.name or ".metacache" in entry.name else entry
 
 
 def main() -> None:
-    writers = {"set": write_set, "pools": write_pools}
-    parser = argparse.ArgumentParser(description=__doc__)
+    writers = {"set": write_set, "pools": write_pools, "single": write_single}
+    parser = argparse.ArgumentParser(description=__doc__, epilog="MINIO_EXECUTABLE selects another release of MinIO.")
     parser.add_argument("layout", choices=writers)
     parser.add_argument("archive", help="the .tar.gz file to write")
     options = parser.parse_args()

@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import os
 import random
 from base64 import b64encode
 from collections.abc import Iterable, Iterator, Sequence
@@ -15,6 +16,7 @@ from servers import KEY, PROGRAMS, ROOT_PASSWORD, ROOT_USER, Document, S3Client,
 
 KIB, MIB = 1 << 10, 1 << 20
 THREADS = 4
+MINIO = os.environ.get("MINIO_EXECUTABLE", PROGRAMS / "minio")
 VARIABLES = {
     "MINIO_ROOT_USER": ROOT_USER,
     "MINIO_ROOT_PASSWORD": ROOT_PASSWORD,
@@ -79,7 +81,7 @@ def run_minio(workspace: Workspace, drives: Sequence[str], variables: dict[str, 
     """Runs MinIO on drives such as "d{1...4}". mc knows the server as "old"."""
     address = f"127.0.0.1:{find_port()}"
     workspace.environment["MC_HOST_old"] = f"http://{ROOT_USER}:{ROOT_PASSWORD}@{address}"
-    command: list[str | Path] = [PROGRAMS / "minio", "server", "--address", address, *drives]
+    command: list[str | Path] = [MINIO, "server", "--address", address, *drives]
     with workspace.serve(command, variables, lambda: fetch(f"http://{address}/minio/health/cluster") is not None):
         yield f"http://{address}"
 
@@ -152,10 +154,9 @@ def fill_versions(store: S3Client) -> None:
     put(store, "suspended", "history", 5)
     store.delete_object(Bucket="suspended", Key="deleted")
     put(store, "locked", "free", 6)
-    put(store, "locked", "held", 7)
-    store.put_object_legal_hold(Bucket="locked", Key="held", LegalHold={"Status": "ON"})
-    for mode in ["GOVERNANCE", "COMPLIANCE"]:
-        put(store, "locked", mode.lower(), 8, ObjectLockMode=mode, ObjectLockRetainUntilDate=FUTURE, ChecksumAlgorithm="CRC32")
+    locks = {mode.lower(): {"ObjectLockMode": mode, "ObjectLockRetainUntilDate": FUTURE} for mode in ["GOVERNANCE", "COMPLIANCE"]}
+    for key, lock in (locks | {"held": {"ObjectLockLegalHoldStatus": "ON"}}).items():
+        put(store, "locked", key, 8, ContentMD5=b64encode(hashlib.md5(create_content(key, 8)).digest()).decode(), **lock)
 
 
 def fill_settings(workspace: Workspace, store: S3Client) -> None:
