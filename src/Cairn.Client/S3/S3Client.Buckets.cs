@@ -112,10 +112,19 @@ public sealed partial class S3Client
             .With("max-keys", query.MaxKeys is { } limit ? Number(limit) : null);
         using HttpResponseMessage response = await SendAsync(request, cancellationToken);
         XElement root = await S3Xml.ReadAsync(response, cancellationToken);
+        string? next = S3Xml.OptionalText(root, "NextContinuationToken");
+
+        // Callers delete what a listing lacks, so no other response may pass for the end of one.
+        if (!root.Name.LocalName.StartsWith("List", StringComparison.Ordinal) || root.Name.LocalName == "ListAllMyBucketsResult"
+            || (S3Xml.Text(root, "IsTruncated") == "true" && string.IsNullOrEmpty(next)))
+        {
+            throw new HttpRequestException(HttpRequestError.InvalidResponse, "The response is not a ListObjectsV2 listing.");
+        }
+
         return new S3ObjectPage(
-            [.. root.Elements(Xmlns + "Contents").Select(ReadListedObject)],
-            [.. root.Elements(Xmlns + "CommonPrefixes").Select(p => WebUtility.UrlDecode(S3Xml.Text(p, "Prefix")))],
-            S3Xml.OptionalText(root, "NextContinuationToken"));
+            [.. root.Elements(root.Name.Namespace + "Contents").Select(ReadListedObject)],
+            [.. root.Elements(root.Name.Namespace + "CommonPrefixes").Select(p => WebUtility.UrlDecode(S3Xml.Text(p, "Prefix")))],
+            next);
     }
 
     // AWS and MinIO write a space as a plus sign.

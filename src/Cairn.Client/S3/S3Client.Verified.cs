@@ -43,7 +43,7 @@ public sealed partial class S3Client
 
     internal async Task<string> SendVerifiedAsync(S3Request request, bool acceptsOtherETags, CancellationToken cancellationToken)
     {
-        string expected = ComputeETag(request.Body.Span);
+        string expected = request.BodyMd5 is { } digest ? Convert.ToHexStringLower(digest) : ComputeETag(request.Body.Span);
         request.Headers.Add(new("content-md5", Convert.ToBase64String(Convert.FromHexString(expected))));
         using HttpResponseMessage response = await SendAsync(request, cancellationToken);
         string given = ETagOf(response);

@@ -9,10 +9,9 @@ public sealed class S3Object : IDisposable
     {
         _response = response;
         Content = content;
-        Description = S3ObjectDescription.From(response);
     }
 
-    public S3ObjectDescription Description { get; }
+    public S3ObjectDescription Description => field ??= S3ObjectDescription.From(_response);
 
     /// <summary>The bytes, in order, once.</summary>
     public Stream Content { get; }
@@ -20,6 +19,13 @@ public sealed class S3Object : IDisposable
     /// <summary>All headers of the answer as they came, with names in lower case.</summary>
     public Dictionary<string, string> GetHeaders() => _response.Headers.NonValidated.Concat(_response.Content.Headers.NonValidated)
         .ToDictionary(header => header.Key.ToLowerInvariant(), header => header.Value.ToString());
+
+    /// <summary>Returns one header of the response, or null if it is missing.</summary>
+    public string? FindHeader(string name) =>
+        _response.Headers.NonValidated.TryGetValues(name, out var values)
+        || _response.Content.Headers.NonValidated.TryGetValues(name, out values)
+            ? values.ToString()
+            : null;
 
     public void Dispose()
     {

@@ -21,6 +21,9 @@ internal sealed class S3Request(HttpMethod method, string bucket = "", string ke
 
     public ReadOnlyMemory<byte> Body { get; init; }
 
+    /// <summary>The MD5 digest of the body of a verified write. If it is set, the signature covers the body through Content-MD5.</summary>
+    public byte[]? BodyMd5 { get; set; }
+
     /// <summary>Takes the place of <see cref="Body"/>; its content is not signed.</summary>
     public Stream? Stream { get; init; }
 

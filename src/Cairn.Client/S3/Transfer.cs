@@ -49,9 +49,8 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
         int firstBytes = await source.MoveNextAsync() ? source.Current.Length : 0;
         if (firstBytes > 0 && firstBytes < sizeBytes)
         {
-            using CancellationTokenSource createLimit = StartTimeout(0, cancellationToken);
-            S3Upload upload = await client.CreateUploadAsync(bucket, key, headers, createLimit.Token);
-            await SendPartsAsync(upload, sizeBytes, source, cancellationToken);
+            await SendMultipartAsync(
+                key, headers, firstBytes, upload => SendPartsAsync(upload, sizeBytes, source, cancellationToken), cancellationToken);
             return;
         }
 
@@ -62,34 +61,33 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
             throw WrongSize(sizeBytes);
         }
 
-        using CancellationTokenSource limit = StartTimeout(sizeBytes, cancellationToken);
-        await client.SendVerifiedAsync(S3Client.PutRequestOf(bucket, key, content, headers), AcceptsOtherETags, limit.Token);
+        await SendVerifiedAsync(BuildPut(key, content, headers), cancellationToken);
     }
 
-    private static InvalidDataException WrongSize(long sizeBytes) => new($"the source did not deliver exactly {sizeBytes} bytes");
+    internal static InvalidDataException WrongSize(long sizeBytes) => new($"the source did not deliver exactly {sizeBytes} bytes");
 
-    /// <summary>Sends the current part of the source and all later ones. Then completes the upload, or aborts it on failure.</summary>
-    private async Task SendPartsAsync(
-        S3Upload upload, long sizeBytes, IAsyncEnumerator<ReadOnlyMemory<byte>> source, CancellationToken cancellationToken)
+    internal S3Request BuildPut(string key, ReadOnlyMemory<byte> content, IEnumerable<KeyValuePair<string, string>> headers) =>
+        S3Client.PutRequestOf(bucket, key, content, headers);
+
+    internal async Task<string> SendVerifiedAsync(S3Request request, CancellationToken cancellationToken)
     {
+        using CancellationTokenSource limit = StartTimeout(request.Body.Length, cancellationToken);
+        return await client.SendVerifiedAsync(request, AcceptsOtherETags, limit.Token);
+    }
+
+    /// <summary>Creates an upload and has its parts sent. Then completes it with their ETags, or aborts it on failure.</summary>
+    internal async Task SendMultipartAsync(
+        string key,
+        IEnumerable<KeyValuePair<string, string>> headers,
+        int partBytes,
+        Func<S3Upload, Task<List<string>>> sendParts,
+        CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource createLimit = StartTimeout(0, cancellationToken);
+        S3Upload upload = await client.CreateUploadAsync(bucket, key, headers, createLimit.Token);
         try
         {
-            int partBytes = source.Current.Length;
-            long sentBytes = 0;
-            List<string> eTags = [];
-            do
-            {
-                using CancellationTokenSource partLimit = StartTimeout(source.Current.Length, cancellationToken);
-                S3Request part = S3Client.PartRequestOf(upload, eTags.Count + 1, source.Current);
-                eTags.Add(await client.SendVerifiedAsync(part, AcceptsOtherETags, partLimit.Token));
-                sentBytes += source.Current.Length;
-            }
-            while (await source.MoveNextAsync());
-
-            if (sentBytes != sizeBytes)
-            {
-                throw WrongSize(sizeBytes);
-            }
+            List<string> eTags = await sendParts(upload);
 
             // Some servers need time to join the parts, so this request may take as long as a part.
             using CancellationTokenSource completeLimit = StartTimeout(partBytes, cancellationToken);
@@ -102,6 +100,22 @@ public sealed class Transfer(S3Client client, string bucket, Func<long, TimeSpan
             await Task.WhenAny(client.AbortUploadAsync(upload, abortLimit.Token));
             throw;
         }
+    }
+
+    /// <summary>Sends the current part of the source and all later ones.</summary>
+    private async Task<List<string>> SendPartsAsync(
+        S3Upload upload, long sizeBytes, IAsyncEnumerator<ReadOnlyMemory<byte>> source, CancellationToken cancellationToken)
+    {
+        long sentBytes = 0;
+        List<string> eTags = [];
+        do
+        {
+            eTags.Add(await SendVerifiedAsync(S3Client.PartRequestOf(upload, eTags.Count + 1, source.Current), cancellationToken));
+            sentBytes += source.Current.Length;
+        }
+        while (await source.MoveNextAsync());
+
+        return sentBytes == sizeBytes ? eTags : throw WrongSize(sizeBytes);
     }
 
     private CancellationTokenSource StartTimeout(long bytes, CancellationToken cancellationToken)
