@@ -1,3 +1,5 @@
+using Cairn.Cli.Credentials;
+
 namespace Cairn.Cli.Dev;
 
 /// <summary>Runs a cluster of child processes until it is told to stop.</summary>
@@ -22,7 +24,10 @@ internal sealed class DevCluster(DevPlan plan, TextWriter output)
         try
         {
             await WaitReadyAsync(stop);
+            using LocalNode? note = LocalNode.TryAnnounce(
+                plan.SecretsFile, Enumerable.Range(1, plan.Nodes).Select(node => plan.EndpointOf(node).ToString()));
             await TellAsync(secrets); // (3)
+            await all;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

@@ -15,6 +15,9 @@ internal static class ArgumentProblems
     // Everything behind it is a value.
     private const string EndOfOptions = "--";
 
+    // A single dash stands for standard input or output.
+    private const string StandardStream = "-";
+
     /// <param name="parsed">The result of parsing.</param>
     /// <param name="arguments">What was parsed, as the process got it.</param>
     /// <returns>Empty when the command can run.</returns>
@@ -41,7 +44,7 @@ internal static class ArgumentProblems
                 && token.Value.StartsWith(child is OptionResult ? "--" : "-", StringComparison.Ordinal)))
             .Select(token => token.Value);
         IEnumerable<string> unmatched = parsed.UnmatchedTokens.Where(token => token.StartsWith('-'));
-        return values.Concat(unmatched).Where(words.Contains);
+        return values.Concat(unmatched).Where(word => word != StandardStream && words.Contains(word));
     }
 
     private static string Describe(string word, string[] known)

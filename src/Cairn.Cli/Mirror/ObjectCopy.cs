@@ -60,18 +60,10 @@ internal sealed class ObjectCopy(S3Location source, S3Location target, Action<st
 
     private async Task<Dictionary<string, string>> ReadHeadersAsync(string name, S3Object original, CancellationToken cancellationToken)
     {
-        Dictionary<string, string> all = original.GetHeaders();
-        Dictionary<string, string> kept = all
-            .Where(header => ContentHeaders.Names.Contains(header.Key) || header.Key.StartsWith(MetadataPrefix, StringComparison.Ordinal))
-            .ToDictionary();
+        Dictionary<string, string> kept = await ContentHeaders.ReadForCopyAsync(original, source.Prefix + name, _tags, cancellationToken);
         if (original.Description.Metadata.Sum(entry => Encoding.UTF8.GetByteCount(entry.Key + entry.Value)) <= MaxMetadataBytes)
         {
             kept[MetadataPrefix + SourceTag] = original.Description.ETag.Trim('"');
-        }
-
-        if (await _tags.ReadAsync(source.Prefix + name, version: null, all, cancellationToken) is { } tags)
-        {
-            kept["x-amz-tagging"] = tags;
         }
 
         return kept;

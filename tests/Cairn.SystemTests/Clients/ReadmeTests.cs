@@ -31,9 +31,10 @@ public sealed class ReadmeTests
         string session = ReadCommands("## First session").Replace(
             AddressOfReadme, $"127.0.0.1:{node.Port}", StringComparison.Ordinal);
 
-        var result = (await shell.RunAsync(["-c", "shopt -s expand_aliases; set -e\n" + session])).EnsureSuccess();
+        var result = (await shell.RunAsync(["-c", "set -e\n" + session])).EnsureSuccess();
 
-        Assert.Contains(result.Lines, line => line.EndsWith("20000 cairn.jpg", StringComparison.Ordinal));
+        Assert.Equal(2, result.Lines.Count(line => line.EndsWith("20000 cairn.jpg", StringComparison.Ordinal)));
+        Assert.Contains("1 compared, 0 different", result.Errors, StringComparison.Ordinal);
         Assert.Contains("0 differences found", result.Errors, StringComparison.Ordinal);
         Assert.Contains(result.Lines, line => line.StartsWith("get ", StringComparison.Ordinal));
     }

@@ -1,0 +1,120 @@
+using System.CommandLine;
+using System.Globalization;
+using Cairn.Cli.Output;
+using Cairn.Cli.Remote;
+using Cairn.Cli.Transfers;
+using Cairn.Client.S3;
+
+namespace Cairn.Cli.Commands.Objects;
+
+/// <summary><c>cairn ls</c> and <c>cairn du</c>. The columns of ls are those of the AWS CLI.</summary>
+internal static class ListCommand
+{
+    public static Command BuildList()
+    {
+        ObjectCommand command = new(new CommandWithExamples(
+            "ls",
+            "Lists the buckets, or the objects whose keys start with a prefix.",
+            [new("List the buckets", "cairn ls"), new("List everything below a prefix", "cairn ls --recursive s3://photos/2026/")]));
+        Argument<string?> url = command.AddArgument<string?>("URL", "s3://BUCKET or s3://BUCKET/PREFIX.", ArgumentArity.ZeroOrOne);
+        Option<bool> recursive = command.AddFlag("--recursive", "List all keys, instead of grouping them at the next slash.", "-r");
+        Option<bool> readable = AddReadable(command);
+        return command.WithJson().Build(session => session.Parsed.GetValue(url) is { } text and not Operand.Scheme
+            ? ListObjectsAsync(session, Operand.ParseRemote(text), session.Parsed.GetValue(recursive), session.Parsed.GetValue(readable))
+            : ListBucketsAsync(session));
+    }
+
+    public static Command BuildUsage()
+    {
+        ObjectCommand command = new(new CommandWithExamples(
+            "du",
+            "Adds up the sizes of the current objects below a prefix, or in each bucket.",
+            [new("Show the size of all videos", "cairn du -H s3://photos --include '*.mp4'")]));
+        Argument<string?> url = command.AddArgument<string?>("URL", "s3://BUCKET or s3://BUCKET/PREFIX.", ArgumentArity.ZeroOrOne);
+        Option<bool> readable = AddReadable(command);
+        return command.WithJson().WithFilter().Build(async session =>
+        {
+            IEnumerable<Operand> folders = session.Parsed.GetValue(url) is { } text and not Operand.Scheme
+                ? [Operand.ParseRemote(text)]
+                : (await ReadBucketsAsync(session)).Select(bucket => new Operand(bucket.Name, ""));
+            foreach (Operand folder in folders)
+            {
+                await session.TryAsync(folder, () => AddUpAsync(session, folder, session.Parsed.GetValue(readable)));
+            }
+        });
+    }
+
+    private static Option<bool> AddReadable(ObjectCommand command) =>
+        command.AddFlag("--human-readable", "Show sizes in KiB, MiB and GiB instead of bytes.", "-H");
+
+    private static Task<IReadOnlyList<S3Bucket>> ReadBucketsAsync(ObjectSession session) =>
+        session.Client.ListBucketsAsync(session.Token).WaitAsync(RemoteCall.Timeout);
+
+    private static async Task ListBucketsAsync(ObjectSession session)
+    {
+        foreach (S3Bucket bucket in await ReadBucketsAsync(session))
+        {
+            session.Print(
+                $"{Format(bucket.CreatedAt)} {bucket.Name}",
+                () => new() { ["type"] = "bucket", ["name"] = bucket.Name, ["createdAt"] = bucket.CreatedAt.UtcDateTime });
+        }
+    }
+
+    private static async Task ListObjectsAsync(ObjectSession session, Operand operand, bool isRecursive, bool isReadable)
+    {
+        S3ListQuery query = new() { Prefix = operand.Path, Delimiter = isRecursive ? null : "/" };
+        int hidden = isRecursive ? 0 : operand.Parent.Path.Length;
+        bool hasEntries = false;
+        do
+        {
+            S3ObjectPage page = await session.Client.ListObjectsAsync(operand.Bucket!, query, session.Token).WaitAsync(RemoteCall.Timeout);
+            foreach (string prefix in page.CommonPrefixes)
+            {
+                session.Print($"{"PRE",30} {prefix[hidden..]}", () => new() { ["type"] = "prefix", ["key"] = prefix });
+            }
+
+            foreach (S3ListedObject listed in page.Objects)
+            {
+                session.Print($"{Format(listed.ModifiedAt)} {Format(listed.Size, isReadable),10} {listed.Key[hidden..]}", () => new()
+                {
+                    ["type"] = "object",
+                    ["key"] = listed.Key,
+                    ["size"] = listed.Size,
+                    ["etag"] = listed.ETag.Trim('"'),
+                    ["modifiedAt"] = listed.ModifiedAt.UtcDateTime,
+                });
+            }
+
+            hasEntries |= page.Objects.Count + page.CommonPrefixes.Count > 0;
+            query = query with { ContinuationToken = page.ContinuationToken };
+        }
+        while (!string.IsNullOrEmpty(query.ContinuationToken));
+
+        if (!hasEntries && operand.Path.Length > 0)
+        {
+            throw new FileNotFoundException($"{operand}: no key starts with this prefix");
+        }
+    }
+
+    private static async Task AddUpAsync(ObjectSession session, Operand folder, bool isReadable)
+    {
+        using ITree tree = session.OpenTree(folder);
+        (long objects, long bytes) = (0, 0);
+        await session.RunWithProgressAsync(async () =>
+        {
+            await foreach (TreeEntry entry in tree.ListAsync(isSorted: false, session.Token))
+            {
+                (objects, bytes) = (objects + 1, bytes + entry.Size);
+                session.Report.CountHandled(1);
+            }
+        });
+        session.Print(
+            $"{Format(bytes, isReadable),-14} {objects,9} {(objects == 1 ? "object " : "objects")}  {tree.Describe("")}",
+            () => new() { ["path"] = tree.Describe(""), ["objects"] = objects, ["size"] = bytes });
+    }
+
+    private static string Format(DateTimeOffset time) => time.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture);
+
+    private static string Format(long bytes, bool isReadable) =>
+        isReadable ? ByteSize.Format(bytes) : bytes.ToString(CultureInfo.InvariantCulture);
+}

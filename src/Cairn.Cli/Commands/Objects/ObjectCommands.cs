@@ -1,0 +1,14 @@
+using System.CommandLine;
+
+namespace Cairn.Cli.Commands.Objects;
+
+/// <summary>The commands for buckets and objects, which work with any S3 server.</summary>
+internal static class ObjectCommands
+{
+    public static List<Command> Build() =>
+    [
+        ListCommand.BuildList(), CopyCommand.BuildCopy(), SyncCommand.BuildSync(), CopyCommand.BuildMove(), RemoveCommand.Build(),
+        CopyCommand.BuildCat(), StatCommand.Build(), BucketCommand.BuildCreate(), BucketCommand.BuildDelete(), ListCommand.BuildUsage(),
+        PresignCommand.Build(), SyncCommand.BuildDiff(), ReadyCommand.Build(), CompletionCommand.Build(),
+    ];
+}

@@ -1,0 +1,66 @@
+namespace Cairn.Cli.Commands.Objects;
+
+/// <summary>An argument that names a local path, or a key or prefix in a bucket.</summary>
+/// <param name="Bucket">The bucket, or null for a local path.</param>
+/// <param name="Path">The key, the prefix or the local path.</param>
+/// <param name="Server">The second server if the argument is an HTTP URL, and otherwise null.</param>
+internal sealed record Operand(string? Bucket, string Path, Uri? Server = null)
+{
+    public const string Scheme = "s3://";
+
+    public bool IsLocal => Bucket is null;
+
+    public bool IsPipe => IsLocal && Path == "-";
+
+    /// <summary>The last segment of the path, which is empty if the path ends with a slash.</summary>
+    public string Name => Path[(Path.LastIndexOf('/') + 1)..];
+
+    public Operand Parent => this with { Path = IsLocal && Name == Path ? "." : Path[..^Name.Length] };
+
+    /// <summary>The path as a folder. It ends with a slash, so that "logs" does not include "logs-old".</summary>
+    public string Prefix => Name.Length == 0 ? Path : Path + "/";
+
+    public bool IsFolder => Name.Length == 0 || (IsLocal && !IsPipe && Directory.Exists(Path));
+
+    /// <summary>Parses a local path, an s3:// URL, whose key is taken literally, or an HTTP URL, whose key is percent-encoded.</summary>
+    public static Operand Parse(string text)
+    {
+        if (text.Split("://", 2) is not [var scheme, var rest] || !Uri.CheckSchemeName(scheme))
+        {
+            return text.Length == 0 || text.StartsWith("s3:", StringComparison.OrdinalIgnoreCase)
+                ? throw new UsageException($"'{text}' is neither a path nor a URL such as s3://BUCKET/KEY")
+                : new Operand(null, text);
+        }
+
+        if (scheme is "s3" or "S3")
+        {
+            return ParseKey(rest, server: null);
+        }
+
+        return rest.Split('/', 2) is [var host, var path] && !path.AsSpan().ContainsAny('?', '#')
+            && Uri.TryCreate($"{scheme}://{host}", UriKind.Absolute, out Uri? server)
+            && server is { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/", Fragment: "" }
+            ? ParseKey(Uri.UnescapeDataString(path), server)
+            : throw new UsageException("expected s3://BUCKET/KEY, or https://HOST/BUCKET/KEY without a password or a query");
+    }
+
+    /// <summary>Parses an argument that must be an s3:// URL.</summary>
+    public static Operand ParseRemote(string text) => Parse(text) is { IsLocal: false, Server: null } operand
+        ? operand
+        : throw new UsageException($"{text}: expected a URL that starts with s3://, such as s3://photos");
+
+    /// <summary>Parses an s3:// URL that must have a key.</summary>
+    public static Operand ParseObject(string text) => ParseRemote(text) is { Path.Length: > 0 } operand
+        ? operand
+        : throw new UsageException($"{text} names a bucket, but this needs an object such as s3://photos/cat.jpg");
+
+    public override string ToString() => IsLocal ? Path : $"{Server?.ToString() ?? Scheme}{Bucket}/{Path}";
+
+    private static Operand ParseKey(string text, Uri? server)
+    {
+        string[] parts = text.Split('/', 2);
+        return parts[0] is [not '.', ..] && parts[0].All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '.' or '-' or '_')
+            ? new Operand(parts[0], parts.ElementAtOrDefault(1) ?? "", server)
+            : throw new UsageException($"'{parts[0]}' is not a bucket name; use lowercase letters, digits, dots and hyphens");
+    }
+}

@@ -1,0 +1,174 @@
+using System.Net;
+using Cairn.Cli.Remote;
+using Cairn.Client.S3;
+using Cairn.Primitives.Checksums;
+
+namespace Cairn.Cli.Transfers.Buckets;
+
+/// <summary>The objects below a prefix.</summary>
+internal sealed class BucketTree : ITree
+{
+    private readonly string _url;
+    private readonly TransferOptions _options;
+    private readonly TransferReport _report;
+    private readonly ParallelTransfer _uploads;
+
+    /// <param name="location">The bucket and the prefix.</param>
+    /// <param name="server">The text before the bucket in messages, such as "s3://".</param>
+    /// <param name="options">The user's choices.</param>
+    /// <param name="report">Receives progress and warnings.</param>
+    public BucketTree(S3Location location, string server, TransferOptions options, TransferReport report)
+    {
+        (Location, _url, _options, _report) = (location, server + location, options, report);
+        Transfer transfer = new(location.Client, location.Bucket, _ => RemoteCall.Timeout) { AcceptsOtherETags = true };
+
+        // A part of an upload is held in memory as a whole, but a part of a download only one chunk at a time.
+        _uploads = new ParallelTransfer(transfer, Math.Max(1, options.Concurrency / 4), report.Advance);
+        MaxPartDownloads = Math.Max(1, options.Concurrency / 2);
+        PartDownloads = new SemaphoreSlim(MaxPartDownloads);
+        Tags = new TagReader(location.Client, location.Bucket, report.Warn);
+    }
+
+    public S3Location Location { get; }
+
+    public TagReader Tags { get; }
+
+    public Md5Combiner Hashes { get; } = new();
+
+    public int MaxPartDownloads { get; }
+
+    /// <summary>Limits the parts that all downloads read at once.</summary>
+    public SemaphoreSlim PartDownloads { get; }
+
+    public string Describe(string name) => _url + name;
+
+    public IAsyncEnumerable<TreeEntry> ListAsync(bool isSorted, CancellationToken cancellationToken) => Location
+        .ListAsync(cancellationToken)
+        .Where(listed => _options.Filter.Includes(listed.Key))
+        .Select(listed => new TreeEntry(listed.Key, listed.Size, listed.ModifiedAt, listed.ETag.Trim('"')));
+
+    public async Task<TreeEntry> StatAsync(string name, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
+        return await Location.Client.DescribeObjectAsync(Location.Bucket, Location.Prefix + name, limit.Token) is { } found
+            ? new TreeEntry(name, found.Length, found.ModifiedAt ?? DateTimeOffset.UtcNow, found.ETag.Trim('"'))
+            : throw new FileNotFoundException(name.Contains('*', StringComparison.Ordinal)
+                ? "there is no such object; to select objects by a pattern, use --recursive with --include"
+                : "there is no such object; check the name with cairn ls");
+    }
+
+    public ValueTask<ContentReader> OpenAsync(TreeEntry entry, CancellationToken cancellationToken) =>
+        OpenAsync(entry, _options.VerifiesDownloads, cancellationToken);
+
+    public async ValueTask<ContentReader> OpenAsync(TreeEntry entry, bool verifies, CancellationToken cancellationToken)
+    {
+        ObjectDownload download = new(this, Location.Prefix + entry.Name);
+        await download.OpenAsync(entry, verifies, cancellationToken);
+        if (verifies && !download.IsVerified)
+        {
+            _report.CountUnverified();
+        }
+
+        return download;
+    }
+
+    public async Task WriteAsync(string name, ContentReader content, CancellationToken cancellationToken)
+    {
+        Dictionary<string, string> headers = await content.ReadHeadersAsync(name, cancellationToken);
+        foreach ((string header, string value) in _options.Headers)
+        {
+            headers[header] = value;
+        }
+
+        await _uploads.SendAsync(Location.Prefix + name, headers, content.Size, content.FillAsync, cancellationToken);
+    }
+
+    /// <returns>False if the content has to pass through this process.</returns>
+    public async Task<bool> TryCopyOnServerAsync(BucketTree source, TreeEntry entry, string name, CancellationToken cancellationToken)
+    {
+        // CopyObject can keep or replace all metadata, but it cannot change one header.
+        if (source.Location.Client != Location.Client || entry.Size > S3Client.MaxCopyBytes
+            || _options.Headers.Keys.Any(ContentHeaders.IsStored))
+        {
+            return false;
+        }
+
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
+        await Location.Client.CopyObjectAsync(
+            (source.Location.Bucket, source.Location.Prefix + entry.Name),
+            (Location.Bucket, Location.Prefix + name),
+            _options.Headers,
+            limit.Token);
+        _report.Advance(entry.Size);
+        return true;
+    }
+
+    public async Task DeleteUnchangedAsync(TreeEntry entry, CancellationToken cancellationToken)
+    {
+        // This check protects the objects of servers that ignore the condition of the DELETE.
+        if ((await StatAsync(entry.Name, cancellationToken)).ETag != entry.ETag)
+        {
+            throw new IOException("the object was replaced in the meantime, so it was kept; run the command again");
+        }
+
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
+        try
+        {
+            await Location.Client.DeleteIfMatchAsync(Location.Bucket, Location.Prefix + entry.Name, $"\"{entry.ETag}\"", limit.Token);
+        }
+        catch (S3Exception unsupported) when (unsupported.Status == HttpStatusCode.NotImplemented)
+        {
+            await Location.Client.DeleteObjectAsync(Location.Bucket, Location.Prefix + entry.Name, limit.Token);
+        }
+    }
+
+    public async Task DeleteAsync(IReadOnlyList<TreeEntry> entries, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
+        string[] batch = [.. entries.Select(entry => Location.Prefix + entry.Name).Where(IsSafeInXml)];
+        ILookup<string, string> refusals =
+            (batch.Length == 0 ? [] : await Location.Client.DeleteObjectsAsync(Location.Bucket, batch, limit.Token))
+            .ToLookup(refusal => refusal.Key, refusal => refusal.Value);
+        foreach (TreeEntry entry in entries)
+        {
+            string key = Location.Prefix + entry.Name;
+            if ((IsSafeInXml(key) ? refusals[key].FirstOrDefault() : await TryDeleteAsync(key, limit.Token)) is { } code)
+            {
+                _report.Fail(Describe(entry.Name), $"the server refused to delete the object ({code})");
+            }
+            else
+            {
+                _report.Add(TreeDeletion.Action, Describe(entry.Name), entry.Size);
+            }
+        }
+    }
+
+    public void Flush()
+    {
+        // An object is durable when the server has acknowledged it.
+    }
+
+    public void Dispose()
+    {
+        _uploads.Dispose();
+        PartDownloads.Dispose();
+    }
+
+    /// <summary>XML parsers reject or rewrite control characters, and some trim spaces. A batch could then delete another key.</summary>
+    private static bool IsSafeInXml(string key) =>
+        key.AsSpan().Trim().Length == key.Length && !key.Any(unit => char.IsControl(unit) || unit >= '\ufffe');
+
+    /// <returns>The server's error code, or null on success.</returns>
+    private async Task<string?> TryDeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await Location.Client.DeleteObjectAsync(Location.Bucket, key, cancellationToken);
+            return null;
+        }
+        catch (S3Exception refused)
+        {
+            return refused.Code;
+        }
+    }
+}

@@ -1,0 +1,69 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using Cairn.Client.S3;
+using Cairn.Primitives.Checksums;
+
+namespace Cairn.Cli.Transfers.Buckets;
+
+/// <summary>Checks content against an ETag, which is given without quotes.</summary>
+/// <remarks>
+/// The ETag of a single PUT is the MD5 digest of the content. The ETag of a multipart upload is the digest of the digests of the parts,
+/// followed by a dash and their number.
+/// </remarks>
+internal static class ETagDigest
+{
+    private const int HexLength = 2 * Md5.DigestSize;
+
+    private static readonly SearchValues<char> HexDigits = SearchValues.Create("0123456789abcdefABCDEF");
+
+    /// <returns>Null if the ETag has neither form, or is the row of zeros that some gateways return for every object.</returns>
+    public static int? CountParts(string eTag)
+    {
+        ReadOnlySpan<char> hex = eTag.AsSpan(0, Math.Min(eTag.Length, HexLength));
+        if (hex.Length < HexLength || hex.ContainsAnyExcept(HexDigits) || !hex.ContainsAnyExcept('0'))
+        {
+            return null;
+        }
+
+        return eTag.AsSpan(HexLength) switch
+        {
+            [] => 1,
+            ['-', .. var count] when int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out int parts)
+                && parts is > 0 and <= Transfer.MaxParts => parts,
+            _ => null,
+        };
+    }
+
+    /// <summary>Whether the ETag belongs to parts with these concatenated digests.</summary>
+    public static bool Matches(string eTag, byte[] digests)
+    {
+        // Garage hashes the hexadecimal form of the digests.
+        string hex = Convert.ToHexStringLower(digests);
+        return eTag.Length == HexLength
+            ? eTag.Equals(hex, StringComparison.OrdinalIgnoreCase)
+            : eTag.StartsWith(S3Client.ComputeETag(digests), StringComparison.OrdinalIgnoreCase)
+                || eTag.StartsWith(S3Client.ComputeETag(Encoding.ASCII.GetBytes(hex)), StringComparison.OrdinalIgnoreCase);
+    }
+
+    /// <summary>Returns the concatenated digests of the parts. Their size is that of the content, or a multiple of a chunk.</summary>
+    public static async Task<byte[]> HashPartsAsync(ContentReader content, long partBytes, CancellationToken cancellationToken)
+    {
+        ArrayBufferWriter<byte> digests = new();
+        Md5 hash = new();
+        await content.CopyInOrderAsync(Append, cancellationToken);
+        return digests.WrittenSpan.ToArray();
+
+        void Append(ReadOnlyMemory<byte> bytes, long offset)
+        {
+            hash.Append(bytes.Span);
+            long end = offset + bytes.Length;
+            if (!bytes.IsEmpty && (end % partBytes == 0 || end == content.Size))
+            {
+                hash.WriteDigest(digests.GetSpan(Md5.DigestSize)[..Md5.DigestSize]);
+                digests.Advance(Md5.DigestSize);
+                hash.Reset();
+            }
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using Cairn.Cli.Remote;
+using Microsoft.Win32.SafeHandles;
+
+namespace Cairn.Cli.Transfers.Local;
+
+/// <summary>Reads a regular file, and fails at its end if it was modified in the meantime.</summary>
+internal sealed class FileContent : ContentReader
+{
+    private readonly SafeFileHandle _file;
+    private readonly TreeEntry _opened;
+    private long _position;
+
+    public FileContent(string path)
+    {
+        _file = FileCalls.Open(path);
+        _opened = FileCalls.Stat(_file).ToEntry(path);
+        Size = _opened.Size;
+    }
+
+    public override ValueTask<int> FillAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        int filled = 0;
+        while (filled < buffer.Length && RandomAccess.Read(_file, buffer.Span[filled..], _position) is > 0 and var length)
+        {
+            filled += length;
+            _position += length;
+        }
+
+        return _position > Size || (filled < buffer.Length && !FileCalls.Stat(_file).Matches(_opened))
+            ? throw new IOException("the file changed while it was read; run the command again")
+            : new(filled);
+    }
+
+    public override ValueTask<Dictionary<string, string>> ReadHeadersAsync(string targetKey, CancellationToken cancellationToken) =>
+        new(new Dictionary<string, string> { ["content-type"] = ContentTypes.Guess(_opened.Name) });
+
+    public override void Dispose() => _file.Dispose();
+}

@@ -1,0 +1,172 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+
+namespace Cairn.Cli.Transfers.Local;
+
+/// <summary>Creates and deletes files below one folder, and nowhere else.</summary>
+/// <remarks>
+/// Invariants: a name is resolved one segment at a time from the open root, without following links. A link that appears during the
+/// transfer therefore cannot redirect a write either. A file gets its name only after all of its content has been verified.
+/// Failure: a process that is killed may leave temporary files, which listings ignore.
+/// </remarks>
+/// <param name="root">The folder. It is created by the first write, and may itself be a link.</param>
+/// <param name="syncsEachFile">Whether every file must be durable when its write returns, and not only after Flush.</param>
+/// <param name="onWritten">Called with the number of bytes of each write.</param>
+internal sealed class FolderWriter(string root, bool syncsEachFile, Action<long> onWritten) : IDisposable
+{
+    private const string DraftPrefix = ".cairn-download-";
+    private const int MaxNameBytes = 255;
+
+    /// <summary>A few files are synced one by one. For more, one sync of the file system is faster.</summary>
+    private const int MaxSingleSyncs = 16;
+
+    /// <summary>A large file goes to the device in steps of this size during the download, which shortens the final sync.</summary>
+    private const int WritebackBytes = 32 << 20;
+
+    private readonly string _draftStem = DraftPrefix + RandomNumberGenerator.GetHexString(12, lowercase: true);
+    private readonly Lazy<SafeFileHandle> _root = new(() => OpenRoot(Path.GetFullPath(root)));
+
+    /// <summary>One open folder for each file system that has unsynced files.</summary>
+    private readonly ConcurrentDictionary<ulong, SafeFileHandle> _unsynced = [];
+    private long _files;
+
+    public static bool IsDraft(string fileName) => fileName.StartsWith(DraftPrefix, StringComparison.Ordinal);
+
+    public static bool IsFileName(string segment) => segment is not ("" or "." or "..")
+        && !segment.Contains('\0', StringComparison.Ordinal) && Encoding.UTF8.GetByteCount(segment) <= MaxNameBytes;
+
+    public async Task WriteAsync(string name, ContentReader content, CancellationToken cancellationToken)
+    {
+        bool isMarker = content.Size == 0 && name.EndsWith('/');
+        string[] segments = Split(isMarker ? name[..^1] : name);
+        long number = Interlocked.Increment(ref _files);
+        bool syncs = syncsEachFile || number <= MaxSingleSyncs;
+        using SafeFileHandle folder = OpenFolder(isMarker ? segments : segments.AsSpan(..^1), creates: true, syncs);
+        if (!isMarker)
+        {
+            await ReplaceAsync(folder, $"{_draftStem}-{number}", segments[^1], content, syncs, cancellationToken);
+        }
+
+        if (syncs)
+        {
+            RandomAccess.FlushToDisk(folder);
+        }
+        else
+        {
+            _unsynced.GetOrAdd(FileCalls.Stat(folder).Identity.Device, static (_, open) => OpenAgain(open), folder);
+        }
+    }
+
+    public void DeleteUnchanged(TreeEntry entry)
+    {
+        string[] segments = Split(entry.Name);
+        using SafeFileHandle folder = OpenFolder(segments.AsSpan(..^1), creates: false, syncs: false);
+        if (FileCalls.Find(folder, segments[^1], followsLink: true)?.Matches(entry) != true)
+        {
+            throw new IOException("the file has changed in the meantime, so it was not deleted; run the command again");
+        }
+
+        FileCalls.Delete(folder, segments[^1]);
+    }
+
+    public void Flush() => _unsynced.Values.ToList().ForEach(FileCalls.SyncFileSystem);
+
+    public void Dispose()
+    {
+        _unsynced.Values.ToList().ForEach(folder => folder.Dispose());
+        if (_root.IsValueCreated)
+        {
+            _root.Value.Dispose();
+        }
+    }
+
+    private static string[] Split(string name)
+    {
+        string[] segments = name.Split('/');
+        return Array.TrueForAll(segments, IsFileName)
+            ? segments
+            : throw new IOException("the key is not a safe path, because a segment is empty, '.', '..', too long or contains NUL; "
+                + "read the object with cairn cat, or leave it out with --exclude");
+    }
+
+    private static SafeFileHandle OpenRoot(string path)
+    {
+        path = Path.TrimEndingDirectorySeparator(path);
+        if (!Path.Exists(path))
+        {
+            using SafeFileHandle parent = OpenRoot(Path.GetDirectoryName(path)!);
+            Directory.CreateDirectory(path);
+            RandomAccess.FlushToDisk(parent);
+        }
+
+        return Directory.Exists(path) ? FileCalls.Open(path) : throw new IOException($"{path} is not a folder");
+    }
+
+    private static SafeFileHandle OpenAgain(SafeFileHandle folder) => FileCalls.TryOpenFolder(folder, ".") ?? throw FolderRemoved();
+
+    private static IOException FolderRemoved() => new("the folder was removed in the meantime");
+
+    private SafeFileHandle OpenFolder(ReadOnlySpan<string> segments, bool creates, bool syncs)
+    {
+        SafeFileHandle? folder = null;
+        foreach (string segment in segments)
+        {
+            using SafeFileHandle? previous = folder;
+            SafeFileHandle parent = previous ?? _root.Value;
+            folder = FileCalls.TryOpenFolder(parent, segment);
+            if (folder is null && creates)
+            {
+                FileCalls.EnsureFolder(parent, segment);
+            }
+
+            // A folder that exists may have just been created by another worker, which has not synced it yet.
+            folder ??= FileCalls.TryOpenFolder(parent, segment) ?? throw FolderRemoved();
+            if (syncs)
+            {
+                RandomAccess.FlushToDisk(parent);
+            }
+        }
+
+        return folder ?? OpenAgain(_root.Value);
+    }
+
+    private async Task ReplaceAsync(
+        SafeFileHandle folder, string draft, string name, ContentReader content, bool syncs, CancellationToken cancellationToken)
+    {
+        FileStatus? old = FileCalls.Find(folder, name, followsLink: false);
+        if (old is { IsFile: false })
+        {
+            throw new IOException($"the target {name} is a folder, a symbolic link or a device; only regular files are replaced");
+        }
+
+        using SafeFileHandle file = FileCalls.Create(folder, draft, old?.Permissions);
+        try
+        {
+            await content.CopyInAnyOrderAsync(Write, cancellationToken);
+            File.SetLastWriteTimeUtc(file, content.ModifiedAt?.UtcDateTime ?? DateTime.UtcNow);
+            if (syncs)
+            {
+                RandomAccess.FlushToDisk(file);
+            }
+
+            FileCalls.Rename(folder, draft, name);
+        }
+        catch (Exception)
+        {
+            FileCalls.Delete(folder, draft);
+            throw;
+        }
+
+        void Write(ReadOnlyMemory<byte> bytes, long offset)
+        {
+            RandomAccess.Write(file, bytes.Span, offset);
+            onWritten(bytes.Length);
+            if ((offset + bytes.Length) / WritebackBytes > offset / WritebackBytes)
+            {
+                FileCalls.StartWriteback(file);
+            }
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using Cairn.Cli.Transfers.Buckets;
+using Cairn.Cli.Transfers.Local;
+
+namespace Cairn.Cli.Transfers;
+
+/// <summary>Copies or moves entries from one tree to another.</summary>
+/// <remarks>Invariants: a move deletes a source only after its copy is durable, and only if the source has not changed.</remarks>
+internal sealed class TreeCopy(ITree source, ITree target, TransferOptions options, TransferReport report)
+{
+    private readonly string _action =
+        options.IsMove ? "move" : source is FolderTree ? "upload" : target is FolderTree ? "download" : "copy";
+
+    public Task CopyAllAsync(CancellationToken cancellationToken) => new EntryWorkers(options.Concurrency, report).RunAsync(
+        source.ListAsync(isSorted: false, cancellationToken).Select(entry =>
+        {
+            report.Expect(entry.Size);
+            return entry;
+        }),
+        entry => source.Describe(entry.Name),
+        (entry, token) => CopyAsync(entry, entry.Name, token),
+        cancellationToken);
+
+    public async Task CopyAsync(TreeEntry entry, string targetName, CancellationToken cancellationToken)
+    {
+        // The marker of the source's own prefix has no name in the target.
+        bool needsCopy = targetName.Length > 0 || !entry.IsFolderMarker;
+        if (needsCopy && !options.IsDryRun)
+        {
+            await WriteAsync(entry, targetName, cancellationToken);
+        }
+
+        if (options.IsMove && !options.IsDryRun)
+        {
+            if (!entry.IsFolderMarker && (await target.StatAsync(targetName, cancellationToken)).Size != entry.Size)
+            {
+                throw new IOException("the copy has a different size, so the source was kept; run the command again");
+            }
+
+            await source.DeleteUnchangedAsync(entry, cancellationToken);
+        }
+
+        report.Add(_action, source.Describe(entry.Name), entry.Size, target.Describe(targetName));
+    }
+
+    private async Task WriteAsync(TreeEntry entry, string targetName, CancellationToken cancellationToken)
+    {
+        if (targetName.Length == 0)
+        {
+            throw new IOException("the key is the prefix itself, so the copy would have no name; read the object with cairn cat");
+        }
+
+        if (source is not BucketTree from || target is not BucketTree to
+            || !await to.TryCopyOnServerAsync(from, entry, targetName, cancellationToken))
+        {
+            using ContentReader content = await source.OpenAsync(entry, cancellationToken);
+            await target.WriteAsync(targetName, content, cancellationToken);
+        }
+    }
+}
