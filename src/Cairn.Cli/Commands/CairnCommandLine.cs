@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using Cairn.Cli.Commands.Backup;
+using Cairn.Cli.Commands.Objects;
 using Cairn.Cli.Input;
 
 namespace Cairn.Cli.Commands;
@@ -60,6 +61,7 @@ public static class CairnCommandLine
             root.Add(command);
         }
 
+        ObjectCommands.Build().ForEach(root.Add);
         root.Add(BenchCommand.Build());
         root.Add(AdminCommand.Build());
         root.Add(ProvisioningCommands.BuildApply());

@@ -23,6 +23,9 @@ public sealed record S3ClientOptions
     /// <summary>True: endpoint/bucket/key. False: bucket.endpoint/key, which needs the names to resolve.</summary>
     public bool IsPathStyle { get; init; } = true;
 
+    /// <summary>Whether to connect directly, even if the environment names a proxy.</summary>
+    public bool BypassesProxy { get; init; }
+
     /// <summary>Connections at once; further requests wait for one.</summary>
     public int MaxConnections { get; init; } = 64;
 

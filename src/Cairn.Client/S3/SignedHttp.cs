@@ -11,7 +11,7 @@ namespace Cairn.Client.S3;
 /// <remarks>Concurrency: any caller. Failure: no answer at all is an <see cref="HttpRequestException"/>.</remarks>
 internal sealed class SignedHttp : IDisposable
 {
-    private const string UnsignedPayload = "UNSIGNED-PAYLOAD";
+    public const string UnsignedPayload = "UNSIGNED-PAYLOAD";
 
     private static readonly UriCreationOptions AsWritten = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
@@ -28,7 +28,7 @@ internal sealed class SignedHttp : IDisposable
             MaxConnectionsPerServer = options.MaxConnections,
             AllowAutoRedirect = false,
             UseCookies = false,
-            UseProxy = options.ConnectAsync is null,
+            UseProxy = options.ConnectAsync is null && !options.BypassesProxy,
             ConnectCallback = options.ConnectAsync is { } connect ? (_, cancellationToken) => connect(cancellationToken) : null,
             SslOptions = options.BuildTls(host: null),
             AutomaticDecompression = DecompressionMethods.None,
@@ -61,7 +61,7 @@ internal sealed class SignedHttp : IDisposable
         DateTimeOffset now = _options.Time.GetUtcNow();
         string host = _options.HostOf(request.Bucket);
         string path = BuildPath(request);
-        string payloadHash = request.Stream is not null
+        string payloadHash = request.Stream is not null || request.BodyMd5 is not null
             ? UnsignedPayload
             : Convert.ToHexStringLower(SHA256.HashData(request.Body.Span));
 
@@ -104,7 +104,7 @@ internal sealed class SignedHttp : IDisposable
         return message;
     }
 
-    private string BuildPath(S3Request request)
+    public string BuildPath(S3Request request)
     {
         string key = PercentEncoding.Encode(request.Key, keepSlash: true);
         return _options.IsPathStyle && request.Bucket.Length > 0

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Cairn.Cli;
+using Cairn.Cli.Credentials;
 using Cairn.Cluster.Security;
 using Cairn.Drives.Os;
 using Cairn.Objects.Formation;
@@ -38,6 +39,7 @@ internal static class NodeProcess
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
             await using Node node = await Node.StartAsync(model, root.Credential, logs, signals.Token); // (3)
+            using LocalNode? note = model.RootCredential is null ? LocalNode.TryAnnounce(model.CredentialsFile, node.Addresses) : null;
             await node.Startup.RunAsync(signals.Token);
             TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
             TextWriter output = model.HasStartSummary || root.IsNew ? Console.Out : TextWriter.Null;
