@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import os
 import random
 from base64 import b64encode
 from collections.abc import Iterable, Iterator, Sequence
@@ -15,6 +16,7 @@ from servers import KEY, PROGRAMS, ROOT_PASSWORD, ROOT_USER, Document, S3Client,
 
 KIB, MIB = 1 << 10, 1 << 20
 THREADS = 4
+MINIO = os.environ.get("MINIO_EXECUTABLE", PROGRAMS / "minio")
 VARIABLES = {
     "MINIO_ROOT_USER": ROOT_USER,
     "MINIO_ROOT_PASSWORD": ROOT_PASSWORD,
@@ -79,7 +81,7 @@ def run_minio(workspace: Workspace, drives: Sequence[str], variables: dict[str, 
     """Runs MinIO on drives such as "d{1...4}". mc knows the server as "old"."""
     address = f"127.0.0.1:{find_port()}"
     workspace.environment["MC_HOST_old"] = f"http://{ROOT_USER}:{ROOT_PASSWORD}@{address}"
-    command: list[str | Path] = [PROGRAMS / "minio", "server", "--address", address, *drives]
+    command: list[str | Path] = [MINIO, "server", "--address", address, *drives]
     with workspace.serve(command, variables, lambda: fetch(f"http://{address}/minio/health/cluster") is not None):
         yield f"http://{address}"
 
@@ -152,10 +154,9 @@ def fill_versions(store: S3Client) -> None:
     put(store, "suspended", "history", 5)
     store.delete_object(Bucket="suspended", Key="deleted")
     put(store, "locked", "free", 6)
-    put(store, "locked", "held", 7)
-    store.put_object_legal_hold(Bucket="locked", Key="held", LegalHold={"Status": "ON"})
-    for mode in ["GOVERNANCE", "COMPLIANCE"]:
-        put(store, "locked", mode.lower(), 8, ObjectLockMode=mode, ObjectLockRetainUntilDate=FUTURE, ChecksumAlgorithm="CRC32")
+    locks = {mode.lower(): {"ObjectLockMode": mode, "ObjectLockRetainUntilDate": FUTURE} for mode in ["GOVERNANCE", "COMPLIANCE"]}
+    for key, lock in (locks | {"held": {"ObjectLockLegalHoldStatus": "ON"}}).items():
+        put(store, "locked", key, 8, ContentMD5=b64encode(hashlib.md5(create_content(key, 8)).digest()).decode(), **lock)
 
 
 def fill_settings(workspace: Workspace, store: S3Client) -> None:
@@ -209,6 +210,18 @@ def fill(workspace: Workspace, url: str, objects: int, *, large: bool = True) ->
         list(threads.map(put_random, range(objects)))
     fill_settings(workspace, store)
     fill_identities(workspace)
+
+
+def change(workspace: Workspace, url: str) -> None:
+    """Changes a filled store in each way that a stale drive can miss."""
+    store = connect(url)
+    put(store, "plain", "clear/dir0", 21)
+    put(store, "versions", "history", 22)
+    store.delete_object(Bucket="plain", Key="clear/dir-1")
+    store.delete_object(Bucket="suspended", Key="deleted", VersionId="null")
+    store.put_object_tagging(Bucket="plain", Key="clear/dir/file", Tagging={"TagSet": [{"Key": "state", "Value": "changed"}]})
+    store.delete_bucket(Bucket="empty")
+    workspace.mc("tag", "set", "old/settings", "team=changed")
 
 
 def record_version(store: S3Client, bucket: str, listed: Document) -> Document:
@@ -267,11 +280,22 @@ def find_differences(path: str, expected: object, actual: object, ignore: Sequen
         yield f"{path}: expected {expected!r:.300}, found {actual!r:.300}"
 
 
+def round_dates(exact: Record) -> Record:
+    """Cairn lists whole seconds, as AWS does. Within one second, boto3 does not show how versions and delete markers interleave."""
+
+    def round_key(versions: list[Document]) -> list[Document]:
+        rounded = [version | {"LastModified": version["LastModified"].partition(".")[0]} for version in versions]
+        return sorted(rounded, key=lambda version: (version["IsLatest"], version["LastModified"], "ETag" in version), reverse=True)
+
+    return {name: bucket | {"keys": {key: round_key(value) for key, value in bucket["keys"].items()}} for name, bucket in exact.items()}
+
+
 def compare(expected: Record, url: str, ignore: Sequence[str] = ()) -> list[str]:
     """Lists how the server differs from the record, apart from the ignored fields. It does not look at further buckets, or at quotas."""
     store = connect(url)
     names = {bucket["Name"] for bucket in store.list_buckets()["Buckets"]}
-    return list(find_differences("", expected, {name: record_bucket(store, name) for name in expected if name in names}, ignore))
+    actual = {name: record_bucket(store, name) for name in expected if name in names}
+    return list(find_differences("", round_dates(expected), round_dates(actual), ignore))
 
 
 def check_identities(url: str) -> list[str]:
