@@ -4,7 +4,7 @@ using System.Text;
 namespace Cairn.Cli.Output;
 
 /// <summary>Shows text that others chose, such as keys of objects, so that it cannot steer the terminal or pass for a line.</summary>
-internal static class SafeText
+public static class SafeText
 {
     /// <returns>The text, with control and format characters as \u{...} and each backslash twice.</returns>
     public static string Of(string text)

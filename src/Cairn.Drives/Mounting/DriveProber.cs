@@ -21,6 +21,12 @@ public static class DriveProber
     {
         try
         {
+            string? root = NestedDrive.FindRoot(path);
+            if (root is not null && !PathStatus.IsEntry(path))
+            {
+                return ProbeRoot(root) with { Path = path };
+            }
+
             if (PathStatus.Find(path) is not { } status)
             {
                 return PathStatus.IsEntry(path)
@@ -37,7 +43,7 @@ public static class DriveProber
             DriveProbe found = PathStatus.IsFile(format)
                 ? new DriveProbe(path, DriveFinding.Formatted, DriveFormatCodec.Decode(File.ReadAllBytes(format)))
                 : ProbeUnformatted(path);
-            return found with { IsMountPoint = MountPoints.Contains(path), MountPoint = MountPoints.Over(path) };
+            return found with { IsMountPoint = MountPoints.Contains(root ?? path), MountPoint = MountPoints.Over(path) };
         }
         catch (DriveIoException e)
         {
@@ -48,6 +54,18 @@ public static class DriveProber
             return Unusable(
                 path, AccessAdvice.For(path) ?? $"it cannot be read ({e.Message}); check the device and the permissions");
         }
+    }
+
+    /// <summary>A nested drive that does not exist yet may be created in an empty folder, or beside the files of another store.</summary>
+    private static DriveProbe ProbeRoot(string root)
+    {
+        if (OtherStores.Select(store => store.Folder).Append(NestedDrive.FolderName).Any(name => PathStatus.IsFolder($"{root}/{name}")))
+        {
+            return new(root, DriveFinding.Empty) { IsMountPoint = MountPoints.Contains(root), MountPoint = MountPoints.Over(root) };
+        }
+
+        DriveProbe found = Probe(root);
+        return found.Format is null ? found : Unusable(root, $"{root} is a drive of another store");
     }
 
     private static DriveProbe ProbeUnformatted(string path)
@@ -65,9 +83,11 @@ public static class DriveProber
     }
 
     private static string DescribeFiles(string[] names) =>
-        OtherStores.FirstOrDefault(store => names.Contains(store.Folder)).Product is { } product
-            ? $"it is a {product} drive, which Cairn neither reads nor changes; specify an empty folder, and copy the objects "
-                + "over S3 (docs/operating/migrate.md)"
+        names.Contains(NestedDrive.FolderName)
+            ? "it was converted from a MinIO drive, and can be used only by a single node with the other drives of that conversion"
+        : OtherStores.FirstOrDefault(store => names.Contains(store.Folder)).Product is { } product
+            ? $"it is a {product} drive; a new single node converts such drives if you set CAIRN_CONVERT_MINIO=on. Otherwise, specify "
+                + "an empty folder, and copy the data with 'cairn migrate' (docs/operating/migrate.md)"
             : "it is neither empty nor a Cairn drive, and its files may still be needed; "
                 + "specify an empty folder, or move the files elsewhere";
 

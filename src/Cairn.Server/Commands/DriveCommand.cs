@@ -16,9 +16,10 @@ internal static class DriveCommand
 
     public static Command Build()
     {
-        var command = new Command("drive", "Checks a stopped node's drives that may have lost writes, and marks them as usable.");
+        var command = new Command("drive", "Checks and accepts drives that may have lost writes, or removes MinIO's files from drives.");
         command.Add(BuildCheck());
         command.Add(BuildAccept());
+        command.Add(RemoveMinioCommand.Build());
         return command;
     }
 

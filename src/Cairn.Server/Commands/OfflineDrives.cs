@@ -1,4 +1,5 @@
 using Cairn.Cluster.Topology;
+using Cairn.Drives.Mounting;
 
 namespace Cairn.Server.Commands;
 
@@ -17,9 +18,12 @@ internal static class OfflineDrives
                 return false;
             }
 
-            paths.AddRange(expanded.Select(Path.GetFullPath));
+            paths.AddRange(expanded.Select(Path.GetFullPath).Select(Locate));
         }
 
         return true;
     }
+
+    // After a conversion in place, users keep naming the folders that they gave to MinIO.
+    private static string Locate(string path) => Directory.Exists(NestedDrive.PathIn(path)) ? NestedDrive.PathIn(path) : path;
 }

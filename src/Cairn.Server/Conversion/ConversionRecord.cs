@@ -1,0 +1,30 @@
+namespace Cairn.Server.Conversion;
+
+/// <summary>The state of a conversion, which each drive keeps in the file .cairn/conversion.json.</summary>
+/// <remarks>
+/// Invariant: the records of all drives are finished before the first client is served. One finished record therefore forbids any
+/// further conversion.
+/// </remarks>
+internal sealed record ConversionRecord
+{
+    public const int CurrentVersion = 1;
+
+    public required int Version { get; init; }
+
+    /// <summary>The time at which the comparison ended, or null if the conversion is unfinished.</summary>
+    public required DateTimeOffset? Finished { get; init; }
+
+    /// <summary>While the conversion is unfinished, this is a digest of the files and secrets that it started with.</summary>
+    public string? Inputs { get; init; }
+
+    /// <summary>Whether the comparison passed and nothing was left out.</summary>
+    public bool IsComplete { get; init; }
+
+    public string? ReportPath { get; init; }
+
+    /// <summary>The fingerprint of each top folder of MinIO on this drive. It is null if the drive joined the store later.</summary>
+    public SortedDictionary<string, string>? Folders { get; init; }
+
+    /// <summary>The result of <see cref="MinioFiles.ReadLastActivity"/> when the fingerprints last matched.</summary>
+    public DateTime LastActivity { get; init; }
+}
