@@ -1,5 +1,7 @@
+using Cairn.Backup;
+using Cairn.Backup.Format;
+using Cairn.Backup.Runs;
 using Cairn.Cli.Backup.Buckets;
-using Cairn.Cli.Backup.Format;
 using Cairn.Client.Admin;
 
 namespace Cairn.Cli.Backup;
@@ -128,7 +130,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
 
             KeyCapture capture = new(bucket, draft.Packs, start, progress);
             var results = new (SavedVersion[] Versions, bool IsWhole)[batch.Length];
-            await Parallel.ForAsync(0, batch.Length, KeyPair.InParallel(cancellationToken), async (index, token) =>
+            await Parallel.ForAsync(0, batch.Length, BackupWorkers.InParallel(cancellationToken), async (index, token) =>
             {
                 KeyPair pair = batch[index];
                 pair = changes is null ? pair : pair with { Listed = await KeyCapture.ListAsync(bucket, pair.Key, token) };
@@ -153,7 +155,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
         return draft;
     }
 
-    private BackupRun Checkpoint() => _run with { IsCheckpoint = true, Summary = $"checkpoint after {progress}" };
+    private BackupRun Checkpoint() => _run with { IsCheckpoint = true, Summary = $"checkpoint after {progress.Describe()}" };
 
     private BackupRun Finish(Dictionary<string, string> settings, string method) => _run with
     {
@@ -164,6 +166,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
             ? _run.Settings
             : [.. _run.Settings, new(start, settings)],
         Unread = [.. _unread],
-        Summary = $"saved {progress} by {method}" + (progress.FailureCount > 0 ? $"; {progress.FailureCount} keys NOT saved" : ""),
+        Summary = $"saved {progress.Describe()} by {method}"
+            + (progress.FailureCount > 0 ? $"; {progress.FailureCount} keys NOT saved" : ""),
     };
 }

@@ -1,6 +1,8 @@
 using System.Globalization;
+using Cairn.Backup;
+using Cairn.Backup.Format;
+using Cairn.Backup.Runs;
 using Cairn.Cli.Backup.Buckets;
-using Cairn.Cli.Backup.Format;
 using Cairn.Cli.Output;
 using Cairn.Client.S3;
 
@@ -77,7 +79,7 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
                 .Where(history => history.Key.Length > 0),
             exists ? target.ListAsync(options.NewPrefix, isFewWanted: false, cancellationToken) : AsyncEnumerable.Empty<S3ListedVersion>(),
             cancellationToken);
-        await Parallel.ForEachAsync(pairs, KeyPair.InParallel(cancellationToken), RestoreAsync);
+        await Parallel.ForEachAsync(pairs, BackupWorkers.InParallel(cancellationToken), RestoreAsync);
 
         await SetAsync(setsUp ? [.. settings.Keys.Where(name => settings[name] != first[name])] : [], settings, cancellationToken);
         if (setsUp && target.Name == archive.Bucket)

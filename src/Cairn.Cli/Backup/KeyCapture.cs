@@ -1,5 +1,6 @@
+using Cairn.Backup;
+using Cairn.Backup.Format;
 using Cairn.Cli.Backup.Buckets;
-using Cairn.Cli.Backup.Format;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
-using Cairn.Cli.Backup.Format;
+using Cairn.Backup;
+using Cairn.Backup.Format;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Backup;
@@ -7,9 +8,6 @@ namespace Cairn.Cli.Backup;
 /// <summary>What the backup and the bucket have under one key, each with the oldest version first.</summary>
 internal sealed record KeyPair(string Key, SavedVersion[] Saved, S3ListedVersion[] Listed)
 {
-    /// <summary>Keys that are worked on at once. Each holds a block and perhaps a pack in memory.</summary>
-    public const int Workers = 8;
-
     /// <summary>Walks a catalogue and a listing side by side.</summary>
     public static async IAsyncEnumerable<KeyPair> JoinAsync(
         IAsyncEnumerable<KeyHistory> histories,
@@ -43,7 +41,4 @@ internal sealed record KeyPair(string Key, SavedVersion[] Saved, S3ListedVersion
     /// <summary>Turns the listing of a key round. A version that is replaced between two pages may be listed twice.</summary>
     public static S3ListedVersion[] OldestFirst(IEnumerable<S3ListedVersion> listed) =>
         [.. listed.DistinctBy(version => version.Id).Reverse()];
-
-    public static ParallelOptions InParallel(CancellationToken cancellationToken) =>
-        new() { MaxDegreeOfParallelism = Workers, CancellationToken = cancellationToken };
 }

@@ -12,8 +12,8 @@ internal static partial class RestoredSettings
     public static readonly string[] BeforeObjects =
         [Versioning, ObjectLock, "encryption", "ownershipControls", "publicAccessBlock", "tagging", "cors"];
 
-    /// <summary>These would refuse, announce or expire what is restored. A copy under another name does not get them.</summary>
-    public static readonly string[] AfterObjects = ["policy", "notification", "lifecycle", "quota"];
+    /// <summary>These would refuse, publish or expire what is restored. A copy under another name does not get them.</summary>
+    public static readonly string[] AfterObjects = ["policy", "notification", "lifecycle", "website", "quota"];
 
     public static readonly string[] All = [.. BeforeObjects, .. AfterObjects];
 

@@ -14,7 +14,7 @@ namespace Cairn.Federation.Members;
 /// </remarks>
 internal sealed class Membership(SiteContext site) : ISharedItems
 {
-    private const string RosterDocument = ReplicaCatalog.SharedDocumentPrefix + "roster";
+    public const string RosterDocument = ReplicaCatalog.SharedDocumentPrefix + "roster";
     private const string StandingDocument = "sites/standing";
 
     /// <summary>Every site talks to every other one.</summary>

@@ -58,6 +58,18 @@ internal static class AuditRecord
         End(trail, json);
     }
 
+    public static void Write(AuditTrail trail, AuditedTask task, string id)
+    {
+        using Utf8JsonWriter json = Begin(trail, id);
+        WriteText(json, "name"u8, task.Name);
+        json.WriteStartObject("parameters"u8);
+        WriteText(json, "target"u8, task.Target);
+        json.WriteEndObject();
+        int status = task.IsSuccess ? StatusCodes.Status200OK : StatusCodes.Status500InternalServerError;
+        WriteAnswer(json, task.IsSuccess ? null : "Failed", status, received: 0, task.SizeBytes, task.Elapsed);
+        End(trail, json);
+    }
+
     /// <summary>Writes a record up to the inside of its object "api".</summary>
     private static Utf8JsonWriter Begin(AuditTrail trail, string requestId)
     {

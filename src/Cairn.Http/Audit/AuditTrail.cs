@@ -20,4 +20,6 @@ public sealed record AuditTrail(AuditLog Log, string Deployment, string Node, Ti
     public void End(ApiCall call, AuditEntry entry) => AuditRecord.Write(this, call, entry);
 
     public void End(TableCallRecord call) => AuditRecord.Write(this, call, _ids.Next());
+
+    public void Record(AuditedTask task) => AuditRecord.Write(this, task, _ids.Next());
 }

@@ -126,11 +126,14 @@ internal sealed class SlotReader(StoreEngine engine, BucketCatalog buckets, Site
         return collector.Written;
     }
 
-    private sealed class Collector(int size) : PipeWriter
+    /// <summary>Collects the bytes of a read in memory.</summary>
+    internal sealed class Collector(int size) : PipeWriter
     {
         private readonly ArrayBufferWriter<byte> _bytes = new(Math.Max(1, size));
 
         public ReadOnlyMemory<byte> Written => _bytes.WrittenMemory;
+
+        public void Clear() => _bytes.ResetWrittenCount();
 
         public override void Advance(int bytes) => _bytes.Advance(bytes);
 

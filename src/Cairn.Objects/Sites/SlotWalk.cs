@@ -83,7 +83,8 @@ internal sealed class SlotWalk(StoreEngine engine, BucketCatalog buckets, SiteRe
         return ([.. rows.Select(row => new KeptIntent(RegisterNames.OfObject(hidden, row.Key), row.Value))], next);
     }
 
-    private async ValueTask<(List<(string Key, RegisterValue Value)> Rows, WalkCursor? Next)> ListAsync(
+    /// <summary>Lists one page of the versions in a bucket, by key and newest first.</summary>
+    public async ValueTask<(List<(string Key, RegisterValue Value)> Rows, WalkCursor? Next)> ListAsync(
         BucketId bucket, string prefix, WalkCursor cursor, int limit, CancellationToken cancellationToken)
     {
         RegisterPage page = (await engine.Quorum.ListAsync(

@@ -42,7 +42,7 @@ internal sealed class StagedWrite(DataStore data, RegisterKey register, Ballot b
         return true;
     }
 
-    public RegisterDraft DraftOf(VersionId slot, SharedWrite write, Lineage lineage)
+    public RegisterDraft DraftOf(VersionId slot, SharedWrite write, Lineage? lineage)
     {
         DataPiece[] pieces = [.. _pieces.Select(staged => staged.Piece)];
         return new RegisterDraft

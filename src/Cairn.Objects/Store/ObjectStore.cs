@@ -1,4 +1,5 @@
 using Cairn.Drives.Bays;
+using Cairn.Objects.Backups;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Changes;
@@ -83,6 +84,7 @@ public sealed class ObjectStore : IAsyncDisposable
         {
             Buckets = new BucketItems(engine, site, _catalog, _settings, _buckets, _bucketRemoval),
         };
+        Exact = new ExactCopies(engine, _catalog, site, _requirement);
         ObjectWrites writes = Replicas.ClientWrites;
 
         _keys = new ObjectKeys(parts.MasterKeys, engine.Environment.Entropy, _requirement);
@@ -165,6 +167,9 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>The state that the store shares with other sites.</summary>
     public ReplicaCatalog Replicas { get; }
+
+    /// <summary>Reads and writes records and data exactly as they are stored, for the backup of the whole store.</summary>
+    public ExactCopies Exact { get; }
 
     /// <summary>Enables a feature if every node supports it. This prevents a rollback to releases without that feature.</summary>
     /// <returns>Null on success; otherwise a sentence with the obstacle and the remedy.</returns>

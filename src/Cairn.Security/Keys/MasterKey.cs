@@ -17,6 +17,7 @@ public sealed class MasterKey(string name, byte[] key)
     private const int FingerprintBytes = 8;
 
     private readonly SecretKey _key = new(key);
+    private readonly byte[] _secret = key;
     private volatile bool _isPrepared;
 
     public MasterKeyDescription Description { get; } =
@@ -28,6 +29,9 @@ public sealed class MasterKey(string name, byte[] key)
         get => _isPrepared;
         set => _isPrepared = value;
     }
+
+    /// <summary>Formats the key, with its secret, as a line of a key file.</summary>
+    internal string Export() => $"{name}:{Convert.ToBase64String(_secret)}";
 
     internal WrappedKey Wrap(string place, ReadOnlySpan<byte> dataKey, IEntropy entropy) =>
         new(name, KeyOf(place).Seal(Kind, place, dataKey, entropy));

@@ -45,6 +45,9 @@ public sealed class MasterKeyring(StoreEnvironment environment) : IMasterKeys
         return [.. used.Keys.Where(key => key.Unused is null && Find(key.Name)?.Description.Fingerprint != key.Fingerprint)];
     }
 
+    /// <summary>Returns the keys, with their secrets, as the lines of a key file. Only an encrypted backup may receive them.</summary>
+    public string[] Export() => Array.ConvertAll(_state.Keys, key => key.Export());
+
     public MasterKeyReport GetReport()
     {
         KeyState state = _state;

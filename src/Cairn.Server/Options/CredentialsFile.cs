@@ -63,7 +63,8 @@ internal static class CredentialsFile
             $"{path} does not hold a root credential; restore it, or remove it to generate a new one");
     }
 
-    private static void Write(string path, RootCredential credential, string note) => StateFile.Put(
+    /// <summary>Writes the file durably. The note is empty or consists of comment lines.</summary>
+    public static void Write(string path, RootCredential credential, string note) => StateFile.Put(
         path,
         Encoding.UTF8.GetBytes(
             $"{note}{ServerSettings.RootUser.EnvironmentName}={credential.User}\n"

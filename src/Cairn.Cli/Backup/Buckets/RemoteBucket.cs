@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Text;
+using Cairn.Backup;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
 using Cairn.Client.Admin;

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Cairn.Backup;
+using Cairn.Backup.Format;
+using Cairn.Backup.Runs;
 using Cairn.Cli.Backup;
-using Cairn.Cli.Backup.Format;
 using Cairn.Cli.Output;
 
 namespace Cairn.Cli.Commands.Backup;
@@ -79,7 +81,7 @@ internal static class BackupCommand
         {
             BackupRun run = await backup.ReadRunAsync(archive, parsed.GetValue(number), token);
             await BackupCheck.RunAsync(archive, run, progress, token);
-            return $"run {run.Number} at {BackupTime.Format(run.Time)}: {progress} are intact"
+            return $"run {run.Number} at {BackupTime.Format(run.Time)}: {progress.Describe()} are intact"
                 + (progress.FailureCount > 0 ? $"; {progress.FailureCount} versions CANNOT be restored" : "");
         }));
         command.Add(number);
@@ -106,6 +108,12 @@ internal static class BackupCommand
     private static async Task<string> DescribeAsync(
         OpenBackup backup, BucketArchive archive, bool withRuns, CancellationToken cancellationToken)
     {
+        if (archive.Bucket == BucketArchive.WholeStore)
+        {
+            BackupRun newest = await backup.ReadRunAsync(archive, number: null, cancellationToken);
+            return await DescribeStoreAsync(archive, newest, cancellationToken);
+        }
+
         if (withRuns && await archive.ListRunsAsync(cancellationToken) is [_, ..] numbers)
         {
             TextTable table = new("RUN", "TIME", "SUMMARY");
@@ -131,6 +139,26 @@ internal static class BackupCommand
             ? "the first run has not finished"
             : $"from {BackupTime.Format(first)} to {BackupTime.Format(run.Time)}, run {run.Number}"
                 + (run.Unread.Length > 0 ? "; some keys are NOT saved, see 'cairn backup verify'" : "");
+    }
+
+    private static async Task<string> DescribeStoreAsync(BucketArchive archive, BackupRun run, CancellationToken cancellationToken)
+    {
+        RestorePoint[] points = await RestorePoint.ListAsync(archive, run, cancellationToken).ToArrayAsync(cancellationToken);
+        if (points.Length == 0)
+        {
+            return "the first run has not finished";
+        }
+
+        TextTable table = new("RESTORE POINT", "RUN STARTED", "STATE");
+        foreach (RestorePoint point in points.TakeLast(ShownRuns))
+        {
+            string state = point.FailureCount == 0 ? "complete" : $"{point.FailureCount} items NOT saved";
+            table.Add(point.Name, BackupTime.Format(point.Time), state);
+        }
+
+        table.Write(Console.Out);
+        return $"a whole store with {points.Length} restore points from {points[0].Name} to {points[^1].Name}; "
+            + "restore it with 'cairn server --restore-from'";
     }
 
     private static void Set(Command command, Func<ParseResult, OpenBackup, string[], CancellationToken, Task<int>> action)

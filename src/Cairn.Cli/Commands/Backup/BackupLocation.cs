@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Cairn.Cli.Backup;
-using Cairn.Cli.Backup.Files;
-using Cairn.Cli.Backup.Format;
+using Cairn.Backup;
+using Cairn.Backup.Files;
+using Cairn.Backup.Format;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
 using Cairn.Client.S3;
@@ -38,8 +38,7 @@ internal sealed class BackupLocation(string name)
         string? text = parsed.GetValue(_keyFile) is { } file
             ? await File.ReadAllTextAsync(file)
             : Environment.GetEnvironmentVariable(KeyVariable);
-        byte[] secret = new byte[BackupKey.SecretBytes];
-        if (!Convert.TryFromBase64String(text ?? "", secret, out int length) || length != secret.Length)
+        if (BackupKey.TryParse(text) is not { } key)
         {
             return Refuse($"--key-file or {KeyVariable}: expected 32 bytes in base64; generate them with 'openssl rand -base64 32'");
         }
@@ -48,11 +47,10 @@ internal sealed class BackupLocation(string name)
         if (place.Length > 0 && !place.Contains("://", StringComparison.Ordinal))
         {
             string folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(place));
-            return await RunAsync(new OpenBackup(name, folder, new FolderFiles(folder), new BackupKey(secret)), action);
+            return await RunAsync(new OpenBackup(name, folder, new FolderFiles(folder), key), action);
         }
 
-        if (!Uri.TryCreate(place, UriKind.Absolute, out Uri? url)
-            || url is not { Scheme: "http" or "https", UserInfo: "", Query: "", Fragment: "" } || url.AbsolutePath.Trim('/').Length == 0)
+        if (S3Files.TryParseUrl(place) is not { } url)
         {
             return Refuse("BACKUP: expected a directory, or a URL such as https://backup:9000/bucket/folder, without a password");
         }
@@ -64,8 +62,8 @@ internal sealed class BackupLocation(string name)
 
         using S3Client client = new(far);
         var side = S3Location.Parse(client, Uri.UnescapeDataString(url.AbsolutePath));
-        S3Files files = new(side, warning => Console.Error.WriteLine($"cairn {name}: {warning}"));
-        return await RunAsync(new OpenBackup(name, $"{url.Authority}/{side}", files, new BackupKey(secret)) { Side = side }, action);
+        S3Files files = new(client, url, warning => Console.Error.WriteLine($"cairn {name}: {warning}"));
+        return await RunAsync(new OpenBackup(name, $"{url.Authority}/{side}", files, key) { Side = side }, action);
     }
 
     public int Refuse(string message)

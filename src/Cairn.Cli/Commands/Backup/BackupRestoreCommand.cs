@@ -1,7 +1,8 @@
 using System.CommandLine;
+using Cairn.Backup;
+using Cairn.Backup.Format;
 using Cairn.Cli.Backup;
 using Cairn.Cli.Backup.Buckets;
-using Cairn.Cli.Backup.Format;
 using Cairn.Cli.Commands.Admin;
 using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
@@ -74,6 +75,11 @@ internal sealed class BackupRestoreCommand
             return _location.Refuse($"--at: expected {Times}");
         }
 
+        if (source.Bucket == BucketArchive.WholeStore)
+        {
+            return _location.Refuse("to restore a whole store, start its nodes on empty drives with 'cairn server --restore-from BACKUP'");
+        }
+
         if (!BucketArchive.IsBucketName(source.Bucket) || !BucketArchive.IsBucketName(target.Bucket))
         {
             return _location.Refuse("SOURCE and --to: expected BUCKET or BUCKET/FOLDER; use --endpoint to specify the store");
@@ -84,8 +90,8 @@ internal sealed class BackupRestoreCommand
             BackupRun run = await backup.ReadRunAsync(archive, parsed.GetValue(_number), cancellationToken);
             BucketRestore restore = new(archive, new RemoteBucket(client, admin, target.Bucket, progress.Tell), options, progress);
             await restore.RunAsync(run, cancellationToken);
-            return $"{(options.IsApplied ? "restored" : "would restore")} {progress} as of {BackupTime.Format(options.Time ?? run.Time)} "
-                + $"to {target}; {restore.EqualCount} keys already match"
+            return $"{(options.IsApplied ? "restored" : "would restore")} {progress.Describe()} "
+                + $"as of {BackupTime.Format(options.Time ?? run.Time)} to {target}; {restore.EqualCount} keys already match"
                 + (restore.ExtraCount == 0 ? ""
                     : $"; {restore.ExtraCount} objects did not exist then and are {(options.MayRemove ? "removed" : "kept (no --remove)")}")
                 + (progress.FailureCount > 0 ? $"; {progress.FailureCount} FAILED" : "")

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Diagnostics;
+using Cairn.Backup;
+using Cairn.Backup.Format;
 using Cairn.Cli.Backup;
 using Cairn.Cli.Backup.Buckets;
-using Cairn.Cli.Backup.Format;
 using Cairn.Cli.Commands.Admin;
 using Cairn.Cli.Remote;
 using Cairn.Client.Admin;

@@ -1,6 +1,7 @@
+using Cairn.Backup;
+using Cairn.Backup.Files;
+using Cairn.Backup.Format;
 using Cairn.Cli.Backup;
-using Cairn.Cli.Backup.Files;
-using Cairn.Cli.Backup.Format;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
 
@@ -33,7 +34,8 @@ internal sealed class OpenBackup(string command, string place, IBackupFiles file
         number is not null
             ? await archive.ReadRunAsync(number.Value, cancellationToken)
             : await archive.FindNewestRunAsync(cancellationToken)
-                ?? throw new BackupException($"There is no backup of this bucket in {place}. 'cairn backup list' shows its buckets.");
+                ?? throw new BackupException($"There is no backup of this bucket in {place}. 'cairn backup list' shows its buckets. "
+                + $"To restore a whole-store backup ({BucketArchive.WholeStore}), use 'cairn server --restore-from'.");
 
     /// <summary>Does a piece of work for each bucket, with a line of progress. A bucket that fails does not stop the others.</summary>
     /// <param name="buckets">Their names.</param>
@@ -46,13 +48,13 @@ internal sealed class OpenBackup(string command, string place, IBackupFiles file
         {
             try
             {
-                BackupProgress progress = new(Console.Out.WriteLine);
+                BackupProgress progress = new(message => Console.WriteLine(SafeText.Of(message)));
                 Task<string> summary = work(Open(bucket), progress);
                 using (ProgressLine line = new(Console.Error, Console.IsErrorRedirected))
                 {
                     while (await Task.WhenAny(summary, Task.Delay(ProgressPeriod)) != summary)
                     {
-                        line.Show($"{bucket}: {progress.KeyCount} keys scanned; {progress} so far");
+                        line.Show($"{bucket}: {progress.KeyCount} keys scanned; {progress.Describe()} so far");
                     }
                 }
 

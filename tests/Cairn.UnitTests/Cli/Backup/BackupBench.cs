@@ -1,5 +1,7 @@
+using Cairn.Backup;
+using Cairn.Backup.Format;
+using Cairn.Backup.Runs;
 using Cairn.Cli.Backup;
-using Cairn.Cli.Backup.Format;
 
 namespace Cairn.UnitTests.Cli.Backup;
 

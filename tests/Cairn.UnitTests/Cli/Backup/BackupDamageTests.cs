@@ -1,7 +1,9 @@
 using System.Text;
+using Cairn.Backup;
+using Cairn.Backup.Files;
+using Cairn.Backup.Format;
+using Cairn.Backup.Runs;
 using Cairn.Cli.Backup;
-using Cairn.Cli.Backup.Files;
-using Cairn.Cli.Backup.Format;
 using Cairn.UnitTests.Tidy;
 using Xunit;
 

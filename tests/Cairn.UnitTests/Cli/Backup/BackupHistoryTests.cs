@@ -1,5 +1,6 @@
+using Cairn.Backup;
+using Cairn.Backup.Format;
 using Cairn.Cli.Backup;
-using Cairn.Cli.Backup.Format;
 using Xunit;
 
 namespace Cairn.UnitTests.Cli.Backup;

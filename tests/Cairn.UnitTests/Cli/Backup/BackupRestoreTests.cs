@@ -1,3 +1,4 @@
+using Cairn.Backup;
 using Cairn.Cli.Backup;
 using Xunit;
 

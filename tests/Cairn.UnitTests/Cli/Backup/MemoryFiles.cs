@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Cairn.Cli.Backup.Files;
+using Cairn.Backup.Files;
 
 namespace Cairn.UnitTests.Cli.Backup;
 

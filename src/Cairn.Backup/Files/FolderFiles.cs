@@ -1,0 +1,119 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+
+namespace Cairn.Backup.Files;
+
+/// <summary>A backup in a folder.</summary>
+/// <remarks>Failure: a killed process may leave a file that ends in .tmp, which pruning removes.</remarks>
+public sealed class FolderFiles(string root) : IBackupFiles
+{
+    private readonly Lock _naming = new();
+
+    public async Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+    {
+        string path = Path.Combine(root, name);
+        string folder = Path.GetDirectoryName(path)!;
+        string draft = $"{path}.{Guid.NewGuid():N}.tmp";
+        try
+        {
+            EnsureFolder(folder);
+            using (SafeFileHandle file = File.OpenHandle(draft, FileMode.CreateNew, FileAccess.Write))
+            {
+                await RandomAccess.WriteAsync(file, content, 0, cancellationToken);
+                RandomAccess.FlushToDisk(file);
+            }
+
+            bool isNew = TryName(draft, path, isContested: name.StartsWith("runs/", StringComparison.Ordinal));
+            Flush(folder);
+            return isNew;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new BackupException($"The backup cannot be written: {failure.Message.TrimEnd('.')}. Earlier runs are intact.");
+        }
+        finally
+        {
+            if (File.Exists(draft))
+            {
+                File.Delete(draft);
+            }
+        }
+    }
+
+    public async Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using FileStream file = new(Path.Combine(root, name), FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
+            byte[] content = new byte[Math.Clamp(file.Length - offset, 0, length)];
+            file.Position = offset;
+            await file.ReadExactlyAsync(content, cancellationToken);
+            return content;
+        }
+        catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    public IAsyncEnumerable<(string Name, long Size)> ListAsync(string prefix, CancellationToken cancellationToken)
+    {
+        int slash = prefix.LastIndexOf('/');
+        DirectoryInfo folder = new(Path.Combine(root, prefix[..slash]));
+        return (folder.Exists ? folder.EnumerateFiles(prefix[(slash + 1)..] + "*", SearchOption.AllDirectories) : [])
+            .Where(file => file.Exists)
+            .Select(file => (Path.GetRelativePath(root, file.FullName).Replace(Path.DirectorySeparatorChar, '/'), file.Length))
+            .ToAsyncEnumerable();
+    }
+
+    public Task DeleteAsync(string name, CancellationToken cancellationToken)
+    {
+        File.Delete(Path.Combine(root, name));
+        return Task.CompletedTask;
+    }
+
+    private bool TryName(string draft, string path, bool isContested)
+    {
+        lock (_naming)
+        {
+            // File.Move looks first and renames then, so two processes could both take the name of a run.
+            using SafeFileHandle? turn = isContested
+                ? File.OpenHandle(Path.Combine(root, "lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None)
+                : null;
+            if (File.Exists(path))
+            {
+                return false;
+            }
+
+            File.Move(draft, path);
+            return true;
+        }
+    }
+
+    private static void EnsureFolder(string folder)
+    {
+        if (!Directory.Exists(folder) && Path.GetDirectoryName(folder) is { } parent)
+        {
+            EnsureFolder(parent);
+            Directory.CreateDirectory(folder);
+            Flush(parent);
+        }
+    }
+
+    /// <summary>Makes the names in a folder durable. The runtime refuses to open folders.</summary>
+    private static void Flush(string folder)
+    {
+        if (!OperatingSystem.IsWindows())
+        {
+            int descriptor = Open(Encoding.UTF8.GetBytes(folder + "\0"), flags: 0);
+            using SafeFileHandle handle = descriptor >= 0
+                ? new(descriptor, ownsHandle: true)
+                : throw new IOException($"Cannot open the directory {folder} to sync it to disk");
+            RandomAccess.FlushToDisk(handle);
+        }
+    }
+
+    [DllImport("libc", EntryPoint = "open")]
+    private static extern int Open(byte[] path, int flags);
+}

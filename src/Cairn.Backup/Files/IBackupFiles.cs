@@ -1,0 +1,18 @@
+namespace Cairn.Backup.Files;
+
+/// <summary>Where a backup is kept: named files that are written once.</summary>
+/// <remarks>Names are made by the format, never from keys of objects. Concurrency: any caller.</remarks>
+public interface IBackupFiles
+{
+    /// <summary>Writes a whole file, durably on return. After a failure the file is whole or absent.</summary>
+    /// <returns>False if the name is taken; that file stays as it is.</returns>
+    Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken);
+
+    /// <returns>Fewer bytes than asked for if the file ends earlier; null if there is no such file.</returns>
+    Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken);
+
+    /// <summary>The files whose names begin with the prefix, which contains a slash, in any order.</summary>
+    IAsyncEnumerable<(string Name, long Size)> ListAsync(string prefix, CancellationToken cancellationToken);
+
+    Task DeleteAsync(string name, CancellationToken cancellationToken);
+}

@@ -1,0 +1,104 @@
+using Cairn.Backup.Format;
+
+namespace Cairn.Backup.Runs;
+
+/// <summary>Drops from a bucket's backup what only earlier times need.</summary>
+/// <remarks>
+/// Steps: (1) count what stays in each pack; (2) commit a run without the old versions, with the rest of thin packs moved;
+/// (3) delete the earlier runs; (4) delete the packs that the new run does not name.
+/// Concurrency: a writer that builds on an earlier run cannot commit after (2). Packs for later runs are left alone.
+/// Failure: nothing is deleted unless the whole catalogue was read.
+/// </remarks>
+public sealed class BackupPruning(BucketArchive archive, BackupProgress progress)
+{
+    /// <returns>The bytes of the deleted packs.</returns>
+    public async Task<long> RunAsync(BackupRun run, DateTimeOffset until, CancellationToken cancellationToken)
+    {
+        // The last run stays restorable, however old it is.
+        until = new[] { until, run.Time ?? DateTimeOffset.MinValue }.Min();
+        until = new[] { until, run.PrunedUntil ?? until }.Max();
+        Dictionary<string, long> used = await CountAsync(run, until, cancellationToken); // (1)
+        HashSet<string> thin = await archive.Files.ListAsync(archive.PackFolder, cancellationToken)
+            .Select(file => (Pack: file.Name[archive.PackFolder.Length..], file.Size))
+            .Where(file => used.TryGetValue(file.Pack, out long bytes) && bytes < file.Size / 2)
+            .Select(file => file.Pack).ToHashSetAsync(cancellationToken: cancellationToken);
+
+        // The originals of moved blocks are about to go.
+        RunDraft draft = new(archive, run.Number + 1) { ChecksAll = true };
+        await foreach (KeyHistory history in ReadKeptAsync(run, until, cancellationToken))
+        {
+            Dictionary<BlockAddress, BlockAddress> places = [];
+            foreach (BlockAddress block in BlocksOf(history).Where(block => thin.Contains(block.Pack)))
+            {
+                places[block] = await draft.Packs.AddAsync(await archive.ReadBlockAsync(block, cancellationToken), cancellationToken);
+                progress.AddBytes(block.Length);
+            }
+
+            SavedVersion[] versions = Array.ConvertAll(history.Versions, version =>
+                version with { Blocks = Array.ConvertAll(version.Blocks, block => places.GetValueOrDefault(block, block)) });
+            await draft.AddAsync(history with { Versions = versions }, cancellationToken);
+            progress.AddKey();
+        }
+
+        int firstSettings = Math.Max(0, Array.FindLastIndex(run.Settings, settings => settings.From <= until));
+        run = await draft.CommitAsync( // (2)
+            run with { Layers = [], Settings = run.Settings[firstSettings..], PrunedUntil = until, Summary = "pruned" }, cancellationToken);
+
+        HashSet<string> kept = await FindPacksAsync(run, cancellationToken);
+        _ = await DeleteAsync(archive.RunFolder, name => BucketArchive.FindNumber(name) < run.Number, cancellationToken); // (3)
+        return await DeleteAsync( // (4)
+            archive.PackFolder,
+            name => BucketArchive.FindNumber(name) <= run.Number && !kept.Contains(name[archive.PackFolder.Length..]),
+            cancellationToken);
+    }
+
+    /// <summary>The entries of an amended version share their blocks.</summary>
+    private static IEnumerable<BlockAddress> BlocksOf(KeyHistory history) =>
+        history.Versions.SelectMany(version => version.Blocks).Distinct();
+
+    private IAsyncEnumerable<KeyHistory> ReadKeptAsync(BackupRun run, DateTimeOffset until, CancellationToken cancellationToken) =>
+        new Catalogue(archive, run.Layers).ReadAsync("", cancellationToken)
+            .Select(history => history with { Versions = [.. history.Versions.Where(version => !(version.Until <= until))] })
+            .Where(history => history.Versions.Length > 0);
+
+    private async Task<Dictionary<string, long>> CountAsync(BackupRun run, DateTimeOffset until, CancellationToken cancellationToken)
+    {
+        Dictionary<string, long> used = [];
+        await foreach (BlockAddress block in ReadKeptAsync(run, until, cancellationToken).SelectMany(BlocksOf))
+        {
+            used[block.Pack] = used.GetValueOrDefault(block.Pack) + block.Length;
+        }
+
+        return used;
+    }
+
+    /// <summary>The packs that a run names.</summary>
+    private async Task<HashSet<string>> FindPacksAsync(BackupRun run, CancellationToken cancellationToken)
+    {
+        HashSet<string> packs = [];
+        await foreach (BlockAddress block in new Catalogue(archive, run.Layers).ReadAsync("", cancellationToken).SelectMany(BlocksOf))
+        {
+            packs.Add(block.Pack);
+        }
+
+        foreach (CatalogueLayer layer in run.Layers)
+        {
+            PageAddress[] pages = await archive.ReadRecordAsync(layer.Index, BackupJson.Default.PageAddressArray, cancellationToken);
+            packs.UnionWith(pages.Select(page => page.Block.Pack).Append(layer.Index.Pack));
+        }
+
+        return packs;
+    }
+
+    private async Task<long> DeleteAsync(string folder, Func<string, bool> isFree, CancellationToken cancellationToken)
+    {
+        long bytes = 0;
+        await foreach ((string name, long size) in archive.Files.ListAsync(folder, cancellationToken).Where(file => isFree(file.Name)))
+        {
+            await archive.Files.DeleteAsync(name, cancellationToken);
+            bytes += size;
+        }
+
+        return bytes;
+    }
+}

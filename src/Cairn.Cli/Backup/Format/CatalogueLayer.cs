@@ -1,4 +1,0 @@
-namespace Cairn.Cli.Backup.Format;
-
-/// <summary>Histories in the order of their keys. A history hides that of the same key in older layers.</summary>
-internal sealed record CatalogueLayer(BlockAddress Index, long KeyCount);

@@ -1,4 +1,0 @@
-namespace Cairn.Cli.Backup.Format;
-
-/// <summary>A row in the index of a layer.</summary>
-internal sealed record PageAddress(string LastKey, BlockAddress Block);

@@ -1,0 +1,10 @@
+using Cairn.Backup;
+using Cairn.Cli.Output;
+
+namespace Cairn.Cli.Backup;
+
+/// <summary>Formats the progress of a backup command.</summary>
+internal static class ProgressText
+{
+    public static string Describe(this BackupProgress progress) => $"{progress.VersionCount} versions, {ByteSize.Format(progress.Bytes)}";
+}

@@ -1,0 +1,220 @@
+using System.Runtime.CompilerServices;
+using Cairn.Cluster.Transport;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
+using Cairn.Objects.Engine.Data;
+using Cairn.Objects.Records;
+using Cairn.Objects.Sites;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Backups;
+
+/// <summary>Reads and writes buckets and versions with their ids, dates and stored bytes.</summary>
+/// <remarks>
+/// Purpose: a whole-store backup uses this class. It bypasses owners, locks and quotas, so no API may expose it.
+/// Invariants: a write never replaces an existing bucket or version, so every write may be repeated.
+/// Failure: methods throw IOException if too few drives respond.
+/// </remarks>
+public sealed class ExactCopies
+{
+    /// <summary>Each piece is cut into blocks of this size, a multiple of PieceRange.MostBytes. It is part of the backup format.</summary>
+    public const int BlockBytes = 2 << 20;
+
+    /// <summary>The first page of a listing is small, because many callers need only one key.</summary>
+    private const int FirstPageEntries = 16;
+
+    /// <summary>A version that is replaced this often between reading its record and holding its data counts as unreadable.</summary>
+    private const int MaxOpenAttempts = 8;
+
+    private readonly StoreEngine _engine;
+    private readonly BucketCatalog _buckets;
+    private readonly VersionRequirement _requirement;
+    private readonly SlotWalk _walk;
+
+    internal ExactCopies(StoreEngine engine, BucketCatalog buckets, SiteRecords site, VersionRequirement requirement)
+    {
+        (_engine, _buckets, _requirement) = (engine, buckets, requirement);
+        _walk = new SlotWalk(engine, buckets, site, new SlotReader(engine, buckets, site));
+    }
+
+    /// <summary>The newest protocol version whose records this release understands.</summary>
+    public static byte NewestVersion => ProtocolRange.Current.Newest;
+
+    /// <summary>Enables all features of this release, because restored records may use any of them.</summary>
+    public async Task RequireNewestVersionAsync(CancellationToken cancellationToken)
+    {
+        if (await _requirement.EnsureEverywhereAsync(NewestVersion, cancellationToken) is { } obstacle)
+        {
+            throw new IOException(obstacle);
+        }
+    }
+
+    public async Task<List<BucketDescription>> ListBucketsAsync(CancellationToken cancellationToken) =>
+        (await _buckets.ListAllAsync(cancellationToken)).Demand();
+
+    /// <summary>Reads the record of a bucket. Returns null if the bucket has been deleted.</summary>
+    public async Task<byte[]?> ReadBucketAsync(BucketDescription bucket, CancellationToken cancellationToken)
+    {
+        ObjectResult<BucketRecord> found = await _buckets.ReadRecordAsync(bucket.ToRef(), cancellationToken);
+        return found.Error == ObjectError.NoSuchBucket || found.Demand().State == BucketState.Ending
+            ? null
+            : BucketRecordCodec.Encode(found.Demand() with { State = BucketState.Live, Attempt = 0 });
+    }
+
+    /// <summary>Creates a bucket from its record, with its original id.</summary>
+    public async Task<BucketId> EnsureBucketAsync(string name, DateTimeOffset created, byte[] record, CancellationToken cancellationToken)
+    {
+        RegisterDraft draft = new() { Slot = VersionId.Null, OwnBirth = Ballot.At(created), Body = record };
+        (await CreateAsync(RegisterNames.OfBucket(name), draft, cancellationToken)).Demand();
+        BucketRef restored = new(name, BucketRecordCodec.Decode(record).Id);
+        return (await _buckets.ReadRecordAsync(restored, cancellationToken)).Demand().Id;
+    }
+
+    /// <summary>Lists the keys of a bucket in order from a first key, each with all of its versions, oldest first.</summary>
+    public async IAsyncEnumerable<(string Key, ExactVersion[] Versions)> ListAsync(
+        BucketId bucket, string first, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        string current = "";
+        Stack<ExactVersion> versions = [];
+        WalkCursor? cursor = new("", first, null);
+        for (int limit = FirstPageEntries; cursor is { } from; limit = ListLimits.WalkEntries)
+        {
+            (List<(string Key, RegisterValue Value)> rows, cursor) = await _walk.ListAsync(bucket, "", from, limit, cancellationToken);
+            foreach ((string key, RegisterValue value) in rows)
+            {
+                if (key != current && versions.Count > 0)
+                {
+                    yield return (current, [.. versions]);
+                    versions.Clear();
+                }
+
+                current = key;
+                versions.Push(new ExactVersion(new HeldWrite(0, RegisterNames.OfObject(bucket, key), value)));
+            }
+        }
+
+        if (versions.Count > 0)
+        {
+            yield return (current, [.. versions]);
+        }
+    }
+
+    /// <summary>Reads a version as it is now, and passes its stored bytes to a function block by block.</summary>
+    /// <returns>The version that the blocks belong to, or null if it no longer exists.</returns>
+    /// <exception cref="DataUnavailableException">Too few shards of this version can be read.</exception>
+    public async Task<ExactVersion?> ReadAsync(
+        BucketId bucket, string key, VersionId id, Func<ReadOnlyMemory<byte>, Task> takeBlock, CancellationToken cancellationToken)
+    {
+        RegisterKey register = RegisterNames.OfObject(bucket, key);
+        for (int attempt = 0; attempt < MaxOpenAttempts; attempt++)
+        {
+            if ((await _engine.Quorum.ReadAsync(register, id, withInline: true, cancellationToken)).Demand().Slot is not { } value)
+            {
+                return null;
+            }
+
+            HeldWrite held = new(0, register, value);
+            if (held.Record.Pieces.Count == 0 || await TryReadDataAsync(held, takeBlock, cancellationToken))
+            {
+                return new ExactVersion(held);
+            }
+        }
+
+        throw new DataUnavailableException("Too few of its shards are available.");
+    }
+
+    public async Task<bool> ExistsAsync(BucketId bucket, string key, VersionId id, CancellationToken cancellationToken) =>
+        (await _engine.Quorum.ReadAsync(RegisterNames.OfObject(bucket, key), id, withInline: false, cancellationToken))
+        .Demand().Slot is not null;
+
+    /// <summary>Writes a version durably, unless it exists. The function returns the block with a given index.</summary>
+    public async Task EnsureVersionAsync(
+        BucketId bucket, string key, ExactVersion version, Func<int, Task<byte[]>> readBlock, CancellationToken cancellationToken)
+    {
+        await using StagedWrite staged = new(_engine.Data, RegisterNames.OfObject(bucket, key), version.Birth);
+        await StageAsync(staged, version, readBlock, cancellationToken);
+
+        // The data must stay unless the write has certainly failed. A canceled write may still take effect.
+        staged.IsKept = true;
+        RegisterDraft draft = staged.DraftOf(version.Id, version.Write, lineage: null);
+        ObjectResult<RegisterValue?> written = await CreateAsync(staged.Register, draft, cancellationToken);
+        staged.IsKept = written.Error is ObjectError.None or ObjectError.OutcomeUnknown;
+        written.Demand();
+    }
+
+    /// <summary>Writes the data of a version like a restore and checks its MD5, but discards it instead of committing it.</summary>
+    public async Task RehearseAsync(ExactVersion version, Func<int, Task<byte[]>> readBlock, CancellationToken cancellationToken)
+    {
+        await using StagedWrite staged = new(_engine.Data, RegisterNames.OfObject(default, version.ContentId), version.Birth);
+        await StageAsync(staged, version, readBlock, cancellationToken);
+    }
+
+    private static async Task StageAsync(
+        StagedWrite staged, ExactVersion version, Func<int, Task<byte[]>> readBlock, CancellationToken cancellationToken)
+    {
+        // The ranges are requested in order, and several at once. Those that are still pending when a block fails must not throw.
+        int next = 0;
+        Task<byte[]>? block = null;
+        Task? failed = null;
+        if (!await staged.TryFillAsync(version.Write, ReadRangeAsync, cancellationToken))
+        {
+            await failed!;
+        }
+
+        async Task<ReadOnlyMemory<byte>?> ReadRangeAsync(PieceRange range)
+        {
+            int start = (int)(range.Offset % BlockBytes);
+            Task<byte[]> own = block = start == 0 ? readBlock(next++) : block!;
+            if (await Task.WhenAny(own) is { IsCompletedSuccessfully: false })
+            {
+                failed = own;
+                return null;
+            }
+
+            return new ReadOnlyMemory<byte>(await own, start, range.Count);
+        }
+    }
+
+    private ValueTask<ObjectResult<RegisterValue?>> CreateAsync(RegisterKey register, RegisterDraft draft, CancellationToken token)
+    {
+        Ballot birth = draft.OwnBirth!.Value;
+        if (_engine.Clock.LeadOf(birth) > ReplicaCatalog.MostLead)
+        {
+            throw new IOException($"The backup has a record dated {birth.Time:u}, which is in the future. Check this node's clock.");
+        }
+
+        _engine.Clock.Observe(birth);
+        return _engine.Quorum.MutateAsync(
+            register, draft.Slot, state => state.Slot is null ? MutationDecision.Accept(draft) : MutationDecision.Nothing, token);
+    }
+
+    private async Task<bool> TryReadDataAsync(
+        HeldWrite held, Func<ReadOnlyMemory<byte>, Task> takeBlock, CancellationToken cancellationToken)
+    {
+        await using ObjectDataReader data = _engine.Data.Open(held.Register, held.Value, held.Record.Pieces, encryption: null);
+        data.IsChecked = true;
+        if (!await data.TryHoldAsync(cancellationToken))
+        {
+            return false;
+        }
+
+        SlotReader.Collector block = new((int)Math.Min(held.Record.Pieces[0].Size, BlockBytes));
+        long offset = 0;
+        foreach (DataPiece piece in held.Record.Pieces)
+        {
+            for (long left = piece.Size; left > 0; left -= BlockBytes)
+            {
+                long count = Math.Min(left, BlockBytes);
+                block.Clear();
+                await data.CopyToAsync(block, offset, count, cancellationToken);
+                await takeBlock(block.Written);
+                offset += count;
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,38 @@
+using Cairn.Objects.Encryption;
+using Cairn.Objects.Records;
+using Cairn.Objects.Sites;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Backups;
+
+/// <summary>A version or delete marker in a form that any store can take in unchanged. Encrypted data stays encrypted.</summary>
+public sealed class ExactVersion
+{
+    /// <exception cref="RecordFormatException">The record is malformed, or a newer release wrote it.</exception>
+    public ExactVersion(VersionId id, Ballot birth, ReadOnlySpan<byte> record)
+    {
+        Id = id;
+        Write = new SharedWrite(new WriteId(0, birth), VersionRecordCodec.Decode(record, data: null, withParts: true), default);
+    }
+
+    internal ExactVersion(HeldWrite held) => (Id, Write) = (held.Value.Slot, held.Write);
+
+    public VersionId Id { get; }
+
+    public Ballot Birth => Write.Id.Birth;
+
+    public long Size => Write.Size;
+
+    public bool IsDeleteMarker => Write.IsDeleteMarker;
+
+    /// <summary>Identifies the stored bytes. It stays the same when tags, locks or the master key change, and after a restore.</summary>
+    public string ContentId => $"{Birth}/{Write.ETag}/{(Write.Record.Fields.Encryption?.Home?.Pieces is [var first, ..] ? first : null)}";
+
+    internal SharedWrite Write { get; }
+
+    public byte[] EncodeRecord() => VersionRecordCodec.Encode(Write.Record);
+
+    /// <summary>Whether the version needs a master key that is not among the given ones.</summary>
+    public bool LacksMasterKey(IMasterKeys keys) =>
+        Write.Record.Fields.Encryption is { Kind: not EncryptionKind.SseC } key && keys.Unwrap(key.Wrapped, key.Home!.Place) is null;
+}

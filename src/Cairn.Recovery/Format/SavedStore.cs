@@ -1,0 +1,48 @@
+using System.Text.Json;
+using Cairn.Backup;
+using Cairn.Backup.Format;
+using Cairn.Objects.Backups;
+
+namespace Cairn.Recovery.Format;
+
+/// <summary>Reads the state of a whole store at one restore point.</summary>
+public sealed class SavedStore(BucketArchive archive, BackupRun run, RestorePoint point)
+{
+    public BackupRun Run => run;
+
+    public RestorePoint Point => point;
+
+    /// <summary>Opens the latest restore point whose run had ended at a time. Without a time, opens the latest of all.</summary>
+    public static async Task<SavedStore> OpenAsync(BucketArchive archive, DateTimeOffset? time, CancellationToken cancellationToken)
+    {
+        BackupRun run = await archive.FindNewestRunAsync(cancellationToken) ?? BackupRun.None;
+        RestorePoint[] points = await RestorePoint.ListAsync(archive, run, cancellationToken).ToArrayAsync(cancellationToken);
+        if (points.Length == 0)
+        {
+            throw new BackupException("This location has no finished backup of a whole store. Check it with 'cairn backup list'. "
+                + "To restore a backup of single buckets, use 'cairn backup restore'.");
+        }
+
+        RestorePoint point = Array.FindLast(points, one => time is null || one.Ended <= time)
+            ?? throw new BackupException($"The earliest restore point is {points[0].Name}. Choose that time or a later one.");
+        return new SavedStore(archive, run, point);
+    }
+
+    public async Task<StoreManifest> ReadManifestAsync(CancellationToken cancellationToken)
+    {
+        (_, SavedVersion entry) = await ListAsync(CatalogKeys.Manifest, cancellationToken).SingleAsync(cancellationToken);
+        byte[] json = await ReadBlockAsync(entry, 0, cancellationToken);
+        StoreManifest manifest = JsonSerializer.Deserialize(json, RecoveryJson.Default.StoreManifest)!;
+        return manifest.Format <= StoreManifest.CurrentFormat && manifest.LeastVersion <= ExactCopies.NewestVersion
+            ? manifest
+            : throw new BackupException("A newer release of Cairn wrote this backup. Restore it with that release or a later one.");
+    }
+
+    /// <summary>Lists the entries whose keys have a prefix. An entry's name is the rest of its key.</summary>
+    internal IAsyncEnumerable<(string Name, SavedVersion Entry)> ListAsync(string prefix, CancellationToken cancellationToken) =>
+        new Catalogue(archive, run.Layers).ReadAsync(prefix, cancellationToken).SelectMany(history =>
+            history.Versions.Where(entry => entry.IsThereAt(point.Time)).Select(entry => (history.Key[prefix.Length..], entry)));
+
+    internal Task<byte[]> ReadBlockAsync(SavedVersion entry, int index, CancellationToken cancellationToken) =>
+        archive.ReadBlockAsync(entry.Blocks[index], cancellationToken);
+}

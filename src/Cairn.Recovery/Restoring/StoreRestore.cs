@@ -1,0 +1,113 @@
+using Cairn.Backup;
+using Cairn.Backup.Format;
+using Cairn.Objects.Backups;
+using Cairn.Objects.Changes;
+using Cairn.Primitives.Ids;
+using Cairn.Recovery.Format;
+using Cairn.Security.Identities;
+using Cairn.Security.Keys;
+
+namespace Cairn.Recovery.Restoring;
+
+/// <summary>Writes a saved state into a store that serves no clients. Every step may be repeated.</summary>
+internal sealed class StoreRestore(RecoveryNode node, SavedStore saved, BackupProgress progress)
+{
+    /// <summary>Small writes mostly wait for syncs, which they share. A restore also needs less memory per worker than a run.</summary>
+    private const int ConcurrencyFactor = 4;
+
+    /// <summary>This is several times the delay with which a change reaches the change log.</summary>
+    private static readonly TimeSpan LogDelay = TimeSpan.FromSeconds(2);
+
+    /// <summary>Restores all buckets and versions. A version whose content is lost is reported and skipped.</summary>
+    public async Task RestoreObjectsAsync(CancellationToken cancellationToken)
+    {
+        await node.Store.Exact.RequireNewestVersionAsync(cancellationToken);
+        Dictionary<string, BucketId> buckets = [];
+        await foreach ((string name, SavedVersion entry) in saved.ListAsync(CatalogKeys.Buckets, cancellationToken))
+        {
+            byte[] record = await saved.ReadBlockAsync(entry, 0, cancellationToken);
+            buckets[name] = await node.Store.Exact.EnsureBucketAsync(name, entry.Modified, record, cancellationToken);
+        }
+
+        ParallelOptions workers = node.InParallel(cancellationToken);
+        workers.MaxDegreeOfParallelism *= ConcurrencyFactor;
+        await Parallel.ForEachAsync(saved.ListAsync(CatalogKeys.Objects, cancellationToken), workers, async (item, token) =>
+        {
+            try
+            {
+                // A bucket has no record if it was deleted while the backup ran.
+                if (item.Name.Split('/', 2) is [var name, var key] && buckets.TryGetValue(name, out BucketId bucket))
+                {
+                    await RestoreVersionAsync(bucket, key, item.Entry, token);
+                }
+            }
+            catch (BackupException lost) when (lost.IsContentLost)
+            {
+                progress.Fail($"{item.Name} (version {item.Entry.Id})", lost.Message);
+            }
+        });
+    }
+
+    /// <summary>Restores identities, settings and rules. They come after the objects, so that no rule acts on incomplete data.</summary>
+    public async Task RestoreDocumentsAsync(CancellationToken cancellationToken)
+    {
+        StoreManifest manifest = await saved.ReadManifestAsync(cancellationToken);
+        StoreKeyring keyring = new(node.Root().SecretKey, manifest.RootPassword, node.Environment);
+        await foreach ((string name, SavedVersion entry) in saved.ListAsync(CatalogKeys.Documents, cancellationToken))
+        {
+            byte[] content = await saved.ReadBlockAsync(entry, 0, cancellationToken);
+            if (IdentityRecovery.IsIdentityDocument(name))
+            {
+                content = await IdentityRecovery.RewrapAsync(content, keyring, cancellationToken);
+            }
+            else if (name == UsedMasterKeys.DocumentName)
+            {
+                content = MarkKeysAsUsed(UsedMasterKeys.Decode(content), manifest).Encode();
+            }
+
+            (await node.Store.Documents.UpdateAsync(name, _ => content, cancellationToken)).OrNone().Demand();
+        }
+
+        await RestoreFollowersAsync(manifest, cancellationToken);
+    }
+
+    /// <summary>A version may have been saved just before a rotation reached it, so every saved key may still be needed.</summary>
+    private static UsedMasterKeys MarkKeysAsUsed(UsedMasterKeys used, StoreManifest manifest)
+    {
+        HashSet<string> names = [.. manifest.ParseMasterKeys().Select(key => key.Description.Name)];
+        return used with
+        {
+            Keys = [.. used.Keys.Select(key => names.Contains(key.Name) ? key with { Leaving = null, Unused = null } : key)],
+        };
+    }
+
+    private async Task RestoreVersionAsync(BucketId bucket, string key, SavedVersion entry, CancellationToken token)
+    {
+        ExactVersion version = VersionEntryCodec.Decode(entry);
+        if (!await node.Store.Exact.ExistsAsync(bucket, key, version.Id, token))
+        {
+            await node.Store.Exact.EnsureVersionAsync(bucket, key, version, ReadBlockAsync, token);
+        }
+
+        progress.AddVersion();
+
+        Task<byte[]> ReadBlockAsync(int index)
+        {
+            progress.AddBytes(entry.Blocks[index].Length - BackupKey.OverheadBytes);
+            return saved.ReadBlockAsync(entry, index, token);
+        }
+    }
+
+    private async Task RestoreFollowersAsync(StoreManifest manifest, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<ChangeFollower> present = (await node.Store.Changes.ListFollowersAsync(cancellationToken)).Demand();
+        string[] missing = [.. manifest.Followers.Except(present.Select(follower => follower.Name))];
+
+        // A new follower starts at the end of the log. The restore's writes should be in the log by then, or they would cause events.
+        await node.DelayAsync(missing.Length > 0 ? LogDelay : TimeSpan.Zero, cancellationToken);
+        foreach (string follower in missing)
+        {
+            (await node.Store.Changes.FollowAsync(follower, cancellationToken)).Demand();
+        }
+    }
+}

@@ -1,0 +1,129 @@
+using Cairn.Backup;
+using Cairn.Backup.Format;
+using Cairn.Backup.Runs;
+using Cairn.Recovery.Format;
+
+namespace Cairn.Recovery.Saving;
+
+/// <summary>Brings the catalog up to date, one range of keys at a time.</summary>
+/// <remarks>
+/// Invariants: all changes of a run carry the same time, which is later than any time in the catalog. A checkpoint therefore changes
+/// no earlier restore point, even if the clock was set back.
+/// </remarks>
+internal sealed class CatalogUpdate
+{
+    /// <summary>This many keys are saved concurrently before their histories are written in order.</summary>
+    private const int BatchKeys = 256;
+
+    private readonly RecoveryNode _node;
+    private readonly BucketArchive _archive;
+    private readonly BackupProgress _progress;
+    private BackupRun _run;
+    private RunDraft _draft;
+    private Catalogue _saved;
+    private string _position = "";
+    private long _committedBytes;
+
+    public CatalogUpdate(RecoveryNode node, BucketArchive archive, BackupRun previous, BackupProgress progress)
+    {
+        (_node, _archive, _progress) = (node, archive, progress);
+        DateTimeOffset now = node.Now;
+        Time = previous.LatestChange >= now ? previous.LatestChange.Value.AddTicks(1) : now;
+        _run = previous with { Store = node.Deployment, LatestChange = Time };
+        _draft = new RunDraft(archive, previous.Number + 1);
+        _saved = new Catalogue(archive, previous.Layers);
+    }
+
+    public DateTimeOffset Time { get; }
+
+    /// <summary>A long run commits a checkpoint after this many bytes, so that little work is lost if its node fails.</summary>
+    public long CheckpointBytes { get; init; } = 1L << 30;
+
+    public Task<BlockAddress> AddBlockAsync(ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+    {
+        _progress.AddBytes(content.Length);
+        return _draft.Packs.AddAsync(content, cancellationToken);
+    }
+
+    public Task StartNewPackAsync(CancellationToken cancellationToken) => _draft.Packs.FlushAsync(cancellationToken);
+
+    /// <summary>Makes the keys from a first one (inclusive) to an end (exclusive) equal to a sorted listing.</summary>
+    public async Task SyncAsync(string first, string end, IAsyncEnumerable<LiveKey> listing, CancellationToken cancellationToken)
+    {
+        // A layer is sorted, so returning to an earlier key needs a new layer.
+        if (KeyHistory.Compare(first, _position) < 0)
+        {
+            await CheckpointAsync(cancellationToken);
+            _saved = new Catalogue(_archive, _run.Layers);
+        }
+
+        _position = end;
+        IAsyncEnumerable<(KeyHistory Saved, LiveKey? Live)> pairs = JoinAsync(
+            _saved.ReadFromAsync(first, cancellationToken).TakeWhile(history => KeyHistory.Compare(history.Key, end) < 0),
+            listing.TakeWhile(live => KeyHistory.Compare(live.Key, end) < 0));
+        await foreach ((KeyHistory Saved, LiveKey? Live)[] batch in pairs.Chunk(BatchKeys))
+        {
+            // A checkpoint never includes the restore point of its own run, because that point is in the last batch.
+            if (_progress.Bytes - _committedBytes >= CheckpointBytes)
+            {
+                await CheckpointAsync(cancellationToken);
+            }
+
+            var changed = new KeyHistory?[batch.Length];
+            await Parallel.ForAsync(0, batch.Length, _node.InParallel(cancellationToken), async (index, token) =>
+                changed[index] = await UpdateAsync(batch[index].Saved, batch[index].Live, token));
+            foreach (KeyHistory history in changed.OfType<KeyHistory>())
+            {
+                await _draft.AddAsync(history, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Adds the restore point and commits the run.</summary>
+    public async Task<BackupRun> CommitAsync(CancellationToken cancellationToken)
+    {
+        RestorePoint point = new(Time, new[] { Time, _node.Now }.Max(), _progress.FailureCount);
+        LiveKey[] points = [new(point.Key, (_, _) => Task.FromResult<SavedVersion[]>([point.ToEntry()]))];
+        await SyncAsync(RestorePoint.Prefix, CatalogKeys.EndOf(RestorePoint.Prefix), points.ToAsyncEnumerable(), cancellationToken);
+        return await _draft.CommitAsync(
+            _run with { Time = Time, FirstTime = _run.FirstTime ?? Time, IsCheckpoint = false, Summary = "saved the whole store" },
+            cancellationToken);
+    }
+
+    private static async IAsyncEnumerable<(KeyHistory Saved, LiveKey? Live)> JoinAsync(
+        IAsyncEnumerable<KeyHistory> histories, IAsyncEnumerable<LiveKey> listing)
+    {
+        await using IAsyncEnumerator<KeyHistory> saved = histories.GetAsyncEnumerator();
+        await using IAsyncEnumerator<LiveKey> live = listing.GetAsyncEnumerator();
+        (bool hasSaved, bool hasLive) = (await saved.MoveNextAsync(), await live.MoveNextAsync());
+        while (hasSaved || hasLive)
+        {
+            int order = !hasLive ? -1 : !hasSaved ? 1 : KeyHistory.Compare(saved.Current.Key, live.Current.Key);
+            yield return (order <= 0 ? saved.Current : new KeyHistory(live.Current.Key, []), order >= 0 ? live.Current : null);
+            hasSaved = order <= 0 ? await saved.MoveNextAsync() : hasSaved;
+            hasLive = order >= 0 ? await live.MoveNextAsync() : hasLive;
+        }
+    }
+
+    /// <summary>Returns the new history of a key, or null if nothing has changed.</summary>
+    private async Task<KeyHistory?> UpdateAsync(KeyHistory history, LiveKey? live, CancellationToken cancellationToken)
+    {
+        SavedVersion[] before = Array.FindAll(history.Versions, entry => entry.Until is null);
+        SavedVersion[] after = live is null ? [] : await live.SaveAsync(before, cancellationToken);
+        _progress.AddKey();
+        if (after.SequenceEqual(before))
+        {
+            return null;
+        }
+
+        IEnumerable<SavedVersion> ended =
+            before.Except(after).Where(entry => entry.From < Time).Select(entry => entry with { Until = Time });
+        return history with { Versions = [.. history.Versions.Where(entry => entry.Until is not null), .. ended, .. after] };
+    }
+
+    private async Task CheckpointAsync(CancellationToken cancellationToken)
+    {
+        _run = await _draft.CommitAsync(_run with { IsCheckpoint = true, Summary = "checkpoint" }, cancellationToken);
+        (_draft, _committedBytes) = (new RunDraft(_archive, _run.Number + 1), _progress.Bytes);
+    }
+}

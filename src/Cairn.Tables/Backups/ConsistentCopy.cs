@@ -1,0 +1,108 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Backups;
+
+/// <summary>Directs a copy of the tables bucket so that every table in the copy is consistent, although writes continue.</summary>
+/// <remarks>
+/// Steps: (1) note the state of each table; (2) copy the logs and names, then the roots, and then the files. As in a query, a row that
+/// has left the log by then is in the later root, and that root names only files that were written before the last listing began;
+/// (3) note the states again. The copied root lies between the two states, so it is usable if nothing that the first state needs has
+/// been dropped; (4) copy the other tables again. This is quick, because most of their files are in the copy already.
+/// </remarks>
+/// <param name="tables">The bucket.</param>
+/// <param name="copyRange">
+/// Makes the copy equal to a new listing of the keys from the first (inclusive) to the second (exclusive). Null means the bucket's end.
+/// </param>
+public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?, Task> copyRange)
+{
+    /// <summary>Each attempt covers fewer tables in less time, so a table rarely needs more than two.</summary>
+    private const int MaxAttempts = 8;
+
+    private readonly TableRoots _roots = new(tables);
+
+    /// <summary>Copies the bucket, and reports the id and the problem of each table whose copy may be inconsistent.</summary>
+    public async Task RunAsync(Action<string, string> fail, CancellationToken cancellationToken)
+    {
+        Dictionary<string, Footprint> before = await ReadAsync(await ListIdsAsync(cancellationToken), fail, cancellationToken); // (1)
+        await copyRange("", StoreKeys.Roots); // (2)
+        await copyRange(StoreKeys.Roots, EndOf(StoreKeys.Roots));
+        string[] pending = [.. before.Keys.Union(await ListIdsAsync(cancellationToken))];
+        await copyRange(EndOf(StoreKeys.Roots), null);
+        for (int attempt = 1; pending.Length > 0; attempt++)
+        {
+            Dictionary<string, Footprint> after = await ReadAsync(pending, fail, cancellationToken); // (3)
+            pending = [.. pending.Where(id => !IsPreserved(before.GetValueOrDefault(id), after.GetValueOrDefault(id)))];
+            if (attempt == MaxAttempts)
+            {
+                Array.ForEach(pending, id => fail(id, "The table changed too quickly to be copied in a consistent state."));
+                return;
+            }
+
+            IEnumerable<string> keys =
+                before.Concat(after).Where(table => pending.Contains(table.Key)).SelectMany(table => table.Value.Keys);
+            foreach (string key in keys.Distinct().Order(StringComparer.Ordinal)) // (4)
+            {
+                await copyRange(key, EndOf(key));
+            }
+
+            before = after;
+        }
+    }
+
+    /// <summary>Returns the first key after a single key, or after a prefix that ends in a slash.</summary>
+    private static string EndOf(string key) => key.EndsWith('/') ? key[..^1] + '0' : key + '\0';
+
+    private static bool IsPreserved(Footprint? before, Footprint? after) => before is null || after is null
+        ? before == after
+        : before.Keys.SequenceEqual(after.Keys)
+            && (before.IsDropped, before.IsPurged) == (after.IsDropped, after.IsPurged)
+            && after.Version - before.Version <= after.EarlierFileCount
+            && !before.Snapshots.Except(after.Snapshots).Any();
+
+    private async Task<string[]> ListIdsAsync(CancellationToken cancellationToken) =>
+        [.. (await tables.Store.ListAllAsync(StoreKeys.Roots, cancellationToken)).Select(root => root.Key[StoreKeys.Roots.Length..])];
+
+    private async Task<Dictionary<string, Footprint>> ReadAsync(string[] ids, Action<string, string> fail, CancellationToken stop)
+    {
+        Dictionary<string, Footprint> found = [];
+        foreach (string id in ids)
+        {
+            try
+            {
+                if (await _roots.ReadAsync(id, stop) is { } state)
+                {
+                    found[id] = new Footprint(state);
+                }
+            }
+            catch (TableException unreadable)
+            {
+                fail(id, unreadable.Message);
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>What a state of a table depends on. The states themselves are too large to keep for all tables.</summary>
+    private sealed class Footprint(TableState state)
+    {
+        /// <summary>The table's keys and prefixes. Their ordinal order is the order of step 2.</summary>
+        public string[] Keys { get; } =
+        [
+            StoreKeys.LogOf(state.Id), state.Name.Key, StoreKeys.Roots + state.Id, StoreKeys.FolderOf(state.Id),
+            .. state.Metadata.MoreLocations.Select(location => StoreKeys.KeyOf(location) + "/"),
+        ];
+
+        public bool IsDropped { get; } = state.Dropped is not null;
+
+        public bool IsPurged { get; } = state.IsPurged;
+
+        public long Version { get; } = state.Root.Version;
+
+        /// <summary>The number of preceding versions whose metadata files have not been deleted.</summary>
+        public int EarlierFileCount { get; } = state.Metadata.EarlierFiles.Count;
+
+        public long[] Snapshots { get; } = [.. state.Metadata.Snapshots.Select(snapshot => snapshot.Id)];
+    }
+}

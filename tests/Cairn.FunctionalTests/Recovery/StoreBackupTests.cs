@@ -1,0 +1,225 @@
+using System.Runtime.CompilerServices;
+using Cairn.Backup;
+using Cairn.Backup.Files;
+using Cairn.Backup.Format;
+using Cairn.Backup.Runs;
+using Cairn.Client.S3;
+using Cairn.Objects.Backups;
+using Cairn.Objects.Records;
+using Cairn.Recovery.Format;
+using Cairn.Recovery.Restoring;
+using Cairn.Recovery.Schedule;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Recovery;
+
+/// <summary>Faults and guards of whole-store backups. DisasterRecoveryTests covers clusters, identities, locks and tables.</summary>
+public sealed class StoreBackupTests : IAsyncLifetime
+{
+    private const int LargeBytes = (2 * ExactCopies.BlockBytes) + 1;
+
+    private readonly string _root = Directory.CreateTempSubdirectory("cairn-recovery-").FullName;
+    private readonly WatchedFiles _files;
+    private readonly BucketArchive _archive;
+    private SmallStore _old = null!;
+    private SmallStore _new = null!;
+
+    public StoreBackupTests()
+    {
+        _files = new WatchedFiles($"{_root}/backup");
+        _archive = new BucketArchive(_files, new BackupKey(new byte[32]), BucketArchive.WholeStore);
+    }
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        _old = await SmallStore.StartAsync($"{_root}/old");
+        _new = await SmallStore.StartAsync($"{_root}/new");
+        await _old.PutAsync("abc", "small");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _old.DisposeAsync();
+        await _new.DisposeAsync();
+        Directory.Delete(_root, recursive: true);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Each_restore_point_has_exactly_the_state_of_its_run(bool isEarlier)
+    {
+        await _old.PutAsync("abc", "empty", 0);
+        await _old.PutAsync("abc", "tagged", LargeBytes);
+        await _old.PutAsync("abc-gone", "key");
+        await _old.PutAsync("versions", "\uffe0");
+        await _old.Parts.Store.UpdateBucketAsync("versions", bucket => bucket with { Versioning = BucketVersioning.Enabled }, Token);
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => _old.PutAsync("versions", "\U0001F600")));
+        await _old.BackUpAsync(_archive);
+        (DateTimeOffset then, List<string> before) = (DateTimeOffset.UtcNow, await _old.DescribeAsync());
+
+        await _old.PutAsync("abc", "small");
+        await _old.Parts.Store.SetTagsAsync("abc", "tagged", null, [new("a", "b")], Token);
+        await _old.Client.DeleteObjectAsync("abc", "empty", Token);
+        await _old.Client.DeleteObjectAsync("abc-gone", "key", Token);
+        await _old.Client.DeleteBucketAsync("abc-gone", Token);
+        Assert.Equal(1, (await _old.BackUpAsync(_archive)).VersionCount);
+        await new BackupPruning(_archive, _old.Parts.CreateProgress())
+            .RunAsync((await _archive.FindNewestRunAsync(Token))!, isEarlier ? then : DateTimeOffset.MaxValue, Token);
+
+        SavedStore latest = await SavedStore.OpenAsync(_archive, time: null, Token);
+        Assert.False(await latest.ListAsync(CatalogKeys.ObjectsOf("abc-gone"), Token).AnyAsync(Token));
+        await RefusesAsync("earliest restore point", _new.RestoreAsync(_archive, isEarlier ? then.AddDays(-1) : then));
+        await _new.RestoreAsync(_archive, isEarlier ? then : null);
+        Assert.Equal(isEarlier ? before : await _old.DescribeAsync(), await _new.DescribeAsync());
+        await RefusesAsync("different --restore-at", _new.RestoreAsync(_archive, isEarlier ? null : then));
+    }
+
+    [Fact]
+    public async Task The_checkpoint_of_a_killed_run_changes_no_restore_point_and_is_not_saved_again()
+    {
+        await _old.BackUpAsync(_archive);
+        List<string> before = await _old.DescribeAsync();
+        await _old.PutAsync("abc", "small");
+        await _old.PutAsync("later", "key");
+        _files.BeforeAccess = name => KillIf(name.EndsWith(BucketArchive.FormatNumber(3), StringComparison.Ordinal));
+        await Assert.ThrowsAsync<TimeoutException>(() => _old.BackUpAsync(_archive, checkpointBytes: 1));
+        _files.BeforeAccess = _ => { };
+
+        await _new.RestoreAsync(_archive);
+        Assert.Equal(before, await _new.DescribeAsync());
+        Assert.Equal(1, (await _old.BackUpAsync(_archive)).VersionCount);
+    }
+
+    [Fact]
+    public async Task A_restore_that_is_killed_at_any_read_continues_and_is_never_applied_twice()
+    {
+        await _old.PutAsync("abc", "large", LargeBytes);
+        await _old.Client.EncryptBucketAsync("abc", Token);
+        await _old.BackUpAsync(_archive);
+        int kills = 0;
+        for (int left = 0; ; left = ++kills)
+        {
+            _files.BeforeAccess = _ => KillIf(Interlocked.Decrement(ref left) < 0);
+            if (await Record.ExceptionAsync(() => _new.RestoreAsync(_archive)) is not { } failure)
+            {
+                break;
+            }
+
+            Assert.IsType<TimeoutException>(failure);
+            if (await _new.Client.HasBucketAsync("abc", Token))
+            {
+                await RefusesAsync("has not finished", RestoreGuard.TryCheckAsync(_new.Parts.Store.Documents, Token));
+            }
+        }
+
+        Assert.InRange(kills, 10, 100);
+        Assert.Equal(await _old.DescribeAsync(), await _new.DescribeAsync());
+        Assert.True(await _new.Client.HasBucketSettingAsync("abc", "encryption", Token));
+        await _new.Client.DeleteObjectAsync("abc", "small", Token);
+        await _new.RestoreAsync(_archive);
+        Assert.Null(await _new.Client.DescribeObjectAsync("abc", "small", Token));
+    }
+
+    [Fact]
+    public async Task Damage_stops_pruning_and_a_restore_finishes_only_if_it_may_be_partial()
+    {
+        await _old.Client.EncryptBucketAsync("abc", Token);
+        List<string> intact = await _old.DescribeAsync();
+        await _old.PutAsync("abc", "large", LargeBytes);
+        await _old.BackUpAsync(_archive);
+        DamageLargestFile($"{_root}/backup");
+
+        BackupStatus status = await _old.RunScheduleAsync(_archive);
+        Assert.StartsWith("1 items failed", status.Verification!.Error, StringComparison.Ordinal);
+        Assert.Contains("is damaged", status.SampleRestore!.Error, StringComparison.Ordinal);
+        Assert.Null(status.Pruning);
+
+        await RefusesAsync("1 versions are damaged", _new.RestoreAsync(_archive));
+        Assert.False(await _new.Client.HasBucketSettingAsync("abc", "encryption", Token));
+        await _new.RestoreAsync(_archive, isPartial: true);
+        Assert.Equal(intact, await _new.DescribeAsync());
+    }
+
+    [Fact]
+    public async Task A_version_that_the_store_cannot_read_makes_the_restore_point_incomplete()
+    {
+        await _old.PutAsync("abc", "large", LargeBytes);
+        DamageLargestFile($"{_old.Folder}/drive/shards");
+        Assert.Equal(1, (await _old.BackUpAsync(_archive)).FailureCount);
+        await RefusesAsync("lacks 1 items", _new.RestoreAsync(_archive));
+    }
+
+    [Fact]
+    public async Task Another_store_neither_changes_the_backup_nor_is_overwritten_by_it()
+    {
+        BackupStatus status = await _old.RunScheduleAsync(_archive);
+        Assert.All([status.Run, status.Verification, status.SampleRestore, status.Pruning], task => Assert.NotNull(task?.LastSuccess));
+        long[] runs = await _archive.ListRunsAsync(Token);
+
+        Assert.Contains("belongs to another store", (await _new.RunScheduleAsync(_archive)).Run!.Error, StringComparison.Ordinal);
+        Assert.Equal(runs, await _archive.ListRunsAsync(Token));
+        await _new.PutAsync("own", "key");
+        await RefusesAsync("not empty", _new.RestoreAsync(_archive));
+
+        BucketArchive unmounted = new(new FolderFiles($"{_root}/empty"), _archive.Key, BucketArchive.WholeStore);
+        await RefusesAsync("mounted", TargetCheck.ReadOwnRunAsync(_old.Parts, unmounted, status, Token));
+        BucketArchive inside = new(new S3Files(_old.Client, new Uri(_old.Address, "abc/x"), _ => { }), _archive.Key, _archive.Bucket);
+        await RefusesAsync("this store itself", TargetCheck.ReadOwnRunAsync(_old.Parts, inside, status with { RunNumber = 0 }, Token));
+    }
+
+    [Fact]
+    public async Task A_restored_store_continues_the_backup_without_copying_again_unless_the_original_is_alive()
+    {
+        await _old.Client.EncryptBucketAsync("abc", Token);
+        await _old.PutAsync("abc", "encrypted");
+        await _old.BackUpAsync(_archive);
+        await _new.RestoreAsync(_archive);
+        BackupStatus status = await _new.RunScheduleAsync(_archive);
+        Assert.Equal((null, 0), (status.Run!.Error, status.Run.VersionCount));
+        Assert.Equal((null, 2), (status.SampleRestore!.Error, status.SampleRestore.VersionCount));
+
+        await _old.BackUpAsync(_archive);
+        await RefusesAsync("belongs to another store", TargetCheck.ReadOwnRunAsync(_new.Parts, _archive, status, Token));
+    }
+
+    /// <summary>The sample is a released format and is never written again. Its store had another root password.</summary>
+    [Fact]
+    public async Task The_sample_of_format_1_is_restored()
+    {
+        await _new.RestoreAsync(new BucketArchive(new FolderFiles(FindSample()), _archive.Key, _archive.Bucket));
+        using S3Client alice = new(new S3ClientOptions
+        {
+            Endpoint = _new.Address,
+            AccessKey = "alice",
+            SecretKey = "6exAOWtBd093mz21aAFuYLQMwzXtIsy69XpMerUr",
+        });
+        using S3Object read = await alice.GetObjectAsync("photos", "a", range: null, Token);
+        using StreamReader text = new(read.Content);
+        Assert.Equal("hello", await text.ReadToEndAsync(Token));
+        Assert.Equal("01a2bd72578a0000d845b5408386de71", read.GetHeaders()["x-amz-version-id"]);
+    }
+
+    private static string FindSample([CallerFilePath] string source = "") => Path.Combine(Path.GetDirectoryName(source)!, "sample-v1");
+
+    private static async Task RefusesAsync(string reason, Task attempt) =>
+        Assert.Contains(reason, (await Assert.ThrowsAsync<BackupException>(() => attempt)).Message, StringComparison.Ordinal);
+
+    private static void KillIf(bool isDue)
+    {
+        if (isDue)
+        {
+            throw new TimeoutException("killed");
+        }
+    }
+
+    private static void DamageLargestFile(string folder)
+    {
+        string path = new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).MaxBy(file => file.Length)!.FullName;
+        byte[] bytes = File.ReadAllBytes(path);
+        bytes[bytes.Length * 3 / 4] ^= 1;
+        File.WriteAllBytes(path, bytes);
+    }
+}

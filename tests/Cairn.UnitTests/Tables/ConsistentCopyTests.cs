@@ -1,0 +1,73 @@
+using System.Text.Json.Nodes;
+using Cairn.Server.Composition;
+using Cairn.Tables.Backups;
+using Cairn.Tables.Core;
+using Cairn.Tables.Queries;
+using Cairn.Tables.Rows;
+using Cairn.Tables.Service;
+using Cairn.Tables.Storage;
+using Cairn.Testing.Drives;
+using Cairn.Testing.Simulation.Tables;
+using Xunit;
+
+namespace Cairn.UnitTests.Tables;
+
+/// <summary>A table changes at each possible moment of a copy. The copy must have every earlier row exactly once.</summary>
+public sealed class ConsistentCopyTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    // A table keeps 20 earlier metadata files, so 22 flushes delete the one that a copied root names.
+    [Theory]
+    [InlineData(1)]
+    [InlineData(22)]
+    public async Task Flushes_during_a_copy_lose_and_repeat_no_row(int flushes)
+    {
+        for (int moment = 0, steps = 1; moment < steps; moment++)
+        {
+            (MemoryBucket source, MemoryBucket copy) = (new(TimeProvider.System), new(TimeProvider.System));
+            await using TableService tables = new(PartsOf(source));
+            await WriteAsync(tables, "flushed");
+            await tables.FoldAsync("t", Token);
+            await WriteAsync(tables, "logged");
+
+            steps = 0;
+            await new ConsistentCopy(PartsOf(source), CopyAsync).RunAsync((_, problem) => Assert.Fail(problem), Token);
+
+            await using TableService restored = new(PartsOf(copy));
+            QueryPage page = await restored.Queries.QueryAsync(new("SELECT * FROM t"), Token);
+            IEnumerable<string> ids = page.Rows.Select(row => (string)JsonNode.Parse(row.Span)!["id"]!);
+            Assert.Equal(["flushed", "logged"], ids.Where(id => id != "later").Order());
+
+            async Task CopyAsync(string first, string? end)
+            {
+                await copy.DeleteAllAsync(copy.Keys("").Where(IsInRange), Token);
+                foreach (string key in source.Keys("").Where(IsInRange))
+                {
+                    for (int left = steps++ == moment ? flushes : 0; left > 0; left--)
+                    {
+                        await WriteAsync(tables, "later");
+                        await tables.FoldAsync("t", Token);
+                    }
+
+                    if (await source.ReadAsync(key, Token) is { } stored)
+                    {
+                        await copy.PutAsync(key, stored.Content, PutCondition.None, Token);
+                    }
+                }
+
+                bool IsInRange(string key) =>
+                    string.CompareOrdinal(key, first) >= 0 && (end is null || string.CompareOrdinal(key, end) < 0);
+            }
+        }
+    }
+
+    private static async Task WriteAsync(TableService tables, string id) =>
+        await tables.Writes.WriteAsync("t", [new RowInput(id, null, "{\"n\":1}"u8.ToArray())], null, Token);
+
+    private static TableServiceParts PartsOf(MemoryBucket bucket)
+    {
+        SystemEntropy entropy = new();
+        return new(bucket, new ModelEngine(bucket, entropy), new() { NodeId = "n" }, TimeProvider.System, entropy, new PoolWork());
+    }
+}
