@@ -3,7 +3,7 @@ using Cairn.Primitives.Codecs;
 namespace Cairn.Client.S3;
 
 /// <summary>A request before it is signed. Bucket and key as the user writes them, the query encoded.</summary>
-internal sealed class S3Request(HttpMethod method, string bucket = "", string key = "")
+public sealed class S3Request(HttpMethod method, string bucket = "", string key = "")
 {
     public HttpMethod Method { get; } = method;
 
@@ -17,9 +17,15 @@ internal sealed class S3Request(HttpMethod method, string bucket = "", string ke
     /// <summary>Headers that are signed besides the usual ones.</summary>
     public List<KeyValuePair<string, string>> Headers { get; } = [];
 
+    /// <summary>Whether the body waits for "100 Continue", so that a refusal arrives as an error and not as a lost connection.</summary>
+    public bool ExpectsContinue { get; init; }
+
     public string? ContentType { get; init; }
 
     public ReadOnlyMemory<byte> Body { get; init; }
+
+    /// <summary>The MD5 digest of the body of a verified write. If it is set, the signature covers the body through Content-MD5.</summary>
+    public byte[]? BodyMd5 { get; set; }
 
     /// <summary>Takes the place of <see cref="Body"/>; its content is not signed.</summary>
     public Stream? Stream { get; init; }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Cairn.Cli;
+using Cairn.Cli.Credentials;
 using Cairn.Cluster.Security;
 using Cairn.Drives.Os;
 using Cairn.Objects.Formation;
@@ -38,6 +39,8 @@ internal static class NodeProcess
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
             await using Node node = await Node.StartAsync(model, root.Credential, logs, signals.Token); // (3)
+            using LocalNode? note = model.RootCredential is null ? LocalNode.TryAnnounce(model.CredentialsFile, node.Addresses) : null;
+            await node.Startup.RunAsync(signals.Token);
             TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
             TextWriter output = model.HasStartSummary || root.IsNew ? Console.Out : TextWriter.Null;
             StartSummary.Write(node, model, root, await node.ReadQuorumStatusAsync(signals.Token), elapsed, output); // (4)
@@ -52,7 +55,7 @@ internal static class NodeProcess
         }
         catch (OperationCanceledException) when (signals.Token.IsCancellationRequested)
         {
-            // It was waiting for other nodes, and serves nobody yet.
+            // It was waiting for other nodes or doing its startup work, and was not ready yet.
             return ExitCodes.Success;
         }
         catch (Exception failure) when (failure is NodeStartException or FormationException or DriveIoException or IOException

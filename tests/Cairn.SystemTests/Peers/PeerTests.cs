@@ -18,8 +18,10 @@ public sealed class PeerTests
     [InlineData("garage.py")]
     [InlineData("helm.py")]
     [InlineData("metrics.py")]
+    [InlineData("objects.py")]
     [InlineData("opentofu.py")]
     [InlineData("proxy.py")]
+    [InlineData("pull.py")]
     public async Task A_session_with_a_peer_succeeds(string script) => Assert.Equal("ok", (await RunAsync(script)).Trim());
 
     private static async Task<string> RunAsync(string script, params string[] arguments)
