@@ -116,10 +116,10 @@ internal sealed class Node : IAsyncDisposable
             (ObjectStore store, DriveLog driveLog) = (formation.Store, new(logger, drives.Bays));
             driveLog.Follow(store);
             await formation.TrackUsageOfNewStoreAsync(stop);
+            var recovery = await NodeRecovery.OpenAsync(model, root, formation, (own.Name, environment, masterKeys, audit), logger, stop);
             store.Events.Start(model.EventTargets, NotificationDocument.Find);
-            MasterKeyWatch watch = WatchOf(model, masterKeys, formation, environment, logger);
-            await StartAsync(watch, store, () => ClockDeviationOf(own, formation), stop);
-
+            await StartAsync(
+                WatchOf(model, masterKeys, formation, environment, logger), store, () => ClockDeviationOf(own, formation), stop);
             IdentityStore identities = new(
                 store.Documents, environment, new StoreKeyring(root.Password, model.OldRootPassword, environment), root.User);
             CredentialDirectory credentials = new(new(root.User, root.Password), identities) { IsRootAllowed = model.IsRootAllowed };
@@ -153,6 +153,7 @@ internal sealed class Node : IAsyncDisposable
             formation.Connections?.Membership.Agent.Activate();
             store.Healing.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
             store.Jobs.StartLifecycle(LifecycleOf(model, own, formation));
+            recovery.Start(parts);
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
             return new(drives, formation, endpoints, driveLog, logger)
                 { Parts = parts, Telemetry = api.Telemetry, Tables = tables, OwnApi = ownApi, Startup = startup };

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cairn.Backup;
 using Cairn.Cli;
 using Cairn.Cli.Credentials;
 using Cairn.Cluster.Security;
@@ -35,6 +36,7 @@ internal static class NodeProcess
             }
 
             Log.KernelsChecked(logs.CreateLogger("Cairn.Server"), KernelSelfCheck.Run()); // (1)
+            await NodeRecovery.RestoreRootAsync(model, signals.Token);
             (RootCredential Credential, bool IsNew) root = model.RootCredential is { } given // (2)
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
@@ -59,7 +61,8 @@ internal static class NodeProcess
             return ExitCodes.Success;
         }
         catch (Exception failure) when (failure is NodeStartException or FormationException or DriveIoException or IOException
-            or InvalidDataException or UnauthorizedAccessException or PlatformNotSupportedException or CertificateException)
+            or InvalidDataException or UnauthorizedAccessException or PlatformNotSupportedException or CertificateException
+            or BackupException)
         {
             await Console.Error.WriteLineAsync($"cairn server: {failure.Message}");
             return ExitCodes.Unavailable;

@@ -47,6 +47,8 @@ internal sealed record ServerModel
     /// <summary>Null: the store is no site.</summary>
     public SiteModel? Site { get; init; }
 
+    public BackupModel Backup { get; init; } = new();
+
     /// <summary>Null: there is no web console.</summary>
     public required ListenAddress? ConsoleAddress { get; init; }
 

@@ -71,6 +71,7 @@ internal sealed class ServerOptionsValidator
             RootPasswordFile = _options.FileOf(ServerSettings.RootPassword),
             OldRootPassword = _options[ServerSettings.OldRootPassword],
             CredentialsFile = credentials,
+            Backup = new BackupSettings(_options, drives, Refuse).Read(),
             MasterKey = ReadMasterKey(),
             MasterKeyFile = ReadMasterKeyFile(drives, credentials),
             IsMasterKeyFileGiven = _options[ServerSettings.MasterKeyFile] is not null,

@@ -448,6 +448,7 @@ internal static class ServerSettings
         MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         S3Settings.Proxies, S3Settings.CorsOrigins, S3Settings.ConsolePath, S3Settings.AutoEncryption,
+        .. BackupSettings.All,
         MemorySettings.Memory, ScrubSeconds, ScrubRate, LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All,
         .. WebhookSettings.All, .. SiteSettings.All, .. BrokerSettings.All, WaitPercent, StartSummary, LogFormat, LogLevel,
     ];
