@@ -81,7 +81,7 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
             bool mayBeCopy = extra.Id == SourceVersion.NullId || VersionPlan.IsUuid(extra.Id);
             TargetVersion? copy = mayBeCopy ? await bucket.Target.FindAsync(Key, extra.Id, cancellationToken) : null;
             bool isOwn = extra.IsDeleteMarker ? VersionPlan.IsUuid(extra.Id) && !keepsVersions : copy is { IsUntouchedCopy: true };
-            if (isOwn && bucket.Deletes && _failedIds.Count == 0)
+            if (isOwn && bucket.Deletes && _pair.Source.Problems.Count == 0 && _failedIds.Count == 0)
             {
                 await (copy is null
                     ? bucket.Target.DeleteMarkerAsync(Key, extra.Id, cancellationToken)

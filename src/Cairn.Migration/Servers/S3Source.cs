@@ -21,8 +21,21 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
     public IAsyncEnumerable<SourceKey> ListKeysAsync(string bucket, CancellationToken cancellationToken) =>
         _buckets[bucket].ListKeysAsync(cancellationToken);
 
-    public Task<SourceKey> RefreshAsync(string bucket, SourceKey listed, CancellationToken cancellationToken) =>
-        _buckets[bucket].ListKeyAsync(listed.Key, cancellationToken);
+    public async Task<SourceKey> RefreshAsync(string bucket, SourceKey listed, CancellationToken cancellationToken)
+    {
+        SourceKey key = await _buckets[bucket].ListKeyAsync(listed.Key, cancellationToken);
+        if (key.Versions.Count > 0 || !await MayExistAsync(bucket, listed.Key, cancellationToken))
+        {
+            return key;
+        }
+
+        // Either a client has just created the object, or the listing hides it.
+        key = await _buckets[bucket].ListKeyAsync(listed.Key, cancellationToken);
+        return key.Versions.Count > 0 ? key : key with
+        {
+            Problems = ["The source does not list this object, but may still have it. MinIO hides a/b while an object named a exists."],
+        };
+    }
 
     public async Task<SourceCatalog> ReadCatalogAsync(CancellationToken cancellationToken)
     {
@@ -91,6 +104,19 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
         catch (IOException damage)
         {
             throw new FormatException(damage.Message, damage);
+        }
+    }
+
+    private async Task<bool> MayExistAsync(string bucket, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _reader.ReadHeadersAsync(new S3Request(HttpMethod.Head, bucket, key), cancellationToken);
+            return true;
+        }
+        catch (InvalidDataException refusal)
+        {
+            return ServerReader.StatusOf(refusal) != HttpStatusCode.NotFound;
         }
     }
 

@@ -70,7 +70,7 @@ internal sealed class ServerVersion(ServerBucket bucket, string key) : SourceVer
                 $"{refusal.Message}. If the object is encrypted with SSE-C, copy it with a client that has its key.", refusal);
         }
 
-        if (response.Headers.NonValidated.TryGetValues("etag", out var etag) && etag.ToString().Trim('"') != ETag)
+        if (!IsSameVersion(response))
         {
             response.Dispose();
             throw new SourceChangedException();
@@ -78,6 +78,13 @@ internal sealed class ServerVersion(ServerBucket bucket, string key) : SourceVer
 
         return response;
     }
+
+    // For an encrypted key that ends in a slash, MinIO returns the ETag in its encrypted form, which is longer than the listed one.
+    private bool IsSameVersion(HttpResponseMessage response) =>
+        response.Headers.NonValidated.TryGetValues("etag", out var values) && values.ToString().Trim('"') is var etag
+        && !(key.EndsWith('/') && etag.Length > ETag.Length)
+            ? etag == ETag
+            : response.Content.Headers.LastModified?.ToUnixTimeSeconds() == Modified.ToUnixTimeSeconds();
 
     private async Task<SourcePart[]> ReadPartAttributesAsync(CancellationToken cancellationToken)
     {
