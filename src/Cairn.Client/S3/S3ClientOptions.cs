@@ -23,11 +23,20 @@ public sealed record S3ClientOptions
     /// <summary>True: endpoint/bucket/key. False: bucket.endpoint/key, which needs the names to resolve.</summary>
     public bool IsPathStyle { get; init; } = true;
 
+    /// <summary>Whether to connect directly, even if the environment names a proxy.</summary>
+    public bool BypassesProxy { get; init; }
+
     /// <summary>Connections at once; further requests wait for one.</summary>
     public int MaxConnections { get; init; } = 64;
 
     /// <summary>Accept any certificate, as of a test endpoint that signs its own.</summary>
     public bool AcceptsAnyCertificate { get; init; }
+
+    /// <summary>
+    /// Opens the connections of S3Client and AdminClient, which then use neither the network nor a proxy, and dispose each stream.
+    /// If it is null, they connect to the endpoint.
+    /// </summary>
+    public Func<CancellationToken, ValueTask<Stream>>? ConnectAsync { get; init; }
 
     /// <summary>Signatures carry the time; a server refuses what is too far from its own.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
