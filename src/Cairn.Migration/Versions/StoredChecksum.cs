@@ -3,8 +3,8 @@ namespace Cairn.Migration.Versions;
 /// <summary>The S3 checksum of a version.</summary>
 /// <param name="Algorithm">The name in lower case.</param>
 /// <param name="Value">The Base64 text, without the number of parts.</param>
-/// <param name="IsComposite">Whether the server says that it is a checksum of the parts' checksums.</param>
-internal sealed record StoredChecksum(string Algorithm, string Value, bool IsComposite)
+/// <param name="IsComposite">Whether it is a checksum of the parts' checksums. It is null if the server does not say.</param>
+internal sealed record StoredChecksum(string Algorithm, string Value, bool? IsComposite)
 {
     public const string TypeHeader = Prefix + "type";
 
@@ -18,6 +18,6 @@ internal sealed record StoredChecksum(string Algorithm, string Value, bool IsCom
         from algorithm in Algorithms
         where !string.IsNullOrEmpty(headers.GetValueOrDefault(Prefix + algorithm))
         let fields = headers[Prefix + algorithm].Split('-')
-        select new StoredChecksum(algorithm, fields[0], fields.Length > 1 || headers.GetValueOrDefault(TypeHeader) == "COMPOSITE"))
-        .FirstOrDefault();
+        let type = fields.Length > 1 ? "COMPOSITE" : headers.GetValueOrDefault(TypeHeader)
+        select new StoredChecksum(algorithm, fields[0], type is null ? null : type == "COMPOSITE")).FirstOrDefault();
 }

@@ -19,6 +19,9 @@ internal sealed class TargetBucket(SourceBucket original, S3Client client, Serve
 
     public ServerBucket Listing { get; } = new(reader, original.Name, hasVersions: true);
 
+    /// <summary>The first guess for a multipart CRC of unknown type. The objects of a bucket usually come from the same client.</summary>
+    public bool ExpectsCompositeChecksums { get; set; }
+
     /// <summary>The headers that give a version its date and its ETag.</summary>
     public static KeyValuePair<string, string>[] OriginOf(VersionPlan plan) =>
     [

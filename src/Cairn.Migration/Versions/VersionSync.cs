@@ -131,7 +131,11 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
             ("checksum", wanted.Checksum?.Value, copy.Properties.Checksum?.Value),
         ];
         return properties.Where(property => property.Original is not null && property.Original != property.Copy)
-            .Select(property => $"The {property.Name} is {property.Copy ?? "none"} in Cairn and {property.Original} in the source.");
+            .Select(property => $"The {property.Name} is {property.Copy ?? "none"} in Cairn and {property.Original} in the source.")
+            .Concat(
+                from header in wanted.Headers
+                where header.Value.Contains('\uFFFD', StringComparison.Ordinal)
+                select $"The header {header.Key} is not valid UTF-8 in the source, so its invalid bytes were replaced.");
     }
 
     private async Task<bool> HasSameContentAsync(SourceVersion copy, CancellationToken cancellationToken)

@@ -28,10 +28,9 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
     {
         SourceVersion source = plan.Source;
         var parts = PartPlan.Compute(source.Size, source.ETag, await source.ListPartsAsync(cancellationToken));
-        await using Stream content = await source.OpenAsync(cancellationToken);
         try
         {
-            await (parts.Parts.Count == 0 ? PutAsync(content, cancellationToken) : UploadAsync(content, parts, cancellationToken));
+            await (parts.Parts.Count == 0 ? PutAsync(cancellationToken) : UploadAsync(parts, cancellationToken));
         }
         catch (S3Exception refusal) when (refusal.Code is "BadDigest" or "XAmzContentChecksumMismatch")
         {
@@ -63,7 +62,7 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
         return headers;
     }
 
-    private async Task PutAsync(Stream content, CancellationToken cancellationToken)
+    private async Task PutAsync(CancellationToken cancellationToken)
     {
         List<KeyValuePair<string, string>> headers = CreateHeaders();
         if (ChecksETag && ETagText.IsMd5(plan.Source.ETag))
@@ -71,19 +70,37 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
             headers.Add(new("content-md5", Convert.ToBase64String(Convert.FromHexString(plan.Source.ETag))));
         }
 
-        if (properties.Checksum is { IsComposite: false } checksum)
+        if (properties.Checksum is { IsComposite: not true } checksum)
         {
             headers.Add(checksum.Header);
         }
 
+        await using Stream content = await plan.Source.OpenAsync(cancellationToken);
         await SendBodyAsync(
             content, plan.Source.Size, isLast: true, put => put.With("versionId", plan.Id).WithHeaders(headers), cancellationToken);
     }
 
-    private async Task UploadAsync(Stream content, PartPlan parts, CancellationToken cancellationToken)
+    private async Task UploadAsync(PartPlan parts, CancellationToken cancellationToken)
     {
-        // Only a CRC can cover a whole multipart object, and a composite checksum depends on the part boundaries.
-        bool isComposite = properties.Checksum is { IsComposite: true } or { Algorithm: "sha1" or "sha256" };
+        // Garage does not say whether a CRC covers the whole object or the CRCs of its parts, so both may have to be tried.
+        bool isAmbiguous = properties.Checksum is { IsComposite: null, Algorithm: "crc32" or "crc32c" };
+        bool isComposite = isAmbiguous
+            ? target.ExpectsCompositeChecksums
+            : properties.Checksum is { IsComposite: true } or { Algorithm: "sha1" or "sha256" };
+        try
+        {
+            await UploadAsync(parts, isComposite, cancellationToken);
+        }
+        catch (S3Exception refusal) when (isAmbiguous && refusal.Code == "BadDigest")
+        {
+            await UploadAsync(parts, !isComposite, cancellationToken);
+            target.ExpectsCompositeChecksums = !isComposite;
+        }
+    }
+
+    private async Task UploadAsync(PartPlan parts, bool isComposite, CancellationToken cancellationToken)
+    {
+        // A composite checksum depends on the part boundaries.
         StoredChecksum? checksum = isComposite && !parts.IsOriginal ? null : properties.Checksum;
         List<KeyValuePair<string, string>> headers = CreateHeaders();
         if (checksum is not null)
@@ -97,7 +114,7 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
         var upload = new S3Upload(target.Name, plan.Key, S3Xml.Text(await target.SendForXmlAsync(create, cancellationToken), "UploadId"));
         try
         {
-            XElement list = await SendPartsAsync(upload, content, parts, cancellationToken);
+            XElement list = await SendPartsAsync(upload, parts, cancellationToken);
             S3Request complete = new(HttpMethod.Post, target.Name, plan.Key) { Body = Encoding.UTF8.GetBytes(list.ToString()) };
             complete.With("uploadId", upload.Id).WithHeaders(TargetBucket.OriginOf(plan));
             await target.SendForXmlAsync(complete.WithHeaders(checksum is null ? [] : [checksum.Header]), cancellationToken);
@@ -109,8 +126,9 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
         }
     }
 
-    private async Task<XElement> SendPartsAsync(S3Upload upload, Stream content, PartPlan parts, CancellationToken cancellationToken)
+    private async Task<XElement> SendPartsAsync(S3Upload upload, PartPlan parts, CancellationToken cancellationToken)
     {
+        await using Stream content = await plan.Source.OpenAsync(cancellationToken);
         XElement list = new("CompleteMultipartUpload");
         List<byte> digests = [];
 

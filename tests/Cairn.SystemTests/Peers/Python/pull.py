@@ -10,7 +10,22 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import garage
-from minio_store import FUTURE, HEADERS, MIB, THREADS, change, check_identities, compare, fill, put, put_parts, record, run_minio, secret_of
+from minio_store import (
+    FUTURE,
+    HEADERS,
+    MIB,
+    THREADS,
+    VARIABLES,
+    change,
+    check_identities,
+    compare,
+    fill,
+    put,
+    put_parts,
+    record,
+    run_minio,
+    secret_of,
+)
 from servers import ROOT_PASSWORD, ROOT_USER, Document, Workspace, connect, wait_until
 
 OBJECTS = int(os.environ.get("MIGRATE_OBJECTS", "300"))
@@ -98,7 +113,7 @@ def check_minio(workspace: Workspace, old: str, new: str) -> None:
     # The migration adds the actions that a policy implies in MinIO.
     differences = compare(record(old), new, ignore=["Action"]) + check_identities(new)
     assert not differences, "\n".join(differences[:30])
-    assert "1.0 GiB" in workspace.cairn("admin", "quota", "show", "settings", "--endpoint", new)
+    assert "1.00 GiB" in workspace.cairn("admin", "quota", "show", "settings", "--endpoint", new)
     assert target.head_object(Bucket="versions", Key="kms/parts", PartNumber=1)["ContentLength"] == 5 * MIB + 1
     assert "Uploads" not in target.list_multipart_uploads(Bucket="plain")
     again = migrate(workspace, old, new)
@@ -121,6 +136,7 @@ def check_garage(workspace: Workspace, minio: str, old: str, new: str) -> None:
         with ThreadPoolExecutor(THREADS) as threads:
             list(threads.map(copy, [bucket] * len(keys), keys))
     put_parts(source, "plain", "parts", {1: 5 * MIB + 3, 2: 10}, ChecksumAlgorithm="CRC32", **HEADERS)
+    put_parts(source, "plain", "whole-checksum", {1: 5 * MIB, 2: 10}, ChecksumAlgorithm="CRC32", ChecksumType="FULL_OBJECT")
     put_parts(source, "plain", "parts-below-the-limit", {1: 5000, 2: 5000})
 
     use_source(workspace, garage.ACCESS_KEY, garage.SECRET_KEY)
@@ -133,15 +149,25 @@ def check_garage(workspace: Workspace, minio: str, old: str, new: str) -> None:
     check_diff(workspace, old, new)
 
 
+def check_drives(workspace: Workspace, new: str) -> None:
+    """A run from the stopped MinIO's drives must recognize the copies that came from its API."""
+    workspace.environment |= VARIABLES
+    connect(new).delete_object(Bucket="plain", Key="copied")
+    summary = migrate(workspace, "minio{1...2}", new, "--no-identities")
+    assert [summary[name] for name in ["copiedVersions", "updatedVersions", "deletedVersions"]] == [1, 0, 0], summary
+
+
 def main() -> None:
     with tempfile.TemporaryDirectory() as first, tempfile.TemporaryDirectory() as second:
         workspace, other = Workspace(Path(first)), Workspace(Path(second))
-        with run_minio(workspace, ["minio"]) as minio:
+        with run_minio(workspace, ["minio{1...2}"]) as minio:
             fill(workspace, minio, OBJECTS)
             with workspace.start_cairn() as new:
                 check_minio(workspace, minio, new)
             with garage.run_garage(other, BUCKETS) as old, other.start_cairn() as new:
                 check_garage(other, minio, old, new)
+        with workspace.start_cairn() as new:
+            check_drives(workspace, new)
     print("ok")
 
 
