@@ -22,6 +22,6 @@ if (args is [WorkerProgram.CommandName, .. var ofWorker])
 return await CairnCommandLine.RunAsync(
     MinioStart.Translate(ImageCommand.Translate(args, ServerCommand.Variables), ServerCommand.Variables),
     [
-        MigrateCommand.Build(_ => throw new InvalidDataException("SOURCE must be the URL of an S3 server.")),
+        MigrateCommand.Build(MigrationDrives.Open),
         ServerCommand.Build(), TablesCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build(),
     ]);
