@@ -129,7 +129,10 @@ internal sealed class ConversionRun(ServerModel model, RootCredential credential
 
     private async Task<MigrationReport> MigrateAsync(MinioDriveSource source, CancellationToken stop)
     {
-        ServerModel closed = model with { ClosedReason = Reason, Tables = null, Site = null, Init = null, WebsiteAddress = null };
+        ServerModel closed = model with
+        {
+            ClosedReason = Reason, Tables = null, Site = null, Init = null, WebsiteAddress = null, Backup = new(),
+        };
         await using Node node = await Node.StartAsync(closed, credential, logs, stop);
         MigrationOptions options = new()
         {

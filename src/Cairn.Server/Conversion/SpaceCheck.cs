@@ -16,12 +16,13 @@ internal static class SpaceCheck
     /// <exception cref="IOException">A file system has too little free space.</exception>
     public static void Run(MigrationPlan plan, StoreLayout layout, IEnumerable<DriveBay> drives)
     {
+        long shardBytes = (plan.BytesToCopy / (layout.Width - layout.StandardParity)) + (plan.VersionsToCopy * OverheadBytesPerShard);
         foreach (IGrouping<ulong?, DriveBay> device in drives.GroupBy(drive => PathStatus.Find(drive.Name)?.Device))
         {
             string path = device.First().Name;
             DriveInfo space = new(path);
-            double shards = (double)device.Sum(drive => layout.CountPartitions(drive.Id)) / StoreLayout.PartitionCount;
-            double needed = ComputeNeededBytes(plan, shards, layout.Width - layout.StandardParity, space.TotalSize);
+            double shardsPerVersion = (double)device.Sum(drive => layout.CountPartitions(drive.Id)) / StoreLayout.PartitionCount;
+            double needed = (shardsPerVersion * shardBytes) + new LocalDriveOptions().ReserveOf(space.TotalSize);
             if (needed > space.AvailableFreeSpace)
             {
                 throw new IOException(
@@ -30,12 +31,4 @@ internal static class SpaceCheck
             }
         }
     }
-
-    /// <param name="plan">The work that remains.</param>
-    /// <param name="shards">The average number of shards that the file system gets from each version.</param>
-    /// <param name="dataShards">The number of data shards of each version.</param>
-    /// <param name="totalBytes">The size of the file system, which determines how much space a drive keeps in reserve.</param>
-    public static double ComputeNeededBytes(MigrationPlan plan, double shards, int dataShards, long totalBytes) =>
-        (shards * ((plan.BytesToCopy / dataShards) + (plan.VersionsToCopy * OverheadBytesPerShard)))
-        + new LocalDriveOptions().ReserveOf(totalBytes);
 }
