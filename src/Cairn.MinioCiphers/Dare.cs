@@ -10,12 +10,14 @@ namespace Cairn.MinioCiphers;
 /// </remarks>
 public static class Dare
 {
+    /// <summary>The first byte of every package.</summary>
+    public const byte Version = 0x20;
+
     public const int MaxPackageSize = (64 << 10) + Overhead;
 
     private const int HeaderSize = 16;
     private const int NonceAt = HeaderSize - Aead.NonceSize;
     private const int Overhead = HeaderSize + Aead.TagSize;
-    private const byte Version = 0x20;
 
     public static long ComputePlainSize(long storedSize) => storedSize - (Overhead * ((storedSize + MaxPackageSize - 1) / MaxPackageSize));
 

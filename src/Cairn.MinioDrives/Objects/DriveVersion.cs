@@ -52,10 +52,7 @@ internal sealed class DriveVersion : SourceVersion
         }
 
         byte[] stored = _entry.Internal.GetValueOrDefault("crc", []);
-        if ((Content.Key?.UnsealChecksum(stored) ?? stored) is [_, ..] checksum)
-        {
-            StoredChecksum.AddHeader(checksum, headers);
-        }
+        StoredChecksum.AddHeader(Content.Key?.UnsealChecksum(stored) ?? stored, headers);
 
         Dictionary<string, string> tags = [];
         foreach (string tag in _entry.GetHeader("x-amz-tagging").Split('&', StringSplitOptions.RemoveEmptyEntries))

@@ -55,7 +55,18 @@ internal sealed class ObjectKey(byte[] key, bool isKms, bool isMultipart)
         : isKms ? stored[^ETagLength..]
         : Convert.ToHexStringLower(Dare.Decrypt(Convert.FromHexString(stored), HMACSHA256.HashData(key, "SSE-etag"u8)));
 
-    public byte[] UnsealChecksum(byte[] stored) => Dare.Decrypt(stored, HMACSHA256.HashData(key, "object-checksum"u8));
+    /// <summary>Returns nothing for a checksum that a copy inherited from an object with another key. MinIO ignores it too.</summary>
+    public byte[] UnsealChecksum(byte[] stored)
+    {
+        try
+        {
+            return Dare.Decrypt(stored, HMACSHA256.HashData(key, "object-checksum"u8));
+        }
+        catch (InvalidDataException)
+        {
+            return [];
+        }
+    }
 
     private static Dictionary<string, string> ParseContext(byte[] json) => json.Length == 0
         ? []
@@ -70,8 +81,9 @@ internal sealed class ObjectKey(byte[] key, bool isKms, bool isMultipart)
                 "The object is encrypted with a customer's key (SSE-C). Copy it from a running MinIO with a client that has the key.");
         }
 
+        // An unencrypted copy of an object with SSE-KMS keeps the context.
         IEnumerable<string> headers = entry.Headers.Keys.Where(name => !name.StartsWith("x-amz-meta-", StringComparison.Ordinal));
-        if (headers.Concat(entry.Internal.Keys).Any(name => name.Contains("encrypt", StringComparison.Ordinal)))
+        if (headers.Concat(entry.Internal.Keys).Any(name => name != Prefix + "context" && name.Contains("encrypt", StringComparison.Ordinal)))
         {
             throw new InvalidDataException(
                 "The object is encrypted in a format that Cairn cannot read, such as that of RustFS. Copy it from a running server.");

@@ -1,3 +1,4 @@
+using Cairn.MinioCiphers;
 using Cairn.Primitives.Codecs;
 
 namespace Cairn.MinioDrives.Objects;
@@ -13,6 +14,12 @@ internal static class StoredChecksum
 
     public static void AddHeader(ReadOnlySpan<byte> stored, Dictionary<string, string> headers)
     {
+        // An unencrypted copy of an encrypted object keeps the sealed checksum, which nobody can read.
+        if (stored is [] or [Dare.Version, ..])
+        {
+            return;
+        }
+
         ByteReader reader = new(stored, reason => new InvalidDataException($"The object's checksum cannot be read: {reason}."));
         int flags = reader.Number32();
         (int flag, string name, int size) = Array.Find(Algorithms, algorithm => (flags & algorithm.Flag) != 0);
@@ -21,7 +28,7 @@ internal static class StoredChecksum
             reader.Fail("its algorithm is unknown");
         }
 
-        // Some releases store only the flags of a checksum that came in a trailer, and then show no checksum.
+        // MinIO shows no checksum if only the flags are stored.
         if (!reader.IsAtEnd)
         {
             string digest = Convert.ToBase64String(reader.Raw(size));

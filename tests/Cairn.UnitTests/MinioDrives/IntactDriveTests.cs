@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Cairn.Migration.Sources;
+using Cairn.MinioCiphers;
 using Cairn.MinioDrives;
 using Cairn.MinioDrives.Formats;
 using Cairn.MinioDrives.Objects;
@@ -103,6 +104,20 @@ public sealed class IntactDriveTests
         Assert.Equal(["sse-c", "tiered"], keys.Select(key => key.Key));
         Assert.Matches("SSE-C", (await Assert.ThrowsAsync<InvalidDataException>(() => keys[0].Versions[0].OpenAsync(Token))).Message);
         Assert.Matches("tier COLD", (await Assert.ThrowsAsync<InvalidDataException>(() => keys[1].Versions[0].OpenAsync(Token))).Message);
+    }
+
+    [Theory]
+    [InlineData("clear/CRC32")]
+    [InlineData("s3/CRC32")]
+    public async Task The_checksum_and_context_that_a_copy_inherits_from_an_encrypted_object_are_ignored(string key)
+    {
+        using MinioSample sample = new("single-2023");
+        DriveSet set = new Deployment([sample.At("d1")]).Sets[0];
+        StoredVersion copy = set.Read("plain", key).Versions[0], original = set.Read("plain", "kms/CRC32").Versions[0];
+        Array.ForEach(["crc", "server-side-encryption-context"], name => copy.Entry.Internal[name] = original.Entry.Internal[name]);
+        VersionDetails details = await new DriveVersion("plain", key, copy, KmsKey.TryParse(MasterKey)).DescribeAsync(Token);
+
+        Assert.DoesNotContain("x-amz-checksum-crc32", details.Headers);
     }
 
     /// <summary>No real RustFS is involved in this test or the next.</summary>
