@@ -34,6 +34,7 @@ internal static class StoredChecksum
             string digest = Convert.ToBase64String(reader.Raw(size));
             bool isComposite = (flags & (MultipartFlag | FullObjectFlag)) == MultipartFlag && name != "crc64nvme";
             headers[$"x-amz-checksum-{name}"] = isComposite ? $"{digest}-{reader.Number32()}" : digest;
+            headers["x-amz-checksum-type"] = isComposite ? "COMPOSITE" : "FULL_OBJECT";
         }
     }
 }

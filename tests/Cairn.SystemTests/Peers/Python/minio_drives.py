@@ -40,6 +40,9 @@ def fill_copies(store: S3Client) -> None:
     """MinIO's copies inherit some of the source's internal metadata, and a copy onto itself keeps the shards."""
     for old, old_encryption in ENCRYPTIONS.items():
         for new, new_encryption in ENCRYPTIONS.items():
+            # MinIO accepts this copy, but then cannot serve it.
+            if (old, new) == ("kms", "clear"):
+                continue
             for name in ["one-part", "blocks.log", "CRC32"]:
                 store.copy_object(Bucket="versions", Key=f"copies/{old}-{new}-{name}", CopySource=f"plain/{old}/{name}", **new_encryption)
         for bucket in ["plain", "versions"]:

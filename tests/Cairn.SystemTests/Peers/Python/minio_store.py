@@ -167,7 +167,9 @@ def fill_settings(workspace: Workspace, store: S3Client) -> None:
     workspace.mc("tag", "set", "old/settings", "team=storage")
     workspace.mc("quota", "set", "old/settings", "--size", "1GiB")
     workspace.mc("ilm", "rule", "add", "old/settings", "--prefix", "old/", "--expire-days", "400")
-    public = {"Effect": "Allow", "Principal": {"AWS": ["*"]}, "Action": ["s3:GetObject"], "Resource": ["arn:aws:s3:::settings/public/*"]}
+    # In MinIO the first action includes the second, so a migration would add it.
+    actions = ["s3:GetObject", "s3:GetObjectVersion"]
+    public = {"Effect": "Allow", "Principal": {"AWS": ["*"]}, "Action": actions, "Resource": ["arn:aws:s3:::settings/public/*"]}
     store.put_bucket_policy(Bucket="settings", Policy=json.dumps({"Version": "2012-10-17", "Statement": [public]}))
 
 
@@ -246,6 +248,8 @@ def record_settings(store: S3Client, bucket: str) -> Document:
         except ClientError as error:
             if error.response["ResponseMetadata"]["HTTPStatusCode"] != 404:
                 raise
+    for statement in settings.get("Policy", {}).get("Statement", []):
+        statement["Action"].sort()
     for rule in settings.get("ServerSideEncryptionConfiguration", {}).get("Rules", []):
         rule.setdefault("BucketKeyEnabled", False)
     return settings
