@@ -18,6 +18,7 @@ public sealed class PeerTests
     [InlineData("garage.py")]
     [InlineData("helm.py")]
     [InlineData("metrics.py")]
+    [InlineData("minio_drives.py")]
     [InlineData("objects.py")]
     [InlineData("opentofu.py")]
     [InlineData("proxy.py")]
