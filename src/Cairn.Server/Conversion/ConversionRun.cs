@@ -1,6 +1,8 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Cairn.Cli.Output;
+using Cairn.Client.S3;
 using Cairn.Drives.Format;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
@@ -156,8 +158,10 @@ internal sealed class ConversionRun(ServerModel model, RootCredential credential
         catch (IOException failure)
         {
             stop.ThrowIfCancellationRequested();
-            throw new IOException(
-                $"{SafeText.Of(failure.Message)} MinIO's files are unchanged. The conversion resumes at the next start.", failure);
+            string cause = failure.InnerException is S3Exception { Status: HttpStatusCode.InsufficientStorage }
+                ? "A drive is full. Add free space to it."
+                : SafeText.Of(failure.Message);
+            throw new IOException($"{cause} MinIO's files are unchanged. The conversion resumes at the next start.", failure);
         }
     }
 

@@ -62,8 +62,8 @@ internal static class ConvertedDrives
             {
                 throw new NodeStartException(
                     $"MinIO's files in {changed} have changed since the conversion on {finished.Finished:u}, and Cairn does not have "
-                    + $"those changes. To serve Cairn's data anyway, set {Variable}=keep. To convert again and lose everything that was "
-                    + $"written to Cairn, delete the folder {NestedDrive.FolderName} on every drive. To combine both, see {Manual}.");
+                    + $"those changes. To serve Cairn's data anyway, set {Variable}=keep. To discard all of Cairn's data and keep only "
+                    + $"what MinIO has now, delete the folder {NestedDrive.FolderName} on every drive. To combine both, see {Manual}.");
             }
 
             root.Write(root.Record with { LastActivity = root.LastActivity });

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from pathlib import Path
 
 from minio_store import VARIABLES, Record, check_identities, compare, damage, fill, fingerprint, put, record, run_minio
-from servers import Workspace, connect, fetch, find_port
+from servers import ROOT_PASSWORD, ROOT_USER, Workspace, connect, fetch, find_port
 
 OBJECTS = int(os.environ.get("MIGRATE_OBJECTS", "50"))
 CONVERT = {"CAIRN_CONVERT_MINIO": "on"}
@@ -62,8 +62,7 @@ class Store:
 
 def expect_equal(expected: Record, url: str) -> None:
     assert {bucket["Name"] for bucket in connect(url).list_buckets()["Buckets"]} - {"cairn-tables"} == set(expected)
-    # Cairn rewrites the actions of a policy so that it keeps its meaning. The anonymous request shows that the policy applies.
-    differences = compare(expected, url, ignore=["Action"]) + check_identities(url)
+    differences = compare(expected, url) + check_identities(url)
     assert len(fetch(f"{url}/settings/public/page")) == 9
     assert not differences, "\n".join(differences[:40])
 
@@ -129,6 +128,7 @@ def check_four_drives(folder: Path) -> None:
     store.workspace.cairn("drive", "remove-minio", "--yes", store.drives, exit_codes=[FINDINGS])
     with store.run_cairn({"CAIRN_CONVERT_MINIO": "keep"}):
         assert connect(store.url).list_objects_v2(Bucket="plain", Prefix="copied")["KeyCount"] == 0
+        store.workspace.environment |= {"CAIRN_ROOT_USER": ROOT_USER, "CAIRN_ROOT_PASSWORD": ROOT_PASSWORD}
         store.workspace.cairn("migrate", store.drives, "--no-delete", "--bucket", "plain", "--endpoint", store.url)
         assert connect(store.url).head_object(Bucket="plain", Key="after-rollback")["ContentLength"] == 7
 
