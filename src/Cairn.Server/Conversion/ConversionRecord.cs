@@ -22,7 +22,7 @@ internal sealed record ConversionRecord
 
     public string? ReportPath { get; init; }
 
-    /// <summary>The fingerprint of each top folder of MinIO on this drive. It is null if the drive joined the store later.</summary>
+    /// <summary>The fingerprint of each top folder of MinIO on this drive. It is null if the conversion did not read it.</summary>
     public SortedDictionary<string, string>? Folders { get; init; }
 
     /// <summary>The result of <see cref="MinioFiles.ReadLastActivity"/> when the fingerprints last matched.</summary>

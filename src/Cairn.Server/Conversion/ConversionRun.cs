@@ -125,7 +125,22 @@ internal sealed class ConversionRun(ServerModel model, RootCredential credential
     {
         foreach ((int index, DriveRoot root) in roots.Index().Where(pair => pair.Item.HasMinio || pair.Item.HasFolder))
         {
-            root.Write(new() { Version = ConversionRecord.CurrentVersion, Finished = null, Inputs = inputs, Folders = folders[index] });
+            ConversionRecord record = new() { Version = ConversionRecord.CurrentVersion, Finished = null, Inputs = inputs };
+            root.Write(record with { Folders = IsReadable(root) ? folders[index] : null });
+        }
+    }
+
+    // The reader skips a drive that it cannot identify. Its folders may hold unrelated data, so they must never be removed.
+    private static bool IsReadable(DriveRoot root)
+    {
+        try
+        {
+            _ = MinioDriveSource.Open([root.Location], new MinioSecrets());
+            return true;
+        }
+        catch (InvalidDataException)
+        {
+            return false;
         }
     }
 
@@ -176,7 +191,7 @@ internal sealed class ConversionRun(ServerModel model, RootCredential credential
             throw new IncompleteConversionException(
                 $"The conversion is incomplete, so the node does not serve clients. {Summarize(report)} The problems are listed in "
                 + $"{ReportPath}. Fix them and start again, or set {Variable}=partial to serve without those items. "
-                + "MinIO's files are unchanged.");
+                + "If a policy is among them, users may then have more permissions than in MinIO. MinIO's files are unchanged.");
         }
 
         ConversionRecord record = new()
@@ -188,7 +203,7 @@ internal sealed class ConversionRun(ServerModel model, RootCredential credential
         };
         foreach ((DriveRoot root, SortedDictionary<string, string> fingerprints) in roots.Zip(folders))
         {
-            root.Write(record with { Folders = fingerprints, LastActivity = root.LastActivity });
+            root.Write(record with { Folders = IsReadable(root) ? fingerprints : null, LastActivity = root.LastActivity });
         }
 
         string status = $"The conversion has finished, and the node restarts to serve clients. {Summarize(report)} See {ReportPath}.";
