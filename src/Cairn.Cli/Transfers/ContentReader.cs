@@ -10,8 +10,8 @@ internal delegate void ContentSink(ReadOnlyMemory<byte> bytes, long offset);
 /// <remarks>Failure: the read that reaches the end throws if the content was damaged, or changed while it was read.</remarks>
 internal abstract class ContentReader : IDisposable
 {
-    /// <summary>The size of one read. The chunks of concurrent reads still fit into the processor's cache.</summary>
-    public const int ChunkBytes = 256 << 10;
+    /// <summary>The size of one read. It keeps system calls rare, and still fits into the processor's cache.</summary>
+    public const int ChunkBytes = 512 << 10;
 
     /// <summary>The size in bytes, or null for a pipe.</summary>
     public long? Size { get; protected set; }

@@ -20,6 +20,6 @@ internal sealed record TransferOptions
 
     public bool FollowsLinks { get; init; }
 
-    /// <summary>Whether downloads are checked against their ETags.</summary>
+    /// <summary>Whether downloads are checked against their checksums.</summary>
     public bool VerifiesDownloads { get; init; } = true;
 }

@@ -14,6 +14,9 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
     /// <summary>Times that are closer than this do not show which side is newer, because clocks differ and uploads take time.</summary>
     private static readonly TimeSpan ClockMargin = TimeSpan.FromMinutes(1);
 
+    /// <summary>Servers list whole seconds. An object that was downloaded this soon may have been replaced under the same time.</summary>
+    private static readonly TimeSpan SameTimeMargin = TimeSpan.FromSeconds(5);
+
     private readonly TreeComparison _comparison = new(source, target, options, report);
     private readonly TreeCopy _copy = new(source, target, options, report);
     private bool _hasSourceEntries;
@@ -74,7 +77,7 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
     {
         // A download gets the time of its object. For two objects of one part each, the ETags are better evidence than the times.
         return target is FolderTree
-            ? copy.ModifiedAt == original.ModifiedAt
+            ? copy.ModifiedAt == original.ModifiedAt && copy.ChangedAt - original.ModifiedAt > SameTimeMargin
             : copy.ModifiedAt - original.ChangedAt > ClockMargin
                 && (ETagDigest.CountParts(original.ETag), ETagDigest.CountParts(copy.ETag)) is not (1, 1);
     }

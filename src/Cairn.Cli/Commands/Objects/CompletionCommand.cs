@@ -7,7 +7,7 @@ namespace Cairn.Cli.Commands.Objects;
 /// <summary><c>cairn completion</c>: prints a script for a shell, and computes the suggestions that the script asks for.</summary>
 internal static class CompletionCommand
 {
-    private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ListTimeout = TimeSpan.FromSeconds(10);
 
     // Keys are chosen by other people, so no script lets the shell expand a suggestion.
     private static readonly Dictionary<string, string> Scripts = new()

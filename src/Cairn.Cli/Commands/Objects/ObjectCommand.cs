@@ -72,7 +72,7 @@ internal sealed class ObjectCommand(CommandWithExamples command)
 
     public ObjectCommand WithDownloads()
     {
-        _noVerify = AddFlag("--no-verify", "Do not check downloads against their ETags.");
+        _noVerify = AddFlag("--no-verify", "Do not check downloads against their checksums or ETags.");
         return this;
     }
 

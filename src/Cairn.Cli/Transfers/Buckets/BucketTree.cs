@@ -1,7 +1,6 @@
 using System.Net;
 using Cairn.Cli.Remote;
 using Cairn.Client.S3;
-using Cairn.Primitives.Checksums;
 
 namespace Cairn.Cli.Transfers.Buckets;
 
@@ -33,8 +32,6 @@ internal sealed class BucketTree : ITree
 
     public TagReader Tags { get; }
 
-    public Md5Combiner Hashes { get; } = new();
-
     public int MaxPartDownloads { get; }
 
     /// <summary>Limits the parts that all downloads read at once.</summary>
@@ -62,14 +59,16 @@ internal sealed class BucketTree : ITree
 
     public async ValueTask<ContentReader> OpenAsync(TreeEntry entry, bool verifies, CancellationToken cancellationToken)
     {
-        ObjectDownload download = new(this, Location.Prefix + entry.Name);
-        await download.OpenAsync(entry, verifies, cancellationToken);
-        if (verifies && !download.IsVerified)
+        string key = Location.Prefix + entry.Name;
+        ObjectParts? parts =
+            verifies && entry.Size > CrcRanges.MinRangeBytes ? await CrcRanges.TryOpenAsync(Location, key, cancellationToken) : null;
+        parts ??= await UploadedParts.OpenAsync(Location, key, entry.ETag, verifies, cancellationToken);
+        if (verifies && !parts.HasChecksum)
         {
             _report.CountUnverified();
         }
 
-        return download;
+        return new ObjectDownload(this, parts, entry);
     }
 
     public async Task WriteAsync(string name, ContentReader content, CancellationToken cancellationToken)

@@ -5,24 +5,26 @@ using Cairn.Client.S3;
 
 namespace Cairn.Cli.Transfers.Buckets;
 
-/// <summary>Reads a whole object or one of its parts. If the connection breaks or stalls, it requests the remaining bytes.</summary>
+/// <summary>Reads an object, a part or a range. If the connection breaks or stalls, it requests the remaining bytes.</summary>
 /// <remarks>Invariants: all bytes come from responses with the same ETag, so they belong to one version of the object.</remarks>
 internal sealed class PartDownload : IDisposable
 {
     private static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly S3Location _location;
-    private readonly string _key;
     private readonly long _end;
     private long _position;
 
     private PartDownload(S3Location location, string key, S3Object response)
     {
-        (_location, _key, Response) = (location, key, response);
+        (Location, Key, Response) = (location, key, response);
         (Offset, _end, ObjectSize) = ParseRange(response);
         _position = Offset;
         ETag = ParseETag(response);
     }
+
+    public S3Location Location { get; }
+
+    public string Key { get; }
 
     public S3Object Response { get; private set; }
 
@@ -36,21 +38,15 @@ internal sealed class PartDownload : IDisposable
     public long ObjectSize { get; }
 
     /// <summary>Opens a part, or the whole object if the number is null. If an ETag is given, the object must still have it.</summary>
-    public static async Task<PartDownload> OpenAsync(
-        S3Location location, string key, int? partNumber, string? eTag, CancellationToken cancellationToken)
+    public static Task<PartDownload> OpenAsync(
+        S3Location location, string key, int? partNumber, string? eTag, CancellationToken cancellationToken) =>
+        RequestAsync(location, key, partNumber, eTag is null ? [] : [IfMatch(eTag)], cancellationToken);
+
+    public static Task<PartDownload> OpenRangeAsync(
+        S3Location location, string key, string eTag, (long Offset, long Length) range, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
-        S3Object response = await location.Client.GetPartAsync(
-            location.Bucket, key, partNumber, eTag is null ? [] : [new("if-match", $"\"{eTag}\"")], limit.Token);
-        try
-        {
-            return new PartDownload(location, key, response);
-        }
-        catch (InvalidDataException)
-        {
-            response.Dispose();
-            throw;
-        }
+        string bytes = $"bytes={range.Offset}-{range.Offset + range.Length - 1}";
+        return RequestAsync(location, key, partNumber: null, [IfMatch(eTag), new("range", bytes)], cancellationToken);
     }
 
     /// <inheritdoc cref="BufferFill"/>
@@ -77,6 +73,24 @@ internal sealed class PartDownload : IDisposable
     }
 
     public void Dispose() => Response.Dispose();
+
+    private static KeyValuePair<string, string> IfMatch(string eTag) => new("if-match", $"\"{eTag.Trim('"')}\"");
+
+    private static async Task<PartDownload> RequestAsync(
+        S3Location location, string key, int? partNumber, KeyValuePair<string, string>[] headers, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
+        S3Object response = await location.Client.GetPartAsync(location.Bucket, key, partNumber, headers, limit.Token);
+        try
+        {
+            return new PartDownload(location, key, response);
+        }
+        catch (InvalidDataException)
+        {
+            response.Dispose();
+            throw;
+        }
+    }
 
     private static string ParseETag(S3Object response) => response.FindHeader("etag")?.Trim('"') ?? "";
 
@@ -109,7 +123,7 @@ internal sealed class PartDownload : IDisposable
     {
         Response.Dispose();
         using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
-        Response = await _location.Client.GetObjectAsync(_location.Bucket, _key, (_position, _end - 1), limit.Token);
+        Response = await Location.Client.GetObjectAsync(Location.Bucket, Key, (_position, _end - 1), limit.Token);
         if (ETag.Length == 0 || ParseETag(Response) != ETag || ParseRange(Response) != (_position, _end, ObjectSize))
         {
             throw new InvalidDataException("the download was interrupted and the object may have been replaced; run the command again");

@@ -3,7 +3,7 @@ namespace Cairn.Cli.Transfers.Local;
 /// <summary>The files below a local folder.</summary>
 internal sealed class FolderTree(string root, TransferOptions options, TransferReport report) : ITree
 {
-    private readonly FolderWriter _writer = new(root, syncsEachFile: options.IsMove, report.Advance);
+    private readonly FolderWriter _writer = new(root, options.IsMove, report.Advance);
     private int _listings;
 
     /// <summary>Whether the folder receives the copies. It may then be missing, and its links are never followed.</summary>

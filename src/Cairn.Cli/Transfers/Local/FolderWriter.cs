@@ -12,9 +12,9 @@ namespace Cairn.Cli.Transfers.Local;
 /// Failure: a process that is killed may leave temporary files, which listings ignore.
 /// </remarks>
 /// <param name="root">The folder. It is created by the first write, and may itself be a link.</param>
-/// <param name="syncsEachFile">Whether every file must be durable when its write returns, and not only after Flush.</param>
+/// <param name="isMove">Whether sources are deleted. Each file is then durable when its write returns, and not only after Flush.</param>
 /// <param name="onWritten">Called with the number of bytes of each write.</param>
-internal sealed class FolderWriter(string root, bool syncsEachFile, Action<long> onWritten) : IDisposable
+internal sealed class FolderWriter(string root, bool isMove, Action<long> onWritten) : IDisposable
 {
     private const string DraftPrefix = ".cairn-download-";
     private const int MaxNameBytes = 255;
@@ -30,6 +30,7 @@ internal sealed class FolderWriter(string root, bool syncsEachFile, Action<long>
 
     /// <summary>One open folder for each file system that has unsynced files.</summary>
     private readonly ConcurrentDictionary<ulong, SafeFileHandle> _unsynced = [];
+    private readonly Lock _naming = new();
     private long _files;
 
     public static bool IsDraft(string fileName) => fileName.StartsWith(DraftPrefix, StringComparison.Ordinal);
@@ -42,7 +43,7 @@ internal sealed class FolderWriter(string root, bool syncsEachFile, Action<long>
         bool isMarker = content.Size == 0 && name.EndsWith('/');
         string[] segments = Split(isMarker ? name[..^1] : name);
         long number = Interlocked.Increment(ref _files);
-        bool syncs = syncsEachFile || number <= MaxSingleSyncs;
+        bool syncs = isMove || number <= MaxSingleSyncs;
         using SafeFileHandle folder = OpenFolder(isMarker ? segments : segments.AsSpan(..^1), creates: true, syncs);
         if (!isMarker)
         {
@@ -132,6 +133,26 @@ internal sealed class FolderWriter(string root, bool syncsEachFile, Action<long>
         return folder ?? OpenAgain(_root.Value);
     }
 
+    private void Publish(SafeFileHandle folder, string draft, string name)
+    {
+        if (!isMove || FileCalls.Find(folder, draft.ToUpperInvariant(), followsLink: false) is null)
+        {
+            FileCalls.Rename(folder, draft, name);
+            return;
+        }
+
+        // The file system ignores case, so an existing file may be the only copy of another key that was just moved.
+        lock (_naming)
+        {
+            if (FileCalls.Find(folder, name, followsLink: false) is not null)
+            {
+                throw new IOException($"{name} exists on a file system that ignores case; move the object to another name");
+            }
+
+            FileCalls.Rename(folder, draft, name);
+        }
+    }
+
     private async Task ReplaceAsync(
         SafeFileHandle folder, string draft, string name, ContentReader content, bool syncs, CancellationToken cancellationToken)
     {
@@ -146,12 +167,14 @@ internal sealed class FolderWriter(string root, bool syncsEachFile, Action<long>
         {
             await content.CopyInAnyOrderAsync(Write, cancellationToken);
             File.SetLastWriteTimeUtc(file, content.ModifiedAt?.UtcDateTime ?? DateTime.UtcNow);
-            if (syncs)
+
+            // Without this sync, a power failure after the rename could lose both the old and the new content.
+            if (syncs || old is not null)
             {
                 RandomAccess.FlushToDisk(file);
             }
 
-            FileCalls.Rename(folder, draft, name);
+            Publish(folder, draft, name);
         }
         catch (Exception)
         {
