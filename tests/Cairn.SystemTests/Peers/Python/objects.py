@@ -6,8 +6,8 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from garage import ACCESS_KEY, CONFIGURATION, SECRET_KEY, set_up
-from servers import PROGRAMS, REGION, ROOT_PASSWORD, ROOT_USER, S3Client, Workspace, connect, fetch, find_port, is_listening
+from garage import ACCESS_KEY, SECRET_KEY, run_garage
+from servers import ROOT_PASSWORD, ROOT_USER, S3Client, Workspace, connect, fetch
 
 MIB = 1 << 20
 LARGE = random.Random(1).randbytes(17 * MIB)
@@ -20,7 +20,8 @@ def read_folder(folder: Path) -> dict[str, bytes]:
 
 
 def put_parts(store: S3Client, key: str, parts: list[bytes]) -> None:
-    upload = {"Bucket": "far", "Key": key, "UploadId": store.create_multipart_upload(Bucket="far", Key=key)["UploadId"]}
+    created = store.create_multipart_upload(Bucket="far", Key=key, Metadata={"in": "parts"})
+    upload = {"Bucket": "far", "Key": key, "UploadId": created["UploadId"]}
     sent = [{"PartNumber": n, "ETag": store.upload_part(PartNumber=n, Body=part, **upload)["ETag"]} for n, part in enumerate(parts, 1)]
     store.complete_multipart_upload(MultipartUpload={"Parts": sent}, **upload)
 
@@ -53,7 +54,9 @@ def check_commands(workspace: Workspace, store: S3Client, encrypts: bool) -> Non
 def check_two_servers(workspace: Workspace, store: S3Client, url: str) -> None:
     cairn, sides = workspace.cairn, ["s3://far/in", f"{url}/near/{random.randrange(1 << 32)}"]
     cairn("sync", *sides)
-    assert store.head_object(Bucket="far", Key="in/large")["ETag"] not in str(connect(url).list_objects_v2(Bucket="near"))
+    copy = connect(url).head_object(Bucket="near", Key=f"{sides[1].split('/')[-1]}/large")
+    assert copy["ETag"] != store.head_object(Bucket="far", Key="in/large")["ETag"]
+    assert copy["Metadata"] == {"in": "parts"}, copy
     assert "8 compared, 0 different" in cairn("diff", *sides)
     put_parts(store, "in/large", [LARGE[: 9 * MIB], LARGE[9 * MIB : -1] + bytes([LARGE[-1] ^ 1])])
     store.put_object(Bucket="far", Key="in/a0", Body=b"9")
@@ -67,19 +70,15 @@ def check_two_servers(workspace: Workspace, store: S3Client, url: str) -> None:
 
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
-        workspace, port = Workspace(Path(folder)), find_port()
+        workspace = Workspace(Path(folder))
         (workspace.folder / "files/a").mkdir(parents=True)
         for name, content in FILES.items():
             (workspace.folder / "files" / name).write_bytes(content)
-        (workspace.folder / "garage.toml").write_text(CONFIGURATION.format(rpc=find_port(), port=port, region=REGION, secret=SECRET_KEY))
-        workspace.environment |= {"GARAGE_CONFIG_FILE": f"{folder}/garage.toml", "RUST_LOG": "error"}
         workspace.environment |= {"TARGET_ACCESS_KEY_ID": ROOT_USER, "TARGET_SECRET_ACCESS_KEY": ROOT_PASSWORD}
-        garage = workspace.serve([PROGRAMS / "garage", "server"], {}, lambda: is_listening(port))
-        with garage, workspace.start_minio() as minio, workspace.start_cairn() as url:
-            set_up(workspace)
+        with run_garage(workspace, ["far"]) as garage, workspace.start_minio() as minio, workspace.start_cairn() as url:
             for endpoint, bucket in [(url, "near"), (url, "far"), (minio, "far")]:
                 workspace.cairn("mb", f"s3://{bucket}", "--endpoint", endpoint)
-            for endpoint in [minio, f"http://127.0.0.1:{port}", url]:
+            for endpoint in [minio, garage, url]:
                 user, password = (ROOT_USER, ROOT_PASSWORD) if endpoint in (minio, url) else (ACCESS_KEY, SECRET_KEY)
                 workspace.environment |= {"AWS_ENDPOINT_URL": endpoint, "AWS_ACCESS_KEY_ID": user, "AWS_SECRET_ACCESS_KEY": password}
                 store = connect(endpoint, user, password)

@@ -1,0 +1,237 @@
+using System.Xml.Linq;
+using Cairn.Cli.Remote;
+using Cairn.Cli.Transfers;
+using Cairn.Cli.Transfers.Buckets;
+using Cairn.Cli.Transfers.Local;
+using Cairn.Client.S3;
+using Xunit;
+
+namespace Cairn.UnitTests.Cli.Transfers;
+
+/// <summary>Copies, moves, syncs and comparisons between a real folder and a server with faults. Durability is not tested.</summary>
+public sealed class TreeTransferTests : IAsyncLifetime
+{
+    private readonly string _scratch = Directory.CreateTempSubdirectory("cairn-transfers-").FullName;
+    private readonly FakeBucket _server = new();
+    private readonly StringWriter _output = new();
+    private readonly List<IDisposable> _trees = [];
+    private readonly TransferReport _report;
+    private TransferOptions _options = new();
+    private S3Client _client = null!;
+
+    public TreeTransferTests() => _report = new TransferReport("test", _output, TextWriter.Null);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private string Root => Directory.CreateDirectory($"{_scratch}/root").FullName;
+
+    private ITree Folder => Keep(new FolderTree(Root, _options, _report));
+
+    private ITree Bucket => Keep(new BucketTree(new S3Location(_client, "b", ""), "s3://", _options, _report));
+
+    private string Objects => Join(_server.Objects.Select(entry => $"{entry.Key}={entry.Value}"));
+
+    private string Files => Join(Directory
+        .GetFiles(_scratch, "*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint })
+        .Select(path => $"{Path.GetRelativePath(Root, path)}={File.ReadAllText(path)}"));
+
+    public async ValueTask InitializeAsync() => _client = await _server.StartAsync();
+
+    public async ValueTask DisposeAsync()
+    {
+        _trees.ForEach(tree => tree.Dispose());
+        _client.Dispose();
+        await _output.DisposeAsync();
+        await _server.DisposeAsync();
+        Directory.Delete(_scratch, recursive: true);
+    }
+
+    [Fact]
+    public async Task No_key_writes_outside_the_folder_and_refused_objects_are_not_moved()
+    {
+        string refused = $"../up=x {_scratch}/absolute=x a/../../up=x a//b=x file-link=x link/new/= link/own=x slash/=x";
+        Arrange("../outside/own=mine", refused + " good/file=x");
+        Directory.CreateSymbolicLink($"{Root}/link", "../outside");
+        File.CreateSymbolicLink($"{Root}/file-link", "../outside/own");
+
+        await MoveAsync(isUpload: false);
+
+        Assert.Equal(("../outside/own=mine good/file=x", refused, 8), (Files, Objects, _report.Failures));
+        Assert.Empty(Directory.GetDirectories($"{_scratch}/outside"));
+    }
+
+    [Theory]
+    [InlineData("abc")]
+    [InlineData("aa|abc|a")]
+    public async Task A_damaged_download_keeps_the_old_file_and_the_object(string content)
+    {
+        Arrange("k=old", $"k={content}");
+        _server.ChangeContent = text => text.Replace('b', 'X');
+
+        await MoveAsync(isUpload: false);
+
+        Assert.Equal(("k=old", $"k={content}", 1), (Files, Objects, _report.Failures));
+    }
+
+    [Theory]
+    [InlineData("end", 0)]
+    [InlineData("bad", 1)]
+    public async Task A_large_object_is_read_in_ranges_and_checked_against_its_CRC(string lastRange, int failures)
+    {
+        string large = $"k={new string('a', CrcRanges.MinRangeBytes)}end";
+        Arrange("", large);
+        _server.ChangeContent = text => text == "end" ? lastRange : text;
+
+        await MoveAsync(isUpload: false);
+
+        Assert.Equal(failures, _report.Failures);
+        Assert.Equal(failures == 0 ? large : "", Files);
+    }
+
+    [Fact]
+    public async Task A_download_continues_after_broken_connections_and_keeps_the_permissions()
+    {
+        Arrange("k=old", "k=abcde|fgh|");
+        File.SetUnixFileMode($"{Root}/k", UnixFileMode.UserRead);
+        _server.ChangeContent = text => text[..Math.Min(2, text.Length)];
+
+        await MoveAsync(isUpload: false);
+
+        Assert.Equal(("k=abcdefgh", "", UnixFileMode.UserRead), (Files, Objects, File.GetUnixFileMode($"{Root}/k")));
+    }
+
+    [Theory]
+    [InlineData(true, "PUT k")]
+    [InlineData(false, "HEAD k")]
+    public async Task A_source_that_changes_during_its_move_is_kept(bool isUpload, string moment)
+    {
+        Arrange("k=old", "k=old");
+        _server.Refuses = request =>
+        {
+            Arrange(request == moment && isUpload ? "k=newer" : "", request == moment && !isUpload ? "k=newer" : "");
+            return false;
+        };
+
+        await MoveAsync(isUpload);
+
+        Assert.Equal(("k=newer", 1), (isUpload ? Files : Objects, _report.Failures));
+    }
+
+    [Fact]
+    public async Task A_file_that_changes_while_it_is_read_is_not_uploaded()
+    {
+        Arrange("k=old", "");
+        using FileContent content = new($"{Root}/k");
+        File.SetLastWriteTimeUtc($"{Root}/k", DateTime.UnixEpoch);
+
+        await Assert.ThrowsAsync<IOException>(() => Bucket.WriteAsync("k", content, Token));
+
+        Assert.Empty(Objects);
+    }
+
+    [Theory]
+    [InlineData("b=1 c=1", "PUT c", "a=1 b=1")]
+    [InlineData("", "", "a=1")]
+    public async Task Sync_deletes_nothing_after_a_failure_or_for_an_empty_source(string files, string refused, string expected)
+    {
+        Arrange(files, "a=1");
+        _server.Refuses = request => request == refused;
+
+        await SyncAsync(Folder, Bucket);
+
+        Assert.Equal((expected, 1), (Objects, _report.Failures));
+    }
+
+    [Fact]
+    public async Task Sync_deletes_neither_excluded_names_nor_names_behind_a_skipped_link()
+    {
+        Arrange("a=2 line\n=1 ../outside/x=1", "a=1 a/old=1 line\r=1 link/x=1 own.log=1");
+        Directory.CreateSymbolicLink($"{Root}/link", "../outside");
+        _options = new() { Filter = new([("*.log", false)]) };
+
+        await SyncAsync(Folder, Bucket);
+
+        Assert.Equal("a=2 line\n=1 link/x=1 own.log=1", Objects);
+    }
+
+    [Theory]
+    [InlineData("unsorted")]
+    [InlineData("truncated")]
+    [InlineData("html")]
+    public async Task Sync_deletes_nothing_after_a_bad_listing(string fault)
+    {
+        Arrange("a=1 b=1", "a=1 b=1");
+        _server.ChangeListing = listing => fault switch
+        {
+            "unsorted" => new(listing.Name, listing.Elements().Reverse()),
+            "truncated" => new(listing.Name, listing.FirstNode, new XElement("IsTruncated", true)),
+            _ => new(fault),
+        };
+
+        Assert.True(await Record.ExceptionAsync(() => SyncAsync(Bucket, Folder)) is InvalidDataException or HttpRequestException);
+
+        Assert.Equal("a=1 b=1", Files);
+    }
+
+    [Fact]
+    public async Task A_dry_run_changes_nothing_and_a_second_sync_reads_nothing()
+    {
+        Arrange("a=12 extra=1", "a=3|4");
+        _options = new() { IsDryRun = true };
+        await SyncAsync(Bucket, Folder);
+        Assert.Equal(("a=12 extra=1", 2), (Files, _report.Results));
+
+        _options = new();
+        await SyncAsync(Bucket, Folder);
+        _server.Refuses = request => request == "GET a";
+        await SyncAsync(Bucket, Folder);
+
+        Assert.Equal(("a=34", 4, 0), (Files, _report.Results, _report.Failures));
+    }
+
+    [Theory]
+    [InlineData(true, "")]
+    [InlineData(false, " content-differs: rotten")]
+    public async Task Diff_compares_content_whatever_the_ETags_are(bool trustsETags, string more)
+    {
+        Arrange("a.b=1 a/b=12 a0=12 left=1 rotten=r size=1", "a.b=1 a/= a/b=1|2 a0=1|3 right=1 rotten=r size=12");
+        _server.ChangeContent = text => text.Replace('r', 'X');
+
+        await new TreeComparison(Folder, Bucket, _options, _report) { TrustsETags = trustsETags }.ReportDifferencesAsync(Token);
+
+        Assert.Equal(
+            $"content-differs: a0{more} only-in-source: left only-in-target: right size-differs: size",
+            Join(_output.ToString().Trim().Split('\n')));
+    }
+
+    private static string Join(IEnumerable<string> texts) => string.Join(' ', texts.Order(StringComparer.Ordinal));
+
+    private ITree Keep(ITree tree)
+    {
+        _trees.Add(tree);
+        return tree;
+    }
+
+    private void Arrange(string files, string objects)
+    {
+        foreach (string[] file in Parse(files))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName($"{Root}/{file[0]}")!);
+            File.WriteAllText($"{Root}/{file[0]}", file[1]);
+        }
+
+        Parse(objects).ForEach(entry => _server.Objects[entry[0]] = entry[1]);
+
+        static List<string[]> Parse(string text) =>
+            [.. text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(one => one.Split('='))];
+    }
+
+    private Task MoveAsync(bool isUpload)
+    {
+        _options = new() { IsMove = true };
+        return new TreeCopy(isUpload ? Folder : Bucket, isUpload ? Bucket : Folder, _options, _report).CopyAllAsync(Token);
+    }
+
+    private Task SyncAsync(ITree source, ITree target) =>
+        new TreeSync(source, target, _options, _report) { Deletes = true }.RunAsync(Token);
+}
