@@ -1,5 +1,4 @@
 using Cairn.Objects.Backups;
-using Cairn.Recovery.Restoring;
 
 namespace Cairn.Recovery.Schedule;
 
