@@ -41,7 +41,9 @@ it('compares two writes of one object, and takes the other', async () => {
   await signIn(there.page, `${basalt.console}/sites`);
   await here.page.getByRole('heading', { name: '3 sites, all up to date' }).waitFor({ timeout: 60_000 });
   await ask(here.page, 'PUT', 'website');
-  await expect.poll(async () => (await ask(there.page, 'GET', 'website')).status, { timeout: 60_000 }).toBe(200);
+  const index = '<IndexDocument><Suffix>index.html</Suffix></IndexDocument>';
+  await ask(here.page, 'PUT', 'website?website', `<WebsiteConfiguration>${index}</WebsiteConfiguration>`);
+  await expect.poll(async () => (await ask(there.page, 'GET', 'website?website')).text, { timeout: 60_000 }).toContain(index);
 
   // Each site writes while all others are down, so neither knows of the other's write.
   await Promise.all([basalt.kill(), marble.kill()]);
