@@ -4,7 +4,7 @@ using Cairn.Provisioning.Schema;
 namespace Cairn.Cli.Output;
 
 /// <summary>Sizes as people write them: 4096, 4KiB, 64MiB. K, M, G and T alone are binary too.</summary>
-internal static class ByteSize
+public static class ByteSize
 {
     public static bool TryParse(string text, out long bytes) => SizeText.TryParse(text, out bytes);
 

@@ -152,8 +152,8 @@ internal sealed class Node : IAsyncDisposable
             ClientEndpoints endpoints = await ClientEndpoints.StartAsync(addresses, api, environment.Memory, logs); // (5)
             formation.Connections?.Membership.Agent.Activate();
             store.Healing.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
-            store.Jobs.StartLifecycle(LifecycleOf(model, own, formation));
             recovery.Start(parts);
+            StartLifecycle(model, own, formation);
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
             return new(drives, formation, endpoints, driveLog, logger)
                 { Parts = parts, Telemetry = api.Telemetry, Tables = tables, OwnApi = ownApi, Startup = startup };
@@ -220,6 +220,7 @@ internal sealed class Node : IAsyncDisposable
         ApiEndpoint api = new(parts);
         api.Telemetry.Start(model.Otlp);
         OwnApi ownApi = new(api, parts);
+        parts.Serving.Startup = model.ClosedReason is { } reason ? new(reason, RefusesClients: true) : null;
         StartupWork startup = new(parts.Serving);
         Initialization.Schedule(model.Init, ownApi.Options, parts, startup);
         return (api, ownApi, startup);
@@ -339,12 +340,17 @@ internal sealed class Node : IAsyncDisposable
         Logger = logs.CreateLogger("Cairn.Server"),
     };
 
-    private static LifecycleParts LifecycleOf(ServerModel model, TopologyNode own, StoreFormation formation) =>
-        new(LifecycleDocument.Find)
+    private static void StartLifecycle(ServerModel model, TopologyNode own, StoreFormation formation)
+    {
+        if (model.ClosedReason is null)
         {
-            Day = model.S3.LifecycleDay,
-            ClockDeviation = () => ClockDeviationOf(own, formation),
-        };
+            formation.Store.Jobs.StartLifecycle(new LifecycleParts(LifecycleDocument.Find)
+            {
+                Day = model.S3.LifecycleDay,
+                ClockDeviation = () => ClockDeviationOf(own, formation),
+            });
+        }
+    }
 
     private static TimeSpan? ClockDeviationOf(TopologyNode own, StoreFormation formation) =>
         formation.Connections?.Membership.Agent.GetStatus().Members

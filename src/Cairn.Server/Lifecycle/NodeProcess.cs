@@ -7,6 +7,7 @@ using Cairn.Drives.Os;
 using Cairn.Objects.Formation;
 using Cairn.Primitives.SelfChecks;
 using Cairn.Server.Composition;
+using Cairn.Server.Conversion;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
@@ -37,6 +38,7 @@ internal static class NodeProcess
 
             Log.KernelsChecked(logs.CreateLogger("Cairn.Server"), KernelSelfCheck.Run()); // (1)
             await NodeRecovery.RestoreRootAsync(model, signals.Token);
+            model = await InPlaceStart.PrepareAsync(model, logs, signals.Token);
             (RootCredential Credential, bool IsNew) root = model.RootCredential is { } given // (2)
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
@@ -65,7 +67,7 @@ internal static class NodeProcess
             or BackupException)
         {
             await Console.Error.WriteLineAsync($"cairn server: {failure.Message}");
-            return ExitCodes.Unavailable;
+            return failure is IncompleteConversionException ? ExitCodes.Findings : ExitCodes.Unavailable;
         }
     }
 }

@@ -78,6 +78,14 @@ internal sealed record ServerModel
     /// <summary>Null: it is in a file.</summary>
     public MasterKey? MasterKey { get; init; }
 
+    /// <summary>The value that <see cref="MasterKey"/> was parsed from. A conversion decrypts MinIO's files with it.</summary>
+    internal string? MasterKeyText { get; init; }
+
+    public ConversionMode Conversion { get; init; }
+
+    /// <summary>If this is set, the node refuses all clients with this sentence and applies no lifecycle rules.</summary>
+    public string? ClosedReason { get; init; }
+
     public required string MasterKeyFile { get; init; }
 
     /// <summary>The operator has named the file: it is there, or something is wrong.</summary>

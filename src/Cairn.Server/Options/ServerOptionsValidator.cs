@@ -73,6 +73,8 @@ internal sealed class ServerOptionsValidator
             CredentialsFile = credentials,
             Backup = new BackupSettings(_options, drives, Refuse).Read(),
             MasterKey = ReadMasterKey(),
+            MasterKeyText = _options[ServerSettings.MasterKey],
+            Conversion = ConversionSettings.Read(this, topology),
             MasterKeyFile = ReadMasterKeyFile(drives, credentials),
             IsMasterKeyFileGiven = _options[ServerSettings.MasterKeyFile] is not null,
             StateDirectory = _options[ServerSettings.CredentialsFile] is { } file

@@ -445,7 +445,7 @@ internal static class ServerSettings
         ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode,
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, AutoDrainSeconds,
         RootUser, RootPassword, RootAccess, OldRootPassword, CredentialsFile, InitSettings.Buckets, InitSettings.File,
-        MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory,
+        MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory, ConversionSettings.Mode,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         S3Settings.Proxies, S3Settings.CorsOrigins, S3Settings.ConsolePath, S3Settings.AutoEncryption,
         .. BackupSettings.All,
