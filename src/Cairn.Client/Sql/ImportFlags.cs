@@ -8,7 +8,7 @@ public static class ImportFlags
         ("separator", "char", "The field separator of a text file; use tab for the tab character."),
         ("decimal", "comma|point", "The decimal separator in numbers."),
         ("dates", "dmy|mdy", "The order of day and month in dates: 01/02/2024 is February 1 with dmy, and January 2 with mdy."),
-        ("time-zone", "zone", "The time zone for times without one, such as Europe/Berlin (default: UTC)."),
+        ("time-zone", "zone", "The time zone, such as Europe/Berlin, of timestamps that have no offset (default: UTC)."),
         ("encoding", "name", "The character encoding, such as windows-1250 or shift_jis."),
         ("header-line", "number", "The line that has the column names; 0 if there is none."),
         ("last-line", "number", "The last line to load. Later lines, such as totals, are skipped."),

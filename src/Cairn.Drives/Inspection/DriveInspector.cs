@@ -137,7 +137,7 @@ internal sealed class DriveInspector(IDriveIndex index, IDriveFiles files, Drive
             else if (RowSeal.IsIntact(IndexFamily.Shards, key, row)
                 && !ShardRow.Decode(key, row).IsReferredBy(new ShardReferrer(register, entry.Slot)))
             {
-                Add(DriveDefectKind.BadRow, $"Shard {data} does not record the reference from {Show(register)} ({entry.Slot}).");
+                Add(DriveDefectKind.BadRow, $"{Show(register)} ({entry.Slot}) uses shard {data}, but is not among its references.");
             }
         }
     }

@@ -150,7 +150,7 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
                     report(new IOException(outcome == MergeOutcome.DateAhead
                         ? $"{state.Name} has a timestamp ahead of this site's clock and is delayed until the clock reaches that time. "
                             + "Synchronize the clocks."
-                        : $"{state.Name} is waiting for its bucket, or the bucket's versioning setting, to be replicated to this site."));
+                        : $"{state.Name} is waiting, because this site does not have its bucket or versioning setting yet."));
                 }
             }
             catch (Exception failure) when (!cancellationToken.IsCancellationRequested)

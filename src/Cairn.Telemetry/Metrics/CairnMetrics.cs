@@ -69,7 +69,7 @@ public static class CairnMetrics
         "cairn_node_probes_total", "Pings that the scraped node sent to another node.");
 
     public static readonly MetricFamily NodeLostProbes = Counter(
-        "cairn_node_probes_lost_total", "Pings from the scraped node to another node that got no response in time.");
+        "cairn_node_probes_lost_total", "Timed-out pings from the scraped node to another node.");
 
     public static readonly MetricFamily LinkSent = Counter(
         "cairn_link_sent_bytes_total", "Bytes sent to other nodes.");
