@@ -1,3 +1,4 @@
+using Cairn.Cli.Remote;
 using Cairn.Provisioning;
 using Cairn.Provisioning.Declarations;
 
@@ -74,6 +75,6 @@ public static class DeclarationFile
     {
         // Pipes and devices have the size 0, and opening one could block forever.
         long size = (file.ResolveLinkTarget(returnFinalTarget: true) as FileInfo ?? file).Length;
-        return new SeedFile(path, size, null, () => size == 0 ? new MemoryStream() : file.OpenRead());
+        return new SeedFile(path, size, ContentTypes.Guess(path), () => size == 0 ? new MemoryStream() : file.OpenRead());
     }
 }

@@ -38,6 +38,7 @@ public sealed class ProvisioningTests : IAsyncLifetime
           root-key: {root: true, secret: {file: secret.txt}}
         buckets:
           locked:
+            website: {redirectAllRequestsTo: {hostName: example.com, protocol: https}}
             objectLock: {mode: governance, days: 3}
             encryption: {algorithm: "aws:kms", masterKey: spare-key, blockedTypes: SSE-C}
           photos:
@@ -50,6 +51,10 @@ public sealed class ProvisioningTests : IAsyncLifetime
             acl: [{grantee: owner, permission: FULL_CONTROL}, {grantee: authenticated, permission: READ}]
             publicAccessBlock: {blockPublicPolicy: true}
             cors: {allowedOrigins: "*", allowedMethods: [get, PUT], maxAgeSeconds: 60}
+            website:
+              indexDocument: index.html
+              errorDocument: {Key: 404.html}
+              routingRules: [{condition: {keyPrefixEquals: old/}, redirect: {replaceKeyPrefixWith: "", httpRedirectCode: 302}}]
             lifecycle:
               - {id: tmp, filter: {and: {prefix: " ", tags: [{key: a, value: b}]}}, expiration: {days: 7000}}
               - {"ID": "aws", "Status": "Disabled", "Filter": {}, "NoncurrentVersionExpiration": {"NoncurrentDays": 9}}
@@ -85,6 +90,7 @@ public sealed class ProvisioningTests : IAsyncLifetime
         Assert.True(await CanSignAsync("app-key", Secret) && await CanSignAsync("root-key", Secret));
         Assert.Equal(1536L << 20, (await _admin.GetQuotaAsync("photos", default)).Size);
         Assert.Equal(VersionStatus.Enabled, (await S3.GetBucketVersioningAsync("photos")).VersioningConfig.Status);
+        Assert.Equal("404.html", (await S3.GetBucketWebsiteAsync("photos")).WebsiteConfiguration.ErrorDocument);
         Assert.Equal(7000, (await S3.GetLifecycleConfigurationAsync("photos")).Configuration.Rules[0].Expiration.Days);
         Assert.Equal("AES256", (await S3.GetObjectMetadataAsync("photos", "samples/a.txt")).ServerSideEncryptionMethod.Value);
         Assert.Equal("seed", await ReadAnonymouslyAsync("photos/samples/a.txt"));

@@ -44,7 +44,7 @@ public sealed class InitTests : IDisposable
     [Fact]
     public async Task All_nodes_start_at_once_and_none_is_ready_before_everything_exists_once()
     {
-        await using ProcessCluster cluster = ProcessCluster.Prepare(nodes: 4, drivesPerNode: 1, _ => _variables);
+        await using ProcessCluster cluster = ProcessCluster.Prepare(nodes: 3, drivesPerNode: 1, _ => _variables);
         await Task.WhenAll(cluster.Nodes.Select(async node =>
         {
             await node.StartAsync();
@@ -81,6 +81,8 @@ public sealed class InitTests : IDisposable
         using S3Client root = new(AsApp(node) with { AccessKey = node.AccessKey, SecretKey = node.SecretKey });
         await Assert.ThrowsAsync<S3Exception>(() => root.ListBucketsAsync(default));
         Assert.Equal(100, await client.ListVersionsAsync("photos", "", 1000, default).CountAsync());
+        S3ObjectDescription? page = await client.DescribeObjectAsync("photos", "deep/0.html", default);
+        Assert.StartsWith("text/html", page?.ContentType, StringComparison.Ordinal);
         await admin.RemoveKeyAsync("old-key", default);
         await client.DeleteBucketAsync("logs", default);
         await client.DeleteObjectAsync("photos", "deep/0.html", default);
