@@ -23,7 +23,9 @@ internal sealed class BucketPlanner(StoreConnection store, DeclaredItem bucket, 
         List<(BucketSetting Setting, JsonNode? Value, bool IsEarly)> writes = [];
         foreach (BucketSetting setting in BucketSettings.All)
         {
-            if (!bucket.Values.ContainsKey(setting.Name) && (!prunes || setting.IsPermanent))
+            bool isManaged = bucket.Values.ContainsKey(setting.Name)
+                || (prunes && exists && !setting.IsPermanent && await store.IsVisibleAsync(bucket.Name, setting, cancellationToken));
+            if (!isManaged)
             {
                 continue;
             }

@@ -16,6 +16,20 @@ internal sealed class StoreConnection(S3ClientOptions options) : IDisposable
 
     public string AccessKey => options.AccessKey;
 
+    /// <summary>Returns false for a quota that the caller may not read. Tenants can never read or change their quotas.</summary>
+    public async Task<bool> IsVisibleAsync(string bucket, BucketSetting setting, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await (setting == BucketSettings.Quota ? Admin.GetQuotaAsync(bucket, cancellationToken) : Task.CompletedTask);
+            return true;
+        }
+        catch (AdminException failure) when (failure.Code == "AccessDenied")
+        {
+            return false;
+        }
+    }
+
     public async Task<JsonNode?> ReadAsync(string bucket, BucketSetting setting, CancellationToken cancellationToken)
     {
         if (setting == BucketSettings.Quota)

@@ -28,12 +28,19 @@ internal static class StoreExport
         }
 
         RemoteTargetReport[]? targets = await TryListTargetsAsync(store, cancellationToken);
+        SortedSet<string> hidden = targets is null ? ["replicationTargets"] : [];
         JsonNode buckets = root[ItemKind.Bucket.Section] = new JsonObject();
         foreach (S3Bucket bucket in await store.S3.ListBucketsAsync(cancellationToken))
         {
             JsonObject values = [];
             foreach (BucketSetting setting in BucketSettings.All)
             {
+                if (!await store.IsVisibleAsync(bucket.Name, setting, cancellationToken))
+                {
+                    hidden.Add(setting.Name);
+                    continue;
+                }
+
                 values[setting.Name] = await store.ReadAsync(bucket.Name, setting, cancellationToken);
             }
 
@@ -42,7 +49,7 @@ internal static class StoreExport
             buckets[bucket.Name] = WithoutNulls(values);
         }
 
-        string omitted = targets is null ? "# Replication targets are omitted, because this user may not list them.\n" : "";
+        string omitted = string.Concat(hidden.Select(field => $"# The field {field} is omitted, because this user may not read it.\n"));
         return Header + omitted + YamlWriter.Write(root);
     }
 

@@ -38,8 +38,18 @@ internal sealed class YamlReader
         catch (Exception failure) when (failure is YamlException or InvalidOperationException or ArgumentException)
         {
             long line = Math.Max((failure as YamlException)?.Start.Line ?? 0, reader._last.Line);
+
+            // These characters look like spaces, and the parser notices them up to one line early or late.
+            foreach ((int index, string content) in text.Split('\n').Index().Where(near => Math.Abs(near.Index + 1 - line) <= 1))
+            {
+                if (content.TrimStart(' ').StartsWith('\t') || content.Contains('\u00A0', StringComparison.Ordinal))
+                {
+                    throw (reader._last with { Line = index + 1 }).Error("Replace the tabs or non-breaking spaces with ordinary spaces.");
+                }
+            }
+
             throw (reader._last with { Line = line }).Error(
-                "The YAML is not valid at or after this place. Check the indentation (spaces, not tabs), quotes and brackets. "
+                "The YAML is not valid at or after this place. Check the indentation, quotes and brackets. "
                 + "Put single quotes around a value that contains * or a backslash.");
         }
     }

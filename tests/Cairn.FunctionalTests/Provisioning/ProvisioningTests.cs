@@ -154,6 +154,19 @@ public sealed class ProvisioningTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_tenant_exports_its_own_account_and_is_shown_what_is_omitted()
+    {
+        AccountReceipt account = await _admin.AddAccountAsync("tenant", default);
+        using Provisioner tenant = new(OptionsOf(_server) with { AccessKey = account.AccessKey, SecretKey = account.SecretKey });
+        await tenant.ApplyAsync(await tenant.PlanAsync(Parse("buckets: [theirs]"), prunes: false, default), default);
+
+        string export = await tenant.ExportAsync(default);
+        Assert.Contains("# The field quota is omitted", export, StringComparison.Ordinal);
+        Assert.Contains("bucket theirs", Parse(export).ItemIds);
+        Assert.Empty(await tenant.PlanAsync(Parse(export), prunes: true, default));
+    }
+
+    [Fact]
     public async Task A_problem_that_depends_on_the_store_names_its_line_and_field()
     {
         await RefuseAsync("users:\n  a: {policies: nothing}", "line 2: users.a.policies: The policy nothing does not exist");
