@@ -52,7 +52,7 @@ it('stores no header of the browser with an upload', async () => {
   const { page } = await open('plain');
   await page.locator('[data-upload=files]').setInputFiles({ name: 'note.txt', mimeType: 'text/plain', buffer: Buffer.from('x') });
   await page.getByRole('link', { name: 'note.txt' }).waitFor();
-  const stored = (await page.request.head(`${store.nodes[0]!.console}/s3/plain/note.txt`)).headers();
+  const stored = (await page.request.head(`${store.nodes[0]!.console}/s3/plain/note.txt`, asConsole)).headers();
   expect([stored['content-type'], stored['cache-control']]).toEqual(['text/plain', undefined]);
 });
 
