@@ -445,9 +445,10 @@ internal static class ServerSettings
         ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode,
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, AutoDrainSeconds,
         RootUser, RootPassword, RootAccess, OldRootPassword, CredentialsFile, InitSettings.Buckets, InitSettings.File,
-        MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory,
+        MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory, ConversionSettings.Mode,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         S3Settings.Proxies, S3Settings.CorsOrigins, S3Settings.ConsolePath, S3Settings.AutoEncryption,
+        .. BackupSettings.All,
         MemorySettings.Memory, ScrubSeconds, ScrubRate, LifecycleDay, .. AuditSettings.All, .. OpenId, .. LdapSettings.All,
         .. WebhookSettings.All, .. SiteSettings.All, .. BrokerSettings.All, WaitPercent, StartSummary, LogFormat, LogLevel,
     ];
