@@ -1,10 +1,13 @@
 using System.Diagnostics;
+using Cairn.Backup;
 using Cairn.Cli;
+using Cairn.Cli.Credentials;
 using Cairn.Cluster.Security;
 using Cairn.Drives.Os;
 using Cairn.Objects.Formation;
 using Cairn.Primitives.SelfChecks;
 using Cairn.Server.Composition;
+using Cairn.Server.Conversion;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
@@ -34,10 +37,13 @@ internal static class NodeProcess
             }
 
             Log.KernelsChecked(logs.CreateLogger("Cairn.Server"), KernelSelfCheck.Run()); // (1)
+            await NodeRecovery.RestoreRootAsync(model, signals.Token);
+            model = await InPlaceStart.PrepareAsync(model, logs, signals.Token);
             (RootCredential Credential, bool IsNew) root = model.RootCredential is { } given // (2)
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
             await using Node node = await Node.StartAsync(model, root.Credential, logs, signals.Token); // (3)
+            using LocalNode? note = model.RootCredential is null ? LocalNode.TryAnnounce(model.CredentialsFile, node.Addresses) : null;
             await node.Startup.RunAsync(signals.Token);
             TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
             TextWriter output = model.HasStartSummary || root.IsNew ? Console.Out : TextWriter.Null;
@@ -57,10 +63,11 @@ internal static class NodeProcess
             return ExitCodes.Success;
         }
         catch (Exception failure) when (failure is NodeStartException or FormationException or DriveIoException or IOException
-            or InvalidDataException or UnauthorizedAccessException or PlatformNotSupportedException or CertificateException)
+            or InvalidDataException or UnauthorizedAccessException or PlatformNotSupportedException or CertificateException
+            or BackupException)
         {
             await Console.Error.WriteLineAsync($"cairn server: {failure.Message}");
-            return ExitCodes.Unavailable;
+            return failure is IncompleteConversionException ? ExitCodes.Findings : ExitCodes.Unavailable;
         }
     }
 }
