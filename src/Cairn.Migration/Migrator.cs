@@ -90,7 +90,7 @@ public static class Migrator
         run.Begin(MigrationPhase.Comparing, plans.Sum(bucket => bucket.Versions), plans.Sum(bucket => bucket.Bytes)); // (3)
         await ForEachAsync(bucket => bucket.CompareAsync(cancellationToken));
         await ForEachAsync(bucket => bucket.FinishAsync(cancellationToken)); // (4)
-        if (identities.HasIdentities)
+        if (identities.HasIdentities && await AreProtectedAsync(buckets, run, cancellationToken))
         {
             await new IdentityMigration(identities, target, admin, run).RunAsync(catalog.RootUser, cancellationToken);
         }
@@ -104,6 +104,24 @@ public static class Migrator
                 await pass(bucket);
             }
         }
+    }
+
+    private static async Task<bool> AreProtectedAsync(BucketMigration[] buckets, RunState run, CancellationToken cancellationToken)
+    {
+        foreach (BucketMigration bucket in buckets)
+        {
+            if (await bucket.Settings.IsUnprotectedAsync(cancellationToken))
+            {
+                run.Add(
+                    FindingKind.SettingProblem,
+                    "users and policies",
+                    $"They were not copied, because the bucket {bucket.Target.Name} lacks its policy, which denies access. "
+                    + "Give the bucket a policy in Cairn and migrate again.");
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private static void ReportCatalog(SourceCatalog catalog, IReadOnlyList<S3Bucket> present, RunState run)

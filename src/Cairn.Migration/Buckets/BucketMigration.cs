@@ -17,6 +17,8 @@ internal sealed class BucketMigration(IMigrationSource source, TargetBucket targ
 
     public TargetBucket Target => target;
 
+    public SettingMigration Settings => settings;
+
     /// <summary>Whether copies may be deleted. It turns false if part of the source is unreadable, which looks like a deletion.</summary>
     public required bool Deletes { get; set; }
 

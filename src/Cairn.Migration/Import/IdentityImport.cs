@@ -14,6 +14,9 @@ public sealed class IdentityImport(AdminClient client, ImportReport report, stri
     /// <summary>The key with which MinIO's sites call each other. It has root's permissions, and no application uses it.</summary>
     private const string SiteReplicator = "site-replicator-0";
 
+    /// <summary>The items that mean something else in the target, such as "user alice". The import grants nothing through them.</summary>
+    internal HashSet<string> Conflicts { get; init; } = [];
+
     public async Task RunAsync(ExportedFiles files, CancellationToken cancellationToken)
     {
         // In the order in which they need each other.
@@ -21,10 +24,14 @@ public sealed class IdentityImport(AdminClient client, ImportReport report, stri
         foreach (JsonProperty policy in files.ReadIdentities("policies.json").Where(policy => !known.Contains(policy.Name)))
         {
             (byte[] document, IReadOnlyList<string> notes) = MinioPolicy.Rewrite(Encoding.UTF8.GetBytes(policy.Value.GetRawText()));
-            await report.TryAsync(
-                $"policy {policy.Name}", () => client.PutPolicyAsync(policy.Name, document, cancellationToken), notes: notes);
+            string item = $"policy {policy.Name}";
+            if (!await report.TryAsync(item, () => client.PutPolicyAsync(policy.Name, document, cancellationToken), notes: notes))
+            {
+                Conflicts.Add(item);
+            }
         }
 
+        SpreadConflicts(files);
         foreach (JsonProperty user in files.ReadIdentities("users.json"))
         {
             await AddUserAsync(user.Name, user.Value, cancellationToken);
@@ -52,6 +59,39 @@ public sealed class IdentityImport(AdminClient client, ImportReport report, stri
         }
     }
 
+    private static IEnumerable<string> MembersOf(JsonElement group) =>
+        group.TryGetProperty("members", out JsonElement members) && members.ValueKind == JsonValueKind.Array
+            ? members.EnumerateArray().Select(member => member.GetString() ?? "")
+            : [];
+
+    // A missing policy may deny what the other policies of a user allow, so that user gets none of them.
+    private void SpreadConflicts(ExportedFiles files)
+    {
+        foreach (string kind in (string[])["group", "user"])
+        {
+            foreach (JsonProperty mapping in files.ReadIdentities($"{kind}_mappings.json"))
+            {
+                Spread(PoliciesOf(mapping.Value).Select(name => $"policy {name}"), $"{kind} {mapping.Name}");
+            }
+        }
+
+        foreach (JsonProperty group in files.ReadIdentities("groups.json"))
+        {
+            foreach (string member in MembersOf(group.Value))
+            {
+                Spread([$"group {group.Name}"], $"user {member}");
+            }
+        }
+
+        void Spread(IEnumerable<string> dependencies, string item)
+        {
+            if (dependencies.FirstOrDefault(Conflicts.Contains) is { } cause && Conflicts.Add(item))
+            {
+                report.Refuse($"permissions of {item}", $"They depend on {cause}. Fix its problem and run the command again.");
+            }
+        }
+    }
+
     private async Task AddUserAsync(string name, JsonElement user, CancellationToken cancellationToken)
     {
         var request = new UserRequest { Name = name, AccessKey = name, SecretKey = Text(user, "secretKey") };
@@ -66,9 +106,9 @@ public sealed class IdentityImport(AdminClient client, ImportReport report, stri
     {
         bool isThere = await report.TryAsync(
             $"group {name}", () => client.AddGroupAsync(new GroupRequest { Name = name }, cancellationToken));
-        if (isThere && group.TryGetProperty("members", out JsonElement members) && members.ValueKind == JsonValueKind.Array)
+        if (isThere)
         {
-            foreach (string member in members.EnumerateArray().Select(member => member.GetString() ?? ""))
+            foreach (string member in MembersOf(group).Where(member => !Conflicts.Contains($"user {member}")))
             {
                 await report.TryAsync(
                     $"{member} in group {name}",
@@ -100,6 +140,12 @@ public sealed class IdentityImport(AdminClient client, ImportReport report, stri
             return;
         }
 
+        if (Conflicts.Contains($"user {parent}") && !present.Contains((name, parent)))
+        {
+            report.Refuse($"access key {name} of {parent}", "Fix the problem with its owner and run the command again.");
+            return;
+        }
+
         var request = new KeyRequest
         {
             AccessKey = name,
@@ -122,7 +168,7 @@ public sealed class IdentityImport(AdminClient client, ImportReport report, stri
 
     private async Task AttachAsync(IReadOnlyList<JsonProperty> mappings, bool isGroup, CancellationToken cancellationToken)
     {
-        foreach (JsonProperty mapping in mappings)
+        foreach (JsonProperty mapping in mappings.Where(entry => !Conflicts.Contains($"{(isGroup ? "group" : "user")} {entry.Name}")))
         {
             foreach (string policy in PoliciesOf(mapping.Value))
             {

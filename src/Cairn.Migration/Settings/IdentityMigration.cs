@@ -11,6 +11,18 @@ namespace Cairn.Migration.Settings;
 /// <remarks>An existing secret or policy is never replaced, because an administrator may have changed it in the target.</remarks>
 internal sealed class IdentityMigration(ExportedFiles files, S3ClientOptions target, AdminClient admin, RunState run)
 {
+    /// <summary>The actions that MinIO's built-in policies allow, unless an administrator has redefined them.</summary>
+    private static readonly Dictionary<string, string[]> StockActions = new()
+    {
+        ["readwrite"] = ["s3:*"],
+        ["readonly"] = ["s3:GetBucketLocation", "s3:GetObject"],
+        ["writeonly"] = ["s3:PutObject"],
+        ["consoleAdmin"] = ["admin:*", "s3:*"],
+        ["diagnostics"] = ["admin:ConsoleLog", "admin:Prometheus", "admin:ServerInfo", "admin:ServerTrace"],
+    };
+
+    private readonly HashSet<string> _conflicts = [];
+
     public async Task RunAsync(string? rootUser, CancellationToken cancellationToken)
     {
         try
@@ -20,7 +32,8 @@ internal sealed class IdentityMigration(ExportedFiles files, S3ClientOptions tar
             await CompareUsersAsync(cancellationToken);
             await CompareGroupsAsync(cancellationToken);
             await CompareKeysAsync(cancellationToken);
-            await new IdentityImport(admin, new ImportReport(Record), rootUser).RunAsync(files, cancellationToken);
+            var import = new IdentityImport(admin, new ImportReport(Record), rootUser) { Conflicts = _conflicts };
+            await import.RunAsync(files, cancellationToken);
         }
         catch (AdminException refusal)
         {
@@ -34,10 +47,18 @@ internal sealed class IdentityMigration(ExportedFiles files, S3ClientOptions tar
             Encoding.UTF8.GetString(MinioPolicy.Rewrite(Encoding.UTF8.GetBytes(original.Value.GetRawText())).Policy),
             copy.Value.GetRawText());
 
-    // MinIO lets an administrator redefine its built-in policies. The originals have no condition and name no bucket.
-    private static bool IsRestricted(JsonElement policy) =>
-        policy.GetRawText().Replace("arn:aws:s3:::*\"", "", StringComparison.Ordinal) is var text
-        && (text.Contains("arn:aws:s3:::", StringComparison.Ordinal) || text.Contains("\"Condition\"", StringComparison.Ordinal));
+    private static bool IsRestricted(string name, JsonElement policy)
+    {
+        // Some releases deny admin:CreateUser in readonly, which allows no admin action anyway.
+        string text = string.Concat(
+            from statement in Find(policy, "Statement", JsonValueKind.Array)?.EnumerateArray().ToArray() ?? []
+            where name != "readonly" || statement.GetRawText().Contains("\"s3:", StringComparison.Ordinal)
+            select statement.GetRawText().Replace("arn:aws:s3:::*\"", "", StringComparison.Ordinal));
+        string[] restrictions = ["arn:aws:s3:::", "\"Condition\"", "\"Deny\"", "\"NotAction\"", "\"NotResource\""];
+        return !StockActions.TryGetValue(name, out string[]? actions)
+            || !actions.All(action => text.Contains($"\"{action}\"", StringComparison.Ordinal))
+            || restrictions.Any(restriction => text.Contains(restriction, StringComparison.Ordinal));
+    }
 
     private static JsonElement? Find(JsonElement parent, string name, JsonValueKind kind) =>
         parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out JsonElement value) && value.ValueKind == kind
@@ -62,12 +83,13 @@ internal sealed class IdentityMigration(ExportedFiles files, S3ClientOptions tar
                 continue;
             }
 
-            if (policy.IsBuiltIn && IsRestricted(original))
+            if (policy.IsBuiltIn && IsRestricted(policy.Name, original))
             {
+                _conflicts.Add($"policy {policy.Name}");
                 run.Add(
                     FindingKind.SettingProblem,
                     $"policy {policy.Name}",
-                    "Cairn has a built-in policy of this name, which allows more. Create yours under another name, and attach it instead.");
+                    "Cairn's built-in policy of this name may allow more. Create yours under another name, and attach it instead.");
             }
 
             Expect(
@@ -168,6 +190,7 @@ internal sealed class IdentityMigration(ExportedFiles files, S3ClientOptions tar
     {
         if (!isSame)
         {
+            _conflicts.Add(item);
             run.Add(FindingKind.SettingProblem, item, $"It {difference} in Cairn. Change it there, or remove it and migrate again.");
         }
     }

@@ -124,6 +124,16 @@ def check_minio(workspace: Workspace, old: str, new: str) -> None:
     workspace.mc("admin", "policy", "detach", "old", "readwrite", "--user", "alice")
     assert migrate(workspace, old, new, "--bucket", "settings", exit_code=FINDINGS)["problems"] == ["user alice", "user bob"]
 
+    # Cairn's built-in policy of this name would allow more than the redefined one.
+    statement = {"Effect": "Allow", "Action": ["s3:GetObject"], "Resource": ["arn:aws:s3:::*"]}
+    (workspace.folder / "narrow.json").write_text(json.dumps({"Version": "2012-10-17", "Statement": [statement]}))
+    workspace.mc("admin", "policy", "create", "old", "readwrite", "narrow.json")
+    workspace.mc("admin", "user", "add", "old", "carol", secret_of("carol"))
+    workspace.mc("admin", "policy", "attach", "old", "readwrite", "--user", "carol")
+    assert "permissions of user carol" in migrate(workspace, old, new, "--bucket", "settings", exit_code=FINDINGS)["problems"]
+    users = json.loads(workspace.cairn("admin", "user", "list", "--json", "--endpoint", new))
+    assert [user["policies"] for user in users if user["name"] == "carol"] == [[]], users
+
 
 def check_garage(workspace: Workspace, minio: str, old: str, new: str) -> None:
     original, source, target = connect(minio), connect(old, garage.ACCESS_KEY, garage.SECRET_KEY), connect(new)
