@@ -24,11 +24,14 @@ internal sealed partial class BucketList
 
         foreach (string name in tops.Values.SelectMany(names => names ?? []).Distinct().Order(StringComparer.Ordinal))
         {
-            if (deployment.Sets.Any(set => Count(set, (_, names) => names.Contains(name)) >= set.Half))
+            int Having(DriveSet set) => Count(set, (_, names) => names.Contains(name));
+            int Lacking(DriveSet set) => Count(set, (drive, names) => !drive.IsHealing && !names.Contains(name));
+
+            if (deployment.Sets.Any(set => Having(set) >= set.Half))
             {
                 Buckets.Add(Read(name));
             }
-            else if (deployment.Sets.All(set => Count(set, (drive, names) => !drive.IsHealing && !names.Contains(name)) > set.Size / 2))
+            else if (deployment.Sets.All(set => Having(set) == 0 || Lacking(set) > set.Size / 2))
             {
                 Notes.Add($"The folder {name} is not a bucket, because most drives do not have it.");
             }

@@ -37,7 +37,8 @@ internal sealed class IdentityReader(Deployment deployment, KmsKey? masterKey, I
             catch (Exception error) when (Decoding.IsReadFailure(error))
             {
                 unreadable.Add(new UnreadableItem($"identities in {deployment.SystemFolder}/{key.Key}", error.Message));
-                mayLackDenials |= kind is "" or "policies" or "groups" or "policydb";
+                mayLackDenials |= kind is "" or "policies" or "groups" or "policydb"
+                    && path.Split('/') is not ["policydb", "sts-users" or "service-accounts", ..];
             }
         }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Unicode;
 
 namespace Cairn.MinioDrives.Formats;
 
@@ -61,7 +62,8 @@ internal sealed class VersionEntry
         }
         else
         {
-            Headers[name] = Encoding.UTF8.GetString(value);
+            // MinIO stores the bytes of a header as it received them, and some clients send Latin-1.
+            Headers[name] = (Utf8.IsValid(value) ? Encoding.UTF8 : Encoding.Latin1).GetString(value);
         }
     }
 }

@@ -83,7 +83,8 @@ internal sealed class ObjectKey(byte[] key, bool isKms, bool isMultipart)
 
         // An unencrypted copy of an object with SSE-KMS keeps the context.
         IEnumerable<string> headers = entry.Headers.Keys.Where(name => !name.StartsWith("x-amz-meta-", StringComparison.Ordinal));
-        if (headers.Concat(entry.Internal.Keys).Any(name => name != Prefix + "context" && name.Contains("encrypt", StringComparison.Ordinal)))
+        IEnumerable<string> names = headers.Concat(entry.Internal.Keys).Where(name => name != Prefix + "context");
+        if (names.Any(name => name.Contains("encrypt", StringComparison.Ordinal)))
         {
             throw new InvalidDataException(
                 "The object is encrypted in a format that Cairn cannot read, such as that of RustFS. Copy it from a running server.");

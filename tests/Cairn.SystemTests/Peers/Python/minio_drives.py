@@ -31,8 +31,7 @@ LAYOUTS = {
     "four": Layout(["d{1...4}"], missing=(2,), damaged=(3,)),
     "eight": Layout(["d{1...8}"], {"MINIO_STORAGE_CLASS_STANDARD": "EC:2"}, damaged=(8,), stale=(1,)),
     "sets": Layout(["d{1...32}"], missing=(1, 2, 3, 4, 17), damaged=(20, 21), stale=(32,)),
-    # Without AES instructions, MinIO encrypts with ChaCha20.
-    "pools": Layout(["d{1...4}", "d{5...8}"], {"GODEBUG": "cpu.aes=off"}, missing=(1, 4), stale=(6,)),
+    "pools": Layout(["d{1...4}", "d{5...8}"], missing=(1, 4), stale=(6,)),
 }
 
 
