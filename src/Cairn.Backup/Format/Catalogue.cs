@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Backup.Format;
 
@@ -56,7 +57,7 @@ public sealed class Catalogue(BucketArchive archive, IEnumerable<CatalogueLayer>
         foreach (Cursor cursor in _cursors)
         {
             if (await cursor.SeekAsync(key, cancellationToken) is { } found
-                && (first is null || KeyHistory.Compare(found.Key, first.Key) <= 0))
+                && (first is null || KeyOrder.Compare(found.Key, first.Key) <= 0))
             {
                 first = found;
             }
@@ -75,7 +76,7 @@ public sealed class Catalogue(BucketArchive archive, IEnumerable<CatalogueLayer>
         public async ValueTask<KeyHistory?> SeekAsync(string key, CancellationToken cancellationToken)
         {
             _index ??= await archive.ReadRecordAsync(layer.Index, BackupJson.Default.PageAddressArray, cancellationToken);
-            while (_pageIndex < _index.Length && KeyHistory.Compare(_index[_pageIndex].LastKey, key) < 0)
+            while (_pageIndex < _index.Length && KeyOrder.Compare(_index[_pageIndex].LastKey, key) < 0)
             {
                 (_page, _pageIndex, _rowIndex) = (null, _pageIndex + 1, 0);
             }
@@ -86,7 +87,7 @@ public sealed class Catalogue(BucketArchive archive, IEnumerable<CatalogueLayer>
             }
 
             _page ??= await archive.ReadRecordAsync(_index[_pageIndex].Block, BackupJson.Default.KeyHistoryArray, cancellationToken);
-            while (KeyHistory.Compare(_page[_rowIndex].Key, key) < 0)
+            while (KeyOrder.Compare(_page[_rowIndex].Key, key) < 0)
             {
                 _rowIndex++;
             }

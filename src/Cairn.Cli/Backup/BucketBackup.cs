@@ -3,6 +3,7 @@ using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
 using Cairn.Cli.Backup.Buckets;
 using Cairn.Client.Admin;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cli.Backup;
 
@@ -98,7 +99,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
             ILookup<string, ChangeReport> byKey = changes.ToLookup(change => change.Key);
             Catalogue catalogue = new(archive, _run.Layers);
             IAsyncEnumerable<KeyPair> pairs = retried.Union(byKey.Select(key => key.Key))
-                .Order(Comparer<string>.Create(KeyHistory.Compare))
+                .Order(Comparer<string>.Create(KeyOrder.Compare))
                 .ToAsyncEnumerable()
                 .Select(async (string key, CancellationToken token) =>
                     new KeyPair(key, (await catalogue.FindAsync(key, token))?.Versions ?? [], []));

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Cairn.Backup;
 using Cairn.Backup.Format;
 using Cairn.Client.S3;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cli.Backup;
 
@@ -20,7 +21,7 @@ internal sealed record KeyPair(string Key, SavedVersion[] Saved, S3ListedVersion
         bool hasListed = await listed.MoveNextAsync();
         while (hasSaved || hasListed)
         {
-            bool isSaved = hasSaved && (!hasListed || KeyHistory.Compare(saved.Current.Key, listed.Current.Key) <= 0);
+            bool isSaved = hasSaved && (!hasListed || KeyOrder.Compare(saved.Current.Key, listed.Current.Key) <= 0);
             string key = isSaved ? saved.Current.Key : listed.Current.Key;
             List<S3ListedVersion> versions = [];
             for (; hasListed && listed.Current.Key == key; hasListed = await listed.MoveNextAsync())
@@ -28,7 +29,7 @@ internal sealed record KeyPair(string Key, SavedVersion[] Saved, S3ListedVersion
                 versions.Add(listed.Current);
             }
 
-            if (hasListed && KeyHistory.Compare(listed.Current.Key, key) < 0)
+            if (hasListed && KeyOrder.Compare(listed.Current.Key, key) < 0)
             {
                 throw new BackupException("The store does not list its keys in order, so it cannot be compared with a backup.");
             }

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
 using Cairn.Client.S3;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cli.Mirror;
 
@@ -45,7 +46,7 @@ internal sealed class BucketMirror(S3Location source, S3Location target, bool ma
         bool hasRight = await right.MoveNextAsync();
         while (hasLeft || (hasRight && mayRemove))
         {
-            int order = !hasRight ? -1 : !hasLeft ? 1 : ListingMerge.Compare(left.Current.Key, right.Current.Key);
+            int order = !hasRight ? -1 : !hasLeft ? 1 : KeyOrder.Compare(left.Current.Key, right.Current.Key);
             if (order < 0 || (order == 0 && left.Current.ETag != right.Current.ETag))
             {
                 yield return (left.Current.Key, order == 0 && left.Current.Size == right.Current.Size ? left.Current.ETag : null);

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cli.Remote;
 
@@ -6,15 +7,6 @@ namespace Cairn.Cli.Remote;
 /// <remarks>Failure: a listing that is out of order causes an InvalidDataException, because its entries would seem to be missing.</remarks>
 internal static class ListingMerge
 {
-    /// <summary>Compares names in the order of their UTF-8 bytes, which is the order of S3 listings.</summary>
-    public static int Compare(string left, string right)
-    {
-        int same = left.AsSpan().CommonPrefixLength(right);
-        return same == left.Length || same == right.Length ? left.Length - right.Length : Rank(left[same]) - Rank(right[same]);
-
-        static int Rank(char unit) => char.IsSurrogate(unit) ? unit + char.MaxValue : unit;
-    }
-
     /// <returns>One pair for each name. The side that does not have the name is null.</returns>
     public static async IAsyncEnumerable<(T? Left, T? Right)> PairAsync<T>(
         IAsyncEnumerable<T> leftListing,
@@ -29,7 +21,7 @@ internal static class ListingMerge
         T? right = await ReadNextAsync(rights, null);
         while (left is not null || right is not null)
         {
-            int order = right is null ? -1 : left is null ? 1 : Compare(getName(left), getName(right));
+            int order = right is null ? -1 : left is null ? 1 : KeyOrder.Compare(getName(left), getName(right));
             yield return (order <= 0 ? left : null, order >= 0 ? right : null);
             left = order <= 0 ? await ReadNextAsync(lefts, left) : left;
             right = order >= 0 ? await ReadNextAsync(rights, right) : right;
@@ -37,7 +29,7 @@ internal static class ListingMerge
 
         async ValueTask<T?> ReadNextAsync(IAsyncEnumerator<T> listing, T? previous) =>
             !await listing.MoveNextAsync() ? null
-            : previous is null || Compare(getName(previous), getName(listing.Current)) < 0 ? listing.Current
+            : previous is null || KeyOrder.Compare(getName(previous), getName(listing.Current)) < 0 ? listing.Current
             : throw new InvalidDataException(
                 $"the server lists {getName(listing.Current)} after {getName(previous)}, but only sorted listings can be compared");
     }

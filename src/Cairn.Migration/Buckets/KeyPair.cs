@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Cairn.Migration.Sources;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Migration.Buckets;
 

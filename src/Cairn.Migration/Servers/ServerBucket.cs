@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Xml.Linq;
 using Cairn.Client.S3;
 using Cairn.Migration.Sources;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Migration.Servers;
 

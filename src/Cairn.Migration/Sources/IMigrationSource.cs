@@ -1,3 +1,5 @@
+using Cairn.Primitives.Codecs;
+
 namespace Cairn.Migration.Sources;
 
 /// <summary>A store that a migration reads and never changes.</summary>

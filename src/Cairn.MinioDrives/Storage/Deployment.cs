@@ -1,5 +1,6 @@
 using Cairn.Migration.Sources;
 using Cairn.MinioDrives.Formats;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.MinioDrives.Storage;
 

@@ -1,6 +1,7 @@
 using Cairn.Backup;
 using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
+using Cairn.Primitives.Codecs;
 using Cairn.Recovery.Format;
 
 namespace Cairn.Recovery.Saving;
@@ -51,7 +52,7 @@ internal sealed class CatalogUpdate
     public async Task SyncAsync(string first, string end, IAsyncEnumerable<LiveKey> listing, CancellationToken cancellationToken)
     {
         // A layer is sorted, so returning to an earlier key needs a new layer.
-        if (KeyHistory.Compare(first, _position) < 0)
+        if (KeyOrder.Compare(first, _position) < 0)
         {
             await CheckpointAsync(cancellationToken);
             _saved = new Catalogue(_archive, _run.Layers);
@@ -59,8 +60,8 @@ internal sealed class CatalogUpdate
 
         _position = end;
         IAsyncEnumerable<(KeyHistory Saved, LiveKey? Live)> pairs = JoinAsync(
-            _saved.ReadFromAsync(first, cancellationToken).TakeWhile(history => KeyHistory.Compare(history.Key, end) < 0),
-            listing.TakeWhile(live => KeyHistory.Compare(live.Key, end) < 0));
+            _saved.ReadFromAsync(first, cancellationToken).TakeWhile(history => KeyOrder.Compare(history.Key, end) < 0),
+            listing.TakeWhile(live => KeyOrder.Compare(live.Key, end) < 0));
         await foreach ((KeyHistory Saved, LiveKey? Live)[] batch in pairs.Chunk(BatchKeys))
         {
             // A checkpoint never includes the restore point of its own run, because that point is in the last batch.
@@ -98,7 +99,7 @@ internal sealed class CatalogUpdate
         (bool hasSaved, bool hasLive) = (await saved.MoveNextAsync(), await live.MoveNextAsync());
         while (hasSaved || hasLive)
         {
-            int order = !hasLive ? -1 : !hasSaved ? 1 : KeyHistory.Compare(saved.Current.Key, live.Current.Key);
+            int order = !hasLive ? -1 : !hasSaved ? 1 : KeyOrder.Compare(saved.Current.Key, live.Current.Key);
             yield return (order <= 0 ? saved.Current : new KeyHistory(live.Current.Key, []), order >= 0 ? live.Current : null);
             hasSaved = order <= 0 ? await saved.MoveNextAsync() : hasSaved;
             hasLive = order >= 0 ? await live.MoveNextAsync() : hasLive;

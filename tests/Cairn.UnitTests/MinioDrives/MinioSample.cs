@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Cairn.Migration.Sources;
 using Cairn.MinioDrives;
+using Cairn.Primitives.Codecs;
 using Cairn.UnitTests.Tidy;
 using Xunit;
 

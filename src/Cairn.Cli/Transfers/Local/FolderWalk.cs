@@ -1,5 +1,6 @@
 using System.IO.Enumeration;
 using Cairn.Cli.Remote;
+using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cli.Transfers.Local;
 
@@ -66,7 +67,7 @@ internal sealed class FolderWalk(string root, bool isSorted, TransferOptions opt
         {
             FileSystemEnumerable<string> names = new(
                 Path.Join(root, prefix), static (ref entry) => string.Concat(entry.FileName, entry.IsDirectory ? "/" : ""), Everything);
-            return isSorted ? names.Order(Comparer<string>.Create(ListingMerge.Compare)) : names;
+            return isSorted ? names.Order(Comparer<string>.Create(KeyOrder.Compare)) : names;
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -7,6 +7,7 @@ using Cairn.Cli.Remote;
 using Cairn.Cli.Transfers;
 using Cairn.Cli.Transfers.Buckets;
 using Cairn.Client.S3;
+using Cairn.Primitives.Codecs;
 using Xunit;
 
 namespace Cairn.UnitTests.Cli.Transfers;
@@ -99,7 +100,7 @@ public sealed class ObjectInputTests : IDisposable
             Assert.False(filter.ExcludesAllBelow(second) && filter.Includes(second + Pick()), first);
             Assert.Equal(
                 Math.Sign(Encoding.UTF8.GetBytes(first).AsSpan().SequenceCompareTo(Encoding.UTF8.GetBytes(second))),
-                Math.Sign(ListingMerge.Compare(first, second)));
+                Math.Sign(KeyOrder.Compare(first, second)));
         }
 
         string Pick() => string.Concat(random.GetItems(pieces, random.Next(6)));

@@ -1,4 +1,4 @@
-namespace Cairn.Migration.Sources;
+namespace Cairn.Primitives.Codecs;
 
 /// <summary>The order of S3 listings, which is the order of the keys' UTF-8 bytes.</summary>
 public static class KeyOrder
