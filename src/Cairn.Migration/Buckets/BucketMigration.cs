@@ -46,6 +46,14 @@ internal sealed class BucketMigration(IMigrationSource source, TargetBucket targ
                 }
             }
         });
+
+        // A user who has emptied the old bucket after the move must not lose the only remaining copies.
+        if (Deletes && !_hasFailed && sum is { Versions: 0, VersionsOnlyInTarget: > 0 })
+        {
+            Deletes = false;
+            run.Add(FindingKind.Note, $"bucket {target.Name}", "The source bucket is empty, so nothing is deleted from Cairn.");
+        }
+
         return sum;
     }
 

@@ -68,7 +68,9 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
             Identities = export?.Identities ?? new Dictionary<string, byte[]>(),
             RootUser = export is not null && IsRoot(export) ? server.AccessKey : null,
             Unreadable = unreadable,
-            Notes = isMinio ? [] : ["Users, access keys, quotas and ACLs are not copied from this server. Create them in Cairn."],
+            Notes = isMinio
+                ? ["MinIO does not list a key a/b while an object named a exists. To copy such keys, migrate from MinIO's drives."]
+                : ["Users, access keys, quotas and ACLs are not copied from this server. Create them in Cairn."],
         };
     }
 

@@ -125,7 +125,18 @@ public sealed class MigrationTests(S3Server server, OldStore old) : IClassFixtur
         old.Handler = context => context.Request.Path != "/" ? old.ForwardAsync(context) : context.Response.WriteAsync(
             $"<ListAllMyBucketsResult><Bucket><Name>{_bucket}</Name><CreationDate>2020-01-01</CreationDate></Bucket>"
             + "</ListAllMyBucketsResult>");
-        await ExpectAsync();
+        await FillAsync("other");
+        await ExpectAsync(copied: 1);
+        Assert.Equal("k", await ReadAsync("k"));
+    }
+
+    [Fact]
+    public async Task A_source_bucket_that_was_emptied_deletes_nothing()
+    {
+        await FillAsync("k");
+        await ExpectAsync(copied: 1);
+        await DeleteAsync(Source, "k");
+        await ExpectAsync(deleted: 0);
         Assert.Equal("k", await ReadAsync("k"));
     }
 
