@@ -64,8 +64,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes address a replication target as a virtual host. It has no new messages.</summary>
     public const byte WithVirtualHosts = 16;
 
+    /// <summary>The first version whose nodes store the mark of a migration and hide it from clients. It has no new messages.</summary>
+    public const byte WithMigrationMarks = 17;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithVirtualHosts);
+    public static ProtocolRange Current => new(1, WithMigrationMarks);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)

@@ -57,7 +57,7 @@ internal sealed class UploadCatalog(
 
         request = admitted;
         ObjectError refused = request.Origin is null ? ObjectError.None
-            : await origins.CheckUploadAsync(bucket.Value, request.Key, request.Origin, cancellationToken);
+            : await origins.CheckUploadAsync(bucket.Value, request, cancellationToken);
         if (refused != ObjectError.None)
         {
             return refused;

@@ -22,4 +22,7 @@ public enum StoreFeature
 
     /// <summary>Replication targets that are addressed as virtual hosts.</summary>
     VirtualHosts = ProtocolRange.WithVirtualHosts,
+
+    /// <summary>Versions that carry the mark of a migration.</summary>
+    MigrationMarks = ProtocolRange.WithMigrationMarks,
 }

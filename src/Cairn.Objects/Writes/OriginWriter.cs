@@ -53,13 +53,24 @@ internal sealed class OriginWriter(
         return error == ObjectError.None ? await CheckIdAsync(bucket, key, origin, cancellationToken) : error;
     }
 
-    /// <summary>The same before its parts are sent. Its date, by which CheckAsync finds it, is not known yet.</summary>
+    /// <summary>Checks a single upload of a version. The request must have an origin.</summary>
     /// <returns>As CheckAsync.</returns>
-    public async ValueTask<ObjectError> CheckUploadAsync(
-        BucketDescription bucket, string key, VersionOrigin origin, CancellationToken cancellationToken)
+    public async ValueTask<ObjectError> CheckPutAsync(BucketDescription bucket, PutRequest request, CancellationToken cancellationToken) =>
+        await AllowsMarkAsync(request, cancellationToken)
+            ? await CheckAsync(bucket, request.Key, request.Origin!, cancellationToken)
+            : ObjectError.NodesOutdated;
+
+    /// <summary>Checks a multipart upload before its parts are sent. The date of its origin is not known yet.</summary>
+    /// <returns>As CheckAsync.</returns>
+    public async ValueTask<ObjectError> CheckUploadAsync(BucketDescription bucket, PutRequest request, CancellationToken cancellationToken)
     {
-        ObjectError error = await AllowAsync(bucket, origin, cancellationToken);
-        return error == ObjectError.None ? await CheckIdAsync(bucket, key, origin, cancellationToken) : error;
+        if (!await AllowsMarkAsync(request, cancellationToken))
+        {
+            return ObjectError.NodesOutdated;
+        }
+
+        ObjectError error = await AllowAsync(bucket, request.Origin!, cancellationToken);
+        return error == ObjectError.None ? await CheckIdAsync(bucket, request.Key, request.Origin!, cancellationToken) : error;
     }
 
     /// <summary>Commits a version that was checked.</summary>
@@ -164,6 +175,11 @@ internal sealed class OriginWriter(
         clock.Observe(origin.Birth);
         return ObjectError.None;
     }
+
+    // An older node would show the mark of a migration to every client.
+    private async ValueTask<bool> AllowsMarkAsync(PutRequest request, CancellationToken cancellationToken) =>
+        !VersionOrigin.HasMigrationMark(request.Metadata)
+        || await requirement.EnsureAsync(ProtocolRange.WithMigrationMarks, cancellationToken) is null;
 
     /// <summary>Whether the bucket and all nodes can store the version. Only the null version needs no versioning.</summary>
     /// <returns>None, VersioningRequired or NodesOutdated.</returns>

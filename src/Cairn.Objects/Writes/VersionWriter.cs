@@ -107,7 +107,7 @@ internal sealed class VersionWriter(
     private async ValueTask<ObjectError> CheckEarlyAsync(
         BucketDescription bucket, RegisterKey register, PutRequest request, long size, CancellationToken cancellationToken)
     {
-        ObjectError error = request.Origin is not null ? await origins.CheckAsync(bucket, request.Key, request.Origin, cancellationToken)
+        ObjectError error = request.Origin is not null ? await origins.CheckPutAsync(bucket, request, cancellationToken)
             : request.Condition is not null ? (await writes.CheckAsync(bucket, request.Key, request.Condition, cancellationToken)).Error
             : ObjectError.None;
         return error == ObjectError.None && request.Quota > 0 ? await quotas.CheckAsync(bucket.Id, size, request.Quota) : error;

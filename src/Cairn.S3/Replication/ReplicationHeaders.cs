@@ -106,6 +106,9 @@ internal static class ReplicationHeaders
     /// <summary>The S3 error for a store error of a version that another store hands over.</summary>
     public static async ValueTask<S3Error> ToErrorAsync(S3Call call, ObjectError error) => error switch
     {
+        ObjectError.NodesOutdated when call.Request.Headers.ContainsKey(VersionOrigin.MigrationMark)
+            && await call.Store.RequireAsync(StoreFeature.MigrationMarks, call.Cancellation) is { } obstacle =>
+            S3Error.ServiceUnavailable.Because($"Not all nodes support 'cairn migrate' yet. {obstacle}"),
         ObjectError.NodesOutdated when await call.Store.RequireAsync(StoreFeature.Origins, call.Cancellation) is { } obstacle =>
             S3Error.ServiceUnavailable.Because($"Not all nodes support versions replicated from another store yet. {obstacle}"),
         ObjectError.VersioningRequired => S3Error.InvalidBucketState.Because(
