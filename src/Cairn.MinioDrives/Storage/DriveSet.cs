@@ -1,4 +1,3 @@
-using Cairn.Migration.Sources;
 using Cairn.MinioDrives.Formats;
 using Cairn.Primitives.Codecs;
 

@@ -28,9 +28,8 @@ internal static class ObjectHeaders
     ];
 
     /// <summary>Everything that GET and HEAD say about a version, except the length.</summary>
-    public static void Write(S3Call call, ObjectDescription description)
+    public static void Write(HttpResponse response, ObjectDescription description, bool showsMigrationMark = false)
     {
-        HttpResponse response = call.Response;
         IHeaderDictionary headers = response.Headers;
         WriteValidators(response, description);
         headers.AcceptRanges = "bytes";
@@ -54,7 +53,7 @@ internal static class ObjectHeaders
                 continue;
             }
 
-            if (name == VersionOrigin.MigrationMark && !ReplicationHeaders.MaySeeMark(call, description))
+            if (name == VersionOrigin.MigrationMark && !showsMigrationMark)
             {
                 continue;
             }

@@ -5,6 +5,7 @@ using Cairn.Objects.Versions;
 using Cairn.S3.Conditions;
 using Cairn.S3.Encryption;
 using Cairn.S3.Locks;
+using Cairn.S3.Replication;
 using Cairn.S3.Requests;
 using Microsoft.AspNetCore.Http;
 
@@ -51,7 +52,7 @@ internal static class ObjectReading
         }
 
         HttpResponse response = call.Response;
-        ObjectHeaders.Write(call, description);
+        ObjectHeaders.Write(call.Response, description, ReplicationHeaders.MaySeeMark(call, description));
         ObjectHeaders.WriteTags(call, description);
         LockHeaders.Write(call, description);
         EncryptionHeaders.Write(call, description.Encryption);

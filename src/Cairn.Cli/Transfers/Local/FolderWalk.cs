@@ -1,5 +1,4 @@
 using System.IO.Enumeration;
-using Cairn.Cli.Remote;
 using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cli.Transfers.Local;

@@ -3,7 +3,6 @@ using System.Text;
 using Cairn.Cli;
 using Cairn.Cli.Commands.Objects;
 using Cairn.Cli.Credentials;
-using Cairn.Cli.Remote;
 using Cairn.Cli.Transfers;
 using Cairn.Cli.Transfers.Buckets;
 using Cairn.Client.S3;

@@ -1,7 +1,6 @@
 using Cairn.Cluster.Transport;
 using Cairn.Objects;
 using Cairn.Objects.Versions;
-using Cairn.Objects.Writes;
 using Cairn.UnitTests.Objects.Rebalance;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
