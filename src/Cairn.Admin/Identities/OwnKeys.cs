@@ -39,7 +39,7 @@ internal static class OwnKeys
         if (call.IsLimitedToOwnKeys && edit.State.AccessKeys.GetValueOrDefault(name) is { MadeWith: not null } link)
         {
             return Check(call, edit, link.Owner)
-                ?? new IdentityProblem(IdentityError.ExceedsOwnRights, "The key of a share link cannot be edited. Create another link.");
+                ?? new IdentityProblem(IdentityError.ExceedsOwnRights, "A share link's access key cannot be edited. Create a new link.");
         }
 
         return CheckChange(call, edit, name) ?? KeyChanges.Update(edit, name, secret, change) ?? CheckLimits(call, edit);

@@ -84,7 +84,7 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
             }
             else if (await FindAsync(setting, cancellationToken) is not null)
             {
-                Report(FindingKind.Note, setting, "It is set only in Cairn. If you removed it from the source, remove it from Cairn too.");
+                Report(FindingKind.Note, setting, "The source does not have this setting. Remove it from Cairn if you no longer need it.");
             }
         }
         catch (Exception failure) when (failure is S3Exception or AdminException or FormatException or XmlException or JsonException)

@@ -120,7 +120,7 @@ internal sealed class YamlReader
         while (!_parser.TryConsume<MappingEnd>(out _))
         {
             // Consuming the key already parses its value, and an error in that value should name this field.
-            Scalar key = _parser.Current as Scalar ?? throw _last.Error("The name of a field is expected after this place.");
+            Scalar key = _parser.Current as Scalar ?? throw _last.Error("A field name must follow here.");
             Location field = _last = at.Child(key.Value, key.Start.Line);
             _parser.MoveNext();
             SourceNode value = ReadNode(field, depth + 1);

@@ -32,7 +32,7 @@ internal static class RemoveMinioCommand
             Arity = ArgumentArity.OneOrMore,
             Description = "The same directories as for 'cairn server'; {1...4} stands for a range.",
         };
-        var yes = new Option<bool>("--yes") { Description = "Remove the files. By default, nothing changes." };
+        var yes = new Option<bool>("--yes") { Description = "Remove the files. Without this flag, nothing changes." };
         command.Add(drives);
         command.Add(yes);
         command.SetAction((parsed, cancellationToken) =>

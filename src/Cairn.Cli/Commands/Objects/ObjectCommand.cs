@@ -66,7 +66,11 @@ internal sealed class ObjectCommand(CommandWithExamples command)
     public ObjectCommand WithFilter()
     {
         command.Add(new Option<string[]>("--exclude") { HelpName = "pattern", Description = "Skip names that match, such as '*.tmp'." });
-        command.Add(new Option<string[]>("--include") { HelpName = "pattern", Description = "Use names that match. The last match wins." });
+        command.Add(new Option<string[]>("--include")
+        {
+            HelpName = "pattern",
+            Description = "Include names that match the pattern. If several patterns match a name, the last pattern decides.",
+        });
         return this;
     }
 
