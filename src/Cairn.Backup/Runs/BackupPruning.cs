@@ -16,6 +16,14 @@ public sealed class BackupPruning(BucketArchive archive, BackupProgress progress
     {
         // The last run stays restorable, however old it is.
         until = new[] { until, run.Time ?? DateTimeOffset.MinValue }.Min();
+        if (run.Store is not null)
+        {
+            // An unfinished run can end versions between two restore points. The earlier point needs them for as long as it is listed.
+            RestorePoint? oldestKept = await RestorePoint.ListAsync(archive, run, cancellationToken)
+                .LastOrDefaultAsync(point => point.Time <= until, cancellationToken);
+            until = oldestKept?.Time ?? until;
+        }
+
         until = new[] { until, run.PrunedUntil ?? until }.Max();
         Dictionary<string, long> used = await CountAsync(run, until, cancellationToken); // (1)
         HashSet<string> thin = await archive.Files.ListAsync(archive.PackFolder, cancellationToken)

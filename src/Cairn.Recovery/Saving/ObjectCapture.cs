@@ -40,6 +40,11 @@ internal sealed class ObjectCapture(ExactCopies store, BucketDescription bucket,
             saved = [.. entries.OfType<SavedVersion>()];
             if (saved.Length == entries.Count || listing == MaxListings)
             {
+                if (saved.Length == 0 && entries.Count > 0)
+                {
+                    progress.Fail($"{bucket.Name}/{key}", "The object changed too quickly to be saved. The next run tries again.");
+                }
+
                 return saved;
             }
 

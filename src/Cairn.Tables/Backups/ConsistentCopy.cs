@@ -28,6 +28,7 @@ public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?
         await copyRange("", StoreKeys.Roots); // (2)
         await copyRange(StoreKeys.Roots, EndOf(StoreKeys.Roots));
         string[] pending = [.. before.Keys.Union(await ListIdsAsync(cancellationToken))];
+        HashSet<string> seen = [.. pending];
         await copyRange(EndOf(StoreKeys.Roots), null);
         for (int attempt = 1; pending.Length > 0; attempt++)
         {
@@ -44,6 +45,12 @@ public sealed class ConsistentCopy(TableEnvironment tables, Func<string, string?
             foreach (string key in keys.Distinct().Order(StringComparer.Ordinal)) // (4)
             {
                 await copyRange(key, EndOf(key));
+            }
+
+            // A table that was copied again may have lost its name to a new table, which the copy then needs too.
+            if (pending.Any(before.ContainsKey))
+            {
+                pending = [.. pending, .. (await ListIdsAsync(cancellationToken)).Where(seen.Add)];
             }
 
             before = after;

@@ -94,6 +94,24 @@ public sealed class StoreBackupTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Pruning_up_to_a_killed_run_leaves_the_restore_point_before_it_complete()
+    {
+        await _old.BackUpAsync(_archive);
+        List<string> before = await _old.DescribeAsync();
+        await _old.PutAsync("abc", "small");
+        _files.BeforeAccess = name => KillIf(name.EndsWith(BucketArchive.FormatNumber(3), StringComparison.Ordinal));
+        await Assert.ThrowsAsync<TimeoutException>(() => _old.BackUpAsync(_archive, checkpointBytes: 1));
+        _files.BeforeAccess = _ => { };
+        DateTimeOffset killed = DateTimeOffset.UtcNow;
+        await _old.BackUpAsync(_archive);
+
+        await new BackupPruning(_archive, _old.Parts.CreateProgress()).RunAsync((await _archive.FindNewestRunAsync(Token))!, killed, Token);
+
+        await _new.RestoreAsync(_archive, killed);
+        Assert.Equal(before, await _new.DescribeAsync());
+    }
+
+    [Fact]
     public async Task A_restore_that_is_killed_at_any_read_continues_and_is_never_applied_twice()
     {
         await _old.PutAsync("abc", "large", LargeBytes);

@@ -21,7 +21,24 @@ public sealed class ConsistentCopyTests
     [Theory]
     [InlineData(1)]
     [InlineData(22)]
-    public async Task Flushes_during_a_copy_lose_and_repeat_no_row(int flushes)
+    public Task Flushes_during_a_copy_lose_and_repeat_no_row(int flushes) => ChangeAtEachMomentAsync(async tables =>
+    {
+        for (int flush = 0; flush < flushes; flush++)
+        {
+            await WriteAsync(tables, "later");
+            await tables.FoldAsync("t", Token);
+        }
+    });
+
+    [Fact]
+    public Task A_table_that_is_replaced_during_a_copy_is_not_lost() => ChangeAtEachMomentAsync(async tables =>
+    {
+        await tables.Definitions.DropAsync("t", cascade: true, Token);
+        await WriteAsync(tables, "flushed");
+        await WriteAsync(tables, "logged");
+    });
+
+    private static async Task ChangeAtEachMomentAsync(Func<TableService, Task> change)
     {
         for (int moment = 0, steps = 1; moment < steps; moment++)
         {
@@ -44,10 +61,9 @@ public sealed class ConsistentCopyTests
                 await copy.DeleteAllAsync(copy.Keys("").Where(IsInRange), Token);
                 foreach (string key in source.Keys("").Where(IsInRange))
                 {
-                    for (int left = steps++ == moment ? flushes : 0; left > 0; left--)
+                    if (steps++ == moment)
                     {
-                        await WriteAsync(tables, "later");
-                        await tables.FoldAsync("t", Token);
+                        await change(tables);
                     }
 
                     if (await source.ReadAsync(key, Token) is { } stored)
