@@ -49,6 +49,7 @@ public sealed class Provisioner(S3ClientOptions options) : IDisposable
         Planner planner = new(_store, declaration, prunes: false)
         {
             Skips = (id, exists) => journal.GetValueOrDefault(id) == (exists ? ItemState.New : ItemState.Created),
+            KeepsSettings = true,
             ShowSeedProgress = ShowSeedProgress,
         };
         List<Change> changes = await planner.PlanAsync(

@@ -8,7 +8,7 @@ using Cairn.Provisioning.Yaml;
 namespace Cairn.Provisioning.Planning;
 
 /// <summary>Plans the change of one bucket, with its settings and replication targets.</summary>
-internal sealed class BucketPlanner(StoreConnection store, DeclaredItem bucket, bool exists)
+internal sealed class BucketPlanner(StoreConnection store, DeclaredItem bucket, bool exists, bool keepsSettings)
 {
     private readonly Change _change = new(bucket.Id, exists ? ChangeKind.Update : ChangeKind.Create);
 
@@ -31,6 +31,13 @@ internal sealed class BucketPlanner(StoreConnection store, DeclaredItem bucket, 
             }
 
             JsonNode? current = exists ? await store.ReadAsync(bucket.Name, setting, cancellationToken) : null;
+
+            // Every bucket has an ownership setting, so its presence does not show that anyone has chosen it.
+            if (keepsSettings && current is not null && setting != BucketSettings.Ownership)
+            {
+                continue;
+            }
+
             JsonNode? wanted = FindWanted(setting, current);
             if (_change.Compare(setting.Name, current, wanted))
             {

@@ -19,6 +19,9 @@ internal sealed class Planner(StoreConnection store, Declaration declaration, bo
     /// <summary>Decides from an item's ID, and from whether the item exists, if the plan leaves it alone.</summary>
     public Func<string, bool, bool> Skips { get; init; } = static (_, _) => false;
 
+    /// <summary>Whether an existing bucket gets only the settings that it lacks.</summary>
+    public bool KeepsSettings { get; init; }
+
     public Action<long, long>? ShowSeedProgress { get; init; }
 
     /// <summary>Returns a change for each of the items, which may be empty, and then the removals.</summary>
@@ -76,7 +79,7 @@ internal sealed class Planner(StoreConnection store, Declaration declaration, bo
             bool exists = await store.S3.HasBucketAsync(item.Name, cancellationToken);
             return Skips(item.Id, exists)
                 ? none
-                : await new BucketPlanner(store, item, exists).PlanAsync(declaration, prunes, cancellationToken);
+                : await new BucketPlanner(store, item, exists, KeepsSettings).PlanAsync(declaration, prunes, cancellationToken);
         }
 
         Dictionary<string, JsonObject> stored = await _identities.ListAsync(item.Kind, cancellationToken);

@@ -44,7 +44,11 @@ internal static class NodeProcess
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
             await using Node node = await Node.StartAsync(model, root.Credential, logs, signals.Token); // (3)
             using LocalNode? note = model.RootCredential is null ? LocalNode.TryAnnounce(model.CredentialsFile, node.Addresses) : null;
-            await node.Startup.RunAsync(signals.Token);
+            if (!await node.Startup.TryRunAsync(signals.Token))
+            {
+                return ExitCodes.Restart;
+            }
+
             TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
             TextWriter output = model.HasStartSummary || root.IsNew ? Console.Out : TextWriter.Null;
             StartSummary.Write(node, model, root, await node.ReadQuorumStatusAsync(signals.Token), elapsed, output); // (4)

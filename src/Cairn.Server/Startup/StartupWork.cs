@@ -21,7 +21,23 @@ internal sealed class StartupWork(ServingState serving)
     /// <summary>Replaces the reason that probes see. The running step calls this to show its progress.</summary>
     public void Report(string reason) => serving.Startup = new StartupState(reason, _steps.Any(step => step.State.RefusesClients));
 
-    public async Task RunAsync(CancellationToken stop)
+    /// <summary>Runs the steps, and returns false if a requested restart interrupts them.</summary>
+    public async Task<bool> TryRunAsync(CancellationToken stop)
+    {
+        using var running = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Task work = RunAsync(running.Token);
+        if (await Task.WhenAny(work, serving.RestartRequested) == work)
+        {
+            await work;
+            return true;
+        }
+
+        await running.CancelAsync();
+        await Task.WhenAny(work);
+        return false;
+    }
+
+    private async Task RunAsync(CancellationToken stop)
     {
         while (_steps.Count > 0)
         {

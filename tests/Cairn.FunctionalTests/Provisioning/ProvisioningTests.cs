@@ -189,6 +189,19 @@ public sealed class ProvisioningTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Retrying_a_refused_bucket_does_not_undo_what_was_changed_in_the_meantime()
+    {
+        Dictionary<string, ItemState> journal = [];
+        await Assert.ThrowsAsync<ProvisioningException>(
+            () => TryInitializeAsync("buckets: {abc: {versioning: suspended, lifecycle: {id: a}}}", journal));
+        await ApplyAsync("buckets: {abc: {versioning: enabled}}");
+
+        await TryInitializeAsync("buckets: {abc: {versioning: suspended, quota: 1GiB}}", journal);
+
+        Assert.Empty(await ApplyAsync("buckets: {abc: {versioning: enabled, quota: 1GiB}}"));
+    }
+
+    [Fact]
     public async Task Initialization_leaves_existing_items_alone_even_after_their_removal()
     {
         await ApplyAsync("buckets: [old]\nusers: [app]");
@@ -262,7 +275,7 @@ public sealed class ProvisioningTests : IAsyncLifetime
         using AdminClient admin = new(OptionsOf(_server) with { Endpoint = http.BaseAddress });
         Assert.Contains(new ReadinessReason("starting", true, "First."), (await admin.GetReadinessAsync(default)).Reasons);
 
-        await startup.RunAsync(default);
+        Assert.True(await startup.TryRunAsync(default));
         Assert.Equal("200 200 200 403", await ProbeAsync());
 
         async Task<string> ProbeAsync()
@@ -270,6 +283,20 @@ public sealed class ProvisioningTests : IAsyncLifetime
             string[] paths = ["/health/live", "/health/ready", "/minio/health/cluster", "/"];
             return string.Join(' ', await Task.WhenAll(paths.Select(async path => (int)(await http.GetAsync(path)).StatusCode)));
         }
+    }
+
+    [Fact]
+    public async Task A_requested_restart_interrupts_the_startup_work()
+    {
+        ServingState serving = new();
+        StartupWork startup = new(serving);
+        startup.Add(new("Waiting."), stop => new TaskCompletionSource().Task.WaitAsync(stop));
+        Task<bool> running = startup.TryRunAsync(default);
+
+        serving.RequestRestart();
+
+        Assert.False(await running);
+        Assert.NotNull(serving.Startup);
     }
 
     [Fact]
