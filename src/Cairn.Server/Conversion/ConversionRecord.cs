@@ -20,6 +20,9 @@ internal sealed record ConversionRecord
     /// <summary>Whether the comparison passed and nothing was left out.</summary>
     public bool IsComplete { get; init; }
 
+    /// <summary>The deployment ID of the store that was compared. Any other store on these drives lacks MinIO's data.</summary>
+    public string? Store { get; init; }
+
     public string? ReportPath { get; init; }
 
     /// <summary>The fingerprint of each top folder of MinIO on this drive. It is null if the conversion did not read it.</summary>

@@ -160,10 +160,12 @@ internal sealed class ConversionRun(ServerModel model, RootCredential credential
         };
         try
         {
+            // What was adapted is reported only when it is copied, so a resumed conversion keeps the earlier findings.
             await using FileStream file = new(
                 ReportPath,
-                new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = StateFile.OwnerOnly });
+                new FileStreamOptions { Mode = FileMode.Append, Access = FileAccess.Write, UnixCreateMode = StateFile.OwnerOnly });
             await using StreamWriter findings = new(file) { AutoFlush = true };
+            await findings.WriteLineAsync($"Attempt started at {DateTimeOffset.UtcNow:u}. Only the problems of the last attempt apply.");
             MigrationReport report = await Migrator.RunAsync(
                 source, node.OwnApi.Options, options, new ConversionObserver(node, findings, _logger), stop);
             await findings.WriteLineAsync(Summarize(report));
@@ -199,6 +201,7 @@ internal sealed class ConversionRun(ServerModel model, RootCredential credential
             Version = ConversionRecord.CurrentVersion,
             Finished = DateTimeOffset.UtcNow,
             IsComplete = report.IsComplete,
+            Store = roots.Select(root => DriveProber.Probe(root.DrivePath).Format?.Deployment.ToString()).OfType<string>().First(),
             ReportPath = ReportPath,
         };
         foreach ((DriveRoot root, SortedDictionary<string, string> fingerprints) in roots.Zip(folders))

@@ -42,7 +42,9 @@ internal static class MinioRemoval
             }
         }
 
-        return null;
+        return roots.Any(root => root.HasMinio && MinioFiles.ReadLastActivity(root.Location) != root.LastActivity)
+            ? "MinIO wrote to the drives during the check. Stop it, and run the command again."
+            : null;
     }
 
     /// <summary>Lists MinIO's folders on a drive, with the system folders first.</summary>
@@ -81,6 +83,8 @@ internal static class MinioRemoval
     {
         { Format: null } => $"{root.Location} does not hold a converted drive. Check the path, and start the node on the drives first.",
         { Record.Finished: null } => "The conversion has not finished. Start the node to resume it.",
+        { Record: { } record, Format: { } format } when record.Store != format.Deployment.ToString() =>
+            $"The store in {root.Folder} is not the one that the conversion created, so it may lack MinIO's data.",
         { Record.IsComplete: false } => $"The conversion left out some items. They are listed in {root.Record.ReportPath}.",
         { HasMinio: true, Record: null or { Folders: null } } => $"MinIO's files in {root.Location} were not part of the conversion.",
         { Record.Folders: { } folders } when folders.ContainsValue(MinioFiles.Unreadable) =>

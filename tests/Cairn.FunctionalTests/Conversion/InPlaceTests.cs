@@ -126,6 +126,17 @@ public sealed class InPlaceTests : IDisposable
     }
 
     [Fact]
+    public async Task The_record_of_another_store_does_not_allow_the_removal()
+    {
+        await _drives.PrepareAsync("on");
+        string record = await File.ReadAllTextAsync(_drives.At("d1/.cairn/conversion.json"), SampleDrives.Token);
+        _drives.DeleteEverywhere(".cairn");
+        await _drives.PrepareAsync("on");
+        _drives.Write("d1/.cairn/conversion.json", record);
+        await _drives.AssertRemovalRefusedAsync("not the one that the conversion created");
+    }
+
+    [Fact]
     public async Task Files_on_a_drive_that_was_not_read_are_never_removed()
     {
         _drives.Write("d4/.minio.sys/format.json", "damaged");

@@ -122,6 +122,8 @@ def check_four_drives(folder: Path) -> None:
     convert(store, expected, before)
     assert "starts over" not in store.read_log()
     store.workspace.cairn("inspect", "--quick", store.drives)
+    # MinIO itself fails some reads with one drive missing and one damaged. Flipping the same bits again undoes the damage.
+    damage(folder / "d3")
     with go_back(store, expected) as url:
         put(connect(url), "plain", "after-rollback", 7)
     store.expect_refusal(CONVERT, UNAVAILABLE, "have changed since the conversion")
