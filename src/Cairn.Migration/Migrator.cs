@@ -115,7 +115,7 @@ public static class Migrator
                 run.Add(
                     FindingKind.SettingProblem,
                     "users and policies",
-                    $"They were not copied, because the bucket {bucket.Target.Name} lacks its policy, which denies access. "
+                    $"They were not copied, because the bucket {bucket.Target.Name} lacks its policy, which may deny access. "
                     + "Give the bucket a policy in Cairn and migrate again.");
                 return false;
             }

@@ -51,7 +51,7 @@ internal sealed class BucketMigration(IMigrationSource source, TargetBucket targ
         if (Deletes && !_hasFailed && sum is { Versions: 0, VersionsOnlyInTarget: > 0 })
         {
             Deletes = false;
-            run.Add(FindingKind.Note, $"bucket {target.Name}", "The source bucket is empty, so nothing is deleted from Cairn.");
+            Report("The source bucket is empty, so nothing was deleted from Cairn. Empty the bucket there too, or pass --no-delete.");
         }
 
         return sum;

@@ -132,6 +132,7 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
         (string name, DateTimeOffset created) = bucket;
         Dictionary<string, byte[]> settings = [];
         bool mayHaveVersions = false;
+        bool isPolicyUnknown = false;
         foreach (string setting in SettingDocument.Names.Where(setting => isMinio || setting != SettingDocument.Quota))
         {
             S3Request request = setting == SettingDocument.Quota
@@ -152,6 +153,7 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
                 {
                     unreadable.Add(new($"{setting} of bucket {name}", refusal.Message));
                     mayHaveVersions |= setting == SettingDocument.Versioning;
+                    isPolicyUnknown |= setting == SettingDocument.Policy;
                 }
             }
         }
@@ -160,6 +162,10 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
         _buckets[name] = new ServerBucket(_reader, name, mayHaveVersions) { MayHideTags = !isMinio };
 
         // AWS changes a bucket's creation date when its settings change. Its bucket names are unique anyway.
-        return new SourceBucket(name, IsAws ? DateTimeOffset.UnixEpoch : created, settings) { HasMinioPolicy = isMinio };
+        return new SourceBucket(name, IsAws ? DateTimeOffset.UnixEpoch : created, settings)
+        {
+            HasMinioPolicy = isMinio,
+            IsPolicyUnknown = isPolicyUnknown,
+        };
     }
 }

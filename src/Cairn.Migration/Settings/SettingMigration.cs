@@ -68,9 +68,9 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
         }
     }
 
-    /// <summary>Whether the source's bucket policy denies something, while the bucket exists in the target without a policy.</summary>
+    /// <summary>Whether the source's bucket policy may deny something, while the bucket exists in the target without one.</summary>
     public async Task<bool> IsUnprotectedAsync(CancellationToken cancellationToken) =>
-        _documents.GetValueOrDefault(Policy, "").Contains("\"Deny\"", StringComparison.Ordinal)
+        (bucket.IsPolicyUnknown || _documents.GetValueOrDefault(Policy, "").Contains("\"Deny\"", StringComparison.Ordinal))
         && (await client.ListBucketsAsync(cancellationToken)).Any(listed => listed.Name == bucket.Name)
         && await FindAsync(Policy, cancellationToken) is null;
 

@@ -11,4 +11,7 @@ public sealed record SourceBucket(string Name, DateTimeOffset Created, IReadOnly
 {
     /// <summary>Whether the policy follows MinIO's rules instead of those of AWS, so that it must be rewritten.</summary>
     public bool HasMinioPolicy { get; init; } = true;
+
+    /// <summary>Whether the bucket may have a policy that the source could not read.</summary>
+    public bool IsPolicyUnknown { get; init; }
 }

@@ -78,6 +78,7 @@ internal sealed partial class BucketList
             settings["versioning"] = BucketMetadata.VersioningEnabled.ToArray();
             Unreadable.Add(new UnreadableItem(
                 $"settings of bucket {name}", $"{error.Message} The bucket gets no settings except versioning, which keeps all versions."));
+            return new SourceBucket(name, DateTimeOffset.UnixEpoch, settings) { IsPolicyUnknown = true };
         }
 
         return new SourceBucket(name, DateTimeOffset.UnixEpoch, settings);

@@ -68,6 +68,8 @@ internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
         StepKind.Key => [Read(bucket, key)],
         StepKind.Folder => List(bucket, key, pageSize),
         StepKind.Shards when drives.Any(drive => HasMetadata(Path.Join(drive.Root, bucket, key))) => [],
+        StepKind.Shards when drives.Count(drive => Directory.Exists(Path.Join(drive.Root, bucket, key))) >= Half =>
+            [new StoredKey(key) { Problems = { "The xl.meta of these shards is missing. Restore it, or move them off the drives." } }],
         StepKind.Shards => [new StoredKey(key) { Notes = { "The folder holds shards without an xl.meta, so they belong to no object." } }],
         _ => [new StoredKey(key) { Problems = { "This file or link is not an object of MinIO. Move it off the drives." } }],
     };

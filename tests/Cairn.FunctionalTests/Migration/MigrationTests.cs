@@ -136,7 +136,7 @@ public sealed class MigrationTests(S3Server server, OldStore old) : IClassFixtur
         await FillAsync("k");
         await ExpectAsync(copied: 1);
         await DeleteAsync(Source, "k");
-        await ExpectAsync(deleted: 0);
+        Assert.False((await MigrateAsync()).IsComplete);
         Assert.Equal("k", await ReadAsync("k"));
     }
 
