@@ -51,7 +51,9 @@ internal sealed class EndpointOptions(string endpoint, string withoutKey = "")
         };
 
         // Where a missing key has a meaning of its own, such as anonymous requests, root's credentials must not take its place.
+        // The same applies if AWS's variables suggest that the user means another store.
         return options is { AccessKey: "", SecretKey: "" } && withoutKey.Length == 0
+            && FirstSet(given: null, "AWS_PROFILE", "AWS_ENDPOINT_URL", environment).Length == 0
             ? LocalNode.Find(options, hasEndpoint: parsed.GetResult(Endpoint) is { Implicit: false }, environment) ?? options
             : options;
     }

@@ -9,6 +9,20 @@ namespace Cairn.Cli.Transfers;
 /// </remarks>
 internal sealed class NameFilter((string Pattern, bool IsIncluded)[] rules)
 {
+    /// <summary>Refuses the AWS CLI's character classes. Taken literally, they would not protect the names that they exclude.</summary>
+    public static string CheckPattern(string pattern)
+    {
+        for (int index = 0; index < pattern.Length; index += pattern[index] == '\\' ? 2 : 1)
+        {
+            if (pattern[index] == '[')
+            {
+                throw new UsageException(@"patterns do not support classes such as [a-z]; use several patterns, or \[ for a bracket");
+            }
+        }
+
+        return pattern;
+    }
+
     public bool Includes(string name)
     {
         bool isIncluded = rules is not [(_, true), ..];

@@ -20,7 +20,7 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
     private readonly TreeComparison _comparison = new(source, target, options, report);
     private readonly TreeCopy _copy = new(source, target, options, report);
     private bool _hasSourceEntries;
-    private bool _hasExtraEntries;
+    private long _extraCount;
 
     public bool Deletes { get; init; }
 
@@ -35,7 +35,7 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
             (pair, token) => UpdateAsync(pair.Source!, pair.Target, token),
             cancellationToken);
         target.Flush();
-        if (!Deletes || !_hasExtraEntries)
+        if (!Deletes || _extraCount == 0)
         {
             return;
         }
@@ -53,16 +53,29 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
             IAsyncEnumerable<TreeEntry> extra = _comparison.PairAsync(cancellationToken)
                 .TakeWhile(_ => report.Failures == 0)
                 .Where(pair => pair.Source is null && !(source is FolderTree folder && folder.MayContain(pair.Target!.Name)))
-                .Select(pair => pair.Target!);
+                .Select(pair => pair.Target!)
+                .TakeWhile(_ => MayDeleteAnother());
             await TreeDeletion.RunAsync(target, extra, options, report, cancellationToken);
         }
+    }
+
+    /// <summary>Limits the deletions to the number that the first listing found, in case the source is being emptied.</summary>
+    private bool MayDeleteAnother()
+    {
+        if (_extraCount-- > 0)
+        {
+            return true;
+        }
+
+        report.Fail(source.Describe(""), "the source or the target changed during the sync, so deleting has stopped; sync again");
+        return false;
     }
 
     /// <summary>Records a listed pair, and returns whether a worker has to look at it.</summary>
     private bool Admit(TreeEntry? original, TreeEntry? copy)
     {
         _hasSourceEntries |= original is not null;
-        _hasExtraEntries |= original is null;
+        _extraCount += original is null ? 1 : 0;
         if (original is null || (TrustsTimes && original.Size == copy?.Size && IsCurrentByTime(original, copy)))
         {
             report.CountHandled(original is null ? 0 : 1);

@@ -109,7 +109,7 @@ internal sealed class ObjectCommand(CommandWithExamples command)
     [
         .. parsed.Tokens.Zip(parsed.Tokens.Skip(1))
             .Where(pair => pair.First is { Type: TokenType.Option, Value: "--include" or "--exclude" })
-            .Select(pair => (pair.Second.Value, pair.First.Value == "--include")),
+            .Select(pair => (NameFilter.CheckPattern(pair.Second.Value), pair.First.Value == "--include")),
     ]);
 
     private async Task<int> RunAsync(ParseResult parsed, ConnectionOptions connection, Func<ObjectSession, Task> action)

@@ -84,6 +84,13 @@ public sealed class ObjectInputTests : IDisposable
         ["a/b.gz"], ((string[])["a/b.gz", "b.txt", "old/c.gz"]).Where(new NameFilter([("*.gz", true), ("old/*", false)]).Includes));
 
     [Fact]
+    public void A_bracket_in_a_pattern_must_be_escaped()
+    {
+        Assert.Throws<UsageException>(() => NameFilter.CheckPattern("*.[jJ]pg"));
+        Assert.False(new NameFilter([(NameFilter.CheckPattern(@"*\[1].jpg"), false)]).Includes("a[1].jpg"));
+    }
+
+    [Fact]
     public void Random_input_is_parsed_or_refused_and_sorts_like_its_bytes()
     {
         Random random = new(1);
