@@ -3,6 +3,7 @@ using Cairn.Http.Errors;
 using Cairn.Http.Targets;
 using Cairn.Objects;
 using Cairn.Objects.Versions;
+using Cairn.S3.Encryption;
 using Cairn.S3.Objects;
 using Cairn.S3.Requests;
 using Cairn.S3.Settings;
@@ -29,6 +30,11 @@ internal sealed class WebsiteObjects(IRequestEndpoint s3)
         await using ObjectReader reader = opened.Value;
         if (reader.Description.Metadata.FirstOrDefault(header => header.Key == StoredHeaders.RedirectLocation).Value is { } location)
         {
+            if (EncryptionHeaders.Open(call, reader.Description) is { } refused)
+            {
+                return refused;
+            }
+
             WebsiteRedirect.Write(call, StatusCodes.Status301MovedPermanently, location);
             return null;
         }
