@@ -38,6 +38,14 @@ internal sealed class NameFilter((string Pattern, bool IsIncluded)[] rules)
     public bool ExcludesAllBelow(string prefix) => Enumerable.Reverse(rules).TakeWhile(rule => !rule.IsIncluded)
         .Any(rule => rule.Pattern is "*" or [.., not '\\', '*'] && Matches(rule.Pattern, prefix));
 
-    private static bool Matches(string pattern, string name) =>
-        pattern == "*" || FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+    private static bool Matches(string pattern, string name)
+    {
+        // .NET ignores escapes in a pattern whose only wildcard is a leading asterisk. A second asterisk avoids that shortcut.
+        if (pattern.StartsWith('*') && pattern.Contains('\\', StringComparison.Ordinal))
+        {
+            pattern = "*" + pattern;
+        }
+
+        return pattern == "*" || FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
+    }
 }
