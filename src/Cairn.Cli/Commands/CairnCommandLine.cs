@@ -20,7 +20,7 @@ public static class CairnCommandLine
     public static async Task<int> RunAsync(string[] arguments, IEnumerable<Command> nodeCommands)
     {
         RootCommand root = BuildRoot(nodeCommands);
-        ParseResult parsed = root.Parse(arguments);
+        ParseResult parsed = Parse(root, arguments);
         IReadOnlyList<string> problems = ArgumentProblems.Find(parsed, arguments);
         if (problems.Count > 0)
         {
@@ -49,6 +49,11 @@ public static class CairnCommandLine
             return ExitCodes.Failure;
         }
     }
+
+    /// <summary>Parses the arguments. For the object commands, "@types" is a file to copy, not a file of further arguments.</summary>
+    internal static ParseResult Parse(RootCommand root, string[] arguments) => arguments is ["cp" or "mv" or "sync" or "diff" or "rm", ..]
+        ? root.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null })
+        : root.Parse(arguments);
 
     private static string NameOf(Command command) =>
         command is RootCommand ? "" : $"{command.Parents.OfType<Command>().Select(NameOf).FirstOrDefault()} {command.Name}";

@@ -31,6 +31,7 @@ public sealed class ArgumentProblemsTests
     [InlineData("bench --secret-key -begins-with-a-dash")]
     [InlineData("server --adress --help")]
     [InlineData("--version")]
+    [InlineData("sync @types s3://packages --exclude @eaDir/*")]
     public void What_is_right_is_left_alone(string line) => Assert.Empty(Find(line));
 
     [Theory]
@@ -43,6 +44,6 @@ public sealed class ArgumentProblemsTests
     {
         string[] arguments = line.Split(' ');
         RootCommand root = CairnCommandLine.BuildRoot([ServerCommand.Build(), InspectCommand.Build(), CertsCommand.Build()]);
-        return ArgumentProblems.Find(root.Parse(arguments), arguments);
+        return ArgumentProblems.Find(CairnCommandLine.Parse(root, arguments), arguments);
     }
 }
