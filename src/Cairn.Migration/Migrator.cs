@@ -116,7 +116,7 @@ public static class Migrator
                     FindingKind.SettingProblem,
                     "users and policies",
                     $"They were not copied, because the bucket {bucket.Target.Name} lacks its policy, which may deny access. "
-                    + "Give the bucket a policy in Cairn and migrate again.");
+                    + "Give the bucket a policy with the same Deny statements in Cairn, and migrate again.");
                 return false;
             }
         }

@@ -31,15 +31,29 @@ public sealed class IdentityImport(AdminClient client, ImportReport report, stri
             }
         }
 
+        List<JsonProperty> groups = [];
+        foreach (JsonProperty group in files.ReadIdentities("groups.json"))
+        {
+            string item = $"group {group.Name}";
+            if (await report.TryAsync(item, () => client.AddGroupAsync(new GroupRequest { Name = group.Name }, cancellationToken)))
+            {
+                groups.Add(group);
+            }
+            else
+            {
+                Conflicts.Add(item);
+            }
+        }
+
         SpreadConflicts(files);
         foreach (JsonProperty user in files.ReadIdentities("users.json"))
         {
             await AddUserAsync(user.Name, user.Value, cancellationToken);
         }
 
-        foreach (JsonProperty group in files.ReadIdentities("groups.json"))
+        foreach (JsonProperty group in groups)
         {
-            await AddGroupAsync(group.Name, group.Value, cancellationToken);
+            await FillGroupAsync(group.Name, group.Value, cancellationToken);
         }
 
         HashSet<(string, string?)> keys =
@@ -64,7 +78,7 @@ public sealed class IdentityImport(AdminClient client, ImportReport report, stri
             ? members.EnumerateArray().Select(member => member.GetString() ?? "")
             : [];
 
-    // A missing policy may deny what the other policies of a user allow, so that user gets none of them.
+    // A missing policy or group may deny what the other policies of a user allow, so that user gets none of them.
     private void SpreadConflicts(ExportedFiles files)
     {
         foreach (string kind in (string[])["group", "user"])
@@ -102,21 +116,18 @@ public sealed class IdentityImport(AdminClient client, ImportReport report, stri
         }
     }
 
-    private async Task AddGroupAsync(string name, JsonElement group, CancellationToken cancellationToken)
+    private async Task FillGroupAsync(string name, JsonElement group, CancellationToken cancellationToken)
     {
-        bool isThere = await report.TryAsync(
-            $"group {name}", () => client.AddGroupAsync(new GroupRequest { Name = name }, cancellationToken));
-        if (isThere)
+        foreach (string member in MembersOf(group).Where(member => !Conflicts.Contains($"user {member}")))
         {
-            foreach (string member in MembersOf(group).Where(member => !Conflicts.Contains($"user {member}")))
+            var request = new GroupRequest { Name = name, Add = [member] };
+            if (!await report.TryAsync($"{member} in group {name}", () => client.SetGroupMembersAsync(request, cancellationToken)))
             {
-                await report.TryAsync(
-                    $"{member} in group {name}",
-                    () => client.SetGroupMembersAsync(new GroupRequest { Name = name, Add = [member] }, cancellationToken));
+                Conflicts.Add($"user {member}");
             }
         }
 
-        if (isThere && Text(group, "status") == "disabled")
+        if (Text(group, "status") == "disabled")
         {
             await report.TryAsync($"group {name} is disabled", () => client.DisableGroupAsync(name, cancellationToken));
         }

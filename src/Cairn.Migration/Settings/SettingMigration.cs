@@ -68,11 +68,20 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
         }
     }
 
-    /// <summary>Whether the source's bucket policy may deny something, while the bucket exists in the target without one.</summary>
-    public async Task<bool> IsUnprotectedAsync(CancellationToken cancellationToken) =>
-        (bucket.IsPolicyUnknown || _documents.GetValueOrDefault(Policy, "").Contains("\"Deny\"", StringComparison.Ordinal))
-        && (await client.ListBucketsAsync(cancellationToken)).Any(listed => listed.Name == bucket.Name)
-        && await FindAsync(Policy, cancellationToken) is null;
+    /// <summary>Whether the source's bucket policy may deny something, while nothing takes its place in the target.</summary>
+    public async Task<bool> IsUnprotectedAsync(CancellationToken cancellationToken)
+    {
+        bool mayDeny = bucket.IsPolicyUnknown || HasDeny(_documents.GetValueOrDefault(Policy, ""));
+        if (!mayDeny || !(await client.ListBucketsAsync(cancellationToken)).Any(listed => listed.Name == bucket.Name))
+        {
+            return false;
+        }
+
+        return await FindAsync(Policy, cancellationToken) is not { } present
+            || (_documents.TryGetValue(Policy, out string? original) && HasDeny(Translate(Policy, original).Document) && !HasDeny(present));
+    }
+
+    private static bool HasDeny(string policy) => policy.Contains("\"Deny\"", StringComparison.Ordinal);
 
     private async Task TryCopyAsync(string setting, bool isAllowed, CancellationToken cancellationToken)
     {

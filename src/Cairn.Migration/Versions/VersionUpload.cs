@@ -18,7 +18,7 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
     private const long LargeBodyBytes = 1 << 20;
 
     private const string Mismatch = "The content does not match the source's own ETag or checksum, so it may be damaged. "
-        + "If the source's ETags are not MD5 digests, pass --ignore-etags.";
+        + "If the source's ETags are not MD5 digests, run cairn migrate with --ignore-etags.";
 
     private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(5);
 

@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Migration;
@@ -275,25 +274,55 @@ public sealed class MigrationTests(S3Server server, OldStore old) : IClassFixtur
     [InlineData("\"of-an-object\"", 0)]
     public async Task An_object_is_not_mistaken_for_an_export_of_identities(string? etag, int files)
     {
-        using var zip = new MemoryStream();
-        await using (var archive = new ZipArchive(zip, ZipArchiveMode.Create))
-        {
-            archive.CreateEntry("iam-assets/policies.json");
-        }
-
-        old.Handler = context =>
-        {
-            context.Response.Headers.ETag = etag;
-            return context.Request.Path == "/minio/admin/v3/export-iam"
-                ? context.Response.Body.WriteAsync(zip.ToArray()).AsTask()
-                : old.ForwardAsync(context);
-        };
+        old.ServeIdentities(etag, ("policies.json", ""));
         using var source = new S3Source(Connect(old.Proxy), new() { Buckets = [_bucket] });
         Assert.Equal(files, (await source.ReadCatalogAsync(TestContext.Current.CancellationToken)).Identities.Count);
     }
 
+    [Fact]
+    public async Task A_member_of_a_refused_group_gets_no_permissions()
+    {
+        string user = ExportUser(group: new string('g', 1000));
+        await MigrateAsync();
+        Assert.Contains(_findings, finding => finding.Item == $"permissions of user {user}");
+        Assert.Equal("AccessDenied", (await Assert.ThrowsAsync<S3Exception>(() => ReadAsUserAsync(user))).Code);
+    }
+
+    [Fact]
+    public async Task Users_wait_until_the_bucket_policy_in_the_target_denies_something_too()
+    {
+        string statement = $$"""{"Effect":"Deny","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::{{_bucket}}/secret"}""";
+        string policy = $$"""{"Version":"2012-10-17","Statement":[{{statement}}]}""";
+        await PutAsync(Source, "", policy, "policy");
+        await PutAsync(Target, "", "");
+        await PutAsync(Target, "", policy.Replace("Deny", "Allow", StringComparison.Ordinal), "policy");
+        string user = ExportUser(group: _bucket);
+
+        await MigrateAsync();
+        Assert.Equal("InvalidAccessKeyId", (await Assert.ThrowsAsync<S3Exception>(() => ReadAsUserAsync(user))).Code);
+        await MigrateAsync(new() { OverwritesSettings = true });
+        await ReadAsUserAsync(user);
+    }
+
     private static S3ClientOptions Connect(Uri address) =>
         new() { Endpoint = address, AccessKey = S3Server.AccessKey, SecretKey = S3Server.SecretKey };
+
+    private string ExportUser(string group)
+    {
+        string user = _bucket[^20..];
+        old.ServeIdentities(
+            etag: null,
+            ("users.json", $$$"""{"{{{user}}}":{"secretKey":"{{{user}}}-secret"}}"""),
+            ("user_mappings.json", $$$"""{"{{{user}}}":{"policy":"readwrite"}}"""),
+            ("groups.json", $$$"""{"{{{group}}}":{"members":["{{{user}}}"]}}"""));
+        return user;
+    }
+
+    private async Task ReadAsUserAsync(string user)
+    {
+        using var client = new S3Client(Connect(server.Address) with { AccessKey = user, SecretKey = $"{user}-secret" });
+        await client.FindBucketSettingAsync(_bucket, "versioning", TestContext.Current.CancellationToken);
+    }
 
     private bool IsDownload(HttpContext context, string key) =>
         context.Request is { Method: "GET", Query.Count: 0 } && context.Request.Path == $"/{_bucket}/{key}";

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using Cairn.FunctionalTests.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -21,6 +22,28 @@ public sealed class OldStore : IAsyncLifetime
     {
         await Server.InitializeAsync();
         Proxy = await Server.ListenAsync(context => Handler is null ? ForwardAsync(context) : Handler(context));
+    }
+
+    /// <summary>Responds to MinIO's export of identities with an archive of these files.</summary>
+    public void ServeIdentities(string? etag, params (string Name, string Json)[] files)
+    {
+        using var zip = new MemoryStream();
+        using (var archive = new ZipArchive(zip, ZipArchiveMode.Create))
+        {
+            foreach ((string name, string json) in files)
+            {
+                using var writer = new StreamWriter(archive.CreateEntry($"iam-assets/{name}").Open());
+                writer.Write(json);
+            }
+        }
+
+        Handler = context =>
+        {
+            context.Response.Headers.ETag = etag;
+            return context.Request.Path == "/minio/admin/v3/export-iam"
+                ? context.Response.Body.WriteAsync(zip.ToArray()).AsTask()
+                : ForwardAsync(context);
+        };
     }
 
     /// <summary>Forwards a request. If the change shortens the response body, the connection ends after those bytes.</summary>
