@@ -1,4 +1,5 @@
 using Cairn.Http.Tables;
+using Cairn.Tables.Catalog;
 
 namespace Cairn.TablesApi.Access;
 
@@ -10,4 +11,11 @@ internal sealed record Caller(string Name, Func<TableRight, bool> May)
 
     /// <summary>Every caller of tables that ask for no key.</summary>
     public static Caller Anybody { get; } = new("anybody", static _ => true);
+
+    public TableAccess Access { get; } = new(Name, (action, _, table) => May(action switch
+    {
+        TableAction.Read => TableRight.Read,
+        TableAction.Write or TableAction.Create when table is not null => TableRight.Write,
+        _ => TableRight.Manage,
+    }));
 }

@@ -1,0 +1,47 @@
+namespace Cairn.Tables.Catalog;
+
+/// <summary>The permissions of one caller, for the duration of one request.</summary>
+/// <remarks>
+/// Invariant: a decision depends on the name alone. If it is made before the name is looked up, a refusal does not reveal whether the
+/// table exists.
+/// Concurrency: any thread.
+/// </remarks>
+/// <param name="principal">Identifies the caller on every node. It is not secret.</param>
+/// <param name="allows">Decides an action, given a namespace and a table. The table is null for the namespace itself.</param>
+public sealed class TableAccess(string principal, Func<TableAction, string, string?, bool> allows)
+{
+    public static TableAccess Full { get; } = new("anybody", static (_, _, _) => true);
+
+    public static TableAccess ReadOnly { get; } = new("reader", static (action, _, _) => action == TableAction.Read);
+
+    /// <summary>The permissions of a principal can differ between requests, so an equal name does not replace a check.</summary>
+    public string Principal => principal;
+
+    public bool May(TableAction action, TableName name) => allows(action, name.Namespace, name.Table);
+
+    public bool MayOnNamespace(TableAction action, string space) => allows(action, space.ToLowerInvariant(), null);
+
+    /// <exception cref="TableException">Forbidden: the action is not allowed.</exception>
+    public void Demand(TableAction action, TableName name)
+    {
+        if (!May(action, name))
+        {
+            throw Refuse(action, $"the table {name}");
+        }
+    }
+
+    /// <exception cref="TableException">Forbidden: the action is not allowed.</exception>
+    public void DemandOnNamespace(TableAction action, string space)
+    {
+        if (!MayOnNamespace(action, space))
+        {
+            throw Refuse(action, $"the namespace {space}");
+        }
+    }
+
+    private static TableException Refuse(TableAction action, string subject)
+    {
+        string verb = action == TableAction.Write ? "write to" : action.ToString().ToLowerInvariant();
+        return new(TableError.Forbidden, $"You do not have permission to {verb} {subject}. Ask for a policy or an API key that allows it.");
+    }
+}
