@@ -30,12 +30,22 @@ public sealed class TableDefinitions
             : throw new TableException(TableError.Exists, $"The table {name} already exists. Choose another name, or set if_not_exists.");
     }
 
+    public async Task<bool> ExistsAsync(TableName name, CancellationToken cancellationToken) =>
+        await _core.Names.FindOutlineAsync(name, cancellationToken) is not null;
+
+    public Task<IReadOnlyList<TableDescription>> ListAsync(string? pattern, CancellationToken cancellationToken) =>
+        ListAsync(pattern, TableAccess.Full, cancellationToken);
+
     /// <param name="pattern">Names, with * and ?; null for all.</param>
+    /// <param name="access">Only the tables that this caller may read are listed.</param>
     /// <param name="cancellationToken">Stops the listing.</param>
-    public async Task<IReadOnlyList<TableDescription>> ListAsync(string? pattern, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<TableDescription>> ListAsync(string? pattern, TableAccess access, CancellationToken cancellationToken)
     {
         List<TableState> tables = await _core.Names.ListAsync(
-            null, name => string.IsNullOrEmpty(pattern) || FileSystemName.MatchesSimpleExpression(pattern, $"{name}"), cancellationToken);
+            null,
+            name => access.May(TableAction.Read, name)
+                && (string.IsNullOrEmpty(pattern) || FileSystemName.MatchesSimpleExpression(pattern, $"{name}")),
+            cancellationToken);
         return [.. (await StoreCalls.MapAsync(tables, FindAsync)).OfType<TableDescription>()];
 
         async Task<TableDescription?> FindAsync(TableState table)

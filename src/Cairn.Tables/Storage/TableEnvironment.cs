@@ -23,6 +23,9 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>Takes the description of a feature that earlier releases lack. Says why it cannot be used yet; null if it can.</summary>
     public Func<string, CancellationToken, ValueTask<string?>> AllowWiderTablesAsync { get; init; } = static (_, _) => default;
 
+    /// <summary>The same check for views, NOT NULL columns and IDs that are not text.</summary>
+    public Func<string, CancellationToken, ValueTask<string?>> AllowSqlDefinitionsAsync { get; init; } = static (_, _) => default;
+
     /// <summary>Reserves memory for a large body or result, and waits briefly for it.</summary>
     /// <exception cref="TableException">Unavailable: other requests have it.</exception>
     public async ValueTask<MemoryLease> ReserveAsync(long bytes, CancellationToken cancellationToken) =>
