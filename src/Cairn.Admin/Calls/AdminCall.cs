@@ -194,21 +194,28 @@ public sealed class AdminCall(S3Call request, AdminServices services, string act
         await request.Response.Body.WriteAsync(body, request.Cancellation);
     }
 
-    /// <summary>A body or a stream can take hours, in which the caller may have lost the action, or the key.</summary>
-    public async Task AuthorizeAgainAsync()
+    /// <summary>Gives a request the current policies of its caller.</summary>
+    /// <exception cref="S3Exception">The caller's credential is no longer valid.</exception>
+    internal static async Task RefreshSignerAsync(S3Call request, AdminServices services)
     {
-        if (services.FindIdentities(Author.Identity.Account) is not { } identities)
+        if (services.FindIdentities(request.Signature.Identity.Account) is not { } identities)
         {
             return;
         }
 
-        (Signer? signer, IdentityProblem? problem) = await identities.FindPresentAsync(Author, Cancellation);
+        (Signer? signer, IdentityProblem? problem) = await identities.FindPresentAsync(request.Signature.Signer!, request.Cancellation);
         if (signer is null)
         {
             throw new S3Exception(problem!.ToError());
         }
 
         request.Signature = request.Signature with { Identity = signer.Identity, Signer = signer };
+    }
+
+    /// <summary>A body or a stream can take hours, in which the caller may have lost the action, or the key.</summary>
+    public async Task AuthorizeAgainAsync()
+    {
+        await RefreshSignerAsync(request, services);
         if (request.Row is not AdminOperation { IsAuthorizedByObject: true } && Authorize(request, action) is { } denied)
         {
             throw new S3Exception(denied);

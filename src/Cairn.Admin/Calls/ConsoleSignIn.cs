@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Security.Cryptography;
-using System.Text;
 using Cairn.Admin.Sts.OpenId;
 using Cairn.Client.Admin;
 using Cairn.Http.Authentication;
@@ -122,7 +120,7 @@ public sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? lda
         }
 
         IPAddress? address = call.Http.Connection.RemoteIpAddress;
-        if (_failures.Try(request.User, address, () => IsRight(signer, request.Password), out TimeSpan wait))
+        if (_failures.Try(request.User, address, () => CredentialDirectory.IsSecretOf(signer, request.Password), out TimeSpan wait))
         {
             call.KeyUses.Note(signer, call.Time.GetTimestamp());
             return Describe(await identities.Of(signer!.Identity.Account).Sessions.IssueAsync(signer, Session, call.Cancellation));
@@ -161,14 +159,6 @@ public sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? lda
 
     private static (S3Error? Error, SessionKeys? Keys) Describe((SessionKeys? Keys, IdentityProblem? Problem) issued) =>
         (issued.Problem?.ToError(), issued.Keys);
-
-    private static bool IsRight(Signer? signer, string password)
-    {
-        // Of one length, so that the time does not tell that of the secret.
-        byte[] given = SHA256.HashData(Encoding.UTF8.GetBytes(password));
-        byte[] known = SHA256.HashData(Encoding.UTF8.GetBytes((signer?.Credential ?? CredentialDirectory.Nobody).SecretKey));
-        return CryptographicOperations.FixedTimeEquals(given, known) && signer is not null;
-    }
 
     private static S3Error TooManyFailures(TimeSpan wait)
     {

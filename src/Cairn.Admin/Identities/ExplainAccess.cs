@@ -5,6 +5,7 @@ using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Acls;
+using Cairn.Security.Policies.Actions;
 
 namespace Cairn.Admin.Identities;
 
@@ -27,9 +28,11 @@ internal static class ExplainAccess
             return problem.ToError();
         }
 
-        string[] parts = question.Resource.Split('/', 2);
+        string[] parts = TableActions.HasPrefix(question.Action)
+            ? ["", question.Resource.ToLowerInvariant()]
+            : question.Resource.Split('/', 2);
         string key = parts.Length > 1 ? parts[1] : "";
-        (BucketAccess? bucket, AccessControlList? list) = await call.ReadAccessAsync(parts[0], key);
+        (BucketAccess? bucket, AccessControlList? list) = parts[0].Length == 0 ? default : await call.ReadAccessAsync(parts[0], key);
         AccessDecision decision = AccessRules.Decide(
             new AccessRequest(identity!, question.Action, parts[0], key)
             {
@@ -37,6 +40,7 @@ internal static class ExplainAccess
                 BucketAccess = bucket,
                 ObjectAcl = list,
                 Context = new StatedContext(question.Context),
+                TablesBucket = call.Request.Options.TablesBucket,
             });
         return await call.AnswerAsync(
             new AccessAnswer(decision.Verdict == AccessVerdict.Allowed, decision.ToString(), decision.Reason.ToString())

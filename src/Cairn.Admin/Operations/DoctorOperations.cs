@@ -49,6 +49,11 @@ internal static class DoctorOperations
         MachineReport[] machines = [.. answers.Given.Select(given => given.Answer)];
         MissingNode[] missing = [.. answers.Missing.UnionBy(settings.Missing, node => node.Node)];
         DoctorCheck[] checks = Diagnosis.Compute(machines, [.. settings.Given.Select(given => given.Answer)], missing);
+        if (await TablesBucketAdvice.FindAsync(call) is { Length: > 0 } open)
+        {
+            checks = [.. checks, new DoctorCheck("tables", open)];
+        }
+
         return await call.AnswerAsync(
             new DoctorReport(checks, machines, [.. missing.Select(node => node.Node)], call.Request.Time.GetUtcNow()),
             DiagnosticJson.Default.DoctorReport);

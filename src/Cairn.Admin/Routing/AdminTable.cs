@@ -36,6 +36,7 @@ public static class AdminTable
         new("KeepUsage", "POST", AdminPaths.Usage, "admin:SetBucketTarget", UsageOperations.KeepAsync),
         new("GetQuota", "GET", AdminPaths.Quota, "admin:GetBucketQuota", QuotaOperations.GetAsync),
         new("SetQuota", "PUT", AdminPaths.Quota, "admin:SetBucketQuota", QuotaOperations.PutAsync),
+        new("CloseTablesBucket", "POST", AdminPaths.TablesBucketClose, "admin:ConfigUpdate", CloseTablesBucket.HandleAsync),
         new("ListEventTargets", "GET", AdminPaths.EventTargets, "admin:ServerInfo", ListEventTargets.HandleAsync),
         .. TargetOperations.Rows,
         new("GetLayout", "GET", AdminPaths.Layout, "admin:PoolInfo", LayoutOperations.GetAsync),

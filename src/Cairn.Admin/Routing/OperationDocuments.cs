@@ -71,6 +71,7 @@ internal static class OperationDocuments
             ["DisableAccount"] = (null, null, ["id"]),
             ["GetBuckets"] = (null, Cluster.BucketsReport, ["prefix", "after"]),
             ["GetUsage"] = (null, Cluster.PrefixReport, ["bucket", "prefix", "outline"]),
+            ["CloseTablesBucket"] = (null, null, []),
             ["KeepUsage"] = (null, null, []),
             ["GetQuota"] = (null, Cluster.QuotaSetting, ["bucket"]),
             ["SetQuota"] = (Cluster.QuotaSetting, null, ["bucket"]),

@@ -17,7 +17,7 @@ namespace Cairn.Admin.TableAccess;
 /// </remarks>
 public sealed class CatalogEndpoint(HostStyle hosts, AdminServices services) : IRequestEndpoint
 {
-    private const string TablesService = "s3tables";
+    private const string TablesService = TableOperations.SignedService;
 
     /// <summary>In bytes. A schema of a thousand columns fits ten times; nobody has signed yet.</summary>
     private const int MaxBody = 1 << 20;

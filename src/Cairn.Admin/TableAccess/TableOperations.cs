@@ -3,6 +3,8 @@ using Cairn.Client.Admin;
 using Cairn.Http.Errors;
 using Cairn.Http.Tables;
 using Cairn.S3.Requests;
+using Cairn.Security.Policies;
+using Cairn.Security.Policies.Actions;
 
 namespace Cairn.Admin.TableAccess;
 
@@ -11,25 +13,59 @@ public static class TableOperations
 {
     public const string ConsoleRoot = AdminPaths.Root + "tables/";
     public const string CatalogRoot = "/_iceberg/v1/";
+    public const string SignedService = "s3tables";
 
     /// <summary>In the order of TableRight.</summary>
     public static readonly AdminOperation[] Rows =
     [
-        new("ReadTables", "*", "tables/", "admin:ReadTables", HandleAsync),
-        new("WriteTables", "*", "tables/", "admin:WriteTables", HandleAsync),
-        new("ManageTables", "*", "tables/", "admin:ManageTables", HandleAsync),
+        new("ReadTables", "*", "tables/", TableActions.ReadAll, HandleAsync),
+        new("WriteTables", "*", "tables/", TableActions.WriteAll, HandleAsync),
+        new("ManageTables", "*", "tables/", TableActions.ManageAll, HandleAsync),
     ];
 
-    /// <summary>Finds the operation of a request whose signature has been verified, and asks for its action.</summary>
+    /// <summary>Admits an authenticated user who has any permission on tables. The route then checks the tables that it uses.</summary>
     public static S3Error? Authorize(S3Call call, TableRoutes? routes)
     {
         TableRight? right = routes?.FindRight(call.Request.Method, PathOf(call, out bool isCatalog), isCatalog);
         call.OtherOperation = Rows[(int)(right ?? TableRight.Read)];
-        return !call.Signature.Identity.Account.IsStore ? S3Error.AccessDenied.Because("Only the store's own account can use tables.")
-            : call.Authorize(AdminOperation.Of(call).Action, bucket: "", key: "")
-            ?? (routes is null ? S3Error.NotImplemented.Because("This node does not serve tables. Start it with --tables on.")
-                : right is null ? AdminOperation.Unknown
-                : null);
+        if (!call.Signature.Identity.Account.IsStore)
+        {
+            return S3Error.AccessDenied.Because("Only the store's own account can use tables.");
+        }
+
+        if (TablePermission.All.OrderBy(permission => permission.Right != right)
+            .All(permission => call.Authorize(permission.Action, bucket: "", TableActions.SomeTable) is not null))
+        {
+            return S3Error.AccessDenied;
+        }
+
+        if (routes is null)
+        {
+            return S3Error.NotImplemented.Because("This node does not serve tables. Start it with --tables on.");
+        }
+
+        return right is null ? AdminOperation.Unknown : null;
+    }
+
+    /// <summary>Returns the admin actions of which the user has at least a part. The console chooses its pages by them.</summary>
+    public static IEnumerable<string> FindActions(S3Call call) => TablePermission.All
+        .Where(permission => May(call, permission, TableActions.SomeTable))
+        .Select(permission => permission.BroaderAction)
+        .Distinct();
+
+    internal static TableUser DescribeUser(S3Call call, AdminServices services) => new(
+        call.Signature.Identity.Name,
+        (permission, table) => May(call, permission, table),
+        () => AdminCall.RefreshSignerAsync(call, services),
+        new TableCredentials(services, call.Options.Region, call.Signature.Signer, call.Signature.Identity.Name).VendAsync);
+
+    /// <summary>Leaves the decision that the audit log records unchanged, because a listing also asks about hidden tables.</summary>
+    private static bool May(S3Call call, TablePermission permission, string table)
+    {
+        AccessDecision recorded = call.Decision;
+        bool isAllowed = call.Signature.Identity.Account.IsStore && call.Authorize(permission.Action, bucket: "", table) is null;
+        call.Decision = recorded;
+        return isAllowed;
     }
 
     private static string PathOf(S3Call call, out bool isCatalog)
@@ -46,13 +82,8 @@ public static class TableOperations
         // An engine reaches S3 where it reached the catalog, unless a proxy in between has taken TLS off.
         Uri.TryCreate($"{request.Request.Scheme}://{request.Request.Headers.Host}", UriKind.Absolute, out Uri? asked);
         bool isSameWay = isCatalog && call.Services.PublicAddress?.Scheme != (request.Request.IsHttps ? "http" : "https");
-        await call.Services.Tables!.HandleAsync(request.Http, new TableRequest(
-            path,
-            isCatalog,
-            call.Author.Identity.Name,
-            right => request.MaySee(Rows[(int)right].Action),
-            call.Record,
-            isSameWay ? asked : null));
+        await call.Services.Tables!.HandleAsync(
+            request.Http, new TableRequest(path, isCatalog, DescribeUser(request, call.Services), call.Record, isSameWay ? asked : null));
         return null;
     }
 }

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
+using Cairn.Cli.Credentials;
 using Cairn.Cli.Output;
 using Cairn.Cli.Sql;
+using Cairn.Client.S3;
 using Cairn.Client.Sql;
 
 namespace Cairn.Cli.Commands;
@@ -22,6 +24,14 @@ internal sealed class SqlCommand
 
     private readonly Option<bool> _insecure = new("--insecure") { Description = "Accept any TLS certificate.", Recursive = true };
 
+    private readonly Option<string> _region = new("--region")
+    {
+        Description = "The region used to sign requests.",
+        HelpName = "name",
+        DefaultValueFactory = _ => "us-east-1",
+        Recursive = true,
+    };
+
     public static Command Build()
     {
         SqlCommand sql = new();
@@ -40,16 +50,35 @@ internal sealed class SqlCommand
                 new("Save a result", "cairn sql 'SELECT * FROM weather' --format parquet > weather.parquet"),
             ])
         {
-            Notes = $"The API key comes from {KeyVariable}. The table format shows only the first rows; the other formats show all rows.",
+            Notes = $"The command uses the API key in {KeyVariable}. Without one, it signs in as a user of the store, with "
+                + "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, with CAIRN_ROOT_USER and CAIRN_ROOT_PASSWORD, or with the generated "
+                + "credentials of a node on this machine. "
+                + "The table format shows only the first rows; the other formats show all rows.",
         };
         command.Add(statement);
         command.Add(format);
         command.Add(sql._endpoint);
         command.Add(sql._insecure);
+        command.Add(sql._region);
         command.Add(sql.BuildImport());
         command.SetAction((parsed, _) => sql.RunAsync(parsed, client =>
             new SqlSession(client, parsed.GetRequiredValue(format)).RunAsync(parsed.GetValue(statement))));
         return command;
+    }
+
+    private static S3ClientOptions AddCredentials(S3ClientOptions options)
+    {
+        Func<string, string?> environment = Environment.GetEnvironmentVariable;
+        AccessKeys? keys = AccessKeys.Find(environment, "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")
+            ?? AccessKeys.Find(environment, "CAIRN_ROOT_USER", "CAIRN_ROOT_PASSWORD");
+        if (keys is not null)
+        {
+            return keys.ApplyTo(options);
+        }
+
+        // Root must not take the place of a user whose credentials are incomplete.
+        bool namesUser = environment("AWS_ACCESS_KEY_ID") is { Length: > 0 } || environment("AWS_PROFILE") is { Length: > 0 };
+        return namesUser ? options : LocalNode.Find(options, hasEndpoint: true, environment) ?? options;
     }
 
     private static async Task<int> ImportAsync(TablesClient client, string table, string[] files, string query)
@@ -124,14 +153,23 @@ internal sealed class SqlCommand
             return ExitCodes.Usage;
         }
 
-        using TablesClient client = new(endpoint, Environment.GetEnvironmentVariable(KeyVariable), parsed.GetValue(_insecure));
+        string? key = Environment.GetEnvironmentVariable(KeyVariable);
+        S3ClientOptions options = new()
+        {
+            Endpoint = endpoint,
+            AccessKey = "",
+            SecretKey = "",
+            Region = parsed.GetRequiredValue(_region),
+            AcceptsAnyCertificate = parsed.GetValue(_insecure),
+        };
+        using TablesClient client = new(string.IsNullOrWhiteSpace(key) ? AddCredentials(options) : options, key);
         try
         {
             return await run(client);
         }
         catch (TablesException refusal)
         {
-            string hint = refusal.NeedsKey ? $" Set {KeyVariable}. If the node has no key configured, use 'cairn tables key'." : "";
+            string hint = refusal.NeedsKey ? $" Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or {KeyVariable}." : "";
             await Console.Error.WriteLineAsync($"cairn sql: {refusal.Describe()}{hint}");
             return ExitCodes.Failure;
         }

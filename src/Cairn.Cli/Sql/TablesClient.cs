@@ -1,6 +1,9 @@
 using System.Net;
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Cairn.Client.S3;
+using Cairn.Primitives.SigV4;
 
 namespace Cairn.Cli.Sql;
 
@@ -8,17 +11,23 @@ namespace Cairn.Cli.Sql;
 internal sealed class TablesClient : IDisposable
 {
     private readonly HttpClient _http;
+    private readonly S3ClientOptions _options;
 
-    public TablesClient(Uri endpoint, string? key, bool acceptsAnyCertificate)
+    /// <param name="options">The endpoint. If the options have an access key, requests are signed with it.</param>
+    /// <param name="key">The API key, or null.</param>
+    public TablesClient(S3ClientOptions options, string? key)
     {
+        _options = options;
+
         // A redirect would carry the key to another host.
         HttpClientHandler handler = new()
         {
             AllowAutoRedirect = false,
+            UseProxy = !options.BypassesProxy,
             ServerCertificateCustomValidationCallback =
-                acceptsAnyCertificate ? HttpClientHandler.DangerousAcceptAnyServerCertificateValidator : null,
+                options.AcceptsAnyCertificate ? HttpClientHandler.DangerousAcceptAnyServerCertificateValidator : null,
         };
-        _http = new HttpClient(handler) { BaseAddress = new Uri(endpoint, "/v1/"), Timeout = Timeout.InfiniteTimeSpan };
+        _http = new HttpClient(handler) { BaseAddress = new Uri(options.Endpoint, "/v1/"), Timeout = Timeout.InfiniteTimeSpan };
         if (!string.IsNullOrWhiteSpace(key))
         {
             _http.DefaultRequestHeaders.TryAddWithoutValidation("X-API-Key", key.Trim());
@@ -68,8 +77,47 @@ internal sealed class TablesClient : IDisposable
         }
     }
 
+    /// <summary>Signs a request, so that the secret key is never sent. A file is not hashed, because it may be a pipe.</summary>
+    private async Task SignAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        string hash = "UNSIGNED-PAYLOAD";
+        if (request.Content is StringContent text)
+        {
+            hash = Convert.ToHexStringLower(SHA256.HashData(await text.ReadAsByteArrayAsync(cancellationToken)));
+        }
+
+        Uri target = new(_http.BaseAddress!, request.RequestUri!);
+        DateTimeOffset now = _options.Time.GetUtcNow();
+        KeyValuePair<string, string>[] headers =
+            [new("host", target.Authority), new("x-amz-content-sha256", hash), new("x-amz-date", SigV4Time.Format(now))];
+        if (_options.SessionToken is { } token)
+        {
+            headers = [.. headers, new("x-amz-security-token", token)];
+        }
+
+        SignedRequest signed = new SigV4Signer(_options.AccessKey, _options.SecretKey, _options.Region, "s3tables").Sign(
+            new SignableRequest
+            {
+                Method = request.Method.Method,
+                Path = target.AbsolutePath,
+                Query = target.Query.TrimStart('?'),
+                Headers = headers,
+                PayloadHash = hash,
+            },
+            now);
+        foreach ((string name, string value) in headers.Append(new("Authorization", signed.Authorization)))
+        {
+            request.Headers.TryAddWithoutValidation(name, value);
+        }
+    }
+
     private async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, string? sql, CancellationToken cancellationToken)
     {
+        if (_options.AccessKey.Length > 0)
+        {
+            await SignAsync(request, cancellationToken);
+        }
+
         HttpResponseMessage answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
         if (answer.IsSuccessStatusCode)
         {

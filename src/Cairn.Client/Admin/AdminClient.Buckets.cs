@@ -32,6 +32,12 @@ public sealed partial class AdminClient
         using HttpResponseMessage response = await SendAsync(Request(HttpMethod.Post, AdminPaths.Usage), cancellationToken);
     }
 
+    /// <summary>Permanently closes the tables bucket to policies that do not name it. Repeating the call changes nothing.</summary>
+    public async Task CloseTablesBucketAsync(CancellationToken cancellationToken)
+    {
+        using HttpResponseMessage response = await SendAsync(Request(HttpMethod.Post, AdminPaths.TablesBucketClose), cancellationToken);
+    }
+
     /// <summary>How much a bucket may hold.</summary>
     public Task<QuotaSetting> GetQuotaAsync(string bucket, CancellationToken cancellationToken) => SendAsync(
         Request(HttpMethod.Get, AdminPaths.Quota).With("bucket", bucket), AdminJson.Default.QuotaSetting, cancellationToken);

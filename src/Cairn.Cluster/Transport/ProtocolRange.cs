@@ -67,8 +67,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes store the mark of a migration and hide it from clients. It has no new messages.</summary>
     public const byte WithMigrationMarks = 17;
 
+    /// <summary>The first version whose nodes enforce permissions per table and the closed tables bucket. It has no new messages.</summary>
+    public const byte WithTablePermissions = 18;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithMigrationMarks);
+    public static ProtocolRange Current => new(1, WithTablePermissions);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)

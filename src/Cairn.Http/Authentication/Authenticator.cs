@@ -92,13 +92,34 @@ public sealed class Authenticator(ApiOptions options, CredentialDirectory direct
     {
         byte[] hash = SHA256.HashData(body.Span);
         call.BodyHash = Convert.ToHexStringLower(hash);
+        (RequestSignature signature, S3Error? error) = await AuthenticateAsync(call);
+        return (signature, hash, error);
+    }
+
+    /// <summary>As Authenticate, but loads the identities if necessary.</summary>
+    public async ValueTask<(RequestSignature Signature, S3Error? Error)> AuthenticateAsync(ApiCall call)
+    {
         S3Error? error = Authenticate(call, out RequestSignature signature);
         if (ReferenceEquals(error, IdentitiesNotLoaded))
         {
             error = await LoadIdentitiesAsync(call) ?? Authenticate(call, out signature);
         }
 
-        return (signature, hash, error);
+        return (signature, error);
+    }
+
+    /// <summary>Looks up an access key together with the request's session token. The caller must still verify the secret.</summary>
+    /// <returns>The signer is null if the key may not sign in.</returns>
+    public async ValueTask<(Signer? Signer, S3Error? Error)> FindSignerAsync(ApiCall call, string accessKey)
+    {
+        const SignatureMechanism Mechanism = SignatureMechanism.Secret;
+        S3Error? error = SignerLookup.Find(call, directory, accessKey, Mechanism, out Signer? signer);
+        if (ReferenceEquals(error, IdentitiesNotLoaded))
+        {
+            error = await LoadIdentitiesAsync(call) ?? SignerLookup.Find(call, directory, accessKey, Mechanism, out signer);
+        }
+
+        return (signer is not null && SessionToken.Check(call, signer.Credential, Mechanism) is null ? signer : null, error);
     }
 
     /// <summary>Finds out who signed an upload form.</summary>

@@ -18,4 +18,7 @@ public enum SignatureMechanism
 
     /// <summary>The cookie of a browser that is signed in to the web console.</summary>
     Cookie,
+
+    /// <summary>The secret key itself. Only the ports of the tables accept it.</summary>
+    Secret,
 }

@@ -5,6 +5,7 @@ using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Bays;
+using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
@@ -138,16 +139,18 @@ public sealed class StoreFormation : IAsyncDisposable
         }
     }
 
-    /// <summary>Turns on usage tracking if this node has just created the store, which has no older release to roll back to.</summary>
+    /// <summary>Turns on usage tracking and closes the tables bucket, if this node has just created the store.</summary>
     /// <remarks>
     /// A single node does this before it serves. In a cluster the other nodes must open the store first, so a job waits for them. If this
-    /// node stops before then, the store stays without tracking until an administrator turns it on.
+    /// node stops before then, both steps are left to an administrator.
     /// </remarks>
-    public async Task TrackUsageOfNewStoreAsync(CancellationToken stop)
+    /// <param name="isRestored">Whether a backup will fill the store. The backup then decides whether the tables bucket is closed.</param>
+    /// <param name="stop">Cancels the first attempt.</param>
+    public async Task SetUpNewStoreAsync(bool isRestored, CancellationToken stop)
     {
-        if (_formed.IsNewStore && (Connections is not null || await TryTrackUsageAsync(stop) is not null))
+        if (_formed.IsNewStore && (Connections is not null || await TrySetUpAsync(isRestored, stop) is not null))
         {
-            Store.Jobs.Start(UsageJob, TryTrackUsageAsync);
+            Store.Jobs.Start(UsageJob, stopping => TrySetUpAsync(isRestored, stopping));
         }
     }
 
@@ -205,7 +208,7 @@ public sealed class StoreFormation : IAsyncDisposable
     }
 
     /// <returns>The delay before the next attempt, or null if no further attempt is needed.</returns>
-    private async ValueTask<TimeSpan?> TryTrackUsageAsync(CancellationToken stop)
+    private async ValueTask<TimeSpan?> TrySetUpAsync(bool isRestored, CancellationToken stop)
     {
         IReadOnlyList<NodeStanding> nodes = await _formed.Register.AskAsync(stop);
         if (nodes.Any(node => node.Version is > 0 and < ProtocolRange.WithUsage))
@@ -214,7 +217,10 @@ public sealed class StoreFormation : IAsyncDisposable
             return null;
         }
 
-        if (await Store.Usage.KeepAsync(stop) is not { } problem)
+        bool staysOpen = isRestored || nodes.Any(node => node.Version is > 0 and < ProtocolRange.WithTablePermissions);
+        string? problem = staysOpen ? null : await TablesBucketMark.CloseAsync(Store.Documents, stop);
+        problem ??= await Store.Usage.KeepAsync(stop);
+        if (problem is null)
         {
             return null;
         }

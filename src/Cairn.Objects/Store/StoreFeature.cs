@@ -25,4 +25,7 @@ public enum StoreFeature
 
     /// <summary>Versions that carry the mark of a migration.</summary>
     MigrationMarks = ProtocolRange.WithMigrationMarks,
+
+    /// <summary>Views, NOT NULL columns, and id columns that are not text.</summary>
+    SqlDefinitions = ProtocolRange.WithTablePermissions,
 }

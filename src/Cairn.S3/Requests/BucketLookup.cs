@@ -3,6 +3,7 @@ using Cairn.Http.Targets;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
+using Cairn.Objects.Documents;
 using Cairn.S3.Settings;
 using Cairn.Security;
 using Cairn.Security.Policies;
@@ -19,7 +20,28 @@ namespace Cairn.S3.Requests;
 public static class BucketLookup
 {
     /// <summary>Loads the settings of a bucket: the addressed one, the source of a copy, or one of a list.</summary>
-    public static async ValueTask<BucketModel> LoadAsync(S3Call call, string bucket)
+    public static ValueTask<BucketModel> LoadAsync(S3Call call, string bucket) =>
+        bucket == call.Options.TablesBucket ? LoadTablesBucketAsync(call, bucket) : LoadSettingsAsync(call, bucket);
+
+    private static async ValueTask<BucketModel> LoadTablesBucketAsync(S3Call call, string bucket)
+    {
+        BucketModel model = await LoadSettingsAsync(call, bucket);
+        if (model.Owner is { IsStore: false })
+        {
+            // Tables are never stored in a bucket of another account.
+            return model;
+        }
+
+        ObjectResult<bool> isClosed = await TablesBucketMark.IsClosedAsync(call.Store.Documents, call.Cancellation);
+        if (!isClosed.IsOk)
+        {
+            return BucketModel.Unknown(isClosed.Error.ToS3()).Close();
+        }
+
+        return isClosed.Value ? model.Close() : model;
+    }
+
+    private static async ValueTask<BucketModel> LoadSettingsAsync(S3Call call, string bucket)
     {
         if (bucket.Length == 0 || !BucketName.IsPossible(bucket))
         {
@@ -68,7 +90,7 @@ public static class BucketLookup
         // Whoever makes a bucket asks his own account, and hears afterwards that the name is taken.
         Account caller = call.Signature.Identity.Account;
         bool isNobodys = model.Owner is null || (action == "s3:CreateBucket" && model.Owner != caller);
-        return !isNobodys ? model.Access
+        return !isNobodys || (caller.IsStore && model.Access is { IsClosed: true }) ? model.Access
             : caller.IsStore ? null
             : new BucketAccess(caller);
     }

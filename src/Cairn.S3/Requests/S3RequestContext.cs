@@ -73,7 +73,7 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, A
             call.Operation?.Name == "PutObjectLegalHold" ? FindText(name, "LegalHold", "Status") : call.Header(S3Headers.LegalHold)),
         "s3:object-lock-mode" => ConditionValue.Of(FindRetention(name, "Mode", S3Headers.LockMode)),
         "s3:object-lock-retain-until-date" or "s3:object-lock-remaining-retention-days" => FindLockEnd(name),
-        "s3:ExistingObjectTag/" => FindStoredTag(tag),
+        "s3:ExistingObjectTag/" => bucket.Length == 0 ? default : FindStoredTag(tag),
         "s3:BucketTag/" or "aws:ResourceTag/" => FindTag(BucketLookup.GetModel(call, bucket).Tags, tag),
         "s3:" + S3Headers.Encryption or "s3:" + S3Headers.KmsKey or "s3:" + S3Headers.CustomerAlgorithm =>
             FindEncryption(name["s3:".Length..]),
@@ -92,7 +92,7 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, A
 
     private string? SignatureVersion => call.Signature.Mechanism switch
     {
-        SignatureMechanism.None => null,
+        SignatureMechanism.None or SignatureMechanism.Secret => null,
         // A cookie stands for a signature that was just made: a policy that wants the best kind means no browser.
         SignatureMechanism.HeaderV4 or SignatureMechanism.QueryV4 or SignatureMechanism.FormV4 or SignatureMechanism.Cookie =>
             SigV4Signature.Algorithm,
@@ -185,7 +185,7 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, A
     // In milliseconds. Some signatures do not say when they were made: links of version 2 name their end.
     private ConditionValue FindSignatureAge()
     {
-        if (call.Signature.Mechanism == SignatureMechanism.Cookie)
+        if (call.Signature.Mechanism is SignatureMechanism.Cookie or SignatureMechanism.Secret)
         {
             return ConditionValue.Of(0L);
         }

@@ -103,6 +103,10 @@ public sealed record BucketModel
         };
     }
 
+    /// <summary>Returns the same bucket, closed to policies that do not name it.</summary>
+    public BucketModel Close() =>
+        this with { _owned = null, Access = (Access ?? new BucketAccess(Account.Store)) with { IsClosed = true } };
+
     /// <summary>Reads all settings that concern every request.</summary>
     public static BucketModel Read(BucketSettings settings)
     {

@@ -1,3 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
+using System.Text;
+
 namespace Cairn.Security.Identities;
 
 /// <summary>Finds the credential, and whose it is, by access key.</summary>
@@ -25,6 +29,15 @@ public sealed class CredentialDirectory(Credential root, IdentityStore? identiti
 
     /// <summary>False: the store's root cannot sign in, and neither can its access keys and temporary credentials.</summary>
     public bool IsRootAllowed { get; init; } = true;
+
+    /// <summary>Compares a secret in constant time, which is also spent if the access key is unknown.</summary>
+    public static bool IsSecretOf([NotNullWhen(true)] Signer? signer, string secret)
+    {
+        // Hashes have one length, so the time does not reveal the length of the secret.
+        byte[] given = SHA256.HashData(Encoding.UTF8.GetBytes(secret));
+        byte[] known = SHA256.HashData(Encoding.UTF8.GetBytes((signer?.Credential ?? Nobody).SecretKey));
+        return CryptographicOperations.FixedTimeEquals(given, known) && signer is not null;
+    }
 
     /// <summary>Root has another password from now on.</summary>
     public void ChangeRootPassword(string password)

@@ -10,6 +10,7 @@ using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
 using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Keys;
+using Cairn.Security.Policies;
 
 namespace Cairn.Security.Identities;
 
@@ -49,6 +50,8 @@ public sealed class IdentityStore(
     private IdentityProblem? _lastFailure;
     private Signer? _root;
     private volatile IdentityDirectory? _rootAlone;
+
+    public string TablesBucket { get; init; } = AccessRequest.DefaultTablesBucket;
 
     /// <summary>Whose users these are.</summary>
     public Account Account
@@ -346,12 +349,16 @@ public sealed class IdentityStore(
     }
 
     /// <summary>A node that cannot read a policy denies everything to its users. So a new syntax waits until all nodes know it.</summary>
-    internal async ValueTask<IdentityProblem?> AllowPolicyAsync(string? json, CancellationToken cancellationToken) =>
-        json is not null
-        && IdentityDirectory.ReadLimit(json).HasNewSyntax
-        && await documents.AllowNewPolicySyntaxAsync(cancellationToken) is { } obstacle
-            ? new IdentityProblem(IdentityError.Unavailable, obstacle)
-            : null;
+    internal async ValueTask<IdentityProblem?> AllowPolicyAsync(string? json, CancellationToken cancellationToken)
+    {
+        string? obstacle = (json is null ? null : IdentityDirectory.ReadLimit(json)) switch
+        {
+            { HasTableActions: true } => await documents.AllowTablePoliciesAsync(cancellationToken),
+            { HasNewSyntax: true } => await documents.AllowNewPolicySyntaxAsync(cancellationToken),
+            _ => null,
+        };
+        return obstacle is null ? null : new IdentityProblem(IdentityError.Unavailable, obstacle);
+    }
 
     internal async ValueTask<IdentityProblem?> AllowLongTokensAsync(CancellationToken cancellationToken) =>
         await documents.AllowWiderSettingsAsync("a session token with this many groups and claims", cancellationToken) is { } obstacle
@@ -427,7 +434,7 @@ public sealed class IdentityStore(
 
             IdentityEdit edit = await BeginAsync(found.Document, before, cancellationToken);
             IdentityProblem? problem = change(edit) // (2)
-                ?? (present is { IsUnlimited: false } ? GrantRule.Check(present, before, edit.ToDirectory(), Now) : null); // (3)
+                ?? await CheckGrantsAsync(present, before, edit, cancellationToken); // (3)
             problem ??= await AllowPolicyAsync(edit.NewPolicy, cancellationToken);
             if (problem is not null)
             {
@@ -454,6 +461,19 @@ public sealed class IdentityStore(
         }
 
         return new IdentityProblem(IdentityError.Conflict, "There are too many concurrent changes to users and policies. Try again.");
+    }
+
+    private async ValueTask<IdentityProblem?> CheckGrantsAsync(
+        Signer? author, IdentityDirectory before, IdentityEdit edit, CancellationToken cancellationToken)
+    {
+        if (author is not { IsUnlimited: false })
+        {
+            return null;
+        }
+
+        bool isOpen = !Account.IsStore
+            || await TablesBucketMark.IsClosedAsync(documents, cancellationToken) is { IsOk: true, Value: false };
+        return GrantRule.Check(new(author.Identity, author.Policies, isOpen ? null : TablesBucket), before, edit.ToDirectory(), Now);
     }
 
     private Signer CreateRoot() =>

@@ -156,6 +156,11 @@ internal readonly ref struct AccessEvaluation
         PolicyDocument? policy, PolicyEffect effect, PrincipalReach reach = PrincipalReach.Account)
     {
         PolicyStatement? statement = policy?.Index.Find(effect, _request, _action, _resource, reach);
+        if (statement is null && PolicyActions.FindBroader(_action) is { } broader)
+        {
+            statement = policy?.Index.Find(effect, _request, broader, _resource, reach);
+        }
+
         return statement is null
             ? default
             : new AccessDecision(

@@ -34,6 +34,27 @@ public static class AccessOutlook
             && statement.Resources is { } set && (set.IsNegated || set.Resources.Any(resource => MayBeginWith(resource, start))));
     }
 
+    /// <summary>Whether a caller may reach a bucket through a statement that does not name it, and so loses access if it closes.</summary>
+    /// <param name="request">An S3 request whose key stands for all objects of the bucket. It has the bucket's settings.</param>
+    public static bool DependsOnOpenBucket(AccessRequest request)
+    {
+        BucketAccess closed = (request.BucketAccess ?? new BucketAccess(Account.Store)) with { IsClosed = true };
+        if (!PolicyActions.TryFind(request.Action, out int action)
+            || AccessRules.Decide(request with { BucketAccess = closed })
+                is { Verdict: AccessVerdict.Allowed } or { Reason: AccessReason.StatementDenies, Statement.Conditions: [] })
+        {
+            return false;
+        }
+
+        string resource = $"{request.Bucket}/{request.Key}".TrimEnd('/');
+        return (request.Policies?.Identity ?? []).Append(request.Policies?.Session)
+            .SelectMany(policy => policy?.Statements ?? [])
+            .Any(statement => statement is { Effect: PolicyEffect.Allow, Resources: { } set }
+                && statement.Actions.Contains(action)
+                && set.Includes(resource, request, isDeny: false)
+                && !set.Naming(request.Bucket).Includes(resource, request, isDeny: false));
+    }
+
     private static bool MayBeginWith(PolicyText resource, string start)
     {
         string literal = resource.Parts is [{ Kind: PatternPartKind.Literal, Text: { } text }, ..] ? text : "";

@@ -12,5 +12,8 @@ public sealed record BucketAccess(Account Owner)
     /// <summary>Null when the bucket owner owns all objects (BucketOwnerEnforced), and no list counts.</summary>
     public AccessControlList? Acl { get; init; }
 
+    /// <summary>Whether a statement in the caller's own policies grants access only if it names the bucket.</summary>
+    public bool IsClosed { get; init; }
+
     public PublicAccessBlock PublicAccessBlock { get; init; } = PublicAccessBlock.None;
 }

@@ -18,8 +18,9 @@ internal static class RightsCoverage
     /// <param name="own">Of whoever gives the rights.</param>
     /// <param name="statement">What he gives.</param>
     /// <param name="isRoot">Root is behind his key: only the policy of the session limits it.</param>
+    /// <param name="closedBucket">The tables bucket if it is closed; otherwise null.</param>
     /// <returns>The action that is not covered; null when all are.</returns>
-    public static string? FindMissing(CallerPolicies? own, PolicyStatement statement, bool isRoot = false)
+    public static string? FindMissing(CallerPolicies? own, PolicyStatement statement, bool isRoot = false, string? closedBucket = null)
     {
         if (own is null)
         {
@@ -27,35 +28,76 @@ internal static class RightsCoverage
             return statement.Actions.Select(PolicyActions.GetName).FirstOrDefault();
         }
 
-        string[] resources = statement.Resources is { IsNegated: false } set
-            ? [.. set.Resources.Select(Describe)]
-            : [Anything.ToString()];
+        (string[] resources, string[] tables) = (Describe(statement.Resources), Describe(statement.Tables));
+        string[] closed = closedBucket is null || statement.Resources is null ? [] : Describe(statement.Resources.Naming(closedBucket));
+        if (closed.Length > 0 && HasAllTables())
+        {
+            // The closed bucket holds nothing that this administrator cannot already read and change.
+            closed = [];
+        }
+
         foreach (int action in statement.Actions)
         {
-            IEnumerable<string> asked = PolicyActions.HasResource(action) ? resources : [Anything.ToString()];
-            if (!asked.All(resource => (isRoot || IsAllowed(own.Identity, action, resource))
-                && (own.Session is null || IsAllowed([own.Session], action, resource))))
+            bool isCovered = PolicyActions.HasResource(action)
+                ? resources.All(resource => Has(action, resource, closed.Contains(resource) ? closedBucket : null))
+                : (PolicyActions.IsPerTable(action) ? tables : [Anything.ToString()]).All(resource => Has(action, resource, null));
+            if (!isCovered)
             {
                 return PolicyActions.GetName(action);
             }
         }
 
         return null;
+
+        bool Has(int action, string resource, string? namedBucket) =>
+            (isRoot || IsAllowed(own.Identity, action, resource, namedBucket))
+            && (own.Session is null || IsAllowed([own.Session], action, resource, isRoot ? namedBucket : null));
+
+        bool HasAllTables() =>
+            Enumerable.Range(0, PolicyActions.Count).Where(PolicyActions.IsPerTable).All(action => Has(action, Anything.ToString(), null));
     }
 
-    private static bool IsAllowed(IReadOnlyList<PolicyDocument> policies, int action, string resource)
+    private static bool IsAllowed(IReadOnlyList<PolicyDocument> policies, int action, string resource, string? namedBucket)
     {
-        PolicyStatement[] about = [.. policies.SelectMany(policy => policy.Statements).Where(own => own.Actions.Contains(action))];
-        return about.All(own => own.Effect == PolicyEffect.Allow)
-            && about.Any(own => own.Conditions.Length == 0
-                && (!(PolicyActions.HasResource(action) || (PolicyActions.IsOfTables(action) && own.Resources is not null))
-                    || (own.Resources is { IsNegated: false } set && set.Resources.Any(pattern => Covers(pattern, resource)))));
+        int? broader = PolicyActions.FindBroader(action);
+        PolicyStatement[] statements = [.. policies.SelectMany(policy => policy.Statements)];
+        if (statements.Any(own => own.Effect == PolicyEffect.Deny && own.Actions.Any(Overlaps)))
+        {
+            return false;
+        }
+
+        return statements.Any(own => own is { Effect: PolicyEffect.Allow, Conditions: [] }
+            && (Allows(own, action, resource, namedBucket) || (broader is { } all && Allows(own, all, Anything.ToString(), null))));
+
+        bool Overlaps(int denied) => denied == action || denied == broader || PolicyActions.FindBroader(denied) == action;
     }
+
+    private static bool Allows(PolicyStatement own, int action, string resource, string? namedBucket)
+    {
+        if (!own.Actions.Contains(action))
+        {
+            return false;
+        }
+
+        if (PolicyActions.IsPerTable(action))
+        {
+            return Covers(own.Tables, resource);
+        }
+
+        bool hasResource = PolicyActions.HasResource(action) || (PolicyActions.IsOfAllTables(action) && own.Resources is not null);
+        return !hasResource || Covers(namedBucket is null ? own.Resources : own.Resources?.Naming(namedBucket), resource);
+    }
+
+    private static bool Covers(ResourceSet? set, string resource) =>
+        set is { IsNegated: false } && set.Resources.Any(pattern => Covers(pattern, resource));
 
     private static bool Covers(PolicyText pattern, string resource) =>
         !pattern.HasVariables
         && pattern.Parts.All(part => part.Kind != PatternPartKind.AnyCharacter)
         && new WildcardPattern(pattern.Parts).IsMatch(resource);
+
+    private static string[] Describe(ResourceSet? set) =>
+        set is { IsNegated: false } ? [.. set.Resources.Select(Describe)] : [Anything.ToString()];
 
     private static string Describe(PolicyText pattern) => string.Concat(
         pattern.Parts.Select(part => part.Kind == PatternPartKind.Literal ? part.Text : Anything.ToString()));

@@ -115,13 +115,13 @@ internal sealed class Node : IAsyncDisposable
             await OwnDriveOpening.RememberAsync(drives, known, logger); // (4)
             (ObjectStore store, DriveLog driveLog) = (formation.Store, new(logger, drives.Bays));
             driveLog.Follow(store);
-            await formation.TrackUsageOfNewStoreAsync(stop);
+            await formation.SetUpNewStoreAsync(isRestored: model.Backup.RestoreFrom is not null, stop);
             var recovery = await NodeRecovery.OpenAsync(model, root, formation, (own.Name, environment, masterKeys, audit), logger, stop);
             store.Events.Start(model.EventTargets, NotificationDocument.Find);
             await StartAsync(
                 WatchOf(model, masterKeys, formation, environment, logger), store, () => ClockDeviationOf(own, formation), stop);
-            IdentityStore identities = new(
-                store.Documents, environment, new StoreKeyring(root.Password, model.OldRootPassword, environment), root.User);
+            StoreKeyring keyring = new(root.Password, model.OldRootPassword, environment);
+            IdentityStore identities = new(store.Documents, environment, keyring, root.User) { TablesBucket = model.S3.TablesBucket };
             CredentialDirectory credentials = new(new(root.User, root.Password), identities) { IsRootAllowed = model.IsRootAllowed };
             Site? site = model.Site is null ? null : await SiteOpening.StartAsync(model.Site, credentials, store, environment, logs);
             RootPasswordRenewal.Start(model, root, credentials, store.Jobs, logger, stop);

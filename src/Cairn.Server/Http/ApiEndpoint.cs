@@ -103,6 +103,7 @@ public sealed class ApiEndpoint
         TopicHandlers.Register(parts, administration, services.Tracer!, services.Meter.KeyUses);
         _admin = new AdminEndpoint(services.Hosts, administration, AdminTable.Protocol);
         _minio = new AdminEndpoint(services.Hosts, administration, MinioTable.Protocol);
+        parts.Tables?.UseUsers(new TableSignIn(services, administration).Users);
         _catalog = new CatalogEndpoint(services.Hosts, administration);
         _sites = parts.Site is null ? null : new ClusterRoutes(services.Hosts, administration, parts);
         Telemetry = new NodeTelemetry(parts, administration);

@@ -43,7 +43,8 @@ internal static class NodeProcess
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
             await using Node node = await Node.StartAsync(model, root.Credential, logs, signals.Token); // (3)
-            using LocalNode? note = model.RootCredential is null ? LocalNode.TryAnnounce(model.CredentialsFile, node.Addresses) : null;
+            string[] addresses = [.. node.Addresses, .. node.Tables?.RestAddresses ?? []];
+            using LocalNode? note = model.RootCredential is null ? LocalNode.TryAnnounce(model.CredentialsFile, addresses) : null;
             if (!await node.Startup.TryRunAsync(signals.Token))
             {
                 return ExitCodes.Restart;

@@ -8,7 +8,7 @@ namespace Cairn.Tables.IcebergRest;
 /// <summary>Namespaces of one level. One exists if it was made, if it has a table, or if it is the default one.</summary>
 internal sealed class CatalogNamespaces(TableCore core)
 {
-    public async Task<CatalogAnswer> ListAsync(string? parent, CancellationToken cancellationToken)
+    public async Task<CatalogAnswer> ListAsync(string? parent, TableAccess access, CancellationToken cancellationToken)
     {
         IEnumerable<string> names = [];
         if (string.IsNullOrEmpty(parent))
@@ -16,21 +16,25 @@ internal sealed class CatalogNamespaces(TableCore core)
             names = (await core.Store.ListAllAsync(StoreKeys.Namespaces, cancellationToken))
                 .Concat(await core.Store.ListAllAsync(StoreKeys.Names, cancellationToken))
                 .Where(item => item.SizeBytes > 0)
-                .Select(item => item.Key.Split('/')[2])
-                .Append(TableName.DefaultNamespace);
+                .Select(item => item.Key.Split('/')[2..])
+                .Append([TableName.DefaultNamespace])
+                .Where(path => access.MayOnNamespace(TableAction.Read, path[0])
+                    || (path is [var space, var table] && access.May(TableAction.Read, TableName.Of(space, table))))
+                .Select(path => path[0]);
         }
         else
         {
-            await ReadAsync(parent, cancellationToken);
+            await LoadAsync(parent, access, cancellationToken);
         }
 
         JsonNode[] all = [.. names.Distinct().Order(StringComparer.Ordinal).Select(name => new JsonArray(name))];
         return CatalogAnswer.Of(new JsonObject { ["namespaces"] = new JsonArray(all) });
     }
 
-    public async Task<CatalogAnswer> CreateAsync(JsonObject body, CancellationToken cancellationToken)
+    public async Task<CatalogAnswer> CreateAsync(JsonObject body, TableAccess access, CancellationToken cancellationToken)
     {
         string name = body.Namespace();
+        access.DemandOnNamespace(TableAction.Create, name);
         Dictionary<string, string> properties = body.Pairs("properties").ToDictionary();
         await AllowNameAsync(TableName.CheckNamespace(name), cancellationToken);
         return await FindAsync(name, cancellationToken) is null
@@ -39,8 +43,18 @@ internal sealed class CatalogNamespaces(TableCore core)
                 : throw new TableException(TableError.Exists, $"The namespace {name} already exists.");
     }
 
-    public async Task<CatalogAnswer> LoadAsync(string name, CancellationToken cancellationToken) =>
-        Describe(name, (await ReadAsync(name, cancellationToken)).Properties);
+    /// <summary>A caller sees a namespace if they may read it or one of its tables.</summary>
+    public async Task<CatalogAnswer> LoadAsync(string name, TableAccess access, CancellationToken cancellationToken)
+    {
+        name = TableName.CheckNamespace(name);
+        if (!access.MayOnNamespace(TableAction.Read, name)
+            && await core.Names.ListAsync(name, table => access.May(TableAction.Read, table), cancellationToken) is [])
+        {
+            access.DemandOnNamespace(TableAction.Read, name);
+        }
+
+        return Describe(name, (await ReadAsync(name, cancellationToken)).Properties);
+    }
 
     public async Task<CatalogAnswer> DropAsync(string name, CancellationToken cancellationToken)
     {
@@ -100,6 +114,16 @@ internal sealed class CatalogNamespaces(TableCore core)
                 ? ([], null)
                 : null;
 
-    private async Task<bool> HasTablesAsync(string name, CancellationToken cancellationToken) =>
-        (await core.Names.ListAsync(TableName.CheckNamespace(name), _ => true, cancellationToken)).Count > 0;
+    private async Task<bool> HasTablesAsync(string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await core.Names.ListAsync(TableName.CheckNamespace(name), _ => true, cancellationToken)).Count > 0;
+        }
+        catch (TableException failure) when (failure.Error == TableError.Damaged)
+        {
+            // The message names a table that the caller may not be allowed to see.
+            return true;
+        }
+    }
 }

@@ -1,3 +1,5 @@
+using Cairn.Tables.Catalog;
+
 namespace Cairn.Tables.IcebergRest;
 
 /// <param name="Method">The HTTP method.</param>
@@ -6,4 +8,10 @@ namespace Cairn.Tables.IcebergRest;
 /// <param name="Body">JSON, or nothing.</param>
 /// <param name="StoreEndpoint">Where engines reach the S3 API, if that is known.</param>
 public sealed record CatalogRequest(
-    string Method, string[] Path, IReadOnlyDictionary<string, string> Query, ReadOnlyMemory<byte> Body, string? StoreEndpoint);
+    string Method, string[] Path, IReadOnlyDictionary<string, string> Query, ReadOnlyMemory<byte> Body, string? StoreEndpoint)
+{
+    public required TableAccess Access { get; init; }
+
+    /// <summary>Takes locations and whether they may be written, and returns S3 credentials as client settings. It may be null.</summary>
+    public Func<IReadOnlyList<string>, bool, Task<IReadOnlyDictionary<string, string>>>? VendAsync { get; init; }
+}

@@ -13,21 +13,36 @@ namespace Cairn.Tables.IcebergRest;
 /// <summary>The catalog's operations on tables. A commit is refused unless Cairn can read its result.</summary>
 internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamespaces namespaces)
 {
-    public async Task<CatalogAnswer> ListAsync(string space, CancellationToken cancellationToken)
+    public async Task<CatalogAnswer> ListAsync(string space, TableAccess access, CancellationToken cancellationToken)
     {
-        await namespaces.ReadAsync(space, cancellationToken);
-        List<TableState> tables = await core.Names.ListAsync(TableName.CheckNamespace(space), _ => true, cancellationToken);
+        await namespaces.LoadAsync(space, access, cancellationToken);
+        List<TableState> tables =
+            await core.Names.ListAsync(TableName.CheckNamespace(space), name => access.May(TableAction.Read, name), cancellationToken);
         return new CatalogAnswer(200, JsonText.Encode(
             new { Identifiers = tables.Select(table => new { Namespace = new[] { table.Name.Namespace }, Name = table.Name.Table }) }));
     }
 
-    public async Task<CatalogAnswer> LoadAsync(TableName name, CancellationToken cancellationToken) =>
-        Describe(await core.Names.ReadAsync(name, cancellationToken));
+    public async Task<CatalogAnswer> LoadAsync(TableName name, CatalogRequest request, CancellationToken cancellationToken)
+    {
+        request.Access.Demand(TableAction.Read, name);
+        TableState table = await core.Names.ReadAsync(name, cancellationToken);
+        return Describe(table, await CatalogAccess.VendAsync(request, name, table.Metadata));
+    }
+
+    public async Task<CatalogAnswer> LoadCredentialsAsync(TableName name, CatalogRequest request, CancellationToken cancellationToken)
+    {
+        request.Access.Demand(TableAction.Read, name);
+        TableMetadata metadata = (await core.Names.ReadAsync(name, cancellationToken)).Metadata;
+        JsonObject credentials = await CatalogAccess.VendAsync(request, name, metadata);
+        JsonArray entries = credentials.Count == 0 ? [] : new(new JsonObject { ["prefix"] = metadata.Location, ["config"] = credentials });
+        return CatalogAnswer.Of(new JsonObject { ["storage-credentials"] = entries });
+    }
 
     /// <summary>The catalog chooses the location, whatever the request asks for.</summary>
-    public async Task<CatalogAnswer> CreateAsync(string space, JsonObject body, CancellationToken cancellationToken)
+    public async Task<CatalogAnswer> CreateAsync(string space, JsonObject body, CatalogRequest request, CancellationToken cancellationToken)
     {
         TableName name = TableName.Of(space, body.Text("name"));
+        request.Access.Demand(TableAction.Create, name);
         await namespaces.ReadAsync(space, cancellationToken);
         string id = core.Parts.NewId();
         MetadataEdit edit = core.Roots.Begin(id);
@@ -35,26 +50,35 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
         edit.AddPartitionSpec(body["partition-spec"] is null ? [] : body.Copy("partition-spec"));
         edit["default-sort-order-id"] = edit.AddSortOrder(body["write-order"] is null ? [] : body.Copy("write-order"));
         CatalogUpdates.SetProperties(edit, body.Pairs("properties")!);
+        JsonObject credentials = await CatalogAccess.VendAsync(request, name, edit.Preview());
         if ((bool?)body["stage-create"] != true)
         {
-            return Describe(await CreateAsync(name, id, edit, cancellationToken));
+            return Describe(await CreateAsync(name, id, edit, cancellationToken), credentials);
         }
 
         // The engine now writes its files, and in a new store only a write of ours creates their bucket.
         await core.Store.PutAsync(StoreKeys.Results + id, ReadOnlyMemory<byte>.Empty, PutCondition.None, cancellationToken);
         await core.Store.DeleteAsync(StoreKeys.Results + id, cancellationToken);
         return await core.Names.FindAsync(name, cancellationToken) is null
-            ? Describe(null, edit.Finish(null))
+            ? Describe(null, edit.Finish(null), credentials)
             : throw Exists(name);
     }
 
-    public async Task<CatalogAnswer> CommitAsync(TableName name, JsonObject body, CancellationToken cancellationToken)
+    public async Task<CatalogAnswer> CommitAsync(TableName name, JsonObject body, TableAccess access, CancellationToken cancellationToken)
     {
-        if (body.Items("requirements").Any(requirement => requirement.Text("type") == "assert-create"))
+        bool isNew = body.Items("requirements").Any(requirement => requirement.Text("type") == "assert-create");
+        CatalogAccess.DemandCommit(access, name, body, isNew);
+        if (isNew)
         {
             // The second half of a staged creation. The engine has written its files to the location that the first half gave it.
             string location = body.Items("updates").FirstOrDefault(update => update.Text("action") == "set-location").Text("location");
             string id = Guid.ParseExact(location.TrimEnd('/').Split('/')[^1], "D").ToString();
+            if (await core.Store.ReadAsync(StoreKeys.Roots + id, cancellationToken) is not null)
+            {
+                // Validation would read the files of that table, and its errors could describe them.
+                throw new TableException(TableError.Conflict, "The location belongs to an existing table.");
+            }
+
             MetadataEdit edit = core.Roots.Begin(id);
             CatalogUpdates.Apply(edit, body, isNew: true);
             return Describe(await CreateAsync(name, id, edit, cancellationToken));
@@ -78,6 +102,7 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
 
     public async Task<CatalogAnswer> DropAsync(TableName name, CatalogRequest request, CancellationToken cancellationToken)
     {
+        request.Access.Demand(TableAction.Drop, name);
         bool purges = "true".Equals(request.Query.GetValueOrDefault("purgeRequested"), StringComparison.OrdinalIgnoreCase);
         TableState table = await core.Names.ReadAsync(name, cancellationToken);
 
@@ -87,10 +112,15 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
         return CatalogAnswer.Empty;
     }
 
-    public async Task<CatalogAnswer> RenameAsync(JsonObject body, CancellationToken cancellationToken)
+    public async Task<CatalogAnswer> RenameAsync(JsonObject body, TableAccess access, CancellationToken cancellationToken)
     {
         static TableName NameOf(JsonNode identifier) => TableName.Of(identifier.Namespace(), identifier.Text("name"));
         (TableName from, TableName to) = (NameOf(body.Field("source")), NameOf(body.Field("destination")));
+
+        // Permissions follow names, so without Read a caller could move a table to a name that they may read.
+        access.Demand(TableAction.Read, from);
+        access.Demand(TableAction.Drop, from);
+        access.Demand(TableAction.Create, to);
         TableState table = await core.Names.ReadAsync(from, cancellationToken);
         await namespaces.ReadAsync(to.Namespace, cancellationToken);
         await namespaces.AllowNameAsync(to.Table, cancellationToken);
@@ -107,14 +137,15 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
 
     private static TableException Exists(TableName name) => new(TableError.Exists, $"The table {name} already exists.");
 
-    private static CatalogAnswer Describe(string? location, TableMetadata metadata) => CatalogAnswer.Of(new JsonObject
+    private static CatalogAnswer Describe(string? location, TableMetadata metadata, JsonObject config) => CatalogAnswer.Of(new JsonObject
     {
         ["metadata-location"] = location,
         ["metadata"] = JsonNode.Parse(metadata.Json),
-        ["config"] = new JsonObject(),
+        ["config"] = config,
     });
 
-    private CatalogAnswer Describe(TableState state) => Describe(core.Roots.AddressOf(state.Root.Metadata), state.Metadata);
+    private CatalogAnswer Describe(TableState state, JsonObject? config = null) =>
+        Describe(core.Roots.AddressOf(state.Root.Metadata), state.Metadata, config ?? []);
 
     private async Task<TableState> CreateAsync(TableName name, string id, MetadataEdit edit, CancellationToken cancellationToken)
     {
@@ -136,11 +167,12 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
         }
 
         if (before is { IsManaged: true } && !(after.IsPartitionedByDay
-            && after.Columns.Where(column => column.IsRequired).ToHashSet().SetEquals([FixedColumns.Id, FixedColumns.Timestamp])
+            && after.Columns.Where(column => column.IsRequired).ToHashSet()
+                .SetEquals(before.Metadata.Columns.Where(column => column.IsRequired))
             && after.Columns.Except(before.Metadata.Columns).All(SchemaPlan.CanBeWritten)))
         {
             throw TableException.Invalid(
-                "Cairn writes to this table, so the table must keep the columns id and timestamp and stay partitioned by day. All other "
+                "Cairn writes to this table, so the table must keep its required columns and stay partitioned by day. All other "
                 + "columns must be optional, have lowercase names and use types that Cairn can write.");
         }
 

@@ -6,7 +6,8 @@ using Cairn.Tables.Folding;
 
 namespace Cairn.Tables.IcebergRest;
 
-/// <summary>Iceberg's REST catalog, through which other engines find, make and change tables. The caller has checked the rights.</summary>
+/// <summary>Iceberg's REST catalog, through which other engines find, create and change tables.</summary>
+/// <remarks>Invariant: every operation checks its permission before it looks up a name.</remarks>
 public sealed class IcebergCatalog
 {
     private const string Namespace = "/v1/{prefix}/namespaces/{namespace}";
@@ -16,7 +17,7 @@ public sealed class IcebergCatalog
         "GET /v1/{prefix}/namespaces", "POST /v1/{prefix}/namespaces", $"GET {Namespace}", $"HEAD {Namespace}", $"DELETE {Namespace}",
         $"POST {Namespace}/properties", $"GET {Namespace}/tables", $"POST {Namespace}/tables", $"GET {Namespace}/tables/{{table}}",
         $"HEAD {Namespace}/tables/{{table}}", $"POST {Namespace}/tables/{{table}}", $"DELETE {Namespace}/tables/{{table}}",
-        $"POST {Namespace}/tables/{{table}}/metrics", "POST /v1/{prefix}/tables/rename",
+        $"POST {Namespace}/tables/{{table}}/metrics", $"GET {Namespace}/tables/{{table}}/credentials", "POST /v1/{prefix}/tables/rename",
     ];
 
     private readonly CatalogNamespaces _namespaces;
@@ -41,6 +42,7 @@ public sealed class IcebergCatalog
             (int status, string type) = failure.Error switch
             {
                 TableError.Invalid => (400, "BadRequestException"),
+                TableError.Forbidden => (403, "ForbiddenException"),
                 TableError.NotFound when request.Path is [_, _, "tables", _, ..] or ["tables", ..] => (404, "NoSuchTableException"),
                 TableError.NotFound => (404, "NoSuchNamespaceException"),
                 TableError.Exists => (409, "AlreadyExistsException"),
@@ -78,6 +80,13 @@ public sealed class IcebergCatalog
     private Task<CatalogAnswer> RouteAsync(CatalogRequest request, CancellationToken cancellationToken)
     {
         JsonObject Body() => JsonNode.Parse(request.Body.Span)?.AsObject() ?? throw new JsonException("The body is null.");
+        TableAccess access = request.Access;
+        string Allow(TableAction action, string space)
+        {
+            access.DemandOnNamespace(action, TableName.CheckNamespace(space));
+            return space;
+        }
+
         return (request.Method == "HEAD" ? "GET" : request.Method, request.Path) switch
         {
             ("GET", ["config"]) => Task.FromResult(CatalogAnswer.Of(new JsonObject
@@ -86,21 +95,25 @@ public sealed class IcebergCatalog
                 ["overrides"] = new JsonObject(),
                 ["endpoints"] = new JsonArray([.. Endpoints.Select(endpoint => (JsonNode)endpoint)]),
             })),
-            ("GET", ["namespaces"]) => _namespaces.ListAsync(request.Query.GetValueOrDefault("parent"), cancellationToken),
-            ("POST", ["namespaces"]) => _namespaces.CreateAsync(Body(), cancellationToken),
-            ("GET", ["namespaces", var space]) => _namespaces.LoadAsync(Find(() => TableName.CheckNamespace(space)), cancellationToken),
-            ("DELETE", ["namespaces", var space]) => _namespaces.DropAsync(space, cancellationToken),
-            ("POST", ["namespaces", var space, "properties"]) => _namespaces.ChangeAsync(space, Body(), cancellationToken),
-            ("GET", ["namespaces", var space, "tables"]) => _tables.ListAsync(space, cancellationToken),
-            ("POST", ["namespaces", var space, "tables"]) => _tables.CreateAsync(space, Body(), cancellationToken),
+            ("GET", ["namespaces"]) => _namespaces.ListAsync(request.Query.GetValueOrDefault("parent"), access, cancellationToken),
+            ("POST", ["namespaces"]) => _namespaces.CreateAsync(Body(), access, cancellationToken),
+            ("GET", ["namespaces", var space]) =>
+                _namespaces.LoadAsync(Find(() => TableName.CheckNamespace(space)), access, cancellationToken),
+            ("DELETE", ["namespaces", var space]) => _namespaces.DropAsync(Allow(TableAction.Drop, space), cancellationToken),
+            ("POST", ["namespaces", var space, "properties"]) =>
+                _namespaces.ChangeAsync(Allow(TableAction.Alter, space), Body(), cancellationToken),
+            ("GET", ["namespaces", var space, "tables"]) => _tables.ListAsync(space, access, cancellationToken),
+            ("POST", ["namespaces", var space, "tables"]) => _tables.CreateAsync(space, Body(), request, cancellationToken),
             ("GET", ["namespaces", var space, "tables", var table]) =>
-                _tables.LoadAsync(Find(() => TableName.Of(space, table)), cancellationToken),
+                _tables.LoadAsync(Find(() => TableName.Of(space, table)), request, cancellationToken),
+            ("GET", ["namespaces", var space, "tables", var table, "credentials"]) =>
+                _tables.LoadCredentialsAsync(Find(() => TableName.Of(space, table)), request, cancellationToken),
             ("POST", ["namespaces", var space, "tables", var table]) =>
-                _tables.CommitAsync(TableName.Of(space, table), Body(), cancellationToken),
+                _tables.CommitAsync(TableName.Of(space, table), Body(), access, cancellationToken),
             ("DELETE", ["namespaces", var space, "tables", var table]) =>
                 _tables.DropAsync(Find(() => TableName.Of(space, table)), request, cancellationToken),
             ("POST", ["namespaces", _, "tables", _, "metrics"]) => Task.FromResult(CatalogAnswer.Empty),
-            ("POST", ["tables", "rename"]) => _tables.RenameAsync(Body(), cancellationToken),
+            ("POST", ["tables", "rename"]) => _tables.RenameAsync(Body(), access, cancellationToken),
             _ => Task.FromResult(CatalogAnswer.Error(
                 501, "UnsupportedOperationException", "NotImplemented: this catalog supports only the endpoints listed by GET v1/config.")),
         };

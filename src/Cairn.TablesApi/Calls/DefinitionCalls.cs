@@ -2,6 +2,7 @@ using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Service;
+using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Contracts;
 
 namespace Cairn.TablesApi.Calls;
@@ -9,9 +10,10 @@ namespace Cairn.TablesApi.Calls;
 /// <summary>Makes, describes, changes and drops tables.</summary>
 internal sealed class DefinitionCalls(TableService service)
 {
-    public async Task<Answers.Done> CreateAsync(Requests.CreateTable request, CancellationToken cancellationToken)
+    public async Task<Answers.Done> CreateAsync(Requests.CreateTable request, Caller caller, CancellationToken cancellationToken)
     {
         string name = Given.Text(request.TableName, "table_name");
+        caller.Demand(TableAction.Create, name);
         TableSettings settings = request.Config?.ApplyTo(new TableSettings()) ?? new TableSettings();
         IReadOnlyList<ColumnDeclaration> columns = Given.List(request.Columns, "columns");
         if (columns.Any(column => column.Name is null || column.Type is null))
@@ -23,23 +25,26 @@ internal sealed class DefinitionCalls(TableService service)
         return new(isMade ? $"The table {name} was created." : $"The table {name} already exists and was not changed.");
     }
 
-    public async Task<Answers.TableList> ListAsync(string? pattern, CancellationToken cancellationToken)
+    public async Task<Answers.TableList> ListAsync(string? pattern, Caller caller, CancellationToken cancellationToken)
     {
-        var tables = await service.Definitions.ListAsync(string.IsNullOrEmpty(pattern) ? null : pattern, cancellationToken);
+        var tables = await service.Definitions.ListAsync(string.IsNullOrEmpty(pattern) ? null : pattern, caller.Access, cancellationToken);
         return new([.. tables.Select(table => Render(table) with { Snapshots = null })], tables.Count);
     }
 
-    public async Task<Answers.OneTable> DescribeAsync(string name, CancellationToken cancellationToken)
+    public async Task<Answers.OneTable> DescribeAsync(string name, Caller caller, CancellationToken cancellationToken)
     {
-        Answers.Table table = Render(await service.Definitions.DescribeAsync(Given.Text(name, "table_name"), cancellationToken));
+        caller.Demand(TableAction.Read, Given.Text(name, "table_name"));
+        Answers.Table table = Render(await service.Definitions.DescribeAsync(name, cancellationToken));
         return new(table, table.Stats);
     }
 
-    public async Task<Answers.Dropped> DropAsync(string name, bool ifExists, bool cascade, CancellationToken cancellationToken)
+    public async Task<Answers.Dropped> DropAsync(
+        string name, bool ifExists, bool cascade, Caller caller, CancellationToken cancellationToken)
     {
+        caller.Demand(TableAction.Drop, Given.Text(name, "table_name"));
         try
         {
-            int files = await service.Definitions.DropAsync(Given.Text(name, "table_name"), cascade, cancellationToken);
+            int files = await service.Definitions.DropAsync(name, cascade, cancellationToken);
             return new(true, $"The table {name} was dropped.", files);
         }
         catch (TableException failure) when (ifExists && failure.Error == TableError.NotFound)
@@ -48,8 +53,9 @@ internal sealed class DefinitionCalls(TableService service)
         }
     }
 
-    public async Task<Answers.Done> AlterAsync(string name, Requests.AlterTable request, CancellationToken cancellationToken)
+    public async Task<Answers.Done> AlterAsync(string name, Requests.AlterTable request, Caller caller, CancellationToken cancellationToken)
     {
+        caller.Demand(TableAction.Alter, name);
         IReadOnlyList<SchemaChange> changes = Given.List(request.Changes, "changes");
         if (changes.Count == 0 || changes.Any(change => change.Action is null || change.Column is null))
         {
@@ -60,17 +66,22 @@ internal sealed class DefinitionCalls(TableService service)
         return new($"The columns of {name} were changed.");
     }
 
-    public async Task<Answers.Done> ConfigureAsync(string name, TableConfig config, CancellationToken cancellationToken)
+    public async Task<Answers.Done> ConfigureAsync(string name, TableConfig config, Caller caller, CancellationToken cancellationToken)
     {
+        caller.Demand(TableAction.Alter, name);
         await service.Definitions.ConfigureAsync(name, config.ApplyTo, cancellationToken);
         return new($"The settings of {name} were changed.");
     }
 
-    public async Task<Answers.Done> CompactAsync(string name, CancellationToken cancellationToken) =>
-        new($"Files replaced by compaction: {await service.CompactAsync(name, cancellationToken)}.");
-
-    public async Task<Answers.Done> FoldAsync(string name, CancellationToken cancellationToken)
+    public async Task<Answers.Done> CompactAsync(string name, Caller caller, CancellationToken cancellationToken)
     {
+        caller.Demand(TableAction.Write, name);
+        return new($"Files replaced by compaction: {await service.CompactAsync(name, cancellationToken)}.");
+    }
+
+    public async Task<Answers.Done> FoldAsync(string name, Caller caller, CancellationToken cancellationToken)
+    {
+        caller.Demand(TableAction.Write, name);
         await service.FoldAsync(name, cancellationToken);
         return new($"The log of {name} was flushed.");
     }

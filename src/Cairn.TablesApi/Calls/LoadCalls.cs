@@ -4,6 +4,8 @@ using Cairn.Import.Files;
 using Cairn.Sql.Engine;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Service;
+using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Metrics;
 using Microsoft.AspNetCore.Http;
@@ -12,7 +14,7 @@ namespace Cairn.TablesApi.Calls;
 
 /// <summary>Loads files. A file is put on the local disk first, because it is read more than once.</summary>
 /// <remarks>Of a long JSON file only the start goes there. The rest is read as it arrives, which takes a third less time.</remarks>
-internal sealed class LoadCalls(FileImport import, SqlEngine engine, TableMetrics metrics)
+internal sealed class LoadCalls(TableService service, FileImport import, SqlEngine engine, TableMetrics metrics)
 {
     // The encoding of a longer JSON file is chosen by this much.
     private const long StartBytes = 16 << 20;
@@ -23,9 +25,11 @@ internal sealed class LoadCalls(FileImport import, SqlEngine engine, TableMetric
     private int _loads;
 
     public async Task<Answers.Loaded> LoadAsync(
-        string table, HttpRequest request, ImportOptions options, CancellationToken cancellationToken)
+        string table, HttpRequest request, ImportOptions options, Caller caller, CancellationToken cancellationToken)
     {
         table = TableName.Parse(table).ToString();
+        caller.DemandUnsignedBody();
+        await new WriteTarget(table, caller).AuthorizeAsync(service, cancellationToken);
         if (request.ContentType?.StartsWith("multipart/", StringComparison.OrdinalIgnoreCase) == true)
         {
             throw TableException.Invalid(

@@ -90,7 +90,7 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
             MaxAge = query.MaxAgeSeconds is >= 0 and <= MaxAgeSeconds
                 ? TimeSpan.FromSeconds(query.MaxAgeSeconds)
                 : throw TableException.Invalid($"max_age_seconds is 0 to {MaxAgeSeconds}."),
-            MayChange = caller.May(TableRight.Write),
+            MayChange = caller.May(TablePermission.Write, TablePermission.EveryTable),
         };
     }
 

@@ -1,3 +1,4 @@
+using Cairn.Http.Errors;
 using Cairn.Tables;
 using Cairn.TablesApi.Access;
 using Microsoft.AspNetCore.Http;
@@ -18,6 +19,7 @@ internal sealed record Refusal(int Status, string Message, int? Position = null)
         {
             TableException known => new(StatusOf(known.Error), known.Message, known.Position),
             NotSignedInException => new(StatusCodes.Status401Unauthorized, failure.Message),
+            S3Exception store => new(store.Error.Status, store.Error.Message),
             BadHttpRequestException bad => new(bad.StatusCode, bad.Message),
             OutOfMemoryException => new(
                 StatusCodes.Status503ServiceUnavailable, "The node ran out of memory. Send less data at a time, or add memory."),

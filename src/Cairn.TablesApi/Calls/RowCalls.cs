@@ -1,9 +1,11 @@
 using System.Diagnostics;
 using System.Globalization;
 using Cairn.Tables;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Service;
 using Cairn.Tables.Writing;
+using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Metrics;
 using Microsoft.AspNetCore.Http;
@@ -28,9 +30,10 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
                 : throw TableException.Invalid($"Send both {ProducerHeader} (a name) and {SequenceHeader} (a counter that starts at 1).");
     }
 
-    public async Task<Answers.Written> WriteAsync(string? table, RowInput row, ProducerBatch? producer, CancellationToken cancellationToken)
+    public async Task<Answers.Written> WriteAsync(
+        WriteTarget target, RowInput row, ProducerBatch? producer, CancellationToken cancellationToken)
     {
-        WriteReceipt receipt = await CountAsync(Given.Table(table), [row], producer, cancellationToken);
+        WriteReceipt receipt = await CountAsync(target, [row], producer, cancellationToken);
         return receipt.Refused is [var refused, ..]
             ? throw TableException.Invalid(refused.Message)
             : new(true, receipt.IsRepeat ? Repeat : "The row was written.", nodeId, receipt.Ids is [{ } id] ? id : "",
@@ -38,14 +41,14 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
     }
 
     /// <summary>Writes the records that can be read, and names each of the others by its index.</summary>
-    /// <param name="table">Null or empty: the default table.</param>
+    /// <param name="target">The table and the caller.</param>
     /// <param name="records">In the form of their protocol.</param>
     /// <param name="read">Throws a TableException for a record that it cannot read.</param>
     /// <param name="producer">Null if the caller does not number its batches.</param>
     /// <param name="firstIndex">The index of the first record in messages.</param>
     /// <param name="cancellationToken">The rows may or may not be written.</param>
     public async Task<Answers.BatchWritten> WriteAsync<T>(
-        string? table, IReadOnlyList<T> records, Func<T, RowInput> read, ProducerBatch? producer, long firstIndex,
+        WriteTarget target, IReadOnlyList<T> records, Func<T, RowInput> read, ProducerBatch? producer, long firstIndex,
         CancellationToken cancellationToken)
     {
         if (records.Count is 0 or > MaxRows)
@@ -73,7 +76,7 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
             throw TableException.Invalid($"No row was written. Row {first.Index}: {first.Message}");
         }
 
-        WriteReceipt receipt = rows.Count == 0 ? new([], [], []) : await CountAsync(Given.Table(table), rows, producer, cancellationToken);
+        WriteReceipt receipt = rows.Count == 0 ? new([], [], []) : await CountAsync(target, rows, producer, cancellationToken);
         string?[] ids = new string?[records.Count];
         for (int row = 0; row < receipt.Ids.Count; row++)
         {
@@ -92,15 +95,19 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
         string Describe(RowProblem problem) => $"record {firstIndex + problem.Index}: {problem.Message}";
     }
 
-    public async Task<Answers.Done> UpdateAsync(string? table, RowInput row, bool isPartial, CancellationToken cancellationToken)
+    public async Task<Answers.Done> UpdateAsync(
+        string? table, RowInput row, bool isPartial, Caller caller, CancellationToken cancellationToken)
     {
+        caller.Demand(TableAction.Write, Given.Table(table));
         Given.Text(row.Id, "id");
         await service.Changes.UpdateAsync(Given.Table(table), row, isPartial, cancellationToken);
         return new("The row was updated.", nodeId);
     }
 
-    public async Task<Answers.Deleted> DeleteAsync(string? table, IReadOnlyList<string>? ids, CancellationToken cancellationToken)
+    public async Task<Answers.Deleted> DeleteAsync(
+        string? table, IReadOnlyList<string>? ids, Caller caller, CancellationToken cancellationToken)
     {
+        caller.Demand(TableAction.Write, Given.Table(table));
         if (ids is not { Count: > 0 and <= MaxRows } || ids.Any(string.IsNullOrEmpty))
         {
             throw TableException.Invalid($"Specify 1 to {MaxRows} non-empty ids.");
@@ -111,14 +118,15 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
     }
 
     private async Task<WriteReceipt> CountAsync(
-        string table, List<RowInput> rows, ProducerBatch? producer, CancellationToken cancellationToken)
+        WriteTarget target, List<RowInput> rows, ProducerBatch? producer, CancellationToken cancellationToken)
     {
         long start = Stopwatch.GetTimestamp();
         (int count, long sizeBytes, bool isSuccess) = (0, 0, false);
         metrics.AddPending(rows.Count);
         try
         {
-            WriteReceipt receipt = await service.Writes.WriteAsync(table, rows, producer, cancellationToken);
+            await target.AuthorizeAsync(service, cancellationToken);
+            WriteReceipt receipt = await service.Writes.WriteAsync(target.Table, rows, producer, cancellationToken);
             isSuccess = receipt.Refused.Count < rows.Count;
             for (int row = 0; row < rows.Count && !receipt.IsRepeat; row++)
             {
@@ -130,7 +138,7 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
         finally
         {
             metrics.AddPending(-rows.Count);
-            metrics.CountWrite(table, isSuccess, count, sizeBytes, Stopwatch.GetElapsedTime(start));
+            metrics.CountWrite(target.Table, isSuccess, count, sizeBytes, Stopwatch.GetElapsedTime(start));
         }
     }
 }

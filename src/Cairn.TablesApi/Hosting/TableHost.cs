@@ -2,6 +2,7 @@ using Cairn.Client.S3;
 using Cairn.Http.Hosting;
 using Cairn.Http.Tables;
 using Cairn.Import.Files;
+using Cairn.Objects.Store;
 using Cairn.Primitives.Jobs;
 using Cairn.Primitives.Memory;
 using Cairn.Sql.Engine;
@@ -70,6 +71,10 @@ public sealed class TableHost : IAsyncDisposable
             Jobs = parts.Store?.Jobs.All ?? new JobList(TimeProvider.System, logger),
             WriterBytes = _engine.WriterBytes,
             AllowWiderTablesAsync = (subject, token) => parts.Store?.Documents.AllowWiderSettingsAsync(subject, token) ?? default,
+            AllowSqlDefinitionsAsync = async (subject, token) =>
+                parts.Store is { } store && await store.RequireAsync(StoreFeature.SqlDefinitions, token) is { } obstacle
+                    ? $"Not every node can read {subject} yet. {obstacle}"
+                    : null,
         });
         service.Events.Folded += metrics.CountFold;
         service.Events.Noted += sentence => Log.Noted(logger, sentence);
@@ -81,7 +86,7 @@ public sealed class TableHost : IAsyncDisposable
         _calls = new TableCalls(service, Store, _model, new NodeHealth(service) { Obstacle = FindObstacle(parts.Memory.Limit) }, metrics)
         {
             Gate = new Gate(_model, _secret, Store, TimeProvider.System),
-            Loads = new LoadCalls(new FileImport(service, _engine), _engine, metrics),
+            Loads = new LoadCalls(service, new FileImport(service, _engine), _engine, metrics),
             Logger = logger,
             StoreAddress = _model.Store?.Endpoint ?? parts.StoreAddress,
         };
@@ -93,7 +98,8 @@ public sealed class TableHost : IAsyncDisposable
     public TableRoutes Routes => new(
         RestEndpoint.FindRight,
         (context, request) => _rest.HandleAsync(context, _client is null ? request : request with { StoreAddress = null }),
-        audit => _calls.Audit = audit)
+        audit => _calls.Audit = audit,
+        users => _calls.Gate.Users = users)
     {
         FindProblemAsync = async () => await _calls.Health.FindProblemAsync() == "unreachable"
             ? "The tables bucket cannot be read, so all requests for tables fail. See this node's log for the cause."
@@ -104,6 +110,8 @@ public sealed class TableHost : IAsyncDisposable
     public Task<bool> Started { get; private set; } = Task.FromResult(false);
 
     public string NodeId => _model.Tables.NodeId;
+
+    public IEnumerable<string> RestAddresses => Ports.Rest?.Addresses ?? [];
 
     internal TablePorts Ports { get; }
 

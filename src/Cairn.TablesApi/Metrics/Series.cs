@@ -30,6 +30,23 @@ internal sealed class Series(string name, MetricKind kind, string help, params s
         Interlocked.Increment(ref cells[1 + DurationBounds.Find(duration)]);
     }
 
+    /// <summary>Returns a copy in which all values of one label are added up under a single value.</summary>
+    public Series Merge(string label, string value)
+    {
+        Series merged = new(Family.Name, kind, Family.Help, labels);
+        int place = Array.IndexOf(labels, label);
+        foreach (((string first, string second, string third), long[] cells) in _cells)
+        {
+            long[] sums = merged.CellsOf((place == 0 ? value : first, place == 1 ? value : second, place == 2 ? value : third));
+            for (int index = 0; index < cells.Length; index++)
+            {
+                sums[index] += cells[index];
+            }
+        }
+
+        return merged;
+    }
+
     public void Write(MetricWriter writer)
     {
         writer.Begin(Family);

@@ -51,6 +51,8 @@ internal sealed class TableMetrics
 
     public IReadOnlyList<Series> All => _all;
 
+    public IEnumerable<Series> WithoutTableNames => _all.Select(series => series.Merge("table", OtherTables));
+
     public TimeSpan Uptime => Stopwatch.GetElapsedTime(_start);
 
     public long PendingRows => Volatile.Read(ref _pendingRows);

@@ -1,8 +1,6 @@
 using System.Net;
 using System.Text;
-using System.Text.Json.Nodes;
 using Cairn.Http.Tables;
-using Cairn.Tables;
 using Cairn.Tables.IcebergRest;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
@@ -57,31 +55,10 @@ internal static class CatalogRoutes
         },
         refusal.Status));
 
-    private static Caller SignIn(Gate gate, HttpRequest request, string? id, string? secret)
-    {
-        string header = request.Headers.Authorization.ToString();
-        byte[] bytes = new byte[header.Length];
-        return header.StartsWith("Basic ", StringComparison.Ordinal) && Convert.TryFromBase64String(header[6..], bytes, out int length)
-            && Encoding.UTF8.GetString(bytes, 0, length).Split(':', 2) is [string user, string password]
+    private static Caller SignIn(Gate gate, HttpRequest request, string? id, string? secret) =>
+        Gate.ReadBasic(request.Headers.Authorization) is var (user, password)
             ? gate.SignIn(WebUtility.UrlDecode(user), WebUtility.UrlDecode(password))
             : gate.SignIn(id, secret);
-    }
-
-    /// <summary>Writers may make a table, so a commit that does may hold anything.</summary>
-    private static bool ChangesMoreThanRows(ReadOnlyMemory<byte> body)
-    {
-        try
-        {
-            JsonNode? commit = JsonNode.Parse(body.Span);
-            return commit?["requirements"]?.AsArray().Any(requirement => (string?)requirement?["type"] == "assert-create") != true
-                && commit?["updates"]?.AsArray().Any(update => (string?)update?["action"] is not
-                    ("add-snapshot" or "set-snapshot-ref" or "set-properties" or "set-statistics" or "set-partition-statistics")) == true;
-        }
-        catch (Exception failure) when (JsonText.IsMalformed(failure))
-        {
-            return !body.IsEmpty;
-        }
-    }
 
     private static async Task ForwardAsync(RestCall call, string pattern)
     {
@@ -90,19 +67,20 @@ internal static class CatalogRoutes
             pattern == "{path}" ? call.Values : [.. pattern.Split('/').Select(step => step[0] == '{' ? values.Dequeue() : step)];
         HttpRequest request = call.Http.Request;
         ReadOnlyMemory<byte> body = await call.ReadBodyAsync();
-        if (!call.Caller.May(TableRight.Manage) && path is [_, _, "tables", _] && ChangesMoreThanRows(body))
-        {
-            throw new TableException(
-                TableError.Forbidden, "To change columns or remove snapshots, use a key that has permission to manage tables.");
-        }
-
+        bool wantsCredentials = path is [_, _, "tables", _, "credentials"]
+            || request.Headers.GetCommaSeparatedValues("X-Iceberg-Access-Delegation").Contains("vended-credentials");
+        CredentialVendor? vendor = wantsCredentials && request.Method != "HEAD" ? call.Tables.Gate.FindVendor(call.Caller) : null;
         CatalogAnswer answer = await call.Tables.Service.Iceberg.AnswerAsync(
             new CatalogRequest(
                 request.Method,
                 path,
                 request.Query.ToDictionary(parameter => parameter.Key, parameter => parameter.Value.ToString()),
                 body,
-                call.StoreAddress?.GetLeftPart(UriPartial.Authority) is { } address ? address + "/" : null),
+                call.StoreAddress?.GetLeftPart(UriPartial.Authority) is { } address ? address + "/" : null)
+            {
+                Access = call.Caller.Access,
+                VendAsync = vendor is null ? null : (locations, isWritable) => vendor(locations, isWritable, call.Cancellation),
+            },
             call.Cancellation);
         await call.AnswerAsync(answer.Body, RestJson.ContentType, answer.Status);
     }

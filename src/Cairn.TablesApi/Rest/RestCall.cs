@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Unicode;
 using Cairn.Tables;
@@ -51,6 +52,11 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
             int count = await Http.Request.Body.ReadAsync(bytes.AsMemory(filled), Cancellation);
             if (count == 0)
             {
+                if (Caller.User?.BodyHash is { } signed && !SHA256.HashData(bytes.AsSpan(0, filled)).AsSpan().SequenceEqual(signed))
+                {
+                    throw TableException.Invalid("The body does not match the signed hash in x-amz-content-sha256.");
+                }
+
                 return bytes.AsMemory(0, filled);
             }
 

@@ -11,7 +11,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Cairn.TablesApi.Rest;
 
-/// <summary>Serves the REST routes: on their own port to keys and tokens, and on the store's ports to its users.</summary>
+/// <summary>Serves the REST routes, on their own port and on the ports of the store.</summary>
 /// <remarks>
 /// Invariants: the body is not read before the caller is admitted. No answer has a CORS header, so no page of another origin reads one.
 /// Failure: an error document, or a broken connection when the answer has begun.
@@ -45,7 +45,7 @@ internal sealed class RestEndpoint(TableCalls tables)
         bool Has(string start) => target.StartsWith(start, StringComparison.Ordinal);
     }
 
-    /// <summary>Answers a user whom the store has authorised for the right that FindRight named.</summary>
+    /// <summary>Serves a user whom the store has authenticated on one of its own ports.</summary>
     public Task HandleAsync(HttpContext context, TableRequest request) =>
         ServeAsync(context, request.IsCatalog ? RouteTable.Catalog : RouteTable.Rows, request.Path, request);
 
@@ -89,7 +89,12 @@ internal sealed class RestEndpoint(TableCalls tables)
         {
             caller = route is null ? throw Unknown(context, routes, path)
                 : user is null ? await tables.Gate.AdmitAsync(context.Request, route.Operation)
-                : new Caller("user " + user.User, user.May);
+                : Caller.Of(user.User);
+            if (user is not null)
+            {
+                Rights.Demand(caller, route.Operation);
+            }
+
             tables.Health.DemandStarted(route.Operation);
             if (routes == RouteTable.Rows && context.Request.QueryString.HasValue && route.Method != "GET"
                 && context.Request.Query.Keys.Except(route.Parameters).FirstOrDefault(name => name != "api_key") is { } unknown)

@@ -36,29 +36,32 @@ internal static class RouteTable
         Json<Requests.Update, Answers.Done>("PUT", "data/{table}/{id}", Operation.UpdateData, "Updates a row.", RowRoutes.UpdateAsync),
         Json<Requests.Update, Answers.Done>("PUT", "data", Operation.UpdateData, "Updates a row.", RowRoutes.UpdateAsync),
         Plain("DELETE", "data/{table}/{id}", Operation.DeleteData, "Deletes the rows with this id.",
-            call => call.Tables.Rows.DeleteAsync(call.Values[0], [call.Values[1]], call.Cancellation)),
+            call => call.Tables.Rows.DeleteAsync(call.Values[0], [call.Values[1]], call.Caller, call.Cancellation)),
         Json<Requests.Delete, Answers.Deleted>("DELETE", "data", Operation.DeleteData, "Deletes the rows with these ids.",
-            (call, request) => call.Tables.Rows.DeleteAsync(request.Table, request.Ids, call.Cancellation)),
+            (call, request) => call.Tables.Rows.DeleteAsync(request.Table, request.Ids, call.Caller, call.Cancellation)),
         Plain("GET", "tables", Operation.ListTables, "Lists tables.",
-            call => call.Tables.Definitions.ListAsync(call.Query("pattern"), call.Cancellation)) with { Parameters = ["pattern"] },
+            call => call.Tables.Definitions.ListAsync(call.Query("pattern"), call.Caller, call.Cancellation))
+            with { Parameters = ["pattern"] },
         Json<Requests.CreateTable, Answers.Done>("POST", "tables", Operation.CreateTable, "Creates a table.",
-            (call, request) => call.Tables.Definitions.CreateAsync(request, call.Cancellation)),
+            (call, request) => call.Tables.Definitions.CreateAsync(request, call.Caller, call.Cancellation)),
         Plain("GET", "tables/{table}", Operation.GetTable, "Describes a table.",
-            call => call.Tables.Definitions.DescribeAsync(call.Values[0], call.Cancellation)),
+            call => call.Tables.Definitions.DescribeAsync(call.Values[0], call.Caller, call.Cancellation)),
         Plain("DELETE", "tables/{table}", Operation.DeleteTable, "Drops a table.",
-            call => call.Tables.Definitions.DropAsync(call.Values[0], call.Flag("if_exists"), call.Flag("cascade"), call.Cancellation))
+            call => call.Tables.Definitions.DropAsync(
+                call.Values[0], call.Flag("if_exists"), call.Flag("cascade"), call.Caller, call.Cancellation))
             with { Parameters = ["if_exists", "cascade"] },
         Json<Requests.AlterTable, Answers.Done>("POST", "tables/{table}/schema", Operation.AlterTable, "Changes columns.",
-            (call, request) => call.Tables.Definitions.AlterAsync(call.Values[0], request, call.Cancellation)),
+            (call, request) => call.Tables.Definitions.AlterAsync(call.Values[0], request, call.Caller, call.Cancellation)),
         Json<TableConfig, Answers.Done>("PUT", "tables/{table}/config", Operation.ConfigureTable, "Changes the given table settings.",
-            (call, request) => call.Tables.Definitions.ConfigureAsync(call.Values[0], request, call.Cancellation)),
+            (call, request) => call.Tables.Definitions.ConfigureAsync(call.Values[0], request, call.Caller, call.Cancellation)),
         Plain("POST", "tables/{table}/load", Operation.LoadFile, "Loads the request body: CSV, TSV, JSON, JSON lines, Excel or Parquet.",
-            call => call.Tables.Loads.LoadAsync(call.Values[0], call.Http.Request, ImportOptions.Parse(call.Query), call.Cancellation))
+            call => call.Tables.Loads.LoadAsync(
+                call.Values[0], call.Http.Request, ImportOptions.Parse(call.Query), call.Caller, call.Cancellation))
             with { Parameters = ImportFlags.Parameters },
         Plain("POST", "tables/{table}/compact", Operation.FoldTable, "Merges small files now.",
-            call => call.Tables.Definitions.CompactAsync(call.Values[0], call.Cancellation)),
+            call => call.Tables.Definitions.CompactAsync(call.Values[0], call.Caller, call.Cancellation)),
         Plain("POST", "tables/{table}/fold", Operation.FoldTable, "Flushes the log to Parquet now.",
-            call => call.Tables.Definitions.FoldAsync(call.Values[0], call.Cancellation)),
+            call => call.Tables.Definitions.FoldAsync(call.Values[0], call.Caller, call.Cancellation)),
         Json<Requests.BackUp, Answers.BackedUp>("POST", "metadata/backup", Operation.BackupMetadata, "Backs up the catalog.",
             (call, _) => call.Tables.Backups.BackUpAsync(call.Cancellation)),
         Json<Requests.Restore, Answers.Restored>("POST", "metadata/restore", Operation.RestoreMetadata, "Restores the catalog.",

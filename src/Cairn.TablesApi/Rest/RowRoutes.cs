@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Cairn.Tables;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 using Cairn.TablesApi.Calls;
@@ -20,14 +21,15 @@ internal static class RowRoutes
         }
 
         ProducerBatch? producer = RowCalls.ReadProducer(call.Http.Request.Headers);
-        return call.Tables.Rows.WriteAsync(request.Table, Read(request.Data ?? request), producer, call.Cancellation);
+        return call.Tables.Rows.WriteAsync(new(request.Table, call.Caller), Read(request.Data ?? request), producer, call.Cancellation);
     }
 
     public static async Task WriteBatchAsync(RestCall call)
     {
         Requests.WriteBatch request = await call.ReadAsync<Requests.WriteBatch>();
         Answers.BatchWritten written = await call.Tables.Rows.WriteAsync(
-            request.Table, request.Records ?? [], Read, RowCalls.ReadProducer(call.Http.Request.Headers), firstIndex: 0, call.Cancellation);
+            new(request.Table, call.Caller), request.Records ?? [], Read, RowCalls.ReadProducer(call.Http.Request.Headers),
+            firstIndex: 0, call.Cancellation);
         await (written.RecordsCount > 0
             ? call.AnswerAsync(written)
             : call.AnswerAsync(
@@ -35,11 +37,15 @@ internal static class RowRoutes
                     StatusCodes.Status400BadRequest));
     }
 
-    public static async Task GetAsync(RestCall call) => await call.AnswerAsync(
-        await call.Tables.Service.Changes.FindAsync(call.Values[0], call.Values[1], call.Cancellation)
-            ?? throw new TableException(TableError.NotFound, $"The table {call.Values[0]} has no row with the id {call.Values[1]}."),
-        RestJson.ContentType,
-        StatusCodes.Status200OK);
+    public static async Task GetAsync(RestCall call)
+    {
+        call.Caller.Demand(TableAction.Read, call.Values[0]);
+        await call.AnswerAsync(
+            await call.Tables.Service.Changes.FindAsync(call.Values[0], call.Values[1], call.Cancellation)
+                ?? throw new TableException(TableError.NotFound, $"The table {call.Values[0]} has no row with the id {call.Values[1]}."),
+            RestJson.ContentType,
+            StatusCodes.Status200OK);
+    }
 
     public static Task<Answers.Done> UpdateAsync(RestCall call, Requests.Update request)
     {
@@ -51,7 +57,7 @@ internal static class RowRoutes
                 : throw TableException.Invalid("The table or id in the body does not match the path.");
         }
 
-        return call.Tables.Rows.UpdateAsync(request.Table, row, request.Partial, call.Cancellation);
+        return call.Tables.Rows.UpdateAsync(request.Table, row, request.Partial, call.Caller, call.Cancellation);
     }
 
     private static bool IsGiven(JsonElement value) => value.ValueKind is not (JsonValueKind.Undefined or JsonValueKind.Null);

@@ -108,6 +108,7 @@ internal sealed class CallGuard(TableCalls calls) : Interceptor
         try
         {
             call.Caller = await calls.Gate.AdmitAsync(http.Request, call.Operation);
+            call.Caller.DemandUnsignedBody();
             calls.Health.DemandStarted(call.Operation);
             if (call.Operation == Operation.HealthCheck)
             {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Cairn.Tables;
+using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Rpc.Contract;
@@ -14,7 +15,7 @@ namespace Cairn.TablesApi.Rpc;
 /// batch is full, and while the table's log is: HTTP/2 then slows the client down.
 /// Invariant: records are written in the order of the stream, so after a failure the client knows where to go on.
 /// </remarks>
-internal sealed class IncomingStream(RowCalls rows, Metadata trailers, CancellationToken cancellation)
+internal sealed class IncomingStream(RowCalls rows, Caller caller, Metadata trailers, CancellationToken cancellation)
 {
     private const string HandledTrailer = "cairn-handled";
     private const string UncertainTrailer = "cairn-uncertain";
@@ -116,6 +117,7 @@ internal sealed class IncomingStream(RowCalls rows, Metadata trailers, Cancellat
     {
         foreach (DataRecord[] batch in records.Chunk(RowCalls.MaxRows))
         {
+            await Gate.RefreshAsync(caller);
             Answers.BatchWritten written = await WritePatientlyAsync(table, batch);
             _handled += batch.Length;
             _answer.RecordsCount += written.RecordsCount;
@@ -129,7 +131,7 @@ internal sealed class IncomingStream(RowCalls rows, Metadata trailers, Cancellat
         {
             try
             {
-                return await rows.WriteAsync(table, batch, RecordCodec.Read, producer: null, _handled, cancellation);
+                return await rows.WriteAsync(new(table, caller), batch, RecordCodec.Read, producer: null, _handled, cancellation);
             }
             catch (TableException failure) when (failure.Error == TableError.Busy && waits < MaxWaits)
             {

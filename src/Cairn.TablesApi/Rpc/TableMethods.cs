@@ -13,8 +13,8 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
     public override async Task<WriteDataResponse> WriteData(WriteDataRequest request, ServerCallContext context)
     {
         Answers.Written written = await calls.Rows.WriteAsync(
-            request.Table, RecordCodec.Read(request.Data), RowCalls.ReadProducer(context.GetHttpContext().Request.Headers),
-            context.CancellationToken);
+            new(request.Table, CallGuard.CallerOf(context)), RecordCodec.Read(request.Data),
+            RowCalls.ReadProducer(context.GetHttpContext().Request.Headers), context.CancellationToken);
         string message = string.Join(' ', (written.Warnings ?? []).Prepend(written.Message));
         return new() { Success = true, Message = message, NodeId = written.NodeId, Id = written.Id };
     }
@@ -30,20 +30,23 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
     public override async Task<UpdateDataResponse> UpdateData(UpdateDataRequest request, ServerCallContext context)
     {
         Answers.Done done = await calls.Rows.UpdateAsync(
-            request.Table, RecordCodec.Read(request.Id, request.Timestamp, request.Payload), isPartial: false, context.CancellationToken);
+            request.Table, RecordCodec.Read(request.Id, request.Timestamp, request.Payload), isPartial: false,
+            CallGuard.CallerOf(context), context.CancellationToken);
         return new() { Success = true, Message = done.Message, NodeId = done.NodeId };
     }
 
     public override async Task<DeleteDataResponse> DeleteData(DeleteDataRequest request, ServerCallContext context)
     {
-        Answers.Deleted deleted = await calls.Rows.DeleteAsync(request.Table, [request.Id], context.CancellationToken);
+        Answers.Deleted deleted =
+            await calls.Rows.DeleteAsync(request.Table, [request.Id], CallGuard.CallerOf(context), context.CancellationToken);
         return new() { Success = true, Message = deleted.Message, DeletedCount = int.CreateSaturating(deleted.DeletedCount) };
     }
 
     public override Task<StreamWriteResponse> StreamWrite(
         IAsyncStreamReader<StreamWriteRequest> requestStream, ServerCallContext context) =>
         RowCalls.ReadProducer(context.GetHttpContext().Request.Headers) is null
-            ? new IncomingStream(calls.Rows, context.ResponseTrailers, context.CancellationToken).WriteAsync(requestStream)
+            ? new IncomingStream(calls.Rows, CallGuard.CallerOf(context), context.ResponseTrailers, context.CancellationToken)
+                .WriteAsync(requestStream)
             : throw TableException.Invalid(
                 "Streams do not support numbered batches (a producer name and sequence number). Use WriteData or the REST batch route.");
 
@@ -55,23 +58,28 @@ internal sealed class TableMethods(TableCalls calls) : MinIODBService.MinIODBSer
     {
         Answers.Done done = await calls.Definitions.CreateAsync(
             new() { TableName = request.TableName, Config = Read(request.Config), IfNotExists = request.IfNotExists },
+            CallGuard.CallerOf(context),
             context.CancellationToken);
         return new() { Success = true, Message = done.Message };
     }
 
     public override async Task<ListTablesResponse> ListTables(ListTablesRequest request, ServerCallContext context)
     {
-        Answers.TableList list = await calls.Definitions.ListAsync(request.Pattern, context.CancellationToken);
+        Answers.TableList list = await calls.Definitions.ListAsync(request.Pattern, CallGuard.CallerOf(context), context.CancellationToken);
         return new() { Tables = { list.Tables.Select(Render) }, Total = list.Total };
     }
 
-    public override async Task<GetTableResponse> GetTable(GetTableRequest request, ServerCallContext context) =>
-        new() { TableInfo = Render((await calls.Definitions.DescribeAsync(request.TableName, context.CancellationToken)).TableInfo) };
+    public override async Task<GetTableResponse> GetTable(GetTableRequest request, ServerCallContext context)
+    {
+        Answers.OneTable table =
+            await calls.Definitions.DescribeAsync(request.TableName, CallGuard.CallerOf(context), context.CancellationToken);
+        return new() { TableInfo = Render(table.TableInfo) };
+    }
 
     public override async Task<DeleteTableResponse> DeleteTable(DeleteTableRequest request, ServerCallContext context)
     {
-        Answers.Dropped dropped =
-            await calls.Definitions.DropAsync(request.TableName, request.IfExists, request.Cascade, context.CancellationToken);
+        Answers.Dropped dropped = await calls.Definitions.DropAsync(
+            request.TableName, request.IfExists, request.Cascade, CallGuard.CallerOf(context), context.CancellationToken);
         return new() { Success = true, Message = dropped.Message, FilesDeleted = dropped.FilesDeleted };
     }
 

@@ -24,6 +24,7 @@ public sealed class PeerTests
     [InlineData("opentofu.py")]
     [InlineData("proxy.py")]
     [InlineData("pull.py")]
+    [InlineData("vended.py")]
     public async Task A_session_with_a_peer_succeeds(string script) => Assert.Equal("ok", (await RunAsync(script)).Trim());
 
     private static async Task<string> RunAsync(string script, params string[] arguments)

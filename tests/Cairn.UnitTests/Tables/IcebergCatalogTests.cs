@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.Server.Composition;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.IcebergRest;
 using Cairn.Tables.Maintenance;
@@ -297,7 +298,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
             path.Split('?')[0].Split('/'),
             path.Split('?')[1..].Select(pair => pair.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]),
             Encoding.UTF8.GetBytes(body.Replace('\'', '"')),
-            null),
+            null) { Access = TableAccess.Full },
         Cancellation);
 
     private async Task<string> ExpectAsync(string outcome, string method, string path, string body = "")

@@ -101,11 +101,11 @@ internal static class SessionOperations
     private static string[] FindActions(S3Call request, Account account) =>
     [
         .. AdminTable.Rows
-            .Concat(TableOperations.Rows)
             .Where(row => (account.IsStore || row.IsOfAccount) && !row.IsAuthorizedByObject)
             .Select(row => row.Action)
             .Concat(ServiceActions)
             .Distinct()
             .Where(action => request.MaySee(action)),
+        .. TableOperations.FindActions(request),
     ];
 }

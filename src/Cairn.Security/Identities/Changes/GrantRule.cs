@@ -12,7 +12,7 @@ namespace Cairn.Security.Identities.Changes;
 /// </remarks>
 internal static class GrantRule
 {
-    public static IdentityProblem? Check(Signer author, IdentityDirectory before, IdentityDirectory after, DateTimeOffset now)
+    public static IdentityProblem? Check(Grantor author, IdentityDirectory before, IdentityDirectory after, DateTimeOffset now)
     {
         foreach ((string name, UserRecord user) in after.State.Users)
         {
@@ -82,14 +82,14 @@ internal static class GrantRule
 
     /// <summary>What the author lacks to give a user what it has after a change, and to lift what denied it something before.</summary>
     private static string? FindMissing(
-        Signer author,
+        Grantor author,
         (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) had,
         (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) has,
         bool isRevived) =>
         FindMissing(author, isRevived ? has.Policies : Except(has, had), PolicyEffect.Allow)
             ?? FindMissing(author, Except(had, has), PolicyEffect.Deny);
 
-    private static string? FindMissing(Signer author, IdentityDirectory before, IdentityDirectory after, AccessKeyRecord key)
+    private static string? FindMissing(Grantor author, IdentityDirectory before, IdentityDirectory after, AccessKeyRecord key)
     {
         if (key.Owner.Length == 0)
         {
@@ -110,10 +110,11 @@ internal static class GrantRule
             PolicyEffect.Allow);
     }
 
-    private static string? FindMissing(Signer author, IEnumerable<PolicyDocument> policies, PolicyEffect effect) => policies
+    private static string? FindMissing(Grantor author, IEnumerable<PolicyDocument> policies, PolicyEffect effect) => policies
         .SelectMany(policy => policy.Statements)
         .Where(statement => statement.Effect == effect && statement.Actions.Count > 0)
-        .Select(statement => RightsCoverage.FindMissing(author.Policies, statement, author.Identity.Kind == IdentityKind.Root))
+        .Select(statement =>
+            RightsCoverage.FindMissing(author.Policies, statement, author.Identity.Kind == IdentityKind.Root, author.ClosedBucket))
         .FirstOrDefault(missing => missing is not null);
 
     /// <summary>Policies that the others do not have, or have with another text.</summary>

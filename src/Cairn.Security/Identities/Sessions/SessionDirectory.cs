@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using Cairn.Security.Policies;
+using Cairn.Security.Policies.Documents;
 
 namespace Cairn.Security.Identities.Sessions;
 
@@ -71,7 +72,7 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
     private static bool IsSame(string? known, string token) => CryptographicOperations.FixedTimeEquals(
         MemoryMarshal.AsBytes(known.AsSpan()), MemoryMarshal.AsBytes(token.AsSpan()));
 
-    private Signer? FindParent(string accessKey, Signer? root, DateTimeOffset now) =>
+    public Signer? FindParent(string accessKey, Signer? root, DateTimeOffset now) =>
         accessKey == root?.Credential.AccessKey ? root : identities.FindSigner(accessKey, now);
 
     private Signer? MakeSigner(Credential credential, SessionRecord record, Signer? root, DateTimeOffset now)
@@ -92,16 +93,21 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
     {
         byte[] proof = SessionCodec.ProveParent(identities.SessionKey!, credential.AccessKey, parent.Credential.SecretKey);
         if (!CryptographicOperations.FixedTimeEquals(proof, record.ParentProof)
-            || (record.Policy is not null && parent.Policies?.Session is not null))
+            || (record is { Policy: not null, IsVended: false } && parent.Policies?.Session is not null))
         {
             // Since the keys were issued, the parent's key got another secret, or a policy of its own: both cannot limit one session.
             return null;
         }
 
-        CallerPolicies? policies = record.Policy is null
-            ? parent.Policies
-            : new CallerPolicies(parent.Policies?.Identity ?? [], IdentityDirectory.ReadLimit(record.Policy));
+        CallerPolicies? policies = record.Policy is null ? parent.Policies : Combine(parent.Policies?.Identity ?? [], record);
         return new Signer(credential, parent.Identity with { Session = OriginOf(record) }, policies);
+    }
+
+    /// <summary>Vended credentials keep the user's own policies, so that their Deny statements still apply.</summary>
+    private static CallerPolicies Combine(IReadOnlyList<PolicyDocument> own, SessionRecord record)
+    {
+        PolicyDocument? limit = record.Policy is null ? null : IdentityDirectory.ReadLimit(record.Policy);
+        return new CallerPolicies(record.IsVended && limit is not null ? [.. own, limit] : own, limit);
     }
 
     private static SessionOrigin OriginOf(SessionRecord record) =>
@@ -116,7 +122,5 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
             Claims = user.Claims,
             Session = OriginOf(record),
         },
-        new CallerPolicies(
-            identities.FindPolicies(user.Policies, user.Groups.Where(identities.State.Groups.ContainsKey)),
-            record.Policy is null ? null : IdentityDirectory.ReadLimit(record.Policy)));
+        Combine(identities.FindPolicies(user.Policies, user.Groups.Where(identities.State.Groups.ContainsKey)), record));
 }

@@ -29,6 +29,9 @@ public sealed class SessionIssuer
 
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
+    private const string VendedName = "table-files";
+    private const string ApiKeyProvider = "tables-api-key";
+
     private readonly IdentityStore _identities;
     private readonly StoreEnvironment _environment;
 
@@ -109,6 +112,66 @@ public sealed class SessionIssuer
         return await IssueAsync(request, (_, _) => new SessionRecord { User = known }, rootAlone: null, cancellationToken);
     }
 
+    /// <summary>Issues credentials with exactly the permissions of a policy that the store wrote for an authorized caller.</summary>
+    /// <remarks>They end when the caller's own access key or session does, and after an hour at the latest.</remarks>
+    /// <param name="caller">The user, or null for the holder of an API key of the tables.</param>
+    /// <param name="name">Identifies the holder of an API key in the audit log.</param>
+    /// <param name="policy">The permissions to grant.</param>
+    /// <param name="cancellationToken">Cancels the request.</param>
+    public async Task<(SessionKeys? Keys, IdentityProblem? Problem)> VendAsync(
+        Signer? caller, string name, string policy, CancellationToken cancellationToken)
+    {
+        (IdentityDirectory? directory, IdentityProblem? problem) = await _identities.LoadWithSessionKeyAsync(cancellationToken);
+        problem ??= IdentityRules.CheckPolicy("", PolicyKind.Session, policy);
+        if (problem is not null || directory?.SessionKey is not { } sessionKey)
+        {
+            return (null, problem);
+        }
+
+        if (FindOrigin(caller, name, directory) is not ({ } origin, var parent))
+        {
+            return (null, IdentityStore.SignerGone);
+        }
+
+        DateTimeOffset now = DateTimeOffset.FromUnixTimeSeconds(_identities.Now.ToUnixTimeSeconds());
+        string accessKey = DrawAccessKey();
+        SessionRecord record = origin with
+        {
+            Name = VendedName,
+            Started = now,
+            Expires = origin.Expires < now + UsualDuration ? origin.Expires : now + UsualDuration,
+            Policy = policy,
+            IsVended = true,
+            IsOfConsole = false,
+            ParentProof = parent is null ? null : SessionCodec.ProveParent(sessionKey, accessKey, parent.SecretKey),
+        };
+        return await SealAsync(directory, accessKey, record, cancellationToken);
+    }
+
+    /// <summary>Returns what vended credentials inherit from the caller, and the long-term key that they depend on.</summary>
+    private (SessionRecord? Origin, Credential? Parent) FindOrigin(Signer? caller, string name, IdentityDirectory directory)
+    {
+        SessionRecord unlimited = new() { Expires = DateTimeOffset.MaxValue, Revocation = directory.State.LastRevocation };
+        if (caller?.Credential is not { } credential)
+        {
+            return (unlimited with { User = new FederatedUser(ApiKeyProvider, name) }, null);
+        }
+
+        if (credential.SessionToken is not { } token)
+        {
+            return (unlimited with { Parent = credential.AccessKey }, credential);
+        }
+
+        if (directory.Sessions.Find(credential.AccessKey, token, _identities.Root, _identities.Now, out _) != KeyLookup.Found)
+        {
+            return default;
+        }
+
+        SessionRecord? session = SessionCodec.TryOpen(directory.SessionKey!, credential.AccessKey, token);
+        Signer? parent = session?.Parent is { } key ? directory.Sessions.FindParent(key, _identities.Root, _identities.Now) : null;
+        return (session, parent?.Credential);
+    }
+
     private async Task<(SessionKeys? Keys, IdentityProblem? Problem)> IssueAsync(
         SessionRequest request,
         Func<SecretKey, string, SessionRecord> describe,
@@ -147,7 +210,13 @@ public sealed class SessionIssuer
             Policy = request.Policy,
             IsOfConsole = request.IsOfConsole,
         };
-        if (SessionCodec.Seal(sessionKey, accessKey, record, _environment.Entropy) is not { } token)
+        return await SealAsync(directory, accessKey, record, cancellationToken);
+    }
+
+    private async Task<(SessionKeys? Keys, IdentityProblem? Problem)> SealAsync(
+        IdentityDirectory directory, string accessKey, SessionRecord record, CancellationToken cancellationToken)
+    {
+        if (SessionCodec.Seal(directory.SessionKey!, accessKey, record, _environment.Entropy) is not { } token)
         {
             return (null, new IdentityProblem(
                 IdentityError.TooMany,
@@ -163,7 +232,7 @@ public sealed class SessionIssuer
         }
 
         // As every node will see the session, which also tells whether the caller's key has ended meanwhile.
-        return directory.Sessions.Find(accessKey, token, _identities.Root, now, out Signer? signer) == KeyLookup.Found
+        return directory.Sessions.Find(accessKey, token, _identities.Root, record.Started, out Signer? signer) == KeyLookup.Found
             ? (new SessionKeys(signer!.Credential, record.Expires, signer.Identity), null)
             : (null, IdentityStore.SignerGone);
     }

@@ -19,6 +19,9 @@ internal sealed record SessionRecord
     /// <summary>JSON of what the session may do at most; null: no limit.</summary>
     public string? Policy { get; init; }
 
+    /// <summary>The store wrote the policy, which both grants and limits permissions. Older releases only apply the limit.</summary>
+    public bool IsVended { get; init; }
+
     /// <summary>Its token is the cookie of a browser, and signs nothing.</summary>
     public bool IsOfConsole { get; init; }
 

@@ -37,12 +37,15 @@ internal static class PolicyActions
         .. AdminActions.Names.Select(name => "admin:" + name),
         .. KmsNames.Select(name => "kms:" + name),
         .. StsNames.Select(name => "sts:" + name),
+        .. TableActions.All.Select(action => action.Name),
     ];
 
     private static readonly string[] UpperNames = [.. Names.Select(name => name.ToUpperInvariant())];
 
     private static readonly FrozenDictionary<string, int> Numbers =
         Names.Index().ToFrozenDictionary(pair => pair.Item, pair => pair.Index, StringComparer.OrdinalIgnoreCase);
+
+    private static readonly int FirstPerTable = Names.Length - TableActions.All.Count;
 
     public static int Count => Names.Length;
 
@@ -54,8 +57,13 @@ internal static class PolicyActions
     /// <summary>Whether an action is about buckets and objects, so that the Resource element counts.</summary>
     public static bool HasResource(int number) => number < S3Actions.Names.Length + RelatedNames.Length;
 
-    public static bool IsOfTables(int number) =>
-        !HasResource(number) && Names[number] is "admin:ReadTables" or "admin:WriteTables" or "admin:ManageTables";
+    public static bool IsOfAllTables(int number) =>
+        !HasResource(number) && Names[number] is TableActions.ReadAll or TableActions.WriteAll or TableActions.ManageAll;
+
+    public static bool IsPerTable(int number) => number >= FirstPerTable;
+
+    /// <summary>Returns the admin action that includes an s3tables action, or null for any other action.</summary>
+    public static int? FindBroader(int number) => IsPerTable(number) ? Numbers[TableActions.All[number - FirstPerTable].Broader] : null;
 
     /// <summary>Whether an Action element that matches nothing is about another service of AWS, and not a mistake.</summary>
     public static bool IsOfOtherService(string text) =>

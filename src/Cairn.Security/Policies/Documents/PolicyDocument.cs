@@ -1,3 +1,5 @@
+using Cairn.Security.Policies.Actions;
+
 namespace Cairn.Security.Policies.Documents;
 
 /// <summary>A policy that was read and found right.</summary>
@@ -33,6 +35,9 @@ public sealed class PolicyDocument
 
     /// <summary>It has "ID", a repeated Sid or something of another service, which nodes below wire version 14 cannot read.</summary>
     public bool HasNewSyntax { get; init; }
+
+    /// <summary>Whether it has s3tables actions, which nodes below wire version 18 ignore.</summary>
+    internal bool HasTableActions => Statements.Any(statement => statement.Actions.Any(PolicyActions.IsPerTable));
 
     internal StatementIndex Index { get; }
 }

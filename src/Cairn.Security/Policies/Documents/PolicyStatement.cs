@@ -31,6 +31,11 @@ public sealed class PolicyStatement
     /// <summary>Null when no action is about buckets.</summary>
     internal ResourceSet? Resources { get; init; }
 
+    /// <summary>The resources for s3tables actions. It is null if the statement has neither Resource nor NotResource.</summary>
+    internal ResourceSet? Tables { get; init; }
+
+    internal PolicyKind Kind { get; init; }
+
     internal Condition[] Conditions { get; init; } = [];
 
     /// <summary>Whether it is about a request whose action it has.</summary>
@@ -47,8 +52,19 @@ public sealed class PolicyStatement
             return false;
         }
 
-        // An action on tables is granted for all of them, so a Resource that leaves any out grants nothing.
-        if (!isDeny && PolicyActions.IsOfTables(action) && Resources is { } resources
+        if (PolicyActions.IsPerTable(action) && !TableResources.Include(Tables, request, isDeny))
+        {
+            return false;
+        }
+
+        if (!isDeny && request.BucketAccess is { IsClosed: true } && MustNameBucket(request.Identity)
+            && Resources?.Naming(request.Bucket).Includes(resource, request, isDeny) != true)
+        {
+            return false;
+        }
+
+        // An admin action on tables is granted for all of them, so a Resource that leaves any out grants nothing.
+        if (!isDeny && PolicyActions.IsOfAllTables(action) && Resources is { } resources
             && (resources.IsNegated || !resources.Includes(request.AllTables, request, isDeny)))
         {
             return false;
@@ -64,4 +80,8 @@ public sealed class PolicyStatement
 
         return true;
     }
+
+    /// <summary>A user's session policy only limits the user's other policies. For a key of root, it is the only policy.</summary>
+    private bool MustNameBucket(Identity caller) =>
+        Kind == PolicyKind.Identity || (Kind == PolicyKind.Session && caller.Kind == IdentityKind.Root);
 }

@@ -6,7 +6,7 @@ namespace Cairn.Security.Policies.Documents;
 /// <summary>A Resource or NotResource element: buckets and keys without the beginning that all ARNs of S3 share.</summary>
 internal sealed record ResourceSet(PolicyText[] Resources, bool IsNegated)
 {
-    private const int ArnParts = 6;
+    public const int ArnParts = 6;
 
     /// <summary>Whether it is about all that there is, also outside of S3.</summary>
     public bool IsEverything { get; init; }
@@ -18,6 +18,13 @@ internal sealed record ResourceSet(PolicyText[] Resources, bool IsNegated)
 
     public static bool IsOfOtherService(string text) =>
         text.Split(':', ArnParts) is ["arn", not "", not ("s3" or "*" or ""), _, _, { Length: > 0 }];
+
+    /// <summary>Returns the resources that spell out the name of a bucket. NotResource never names a bucket in this sense.</summary>
+    public ResourceSet Naming(string bucket) => new(
+        Array.FindAll(Resources, resource => !IsNegated
+            && resource.Parts is [{ Kind: PatternPartKind.Literal, Text: { } start }, ..]
+            && start.Split('/')[0] == bucket),
+        IsNegated: false);
 
     /// <param name="resource">Bucket/key, the bucket alone, or empty for the service itself.</param>
     /// <param name="request">Where variables take their values from.</param>

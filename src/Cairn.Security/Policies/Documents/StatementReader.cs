@@ -25,11 +25,14 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
     /// <summary>The statement names a resource of another service, or excludes an action of one.</summary>
     private bool _isAboutOtherServices;
 
+    /// <summary>The statement has an s3tables action or ARN. Other statements reach tables only through the admin actions.</summary>
+    private bool _mentionsTables;
+
     /// <summary>The statement; null when something is wrong with it.</summary>
     public PolicyStatement? Read(JsonElement json, int number)
     {
         _where = $"Statement {number}";
-        _isAboutOtherServices = false;
+        _isAboutOtherServices = _mentionsTables = false;
         if (ElementReader.ReadObject(json, _where, Elements, problems) is not { } elements || problems.First is not null)
         {
             return null;
@@ -39,12 +42,12 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         _where = sid.Length == 0 ? _where : $"{_where} ({sid})";
         PolicyEffect effect = ReadEffect(elements);
         PrincipalSet? principals = ReadPrincipals(elements, effect);
-        ResourceSet? resources = ReadResources(elements);
+        ResourceSet? resources = ReadResources(elements, out ResourceSet? tables);
         int[] actions = ReadActions(elements, resources);
         if (_isAboutOtherServices && effect == PolicyEffect.Allow)
         {
             // It was written for AWS, where "kms:*" or "all but iam:*" does not administer this store.
-            actions = [.. actions.Where(PolicyActions.HasResource)];
+            actions = [.. actions.Where(action => PolicyActions.HasResource(action) || PolicyActions.IsPerTable(action))];
         }
 
         // As in the policies of MinIO: its administration has no resources.
@@ -60,6 +63,8 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         {
             Principals = principals,
             Resources = resources,
+            Tables = tables,
+            Kind = kind,
             Conditions = [.. conditions],
         };
     }
@@ -161,8 +166,10 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
                 }
             }
 
-            problems.HasNewSyntax |= actions.Count == 0;
-            _isAboutOtherServices |= isNegated && actions.Count == 0;
+            bool isOfOtherService = actions.All(PolicyActions.IsPerTable);
+            problems.HasNewSyntax |= isOfOtherService;
+            _isAboutOtherServices |= isNegated && isOfOtherService;
+            _mentionsTables |= TableActions.HasPrefix(text);
             if (kind == PolicyKind.Bucket && !actions.Any(PolicyActions.HasResource))
             {
                 Refuse($"{name} has {text}, which does not apply to buckets; use S3 actions, such as s3:GetObject");
@@ -179,11 +186,23 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
 
         return [.. Enumerable.Range(0, isMatched.Length).Where(action => isMatched[action] != isNegated
             && (PolicyActions.HasResource(action)
-                || (kind != PolicyKind.Bucket && (isNamed[action] || resources?.IsEverything == true))))];
+                || (kind != PolicyKind.Bucket && IsMeant(action))))];
+
+        bool IsMeant(int action)
+        {
+            if (PolicyActions.IsPerTable(action))
+            {
+                return _mentionsTables;
+            }
+
+            // An admin action on all tables would bring back the actions and tables that the statement excludes.
+            return isNamed[action] || (resources?.IsEverything == true && !(_mentionsTables && PolicyActions.IsOfAllTables(action)));
+        }
     }
 
-    private ResourceSet? ReadResources(Dictionary<string, JsonElement> elements)
+    private ResourceSet? ReadResources(Dictionary<string, JsonElement> elements, out ResourceSet? tables)
     {
+        tables = null;
         if (FindEither(elements, "Resource", out string name) is not { } json)
         {
             return null;
@@ -218,7 +237,32 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         }
 
         bool isNegated = name == "NotResource";
+        tables = new ResourceSet(ReadTables(name, texts), isNegated);
         return new ResourceSet([.. resources], isNegated) { IsEverything = texts.Contains("*") != isNegated };
+    }
+
+    private PolicyText[] ReadTables(string element, List<string> texts)
+    {
+        List<PolicyText> tables = [];
+        foreach (string text in texts)
+        {
+            if ((text == "*" ? text : TableResources.FindPath(text)) is not { } path)
+            {
+                continue;
+            }
+
+            _mentionsTables |= text != "*";
+            if (PolicyText.Parse(path, variables | PolicyTextSyntax.Wildcards, out string? problem) is { } table)
+            {
+                tables.Add(table);
+            }
+            else
+            {
+                Refuse($"{element} has {text}, which {problem}");
+            }
+        }
+
+        return [.. tables];
     }
 
     /// <summary>Whether what stands for the bucket in a path fits this one.</summary>

@@ -1,0 +1,12 @@
+namespace Cairn.Http.Tables;
+
+/// <summary>An authenticated user of the store, for the duration of one request to the tables.</summary>
+/// <param name="Name">The name of the user.</param>
+/// <param name="May">Decides a permission for "namespace/table", for "namespace/", or for a constant of TablePermission.</param>
+/// <param name="RefreshAsync">Reloads the user's policies. It throws an S3Exception if the credential is no longer valid.</param>
+/// <param name="VendAsync">Issues S3 credentials in the user's name.</param>
+public sealed record TableUser(string Name, Func<TablePermission, string, bool> May, Func<Task> RefreshAsync, CredentialVendor VendAsync)
+{
+    /// <summary>The signed SHA-256 of the body, which the reader of the body must verify. It is null if the body is not signed.</summary>
+    public byte[]? BodyHash { get; init; }
+}

@@ -1,0 +1,32 @@
+namespace Cairn.Objects.Documents;
+
+/// <summary>The document whose presence closes the tables bucket to policies that do not name that bucket.</summary>
+/// <remarks>It is not a bucket setting, because it must apply before the bucket exists, and after someone has deleted it.</remarks>
+public static class TablesBucketMark
+{
+    private const string Name = "tables/closed";
+
+    /// <summary>Usually a lookup in memory.</summary>
+    public static async ValueTask<ObjectResult<bool>> IsClosedAsync(DocumentCatalog documents, CancellationToken cancellationToken)
+    {
+        DocumentResult found = await documents.FindAsync(Name, cancellationToken);
+        if (found.Error is ObjectError.None or ObjectError.NoSuchDocument)
+        {
+            return found.IsOk;
+        }
+
+        return found.Error;
+    }
+
+    /// <returns>Null on success; otherwise a sentence with the obstacle and the remedy.</returns>
+    public static async Task<string?> CloseAsync(DocumentCatalog documents, CancellationToken cancellationToken)
+    {
+        if (await documents.CheckTablePermissionsAsync(cancellationToken) is { } obstacle)
+        {
+            return $"The tables bucket cannot be closed yet. {obstacle}";
+        }
+
+        DocumentResult written = await documents.UpdateAsync(Name, present => present is null ? [.. "{}"u8] : null, cancellationToken);
+        return written.Error == ObjectError.None ? null : $"Closing the tables bucket failed with {written.Error}. Try again.";
+    }
+}

@@ -1,0 +1,160 @@
+using Cairn.FunctionalTests.Hosting;
+using Cairn.FunctionalTests.Identities;
+using Cairn.FunctionalTests.Sessions;
+using Cairn.FunctionalTests.WebConsole;
+using Cairn.Http.Tables;
+using Cairn.TablesApi.Rpc.Contract;
+using Grpc.Core;
+using Xunit;
+
+namespace Cairn.FunctionalTests.Tables;
+
+/// <summary>Each kind of user gets exactly what the policy says, on every interface that speaks HTTP.</summary>
+public sealed class TableMatrixTests(S3Server server)
+{
+    private const string All = "hr.salaries sales.leads sales.orders";
+
+    private delegate Task<(int Status, string Text)> Sender(string method, string path, string? body = null);
+
+    [Theory]
+    [InlineData("root", All, All, All)]
+    [InlineData("reader of all tables", All, "", "")]
+    [InlineData("owner of a namespace", "sales.leads sales.orders", "sales.orders", "")]
+    [InlineData("reader of one table", "sales.orders", "", "")]
+    [InlineData("temporary credentials", "sales.leads", "", "")]
+    [InlineData("readwrite", "", "", "")]
+    [InlineData("reader of the bucket", "", "", All)]
+    [InlineData("another account", "", "", "")]
+    public async Task A_user_gets_what_the_policy_says(string kind, string reads, string writes, string files)
+    {
+        await using TablesWithUsers tables = await TablesWithUsers.StartAsync(server);
+        KeyProof key = await CreateAsync(tables, kind);
+        (string Name, string Value)[] headers =
+            [("authorization", $"Bearer {key.AccessKey}:{key.Secret}"), ("x-amz-security-token", key.SessionToken ?? "")];
+        Sender OnRestPort(string prefix) =>
+            (method, path, body) => ReadAsync(tables.Node.SendAsync($"{method} {prefix}{path}", body, headers));
+
+        await CheckRoutesAsync(OnRestPort("/v1/"), reads, writes);
+        await CheckGrpcAsync(new(tables.Node.Channel), [.. headers.Select(one => new Metadata.Entry(one.Name, one.Value))], reads, writes);
+        await CheckCatalogAsync(OnRestPort("/iceberg/v1/"), reads, writes);
+        await CheckCatalogAsync((method, path, body) => SendSignedAsync(method, "/_iceberg/v1/" + path, body), reads, writes);
+        Assert.Equal(files, await FindAllowedAsync(async name => await SendSignedAsync("GET", await tables.FindFileAsync(name), null)));
+
+        // Temporary credentials cannot sign in to the console.
+        if (key.SessionToken is null)
+        {
+            using Browser browser = await Browser.SignInAsync(tables.Console, key.AccessKey, key.Secret);
+            await CheckRoutesAsync(
+                (method, path, body) => ReadAsync(
+                    browser.SendAsync(new(method), "/cairn/admin/v1/tables/" + path, body is null ? null : new StringContent(body))),
+                reads,
+                writes);
+            string session = (await ReadAsync(browser.GetAsync(Browser.SessionPath))).Text;
+            Assert.Equal(reads.Length > 0, session.Contains("admin:ReadTables", StringComparison.Ordinal));
+        }
+
+        async Task<(int, string)> SendSignedAsync(string method, string path, string? body)
+        {
+            RawResponse response =
+                await tables.SendToS3Async(new RawRequest(method, path).WithText(body ?? ""), key.AccessKey, key.Secret, key.SessionToken);
+            return (response.Status, response.Text);
+        }
+    }
+
+    private static async Task CheckRoutesAsync(Sender send, string reads, string writes)
+    {
+        Task<(int Status, string Text)> Query(string sql) => send("POST", "query", $$"""{"sql": "{{sql}}"}""");
+        Assert.Equal(reads, FindNames((await send("GET", "tables")).Text));
+        Assert.Equal(reads, await FindAllowedAsync(name => send("GET", $"tables/{name}")));
+        Assert.Equal(reads, await FindAllowedAsync(name => send("GET", $"data/{name}/a")));
+        Assert.Equal(reads, await FindAllowedAsync(name => Query($"SELECT n FROM {name}")));
+        Assert.Equal(reads, FindNames((await Query("SELECT table_name FROM information_schema.columns")).Text));
+        Assert.Equal(writes, await FindAllowedAsync(name => Query($"DELETE FROM {name} WHERE n = 7")));
+        Assert.Equal(writes, await FindAllowedAsync(name => send("POST", "data", TablesWithUsers.Row(name))));
+        Assert.Equal(writes, await FindAllowedAsync(name => send("DELETE", $"data/{name}/missing")));
+        foreach (string path in new[] { "status", "metrics", "metadata/backups", "metadata/status" })
+        {
+            Assert.Equal(reads == All ? 200 : 403, (await send("GET", path)).Status);
+        }
+    }
+
+    private static async Task CheckCatalogAsync(Sender send, string reads, string writes)
+    {
+        const string Commit = """{"updates": [{"action": "set-properties", "updates": {"a": "b"}}]}""";
+        string listed = (await send("GET", "namespaces/hr/tables")).Text + (await send("GET", "namespaces/sales/tables")).Text;
+        Assert.Equal(reads, FindNames(listed));
+        string spaces = (await send("GET", "namespaces")).Text;
+        Assert.Equal(reads == All, spaces.Contains("\"hr\"", StringComparison.Ordinal));
+        Assert.Equal(reads.Length > 0, spaces.Contains("\"sales\"", StringComparison.Ordinal));
+        Assert.Equal(reads, await FindAllowedAsync(name => send("GET", TablesWithUsers.CatalogPath(name))));
+        Assert.Equal(reads, await FindAllowedAsync(name => send("GET", TablesWithUsers.CatalogPath(name) + "/credentials")));
+        Assert.Equal(writes, await FindAllowedAsync(name => send("POST", TablesWithUsers.CatalogPath(name), Commit)));
+    }
+
+    private static async Task CheckGrpcAsync(MinIODBService.MinIODBServiceClient client, Metadata key, string reads, string writes)
+    {
+        DataRecord row = new() { Payload = new() };
+        Assert.Equal(reads, FindNames((await ReadAsync(client.ListTablesAsync(new(), key))).Text));
+        Assert.Equal(reads, await FindAllowedAsync(name => ReadAsync(client.GetTableAsync(new() { TableName = name }, key))));
+        Assert.Equal(reads, await FindAllowedAsync(name => ReadAsync(client.QueryDataAsync(new() { Sql = $"FROM {name}" }, key))));
+        Assert.Equal(writes, await FindAllowedAsync(name => ReadAsync(client.WriteDataAsync(new() { Table = name, Data = row }, key))));
+    }
+
+    private static string FindNames(string listing) =>
+        string.Join(' ', TablesWithUsers.Names.Where(name => listing.Contains(name.Split('.')[1], StringComparison.Ordinal)));
+
+    private static async Task<string> FindAllowedAsync(Func<string, Task<(int Status, string Text)>> attempt)
+    {
+        List<string> allowed = [];
+        foreach (string name in TablesWithUsers.Names)
+        {
+            (int status, string text) = await attempt(name);
+            Assert.True(status is 200 or 403, $"{name}: {status} {text}");
+            allowed.AddRange(status == 200 ? [name] : []);
+        }
+
+        return string.Join(' ', allowed);
+    }
+
+    private static async Task<(int Status, string Text)> ReadAsync(Task<HttpResponseMessage> request)
+    {
+        using HttpResponseMessage response = await request;
+        return ((int)response.StatusCode, await response.Content.ReadAsStringAsync());
+    }
+
+    private static async Task<(int Status, string Text)> ReadAsync<T>(AsyncUnaryCall<T> call)
+    {
+        try
+        {
+            return (200, $"{await call}");
+        }
+        catch (RpcException failure) when (failure.StatusCode == StatusCode.PermissionDenied)
+        {
+            return (403, failure.Message);
+        }
+    }
+
+    private async Task<KeyProof> CreateAsync(TablesWithUsers tables, string kind)
+    {
+        using TestUser user = kind switch
+        {
+            "root" => TestUser.Root(server),
+            "readwrite" => await TestUser.AddAsync(server, "readwrite"),
+            "another account" => (await TestTenant.AddAsync(server)).Root,
+            "reader of all tables" => await TestUser.AddWithAsync(server, """{"Effect":"Allow","Action":"admin:ReadTables"}"""),
+            "reader of one table" => await TestUser.AddWithAsync(server, tables.Statement("Allow", "GetTableData", "sales/orders")),
+            "reader of the bucket" => await TestUser.AddWithAsync(
+                server, $$"""{"Effect":"Allow","Action":"s3:GetObject","Resource":"arn:aws:s3:::{{tables.Node.Bucket}}/*"}"""),
+            _ => await TestUser.AddWithAsync(
+                server, $"{tables.Statement("Allow", "*", "sales/*")},{tables.Statement("Deny", "PutTableData", "sales/leads")}"),
+        };
+        if (kind != "temporary credentials")
+        {
+            return new(user.AccessKey, user.SecretKey);
+        }
+
+        string limit = $$"""{"Statement":[{{tables.Statement("Allow", "*", "*/leads")}},{{tables.Statement("Allow", "*", "hr/*")}}]}""";
+        var session = await StsRequests.AssumeRoleAsync(server.Address, user.AccessKey, user.SecretKey, limit);
+        return new(session.AccessKeyId, session.SecretAccessKey, session.SessionToken);
+    }
+}
