@@ -46,7 +46,8 @@ internal static class TablesBucketAdvice
             _ => "Some users would lose S3 access to it. You need admin:ListUsers to see their names.",
         };
         string advice = "General policies such as readwrite apply to this bucket, and so bypass the permissions on tables. "
-            + $"Close it with 'cairn admin tables close-bucket'. {loss}";
+            + "Close it with 'cairn admin tables close-bucket'. Its own policy, ACLs, replication and event rules stay in effect, "
+            + $"so review them. {loss}";
         return [new Advice("tablesBucketOpen", $"Bucket {bucket}", advice, Diagnosis.Warn)];
     }
 

@@ -9,7 +9,10 @@ internal static class CloseTablesBucket
 {
     public static async Task<S3Error?> HandleAsync(AdminCall call)
     {
-        if (await TablesBucketMark.CloseAsync(call.Services.Store.Documents, call.Cancellation) is { } problem)
+        DocumentCatalog documents = call.Services.Store.Documents;
+        string? problem = await documents.AllowTablePoliciesAsync(call.Cancellation)
+            ?? await TablesBucketMark.CloseAsync(documents, call.Cancellation);
+        if (problem is not null)
         {
             return S3Error.ServiceUnavailable.Because(problem);
         }

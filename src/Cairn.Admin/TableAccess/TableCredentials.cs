@@ -19,7 +19,9 @@ internal sealed class TableCredentials(AdminServices services, string region, Si
     public async Task<IReadOnlyDictionary<string, string>> VendAsync(
         IReadOnlyList<string> locations, bool isWritable, CancellationToken cancellationToken)
     {
-        if (services.FindIdentities(Account.Store) is not { } identities || !await IsSupportedAsync(cancellationToken))
+        // Vended credentials replace an engine's own key. In an upgraded store, that must wait until the bucket is closed.
+        if (services.FindIdentities(Account.Store) is not { } identities
+            || !(await TablesBucketMark.IsClosedAsync(services.Store.Documents, cancellationToken)).OrThrow())
         {
             return new Dictionary<string, string>();
         }
@@ -28,7 +30,9 @@ internal sealed class TableCredentials(AdminServices services, string region, Si
             await identities.Sessions.VendAsync(caller, name, WritePolicy(locations, isWritable), cancellationToken);
         if (keys is null)
         {
-            throw new S3Exception(S3Error.ServiceUnavailable.Because($"The catalog cannot issue S3 credentials. {problem?.Message}"));
+            throw new S3Exception(S3Error.ServiceUnavailable.Because(
+                $"The catalog cannot issue S3 credentials. {problem?.Message} To load the table without them, omit the header "
+                + "X-Iceberg-Access-Delegation."));
         }
 
         return new Dictionary<string, string>
@@ -62,9 +66,4 @@ internal sealed class TableCredentials(AdminServices services, string region, Si
         new() { ["Effect"] = effect, ["Action"] = ToJson(actions), ["Resource"] = ToJson(paths.Select(path => "arn:aws:s3:::" + path)) };
 
     private static JsonArray ToJson(IEnumerable<string> texts) => new([.. texts.Select(text => (JsonNode)text)]);
-
-    /// <summary>An older node would deny these credentials. The bucket is closed only after all nodes were upgraded.</summary>
-    private async Task<bool> IsSupportedAsync(CancellationToken cancellationToken) =>
-        await TablesBucketMark.IsClosedAsync(services.Store.Documents, cancellationToken) is { IsOk: true, Value: true }
-        || await services.Store.Documents.CheckTablePermissionsAsync(cancellationToken) is null;
 }

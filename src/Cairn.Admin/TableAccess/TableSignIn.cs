@@ -58,7 +58,9 @@ public sealed class TableSignIn(S3Services s3, AdminServices services)
 
     private async Task<TableUser> AuthenticateAsync(HttpContext http, KeyProof? proof)
     {
-        S3Call call = new(_unaudited, http, requestId: "");
+        // These ports are often balanced per connection, where X-Forwarded-For would come from the client itself.
+        bool isProxied = _unaudited.Options.TrustedProxies.IsTrusted(http.Connection.RemoteIpAddress);
+        S3Call call = new(_unaudited, http, requestId: "") { IsSourceHidden = isProxied };
         http.Response.RegisterForDispose(call);
         call.Signature = await (proof is null ? VerifySignatureAsync(call) : VerifySecretAsync(call, proof));
         call.KeyUses.Note(call.Signature.Signer, call.Time.GetTimestamp());

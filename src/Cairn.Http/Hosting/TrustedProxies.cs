@@ -67,5 +67,5 @@ public sealed class TrustedProxies
     private static string? FindForwardedScheme(HttpRequest request) =>
         request.Headers.GetCommaSeparatedValues(ForwardedProto) is [.., "http" or "https"] schemes ? schemes[^1] : null;
 
-    private bool IsTrusted(IPAddress? address) => address is not null && Array.Exists(_networks, network => network.Contains(address));
+    public bool IsTrusted(IPAddress? address) => address is not null && Array.Exists(_networks, network => network.Contains(address));
 }

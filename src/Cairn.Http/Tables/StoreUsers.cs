@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 namespace Cairn.Http.Tables;
 
 /// <summary>Issues S3 credentials for the files below some s3:// locations.</summary>
-/// <returns>The settings of an Iceberg client. They are empty if some node may not accept such credentials.</returns>
+/// <returns>The settings of an Iceberg client. They are empty until the tables bucket is closed.</returns>
 public delegate Task<IReadOnlyDictionary<string, string>> CredentialVendor(
     IReadOnlyList<string> locations, bool isWritable, CancellationToken cancellationToken);
 

@@ -67,16 +67,11 @@ public sealed class DocumentCatalog
             ? $"Not every node can read {subject} yet. {obstacle}"
             : null;
 
-    /// <summary>The same for a policy with s3tables actions. An older node would ignore its Deny statements.</summary>
+    /// <summary>The same for s3tables actions and the closed tables bucket, both of which an older node would ignore.</summary>
     public async ValueTask<string?> AllowTablePoliciesAsync(CancellationToken cancellationToken) =>
         await _requirement.EnsureAsync(ProtocolRange.WithTablePermissions, cancellationToken) is { } obstacle
-            ? $"Not every node enforces s3tables actions yet. {obstacle}"
+            ? $"Not every node enforces permissions per table yet. {obstacle}"
             : null;
-
-    /// <summary>Checks that every node supports permissions per table, without preventing a rollback.</summary>
-    /// <returns>Null, or a sentence that names a node which may not support them.</returns>
-    public ValueTask<string?> CheckTablePermissionsAsync(CancellationToken cancellationToken) =>
-        _requirement.FindObstacleAsync(ProtocolRange.WithTablePermissions, cancellationToken);
 
     /// <summary>As SharedCache.Changed.</summary>
     internal Action<string> Changed

@@ -21,12 +21,7 @@ public static class TablesBucketMark
     /// <returns>Null on success; otherwise a sentence with the obstacle and the remedy.</returns>
     public static async Task<string?> CloseAsync(DocumentCatalog documents, CancellationToken cancellationToken)
     {
-        if (await documents.CheckTablePermissionsAsync(cancellationToken) is { } obstacle)
-        {
-            return $"The tables bucket cannot be closed yet. {obstacle}";
-        }
-
         DocumentResult written = await documents.UpdateAsync(Name, present => present is null ? [.. "{}"u8] : null, cancellationToken);
-        return written.Error == ObjectError.None ? null : $"Closing the tables bucket failed with {written.Error}. Try again.";
+        return written.Error == ObjectError.None ? null : $"Closing the tables bucket failed with {written.Error}. Start all nodes.";
     }
 }

@@ -29,19 +29,14 @@ internal static class StoreExport
 
         RemoteTargetReport[]? targets = await TryListTargetsAsync(store, cancellationToken);
         SortedSet<string> hidden = targets is null ? ["replicationTargets"] : [];
+        string omitted = "";
         JsonNode buckets = root[ItemKind.Bucket.Section] = new JsonObject();
         foreach (S3Bucket bucket in await store.S3.ListBucketsAsync(cancellationToken))
         {
-            JsonObject values = [];
-            foreach (BucketSetting setting in BucketSettings.All)
+            if (await TryReadSettingsAsync(store, bucket.Name, hidden, cancellationToken) is not { } values)
             {
-                if (!await store.IsVisibleAsync(bucket.Name, setting, cancellationToken))
-                {
-                    hidden.Add(setting.Name);
-                    continue;
-                }
-
-                values[setting.Name] = await store.ReadAsync(bucket.Name, setting, cancellationToken);
+                omitted += $"# The bucket {bucket.Name} is omitted, because this user may not read its settings.\n";
+                continue;
             }
 
             JsonNode[] own = [.. (targets ?? []).Where(target => target.Bucket == bucket.Name).Select(Describe)];
@@ -49,8 +44,34 @@ internal static class StoreExport
             buckets[bucket.Name] = WithoutNulls(values);
         }
 
-        string omitted = string.Concat(hidden.Select(field => $"# The field {field} is omitted, because this user may not read it.\n"));
+        omitted += string.Concat(hidden.Select(field => $"# The field {field} is omitted, because this user may not read it.\n"));
         return Header + omitted + YamlWriter.Write(root);
+    }
+
+    private static async Task<JsonObject?> TryReadSettingsAsync(
+        StoreConnection store, string bucket, SortedSet<string> hidden, CancellationToken cancellationToken)
+    {
+        JsonObject values = [];
+        try
+        {
+            foreach (BucketSetting setting in BucketSettings.All)
+            {
+                if (!await store.IsVisibleAsync(bucket, setting, cancellationToken))
+                {
+                    hidden.Add(setting.Name);
+                    continue;
+                }
+
+                values[setting.Name] = await store.ReadAsync(bucket, setting, cancellationToken);
+            }
+        }
+        catch (S3Exception failure) when (failure.Code == "AccessDenied")
+        {
+            // The tables bucket is closed even to consoleAdmin.
+            return null;
+        }
+
+        return values;
     }
 
     private static async Task<RemoteTargetReport[]?> TryListTargetsAsync(StoreConnection store, CancellationToken cancellationToken)

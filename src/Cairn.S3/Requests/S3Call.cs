@@ -92,6 +92,9 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
     /// <summary>The last denial came from a condition on the request body, which has not been read.</summary>
     public bool LacksDocument { get; private set; }
 
+    /// <summary>The request came through a proxy that does not report the client's address, so a condition on it denies access.</summary>
+    public bool IsSourceHidden { get; init; }
+
     /// <summary>The account that the addressed bucket belongs to, or will belong to.</summary>
     public Account BucketOwner => BucketModel.Owner ?? Signature.Identity.Account;
 
@@ -205,7 +208,9 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
             && decision.Reason != AccessReason.StatementDenies
             && AclActions.OnObject(action) != AclPermission.None
             && BucketLookup.GetModel(this, bucket).HasAcls(Options);
-        return S3Error.AccessDenied;
+        return access is { IsClosed: true } && decision.Reason == AccessReason.NothingAllows
+            ? S3Error.AccessDenied.Because("Access Denied. A policy applies to the tables bucket only if its Resource names that bucket.")
+            : S3Error.AccessDenied;
     }
 
     /// <summary>The version that the request names; null when it names none.</summary>

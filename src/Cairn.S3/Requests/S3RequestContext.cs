@@ -44,7 +44,7 @@ internal sealed class S3RequestContext(S3Call call, string bucket, string key, A
 
     public override ConditionValue Find(string name, string tag) => name switch
     {
-        "aws:SourceIp" => ConditionValue.Of(call.Http.Connection.RemoteIpAddress),
+        "aws:SourceIp" => call.IsSourceHidden ? Refuse(name) : ConditionValue.Of(call.Http.Connection.RemoteIpAddress),
         "aws:SecureTransport" => ConditionValue.Of(call.Request.IsHttps),
         "aws:UserAgent" => Header("User-Agent"),
         "aws:Referer" => Header("Referer"),

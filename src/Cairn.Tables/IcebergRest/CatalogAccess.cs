@@ -27,7 +27,9 @@ internal static class CatalogAccess
         JsonObject settings = [];
         if (request.VendAsync is { } vend && request.Access.May(TableAction.Read, name))
         {
-            bool isWritable = request.Access.May(TableAction.Write, name);
+            // Overwriting files destroys snapshots and backups. An engine's own table cannot be written in any other way.
+            bool isWritable = request.Access.May(TableAction.Write, name)
+                && (!table.Properties.ContainsKey(TableProperties.Settings) || request.Access.May(TableAction.Alter, name));
             foreach ((string setting, string value) in await vend([table.Location, .. table.MoreLocations], isWritable))
             {
                 settings[setting] = value;

@@ -5,7 +5,6 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
-using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.IcebergRest;

@@ -4,10 +4,13 @@ using System.Text.Json.Nodes;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.FunctionalTests.Sessions;
+using Cairn.Http.Hosting;
 using Cairn.Primitives.SigV4;
 using Cairn.TablesApi.Hosting;
 using Cairn.TablesApi.Rpc.Contract;
+using Cairn.Telemetry.Audit;
 using Grpc.Core;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Tables;
@@ -112,15 +115,17 @@ public sealed class TableUserTests(S3Server server)
     [InlineData("user", 200)]
     [InlineData("session", 403)]
     [InlineData("root", 200)]
-    [InlineData(TestTables.WriteKey, 200)]
+    [InlineData(TestTables.AdminKey, 200)]
+    [InlineData(TestTables.WriteKey, 403)]
     [InlineData(TestTables.ReadKey, 403)]
     public async Task Vended_credentials_open_the_files_of_one_table_only(string caller, int writeStatus)
     {
         const string Load = "GET /iceberg/v1/namespaces/sales/tables/orders";
         await using TablesWithUsers tables = await TablesWithUsers.StartAsync(server);
         using TestUser root = TestUser.Root(server), user = await TestUser.AddWithAsync(server, tables.Statement("Allow", "*", "*"));
+        const string NoUploads = """{"Effect":"Deny","Action":"s3:PutObject","Resource":"*"}""";
         var session = await StsRequests.AssumeRoleAsync(
-            server.Address, user.AccessKey, user.SecretKey, $$"""{"Statement":[{{tables.Statement("Allow", "Get*", "*")}}]}""");
+            server.Address, user.AccessKey, user.SecretKey, $$"""{"Statement":[{{tables.Statement("Allow", "*", "*")}},{{NoUploads}}]}""");
         (string, string)[] headers = caller switch
         {
             "user" => [Basic(user)],
@@ -150,6 +155,33 @@ public sealed class TableUserTests(S3Server server)
 
         await root.Admin.DisableUserAsync(user.Name, default);
         Assert.Equal(caller is "user" or "session" ? 403 : 200, await StatusOfAsync(new("GET", own)));
+    }
+
+    [Theory]
+    [InlineData("", 200)]
+    [InlineData("127.0.0.1", 403)]
+    public async Task The_address_of_a_proxy_satisfies_no_condition_and_secrets_are_not_audited(string proxies, int status)
+    {
+        using TestUser user = await TestUser.AddWithAsync(
+            server, """{"Effect":"Allow","Action":"admin:ReadTables","Condition":{"IpAddress":{"aws:SourceIp":"127.0.0.0/8"}}}""");
+        string file = Path.GetTempFileName();
+        await using (AuditLog audit = AuditLog.Open(new AuditOptions { File = file }, TimeProvider.System, NullLogger.Instance)!)
+        {
+            await using TestTables node = await TestTables.StartAsync(server);
+            await server.StartAsync(
+                new() { TrustedProxies = TrustedProxies.Parse(proxies)! },
+                audit: audit,
+                change: parts => parts with { Tables = node.Host.Routes });
+            await node.ExpectAsync(status, "GET /v1/tables", null, Basic(user));
+            await node.ExpectAsync(status, "GET /v1/tables", null, ("Authorization", $"Bearer {user.AccessKey}:{user.SecretKey}"));
+            await node.Host.DrainAsync(TimeSpan.FromMinutes(1));
+        }
+
+        string records = await File.ReadAllTextAsync(file);
+        File.Delete(file);
+        Assert.Contains(status == 200 ? $"user {user.Name}" : "Forbidden", records);
+        Assert.DoesNotContain(user.SecretKey, records);
+        Assert.DoesNotContain(Basic(user).Value["Basic ".Length..], records);
     }
 
     [Fact]

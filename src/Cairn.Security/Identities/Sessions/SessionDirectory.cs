@@ -99,15 +99,18 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
             return null;
         }
 
-        CallerPolicies? policies = record.Policy is null ? parent.Policies : Combine(parent.Policies?.Identity ?? [], record);
+        CallerPolicies? policies = record.Policy is null ? parent.Policies : Combine(parent.Policies, record);
         return new Signer(credential, parent.Identity with { Session = OriginOf(record) }, policies);
     }
 
-    /// <summary>Vended credentials keep the user's own policies, so that their Deny statements still apply.</summary>
-    private static CallerPolicies Combine(IReadOnlyList<PolicyDocument> own, SessionRecord record)
+    private static CallerPolicies Combine(CallerPolicies? own, SessionRecord record)
     {
-        PolicyDocument? limit = record.Policy is null ? null : IdentityDirectory.ReadLimit(record.Policy);
-        return new CallerPolicies(record.IsVended && limit is not null ? [.. own, limit] : own, limit);
+        static PolicyDocument? Read(string? json) => json is null ? null : IdentityDirectory.ReadLimit(json);
+        PolicyDocument? limit = Read(record.Policy);
+
+        // Vended credentials keep all policies of the caller, so that each Deny still applies. The limit caps what they allow.
+        PolicyDocument?[] added = record.IsVended ? [limit, own?.Session, Read(record.OriginPolicy)] : [];
+        return new CallerPolicies([.. own?.Identity ?? [], .. added.OfType<PolicyDocument>()], limit);
     }
 
     private static SessionOrigin OriginOf(SessionRecord record) =>
@@ -122,5 +125,5 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
             Claims = user.Claims,
             Session = OriginOf(record),
         },
-        Combine(identities.FindPolicies(user.Policies, user.Groups.Where(identities.State.Groups.ContainsKey)), record));
+        Combine(new(identities.FindPolicies(user.Policies, user.Groups.Where(identities.State.Groups.ContainsKey))), record));
 }

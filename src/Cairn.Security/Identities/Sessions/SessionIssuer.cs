@@ -141,6 +141,7 @@ public sealed class SessionIssuer
             Started = now,
             Expires = origin.Expires < now + UsualDuration ? origin.Expires : now + UsualDuration,
             Policy = policy,
+            OriginPolicy = origin.Policy,
             IsVended = true,
             IsOfConsole = false,
             ParentProof = parent is null ? null : SessionCodec.ProveParent(sessionKey, accessKey, parent.SecretKey),

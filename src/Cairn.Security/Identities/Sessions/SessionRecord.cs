@@ -22,6 +22,9 @@ internal sealed record SessionRecord
     /// <summary>The store wrote the policy, which both grants and limits permissions. Older releases only apply the limit.</summary>
     public bool IsVended { get; init; }
 
+    /// <summary>The policy of the session that requested vended credentials, or null.</summary>
+    public string? OriginPolicy { get; init; }
+
     /// <summary>Its token is the cookie of a browser, and signs nothing.</summary>
     public bool IsOfConsole { get; init; }
 

@@ -52,7 +52,7 @@ public sealed class PolicyStatement
             return false;
         }
 
-        if (PolicyActions.IsPerTable(action) && !TableResources.Include(Tables, request, isDeny))
+        if (PolicyActions.IsPerTable(action) && !TableResources.Include(this, request))
         {
             return false;
         }
@@ -83,5 +83,5 @@ public sealed class PolicyStatement
 
     /// <summary>A user's session policy only limits the user's other policies. For a key of root, it is the only policy.</summary>
     private bool MustNameBucket(Identity caller) =>
-        Kind == PolicyKind.Identity || (Kind == PolicyKind.Session && caller.Kind == IdentityKind.Root);
+        caller.Account.IsStore && (Kind == PolicyKind.Identity || (Kind == PolicyKind.Session && caller.Kind == IdentityKind.Root));
 }

@@ -43,7 +43,7 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         PolicyEffect effect = ReadEffect(elements);
         PrincipalSet? principals = ReadPrincipals(elements, effect);
         ResourceSet? resources = ReadResources(elements, out ResourceSet? tables);
-        int[] actions = ReadActions(elements, resources);
+        int[] actions = ReadActions(elements, resources, effect);
         if (_isAboutOtherServices && effect == PolicyEffect.Allow)
         {
             // It was written for AWS, where "kms:*" or "all but iam:*" does not administer this store.
@@ -142,7 +142,7 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
     /// Administration is not in any bucket. So all actions of a bucket, or all but some, do not include it, unless the
     /// resources are everything there is. Where its actions are named, the resources do not count, as in MinIO.
     /// </remarks>
-    private int[] ReadActions(Dictionary<string, JsonElement> elements, ResourceSet? resources)
+    private int[] ReadActions(Dictionary<string, JsonElement> elements, ResourceSet? resources, PolicyEffect effect)
     {
         if (FindEither(elements, "Action", out string name) is not { } json)
         {
@@ -192,7 +192,9 @@ internal sealed class StatementReader(PolicyKind kind, string bucket, PolicyText
         {
             if (PolicyActions.IsPerTable(action))
             {
-                return _mentionsTables;
+                // A pattern such as "*:Delete*" must deny the action, although it misses the admin action that includes it.
+                return _mentionsTables
+                    || (effect == PolicyEffect.Deny && !isNegated && !isMatched[PolicyActions.FindBroader(action)!.Value]);
             }
 
             // An admin action on all tables would bring back the actions and tables that the statement excludes.

@@ -12,15 +12,25 @@ internal static class TableResources
     public static string? FindPath(string text) =>
         text.Split(':', ResourceSet.ArnParts) is ["arn", not "", "s3tables", _, _, { Length: > 0 } path] ? path.ToLowerInvariant() : null;
 
-    /// <summary>Whether a statement with these resources applies to the table or namespace of a request.</summary>
-    public static bool Include(ResourceSet? tables, in AccessRequest request, bool isDeny)
+    /// <summary>Whether a statement applies to the table or namespace of a request.</summary>
+    public static bool Include(PolicyStatement statement, AccessRequest request)
     {
-        if (tables is null)
+        bool isDeny = statement.Effect == PolicyEffect.Deny;
+        if (statement is not { Tables: { } tables, Resources: { } objects })
         {
             return isDeny;
         }
 
-        string start = $"bucket/{request.TablesBucket ?? AccessRequest.DefaultTablesBucket}/table/";
+        // A Deny for the whole bucket covers its tables, whichever service the ARN names.
+        string bucket = $"bucket/{request.TablesBucket ?? AccessRequest.DefaultTablesBucket}";
+        if (isDeny && !tables.IsNegated
+            && (tables.Includes(bucket, request, isDeny) || objects.Includes(request.AllTables, request, isDeny)))
+        {
+            return true;
+        }
+
+        tables = tables with { Resources = Array.ConvertAll(tables.Resources, table => table.ResolveInLowercase(request)) };
+        string start = bucket + "/table/";
         if (request.Key is not (TableActions.SomeTable or TableActions.EveryTable))
         {
             return tables.Includes(start + request.Key, request, isDeny);

@@ -110,6 +110,11 @@ internal sealed class PolicyText
     public string? GetText(in AccessRequest request) =>
         Resolve(_parts, request) is { } parts ? string.Concat(parts.Select(part => part.Text)) : null;
 
+    /// <summary>Replaces the variables with their values in lowercase. If one has no value, the text stays as it is.</summary>
+    public PolicyText ResolveInLowercase(in AccessRequest request) => HasVariables && Resolve(_parts, request) is { } parts
+        ? new([.. parts.Select(part => part with { Text = part.Text?.ToLowerInvariant() })])
+        : this;
+
     private static void AddLiteral(List<PatternPart> parts, string text)
     {
         if (text.Length == 0)

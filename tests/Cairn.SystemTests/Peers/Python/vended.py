@@ -64,6 +64,9 @@ def main() -> None:
             check(connect("owner", "s3tables:*", "sales/*"), connect("reader", "s3tables:GetTableData", "sales/orders"))
             total = workspace.cairn("sql", "SELECT sum(n) AS n FROM sales.orders", "--format", "csv", "--endpoint", url)
             assert total.split() == ["n", "5"], total
+            workspace.cairn("admin", "tables", "close-bucket", "--endpoint", store)
+            workspace.add_user(store, "general", [{"Effect": "Allow", "Action": "*", "Resource": "*"}])
+            assert "The bucket cairn-tables is omitted" in workspace.cairn("export", "--access-key", "general", "--endpoint", store)
     print("ok")
 
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Cairn.Cluster.Transport;
-using Cairn.Objects.Documents;
 using Cairn.Security;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Actions;
@@ -14,7 +13,7 @@ namespace Cairn.UnitTests.Security.Policies;
 /// <summary>A statement is written as "effect action resource". ! stands for Not, @ for a table's ARN, and # for an S3 ARN.</summary>
 public sealed class TablePolicyTests
 {
-    private static readonly Identity Alice = new(IdentityKind.User, "alice");
+    private static readonly Identity Alice = new(IdentityKind.User, "Alice");
 
     [Theory]
     [InlineData("Allow s3tables:GetTableData @Sales/Orders", "sales/orders ?")]
@@ -34,6 +33,9 @@ public sealed class TablePolicyTests
     [InlineData("Allow s3tables:* *; Deny * !@sales/*", "sales/orders ?")]
     [InlineData("Allow s3tables:* *; Deny admin:ReadTables *", "")]
     [InlineData("Allow s3tables:* *; Deny * *", "")]
+    [InlineData("Allow s3tables:* *; Deny *:Get* *", "")]
+    [InlineData("Allow s3tables:* *; Deny s3tables:* #cairn-tables/*", "")]
+    [InlineData("Allow s3tables:* *; Deny s3tables:* arn:aws:s3tables:::bucket/cairn-tables", "")]
     public void A_policy_decides_which_tables_are_readable(string policy, string readable)
     {
         string[] asked = ["sales/orders", "alice/notes", TableActions.SomeTable, TableActions.EveryTable];
@@ -75,19 +77,18 @@ public sealed class TablePolicyTests
         RightsCoverage.FindMissing(new([Parse(own)]), Parse($"Allow {granted}").Statements[0], closedBucket: "cairn-tables") is null);
 
     [Fact]
-    public void Table_policies_and_closing_the_bucket_wait_for_all_nodes()
+    public void Table_policies_wait_for_all_nodes()
     {
         LayoutOfOne? nodes = null;
         StoreFixture.RunSeed(
             async fixture =>
             {
                 nodes!.Versions = node => node == "node2" ? ProtocolRange.WithMigrationMarks : ProtocolRange.WithTablePermissions;
-                Assert.Contains("node2", await TablesBucketMark.CloseAsync(fixture.Store.Documents, default));
                 Assert.Contains("node2", await fixture.Store.Documents.AllowTablePoliciesAsync(default));
 
                 nodes.Versions = _ => ProtocolRange.WithTablePermissions;
-                Assert.Null(await TablesBucketMark.CloseAsync(fixture.Store.Documents, default));
-                Assert.True(nodes.Layout.LeastVersion < ProtocolRange.WithTablePermissions);
+                Assert.Null(await fixture.Store.Documents.AllowTablePoliciesAsync(default));
+                Assert.Equal(ProtocolRange.WithTablePermissions, nodes.Layout.LeastVersion);
             },
             seed: 1,
             register: layout => nodes = new LayoutOfOne(layout));
