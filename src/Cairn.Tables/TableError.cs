@@ -11,7 +11,7 @@ public enum TableError
     /// <summary>Somebody else changed the table first, or a producer skipped a batch. Nothing was changed.</summary>
     Conflict,
 
-    /// <summary>The caller may only read.</summary>
+    /// <summary>The caller lacks a permission.</summary>
     Forbidden,
 
     /// <summary>A queue is full. Nothing was changed, and the request can be repeated later.</summary>

@@ -147,7 +147,7 @@ public sealed class TableScenarioTests
 
         // The model's files have no field ids, so only the last row, which was in the log, is looked at.
         async Task<string> ReadLastAsync() => Encoding.UTF8.GetString((await other.RunAsync(tables =>
-            tables.Queries.QueryAsync(new("SELECT * FROM t"), default))).Rows[count - 1].Span);
+            tables.Queries.QueryAsync(new("SELECT * FROM t", TableAccess.Full), default))).Rows[count - 1].Span);
         Assert.EndsWith("\"value\":1}", await ReadLastAsync(), StringComparison.Ordinal);
         await writer.RunAsync(tables => tables.FoldAsync("t", default));
         Assert.EndsWith("\"value\":1}", await ReadLastAsync(), StringComparison.Ordinal);

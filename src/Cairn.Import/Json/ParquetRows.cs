@@ -28,14 +28,5 @@ internal static class ParquetRows
     }
 
     /// <summary>Lists, structures and whatever else has no counterpart become text.</summary>
-    private static string TypeOf(string type) => type switch
-    {
-        "TINYINT" or "SMALLINT" or "UTINYINT" or "USMALLINT" => "int",
-        "UINTEGER" => "long",
-        "UBIGINT" => "decimal(20, 0)",
-        "TIMESTAMP WITH TIME ZONE" => "timestamptz",
-        "TIMESTAMP_S" or "TIMESTAMP_MS" or "TIMESTAMP_NS" => "timestamp",
-        "BLOB" => "binary",
-        _ => ColumnTypes.Find(type) ?? "string",
-    };
+    private static string TypeOf(string type) => type == "TIMESTAMP_NS" ? "timestamp" : SqlTypes.Find(type) ?? "string";
 }

@@ -30,6 +30,9 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     private const int DictionaryBytes = 1 << 20;
     private const int AllDictionaryBytes = 32 << 20;
 
+    // The limit of a single PUT in S3.
+    private const long MaxFileBytes = 5L << 30;
+
     private static readonly Column[] DeleteColumns =
         [new(DataFile.PathFieldId, "file_path", "string"), new(DataFile.PathFieldId - 1, "pos", "long")];
 
@@ -66,35 +69,61 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         return await FinishAsync(cancellationToken);
     }
 
-    public async Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, FileLease files, CancellationToken cancellationToken)
+    public async Task<ChangeResult> ChangeAsync(ChangeJob job, FileLease files, CancellationToken cancellationToken)
     {
-        TableScan table = job.Query.Scans[0];
-        await worker.Views.DefineAsync(job.Query, files, hasPositions: true, cancellationToken);
-        IEnumerable<string> values = job.IsUpdate ? table.Columns.Select(Checked) : [];
-        _hasTables = true;
-        await worker.CallAsync(
-            new WorkerRequest(
-                WorkerAction.Run,
-                $"CREATE OR REPLACE TABLE {Hits} AS SELECT {SqlText.List([.. values, ScanSql.File, ScanSql.Position])} "
-                + $"FROM (\n{job.Query.Statement.Sql}\n)") { Parameters = job.Query.Parameters },
-            cancellationToken);
-        if (job.IsUpdate)
+        await worker.Views.DefineAsync(job.Query, files, cancellationToken);
+        int? day = job.Timestamp is { } time ? TimeText.ToDay(time) : null;
+        bool isSorted = day is not null && target.SortBy.Count == 0;
+        if (day is not null && job is { Kind: ChangeKind.Insert, ChecksUniqueIds: false, Query.Parameters: [] })
         {
-            await WriteDaysAsync(Hits, table.Columns, null, isSorted: false, cancellationToken);
+            // These rows are read only once, so they stream from the query into the file.
+            await WriteDaysAsync($"({RowChecks.Select(job)})", job.Columns, day, isSorted, cancellationToken);
+            return new ChangeResult(await FinishAsync(cancellationToken), _written.Sum(file => file.Rows));
         }
 
-        await WriteDeletesAsync(table.Files, cancellationToken);
-        return await FinishAsync(cancellationToken);
+        _hasTables = true;
+        WorkerRequest select = new(WorkerAction.Run, $"CREATE OR REPLACE TABLE {Hits} AS {RowChecks.Select(job)}");
+        await worker.CallAsync(select with { Parameters = job.Query.Parameters }, cancellationToken);
+        string kept = job.Kind == ChangeKind.Merge ? $"(FROM {Hits} WHERE {ChangeJob.KeptColumn})" : Hits;
+        if (await FindViolationAsync(job, kept, cancellationToken) is { } violation)
+        {
+            await FinishAsync(cancellationToken);
+            throw violation;
+        }
+
+        if (job.Kind != ChangeKind.Delete)
+        {
+            await WriteDaysAsync(kept, job.Columns, day, isSorted, cancellationToken);
+        }
+
+        if (job.Kind != ChangeKind.Insert)
+        {
+            TableScan table = job.Query.Scans.Where((_, index) => job.Query.Statement.Tables[index].IsTarget).First();
+            await WriteDeletesAsync(table.Files, cancellationToken);
+        }
+
+        string count = (await worker.ReadTextAsync($"SELECT count(*) FROM {Hits}", cancellationToken))[0];
+        return new ChangeResult(await FinishAsync(cancellationToken), long.Parse(count, CultureInfo.InvariantCulture));
     }
 
-    /// <summary>A new value in its column's type. An id has to be there, and a timestamp has to be one that has a day.</summary>
-    private static string Checked(Column column)
+    /// <summary>Checks the rules that involve more than one row.</summary>
+    private async Task<TableException?> FindViolationAsync(ChangeJob job, string kept, CancellationToken cancellationToken)
     {
-        string name = SqlText.Name(column.Name), value = $"{name}::{SqlText.Type(column.Type)}";
-        (string condition, string problem) = column == FixedColumns.Timestamp
-            ? ($"year({value}) BETWEEN 1 AND 9999", "A timestamp must be within the years 1 to 9999.")
-            : (column.IsRequired ? $"{value} IS NOT NULL" : "true", $"The column {column.Name} cannot be null.");
-        return $"CASE WHEN {condition} THEN {value} ELSE error({SqlText.Text(problem)}) END AS {name}";
+        const string Repeated = $"SELECT 1 FROM {Hits} WHERE {ScanSql.File} IS NOT NULL "
+            + $"GROUP BY {ScanSql.File}, {ScanSql.Position} HAVING count(*) > 1 LIMIT 1";
+        if (job.Kind == ChangeKind.Merge && await worker.ReadTextAsync(Repeated, cancellationToken) is [_])
+        {
+            return TableException.Invalid(
+                "Several source rows would change the same row of the table. Nothing was changed; remove the duplicates from the source.");
+        }
+
+        if (job.ChecksUniqueIds && await worker.ReadTextAsync(RowChecks.SelectDuplicateId(job, Hits, kept), cancellationToken) is [var id])
+        {
+            return new TableException(TableError.Exists, $"Duplicate key: more than one row would have the ID {id}. Nothing was changed. "
+                + "To update existing rows, use ON CONFLICT or MERGE.");
+        }
+
+        return null;
     }
 
     private Task MakeTableAsync(string name, string select, CancellationToken cancellationToken)
@@ -132,7 +161,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
 
     private async Task WriteDeletesAsync(IReadOnlyList<ScanFile> files, CancellationToken cancellationToken)
     {
-        foreach (string text in await worker.ReadTextAsync($"SELECT DISTINCT {ScanSql.File}::VARCHAR FROM {Hits}", cancellationToken))
+        const string Touched = $"SELECT DISTINCT {ScanSql.File}::VARCHAR FROM {Hits} WHERE {ScanSql.File} IS NOT NULL";
+        foreach (string text in await worker.ReadTextAsync(Touched, cancellationToken))
         {
             int number = int.Parse(text, CultureInfo.InvariantCulture);
             DataFile rows = files[number].File;
@@ -164,11 +194,18 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         await worker.CallAsync(
             new WorkerRequest(WorkerAction.Copy, $"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} ({format})"), cancellationToken);
         await using FileStream local = File.OpenRead(worker.OutputPath);
+        if (local.Length > MaxFileBytes)
+        {
+            File.Delete(worker.OutputPath);
+            throw TableException.Invalid(
+                $"A statement can write at most {MaxFileBytes >> 30} GiB for each day of timestamp. Write the rows in several statements.");
+        }
+
         ThriftStruct fields = ParquetFooter.ReadFields(local.SafeFileHandle, local.Length);
         long count = ParquetFooter.CountRows(fields);
         if (count == 0)
         {
-            // All rows of the compacted files were deleted.
+            // The query selected no rows, or all rows of the compacted files were deleted.
             return;
         }
 

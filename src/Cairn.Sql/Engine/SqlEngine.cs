@@ -58,7 +58,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     public Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken) =>
         FetchAndRunAsync(job, _options.QueryTimeout, async (worker, pruned, files, stop) =>
         {
-            await worker.Views.DefineAsync(pruned, files, hasPositions: false, stop);
+            await worker.Views.DefineAsync(pruned, files, stop);
             bool isPlain = !job.Statement.IsExplain && job.Parameters.Count == 0;
             WorkerRequest request = new(job.Statement.IsExplain ? WorkerAction.Explain : WorkerAction.Query, job.Statement.Sql)
             {
@@ -73,6 +73,18 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             worker.Views.Described = isPlain ? (job.Statement.Sql, output.Columns) : null;
             return output;
         }, cancellationToken);
+
+    public Task<QueryShape> DescribeAsync(QueryJob job, CancellationToken cancellationToken) => FetchAndRunAsync(
+        job with { Scans = [.. job.Scans.Select(scan => scan with { Files = [], Log = [] })] },
+        _options.QueryTimeout,
+        async (worker, empty, files, stop) =>
+        {
+            await worker.Views.DefineAsync(empty, files, stop);
+            WorkerAnswer shape =
+                await worker.CallAsync(new(WorkerAction.Describe, job.Statement.Sql) { Parameters = job.Parameters }, stop);
+            return new QueryShape(job.Statement.IsExplain ? [WorkerSession.PlanColumn] : shape.Columns, shape.ParameterTypes);
+        },
+        cancellationToken);
 
     public Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
@@ -90,7 +102,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         return written;
     });
 
-    public Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => FetchAndRunAsync(
+    public Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => FetchAndRunAsync(
         job.Query,
         _options.QueryTimeout * ChangeTimeouts,
         (worker, pruned, files, stop) =>

@@ -20,7 +20,7 @@ internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) :
         }
 
         Column[] named = [.. scan.Columns.Where(column =>
-            names.Contains(column.Name.ToLowerInvariant()) || (scan.HasUniqueIds && column == FixedColumns.Id))];
+            names.Contains(column.Name.ToLowerInvariant()) || (scan.HasUniqueIds && column.Id == FixedColumns.Id.Id))];
         // A view needs a column, and timestamps take little room.
         return named.Length > 0 ? named : [scan.Columns.FirstOrDefault(column => column == FixedColumns.Timestamp) ?? scan.Columns[0]];
     }

@@ -19,7 +19,7 @@ internal static class ConditionReader
     {
         IEnumerable<ColumnCondition> Compare(string left, string comparison, string right) =>
             ReadColumn(node[left], table) is { } column && ReadConstant(node[right]) is var (kind, value)
-                ? [new(column, comparison, kind, value)]
+                ? [new(column, comparison, kind, value) { CastKind = ReadParameterCast(node[right]!) }]
                 : [];
         ColumnCondition[] EitherWay(string comparison, string mirrored) =>
             [.. Compare("left", comparison, "right"), .. Compare("right", mirrored, "left")];
@@ -53,9 +53,19 @@ internal static class ConditionReader
             ? column.ToLowerInvariant()
             : null;
 
+    /// <summary>Returns the kind of constant that a cast of a parameter produces, or null for any other expression.</summary>
+    private static string? ReadParameterCast(JsonNode node) => ((string?)node["child"]?["class"], (string?)node["cast_type"]?["id"]) switch
+    {
+        ("PARAMETER", "VARCHAR") => "text",
+        ("PARAMETER", "SMALLINT" or "INTEGER" or "BIGINT") => "number",
+        ("PARAMETER", "TIMESTAMP" or "TIMESTAMP WITH TIME ZONE") => "time",
+        _ => null,
+    };
+
     private static (string Kind, string Value)? ReadConstant(JsonNode? node) => (string?)node?["class"] switch
     {
         "PARAMETER" => ("parameter", $"{node["identifier"]}"),
+        "CAST" when ReadParameterCast(node) is not null => ReadConstant(node["child"]),
         "CONSTANT" when node["value"]!["value"] is JsonValue value => (string?)node["value"]!["type"]!["id"] switch
         {
             "VARCHAR" => ("text", value.ToString()),

@@ -66,8 +66,9 @@ internal static partial class Inspection
 
         return tree["statements"] is JsonArray { Count: 1 }
             ? tree
-            : throw TableException.Invalid("Send one SELECT, EXPLAIN, UPDATE or DELETE at a time. Rows and tables are created through the "
-                + "API, and a PIVOT must list its values with IN.");
+            : throw TableException.Invalid("Send one statement at a time: a query, EXPLAIN of a query, SHOW, DESCRIBE, INSERT, UPDATE, "
+                + "DELETE, MERGE, TRUNCATE, CREATE, ALTER or DROP. Only a query can begin with WITH, "
+                + "and a PIVOT must list its values with IN.");
     }
 
     [GeneratedRegex(@"^\s*explain\s", RegexOptions.IgnoreCase)]

@@ -21,9 +21,7 @@ internal sealed partial class SyntaxWalk
 
     public SyntaxWalk(JsonNode statement) => Visit(statement, [], []);
 
-    /// <summary>A table that is named twice is read whole.</summary>
-    public IReadOnlyList<TableReference> Tables =>
-        [.. _tables.GroupBy(table => table.View).Select(same => same.Count() == 1 ? same.First() : same.First() with { Conditions = [] })];
+    public IReadOnlyList<TableReference> Tables => TableReference.Combine(_tables);
 
     /// <summary>The name of a table can stand for its whole row.</summary>
     public IReadOnlyList<string>? Columns => _readsAnyColumn || _rowNames.Overlaps(_tables.SelectMany(NamesOf)) ? null : [.. _columns];
@@ -32,7 +30,7 @@ internal sealed partial class SyntaxWalk
 
     public bool IsSorted { get; private set; }
 
-    /// <summary>Tables with an AT clause have been given other names in the tree.</summary>
+    /// <summary>Tables with an AT clause, or those of information_schema, have been given other names in the tree.</summary>
     public bool HasChangedTree { get; private set; }
 
     private HashSet<string> Aliases { get; } = [];
@@ -105,16 +103,17 @@ internal sealed partial class SyntaxWalk
                 throw TableException.Invalid($"The table function {name} is not available. SQL reads tables, not files: load a file "
                     + $"with cairn sql import. Available table functions: {string.Join(", ", FunctionRules.TableFunctions)}.");
             case "SHOW_REF" when item["query"] is null:
-                throw TableException.Invalid("SHOW is not available. List tables with GET /api/v1/tables, or inspect one with DESCRIBE.");
+                throw TableException.Invalid("This form of SHOW is not supported. Use SHOW TABLES, or query information_schema.");
         }
     }
 
     private void AddTable(JsonObject item, string[] scope, IReadOnlyList<ColumnCondition> conditions)
     {
         string space = TextOf(item, "schema_name"), table = TextOf(item, "table_name"), alias = TextOf(item, "alias");
-        if (TextOf(item, "catalog_name").Length > 0)
+        string catalog = TextOf(item, "catalog_name");
+        if (catalog is not ("" or TableReference.TargetCatalog))
         {
-            throw TableException.Invalid("A table name can have at most two parts: namespace.table.");
+            throw TableName.TooManyParts();
         }
 
         if (space.Length == 0 && scope.Any(name => Ascii.EqualsIgnoreCase(name, table) || name == table))
@@ -122,20 +121,32 @@ internal sealed partial class SyntaxWalk
             return;
         }
 
-        TableName name = TableName.Of(space.Length == 0 ? TableName.DefaultNamespace : space, table);
         bool hasOtherNames = TextsOf(item, "column_name_alias").Any();
-        _readsAnyColumn |= hasOtherNames;
-        Aliases.Add(alias.ToLowerInvariant());
-        (long? snapshot, DateTimeOffset? time) = item["at_clause"] is { } moment ? ConditionReader.ReadMoment(moment) : default;
-        string view = name.Table;
-        if (item["at_clause"] is not null)
+        conditions = hasOtherNames || item["sample"] is not null ? [] : conditions;
+        if (catalog.Length == 0 && Ascii.EqualsIgnoreCase(space, "information_schema") && item["at_clause"] is null)
         {
-            view += $"@{_tables.Count}";
-            (item["table_name"], item["alias"], item["at_clause"], HasChangedTree) = (view, alias.Length > 0 ? alias : table, null, true);
+            table = table.ToLowerInvariant();
+            (item["schema_name"], HasChangedTree) = (TableReference.ListingSchema, true);
+            _tables.Add(new TableReference(table, $"{TableReference.ListingSchema}.{table}", null, null, conditions));
+            return;
         }
 
-        _tables.Add(new TableReference(
-            name.ToString(), $"{name.Namespace}.{view}", snapshot, time, hasOtherNames || item["sample"] is not null ? [] : conditions));
+        TableName name = TableName.Of(space.Length == 0 ? TableName.DefaultNamespace : space, table);
+        TableReference reference = catalog.Length == 0 ? TableReference.Of(name) : TableReference.TargetOf(name);
+        _readsAnyColumn |= hasOtherNames;
+        Aliases.Add(alias.ToLowerInvariant());
+        if (item["at_clause"] is { } moment)
+        {
+            // The name depends only on the moment, so it means the same in a statement and in the views that the statement reads.
+            (long? snapshot, DateTimeOffset? time) =
+                reference.IsTarget ? throw TableName.TooManyParts() : ConditionReader.ReadMoment(moment);
+            string suffix = $"@{snapshot}@{time?.UtcTicks}";
+            reference = reference with { View = reference.View + suffix, Snapshot = snapshot, Time = time };
+            (item["table_name"], item["alias"], item["at_clause"]) = (name.Table + suffix, alias.Length > 0 ? alias : table, null);
+            HasChangedTree = true;
+        }
+
+        _tables.Add(reference with { Conditions = conditions });
     }
 
     private static string CheckWithName(string name) => PlainWord().IsMatch(name) && !TableName.IsSystemName(name)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Cairn.Sql.Parquet;
+using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Sql.Scans;

@@ -13,4 +13,7 @@ internal enum WorkerAction
 
     /// <summary>Writes the plan of a checked SELECT to the output file.</summary>
     Explain,
+
+    /// <summary>Returns the columns and the parameter types of a checked SELECT without running it.</summary>
+    Describe,
 }

@@ -9,6 +9,8 @@ internal sealed record WorkerAnswer
 
     public IReadOnlyList<ResultColumn> Columns { get; init; } = [];
 
+    public IReadOnlyList<string?> ParameterTypes { get; init; } = [];
+
     public bool IsCut { get; init; }
 
     /// <summary>DuckDB's name for the kind of error, such as Binder; null after a success.</summary>

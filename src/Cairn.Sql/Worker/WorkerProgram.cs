@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
 using DuckDB.NET.Data;
 
 namespace Cairn.Sql.Worker;
@@ -46,6 +47,7 @@ public static class WorkerProgram
             SET max_temp_directory_size = '{limits.SpillBytes}B'; SET TimeZone = 'UTC'; SET errors_as_json = true;
             SET parquet_metadata_cache = true; SET enable_external_file_cache = false; SET enable_progress_bar = false;
             CREATE SCHEMA {OwnSchema}; CREATE SCHEMA "{TableName.DefaultNamespace}"; USE memory."{TableName.DefaultNamespace}";
+            ATTACH ':memory:' AS {SqlText.Name(TableReference.TargetCatalog)};
             SET allowed_directories = [{SqlText.Text(cache + "/")}, {SqlText.Text(folder + "/")}];
             SET enable_external_access = false; SET lock_configuration = true
             """)) is { ErrorKind: not null } failed)

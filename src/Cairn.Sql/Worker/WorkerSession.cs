@@ -12,6 +12,8 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
 {
     private const string DescribePrefix = "DESCRIBE SELECT * FROM (";
 
+    public static ResultColumn PlanColumn { get; } = new("plan", "VARCHAR");
+
     public WorkerAnswer Answer(WorkerRequest request)
     {
         bool isDescribing = false;
@@ -30,14 +32,18 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
             // The line break ends a comment at the end of the statement.
             string select = $"{request.Sql}\n";
             isDescribing = true;
-            IReadOnlyList<ResultColumn> columns = request.Columns
-                ?? Read($"{DescribePrefix}{select})", request, row => new ResultColumn(row.GetString(0), row.GetString(1)));
+            if (request.Action == WorkerAction.Describe)
+            {
+                return ReadShape(select, request);
+            }
+
+            IReadOnlyList<ResultColumn> columns = request.Columns ?? ReadColumns(select, request);
             isDescribing = false;
             if (request.Action == WorkerAction.Explain)
             {
                 IEnumerable<string> plan =
                     Read($"EXPLAIN {select}", request, row => row.GetString(1)).SelectMany(text => text.TrimEnd().Split('\n'));
-                (select, columns) = ($"SELECT unnest([{SqlText.List(plan.Select(SqlText.Text))}]) AS plan", [new("plan", "VARCHAR")]);
+                (select, columns) = ($"SELECT unnest([{SqlText.List(plan.Select(SqlText.Text))}]) AS plan", [PlanColumn]);
                 request = request with { Parameters = [] };
             }
 
@@ -95,6 +101,27 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         JsonValueKind.Number => parameter.TryGetInt64(out long whole) ? (object)whole : parameter.GetDouble(),
         _ => parameter.ToString(),
     };
+
+    private List<ResultColumn> ReadColumns(string select, WorkerRequest request) =>
+        Read($"{DescribePrefix}{select})", request, row => new ResultColumn(row.GetString(0), row.GetString(1)));
+
+    private WorkerAnswer ReadShape(string select, WorkerRequest request)
+    {
+        string?[] types = ParameterTypes.Read(connection, select);
+        bool hasValues = request.Parameters.Count > 0 || types.Length == 0;
+        try
+        {
+            return With(hasValues ? request.Parameters : types.Select(ParameterTypes.SampleOf));
+        }
+        catch (DuckDBException) when (!hasValues)
+        {
+            // Some functions reject a sample while they are bound, such as the unit of date_trunc.
+            return With(types.Select(_ => JsonElement.Parse("null")));
+        }
+
+        WorkerAnswer With(IEnumerable<JsonElement> values) =>
+            new() { Columns = ReadColumns(select, request with { Parameters = [.. values] }), ParameterTypes = types };
+    }
 
     /// <returns>Whether the result was cut.</returns>
     private bool Write(string select, IReadOnlyList<ResultColumn> columns, WorkerRequest request)

@@ -1,6 +1,7 @@
 using Cairn.Sql.Files;
 using Cairn.Sql.Scans;
 using Cairn.Sql.Worker;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Log;
 using Cairn.Tables.Schemas;
@@ -9,58 +10,88 @@ namespace Cairn.Sql.Workers;
 
 /// <summary>The views that one worker has, and the logs that it holds in memory. A query adds only the log objects that are new.</summary>
 /// <remarks>
-/// Invariant: an entry is removed before the worker is asked to change it, so a failed call leaves nothing that is trusted.
+/// Invariants: an entry is cleared before the worker is asked to change it, so a failed call leaves nothing that is trusted. While a
+/// statement runs, the worker has only that statement's views and schemas, so no message of DuckDB can mention another caller's.
+/// The logs stay, in a schema that no statement may name.
 /// </remarks>
 internal sealed class WorkerViews(WorkerProcess worker)
 {
     // The logs of other tables take memory from the statement.
     private const int MaxLogs = 16;
-    private const int MaxViews = 256;
 
     // Queries that overtake each other differ by a few objects, which is no reason to load the log again.
     private const int MaxHidden = 32;
 
-    private readonly OrderedDictionary<string, string?> _views = [];
+    private readonly HashSet<string> _schemas = [];
+    private readonly Dictionary<string, string?> _views = [];
     private readonly OrderedDictionary<string, (string Shape, Dictionary<string, int> Objects)?> _logs = [];
 
     /// <summary>The last statement without parameters, and its columns. They hold while no view changes.</summary>
     public (string Sql, IReadOnlyList<ResultColumn> Columns)? Described { get; set; }
 
-    /// <param name="job">The statement with its tables.</param>
-    /// <param name="files">Their local files.</param>
-    /// <param name="hasPositions">The first table also shows where its rows lie.</param>
-    /// <param name="cancellationToken">Stops the worker.</param>
-    public async Task DefineAsync(QueryJob job, FileLease files, bool hasPositions, CancellationToken cancellationToken)
+    /// <summary>Defines the views of a statement over its local files, and drops all others.</summary>
+    public async Task DefineAsync(QueryJob job, FileLease files, CancellationToken cancellationToken)
     {
-        foreach ((int index, (TableReference table, TableScan scan)) in job.Statement.Tables.Zip(job.Scans).Index())
-        {
-            string[] name = [.. table.View.Split('.').Select(SqlText.Name)];
-            string view = string.Join('.', name);
-            string select = ScanSql.Select(scan, files, await LoadLogAsync(scan, cancellationToken), hasPositions && index == 0);
-            _views.Remove(view, out string? known);
-            _views[view] = null;
-            if (known != select)
-            {
-                Described = null;
-                await worker.RunAsync(
-                    $"CREATE SCHEMA IF NOT EXISTS {name[0]}; CREATE OR REPLACE VIEW {view} AS {select}", cancellationToken);
-            }
+        (IReadOnlyList<TableReference> tables, IReadOnlyList<NamedQuery> queries) = (job.Statement.Tables, job.Statement.Views);
 
-            _views[view] = select;
+        // The views of named queries are always defined again, because the columns of their tables may have changed.
+        await DropAllExceptAsync([.. tables.Select(table => table.View)], cancellationToken);
+        foreach ((TableReference table, TableScan scan) in tables.Zip(job.Scans))
+        {
+            string select = ScanSql.Select(scan, files, await LoadLogAsync(scan, cancellationToken), hasPositions: table.IsTarget);
+            await DefineAsync(table.View, select, cancellationToken);
         }
 
-        await TrimAsync(_views, MaxViews, "VIEW", cancellationToken);
-        await TrimAsync(_logs, Math.Max(MaxLogs, job.Scans.Count), "TABLE", cancellationToken);
+        foreach (NamedQuery query in queries)
+        {
+            // DuckDB looks up the unqualified names of a view in the view's own schema first.
+            string body = $"{TableName.DefaultNamespace}.{query.View.Replace('.', '/')}";
+            await DefineAsync(body, query.Sql, cancellationToken);
+            await DefineAsync(query.View, $"FROM {SqlText.QualifiedName(body)}", cancellationToken);
+        }
+
+        while (_logs.Count > Math.Max(MaxLogs, job.Scans.Count))
+        {
+            string oldest = _logs.GetAt(0).Key;
+            _logs.RemoveAt(0);
+            await worker.RunAsync($"DROP TABLE IF EXISTS {oldest}", cancellationToken);
+        }
     }
 
-    private async Task TrimAsync<T>(OrderedDictionary<string, T> made, int kept, string kind, CancellationToken cancellationToken)
+    private static string SchemaOf(string view) => view[..view.LastIndexOf('.')];
+
+    private async Task DefineAsync(string view, string select, CancellationToken cancellationToken)
     {
-        while (made.Count > kept)
+        if (_views.GetValueOrDefault(view) == select)
         {
-            string name = made.GetAt(0).Key;
-            made.RemoveAt(0);
-            await worker.RunAsync($"DROP {kind} IF EXISTS {name}", cancellationToken);
+            return;
         }
+
+        (_views[view], Described) = (null, null);
+        _schemas.Add(SchemaOf(view));
+        await worker.RunAsync(
+            $"CREATE SCHEMA IF NOT EXISTS {SqlText.QualifiedName(SchemaOf(view))}; "
+            + $"CREATE OR REPLACE VIEW {SqlText.QualifiedName(view)} AS {select}",
+            cancellationToken);
+        _views[view] = select;
+    }
+
+    private async Task DropAllExceptAsync(string[] kept, CancellationToken cancellationToken)
+    {
+        string[] views = [.. _views.Keys.Except(kept)];
+        string[] schemas = [.. _schemas.Except(kept.Select(SchemaOf).Append(TableName.DefaultNamespace))];
+        if (views.Length + schemas.Length == 0)
+        {
+            return;
+        }
+
+        Described = null;
+        Array.ForEach(views, view => _views[view] = null);
+        IEnumerable<string> drops = views.Select(view => $"DROP VIEW IF EXISTS {SqlText.QualifiedName(view)}")
+            .Concat(schemas.Select(schema => $"DROP SCHEMA IF EXISTS {SqlText.QualifiedName(schema)}"));
+        await worker.RunAsync(string.Join("; ", drops), cancellationToken);
+        Array.ForEach(views, view => _views.Remove(view));
+        _schemas.ExceptWith(schemas);
     }
 
     /// <returns>SQL for the rows of the log; null if there are none.</returns>

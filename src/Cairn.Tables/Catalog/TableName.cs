@@ -28,7 +28,14 @@ public sealed partial record TableName
     /// <summary>Whether SQL uses the name for something of its own.</summary>
     public static bool IsSystemName(string name) => SystemName().IsMatch(name);
 
+    public static TableException TooManyParts() => TableException.Invalid("A table name can have at most two parts: namespace.table.");
+
     public override string ToString() => Namespace == DefaultNamespace ? Table : $"{Namespace}.{Table}";
+
+    internal TableName RequirePlain() => IsPlain ? this : throw NotPlain(ToString(), "table");
+
+    internal static TableException NotPlain(string name, string kind) =>
+        TableException.Invalid($"'{name}' is not a valid {kind} name. Use a letter followed by up to 63 letters, digits or underscores.");
 
     internal static bool IsPlainName(string name) => char.IsAsciiLetter(name[0]) && !name.Contains('-', StringComparison.Ordinal);
 

@@ -11,7 +11,7 @@ namespace Cairn.Tables.Catalog;
 /// Concurrency: whoever gives a table a name reads the table, writes the name's object, and then commits on what it has read.
 /// Whoever takes over an object that points to a table of another name first commits to that table, which defeats such a commit.
 /// </remarks>
-internal sealed class TableNames(TableEnvironment parts, TableRoots roots)
+internal sealed partial class TableNames(TableEnvironment parts, TableRoots roots)
 {
     private const long CacheBytes = 4 << 20;
     private const int Tries = 20;
@@ -19,13 +19,18 @@ internal sealed class TableNames(TableEnvironment parts, TableRoots roots)
     private readonly LruCache<string> _ids = new(parts.Memory.ScaleCache(CacheBytes));
 
     public static TableException NotFound(TableName name) =>
-        new(TableError.NotFound, $"There is no table {name}. Writing the first row creates it.");
+        new(TableError.NotFound, $"There is no table {name}. Create it with CREATE TABLE, or by writing a row through the API.");
 
     /// <summary>The id that the name had when this node last looked.</summary>
     public string? FindCachedId(TableName name) => _ids.Find(name.Key);
 
     public async Task<TableState> ReadAsync(TableName name, CancellationToken cancellationToken) =>
-        await FindAsync(name, cancellationToken) ?? throw NotFound(name);
+        await FindAsync(name, cancellationToken) ?? throw await ExplainMissingAsync(name, cancellationToken);
+
+    public async Task<TableException> ExplainMissingAsync(TableName name, CancellationToken cancellationToken) =>
+        await IsViewAsync(name, cancellationToken)
+            ? new(TableError.NotFound, $"{name} is a view, not a table. Use it in a query, or remove it with DROP VIEW.")
+            : NotFound(name);
 
     public async Task<TableState?> FindAsync(TableName name, CancellationToken cancellationToken)
     {
@@ -48,13 +53,18 @@ internal sealed class TableNames(TableEnvironment parts, TableRoots roots)
     public async Task<string?> FindHolderAsync(TableName name, CancellationToken cancellationToken) =>
         IdIn(await parts.Store.ReadAsync(name.Key, cancellationToken));
 
+    /// <summary>Lists the names of tables and views. After an interrupted drop or rename, a name may belong to neither.</summary>
+    public async Task<List<TableName>> ListNamesAsync(string? space, CancellationToken cancellationToken)
+    {
+        List<ListedObject> listed = await parts.Store.ListAllAsync(StoreKeys.Names + (space is null ? "" : space + "/"), cancellationToken);
+        return [.. listed.Where(item => item.SizeBytes > 0)
+            .Select(item => TableName.Parse(item.Key[StoreKeys.Names.Length..].Replace('/', '.')))];
+    }
+
     /// <summary>All tables of a namespace, or of all, whose names pass the filter.</summary>
     public async Task<List<TableState>> ListAsync(string? space, Func<TableName, bool> filter, CancellationToken cancellationToken)
     {
-        List<ListedObject> listed = await parts.Store.ListAllAsync(StoreKeys.Names + (space is null ? "" : space + "/"), cancellationToken);
-        IEnumerable<TableName> names = listed.Where(item => item.SizeBytes > 0)
-            .Select(item => TableName.Parse(item.Key[StoreKeys.Names.Length..].Replace('/', '.')))
-            .Where(filter);
+        IEnumerable<TableName> names = (await ListNamesAsync(space, cancellationToken)).Where(filter);
         return [.. (await StoreCalls.MapAsync(names, name => FindAsync(name, cancellationToken))).OfType<TableState>()];
     }
 
@@ -62,19 +72,26 @@ internal sealed class TableNames(TableEnvironment parts, TableRoots roots)
     /// <returns>The table that has the name now.</returns>
     public async Task<TableState> CreateAsync(TableName name, string id, MetadataEdit edit, CancellationToken cancellationToken)
     {
-        edit.SetProperty(TableProperties.Name, name.ToString()).SetProperty(TableProperties.Created, $"{edit.NowMs}");
-        TableState made = await roots.CreateAsync(id, edit, cancellationToken);
-        TableState holder = await ClaimAsync(name, made, cancellationToken);
-        if (holder.Id != id)
+        if (await IsViewAsync(name, cancellationToken))
+        {
+            throw Taken(name);
+        }
+
+        TableState? holder = await ClaimAsync(name, await CreateRootAsync(name, id, edit, cancellationToken), cancellationToken);
+        if (holder?.Id != id)
         {
             await roots.EditAsync(id, state => Dropping(state).SetProperty(TableProperties.Purged, "true"), cancellationToken);
         }
 
-        return Remember(holder);
+        return Remember(holder ?? throw Taken(name));
     }
 
+    /// <summary>Creates a table in the dropped state. It stays invisible until <see cref="NameAsync"/> gives it its name.</summary>
+    public Task<TableState> StageAsync(TableName name, string id, MetadataEdit edit, CancellationToken cancellationToken) =>
+        CreateRootAsync(name, id, edit.SetProperty(TableProperties.Dropped, $"{edit.NowMs}"), cancellationToken);
+
     /// <summary>Gives a table a name: a new one, or its own again after a drop or the loss of the catalog.</summary>
-    /// <returns>False: another table has that name.</returns>
+    /// <returns>False if a view or another table has that name.</returns>
     public async Task<bool> NameAsync(string id, TableName name, bool undoesDrop, CancellationToken cancellationToken)
     {
         TableName? former = null;
@@ -90,7 +107,7 @@ internal sealed class TableNames(TableEnvironment parts, TableRoots roots)
         async Task<MetadataEdit?> ChangeAsync(TableState state)
         {
             former = state.IsPurged || (state.Dropped is not null && !undoesDrop) ? throw NotFound(state.Name) : state.Name;
-            isFree = (await ClaimAsync(name, state, cancellationToken)).Id == id;
+            isFree = (await ClaimAsync(name, state, cancellationToken))?.Id == id;
             return !isFree || state.IsCalled(name)
                 ? null
                 : roots.Edit(state).SetProperty(TableProperties.Name, name.ToString()).SetProperty(TableProperties.Dropped, null);
@@ -109,45 +126,57 @@ internal sealed class TableNames(TableEnvironment parts, TableRoots roots)
     }
 
     private static string? IdIn(StoredObject? name) =>
-        name is { Content.Length: > 0 } ? Encoding.UTF8.GetString(name.Content).Split(' ')[0] : null;
+        name is { Content.Length: > 0 } && !IsView(name) ? Encoding.UTF8.GetString(name.Content).Split(' ')[0] : null;
+
+    private static TableException Contended(TableName name) =>
+        new(TableError.Busy, $"Too many concurrent changes to the table name {name}. Try again.");
+
+    private Task<TableState> CreateRootAsync(TableName name, string id, MetadataEdit edit, CancellationToken cancellationToken)
+    {
+        edit.SetProperty(TableProperties.Name, $"{name}").SetProperty(TableProperties.Created, $"{edit.NowMs}");
+        return roots.CreateAsync(id, edit, cancellationToken);
+    }
 
     private MetadataEdit Dropping(TableState state) =>
         roots.Edit(state).SetProperty(TableProperties.Dropped, $"{parts.Time.GetUtcNow().ToUnixTimeMilliseconds()}");
 
     /// <summary>Empties the object of a name that no table has, so that listings can skip it. A delete could not be conditional.</summary>
     private Task<TableState?> ReleaseAsync(TableName name, CancellationToken cancellationToken) =>
-        ReplaceAsync(name, null, cancellationToken);
+        ClaimAsync(name, null, cancellationToken);
 
-    /// <returns>The claimant, or the other table that has the name.</returns>
-    private async Task<TableState> ClaimAsync(TableName name, TableState claimant, CancellationToken cancellationToken) =>
-        await ReplaceAsync(name, claimant.Id, cancellationToken) ?? claimant;
-
-    /// <returns>Null, or the table that has the name.</returns>
-    private async Task<TableState?> ReplaceAsync(TableName name, string? id, CancellationToken cancellationToken)
+    /// <returns>The claimant, or the other table that has the name, or null if a view has it.</returns>
+    private async Task<TableState?> ClaimAsync(TableName name, TableState? claimant, CancellationToken cancellationToken)
     {
         for (int attempt = 0; attempt < Tries; attempt++)
         {
             StoredObject? stored = await parts.Store.ReadAsync(name.Key, cancellationToken);
             TableState? holder = await FollowAsync(name, stored, cancellationToken);
-            if (holder?.IsCalled(name) == true)
+            if (holder?.IsCalled(name) == true || IsView(stored))
             {
                 return holder;
             }
 
             // The second id gives each claim an ETag of its own.
-            byte[] content = id is null ? [] : Encoding.UTF8.GetBytes($"{id} {parts.NewId()}");
-            bool isDefeated = holder is null || holder.Id == id || holder.IsPurged
-                || await roots.TryCommitAsync(holder.Id, holder, roots.Edit(holder), cancellationToken) is not null;
-            if (isDefeated
-                && await parts.PutPatientlyAsync(name.Key, content, PutCondition.Unchanged(stored?.ETag), cancellationToken) is not null)
+            byte[] content = claimant is null ? [] : Encoding.UTF8.GetBytes($"{claimant.Id} {parts.NewId()}");
+            if (await TryTakeOverAsync(name, stored, holder?.Id == claimant?.Id ? null : holder, content, cancellationToken))
             {
-                return null;
+                return claimant;
             }
 
             await parts.BackOffAsync(attempt, cancellationToken);
         }
 
-        throw new TableException(TableError.Busy, $"Too many concurrent changes to the table name {name}. Try again.");
+        throw Contended(name);
+    }
+
+    /// <summary>Replaces the object of a name, after a commit that keeps the table it points to from taking the name.</summary>
+    private async Task<bool> TryTakeOverAsync(
+        TableName name, StoredObject? stored, TableState? rival, byte[] content, CancellationToken cancellationToken)
+    {
+        bool isDefeated = rival is null || rival.IsPurged
+            || await roots.TryCommitAsync(rival.Id, rival, roots.Edit(rival), cancellationToken) is not null;
+        return isDefeated
+            && await parts.PutPatientlyAsync(name.Key, content, PutCondition.Unchanged(stored?.ETag), cancellationToken) is not null;
     }
 
     private async Task<TableState?> FollowAsync(TableName name, StoredObject? stored, CancellationToken cancellationToken)

@@ -10,6 +10,9 @@ internal static class TableProperties
     /// <summary>Tables that other engines have made do not have it.</summary>
     public const string Settings = "cairn.settings";
 
+    /// <summary>The built-in columns that CREATE TABLE declared. An INSERT without a column list may omit the others.</summary>
+    public const string Declared = "cairn.declared-columns";
+
     /// <summary>For each lane, the last number that is in the files.</summary>
     public const string Folded = "cairn.log.folded";
 

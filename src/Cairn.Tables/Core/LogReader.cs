@@ -23,11 +23,19 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
 
     private readonly LruCache<LogObject> _objects = new(memory.ScaleCache(CacheBytes));
 
-    public async Task<TableView> ReadAsync(TableName name, CancellationToken cancellationToken)
+    public async Task<TableView> ReadAsync(TableName name, CancellationToken cancellationToken) =>
+        await FindAsync(name, cancellationToken) ?? throw await names.ExplainMissingAsync(name, cancellationToken);
+
+    public async Task<TableView?> FindAsync(TableName name, CancellationToken cancellationToken)
     {
         for (string? id = names.FindCachedId(name); ; id = null)
         {
-            id ??= (await names.ReadAsync(name, cancellationToken)).Id;
+            id ??= (await names.FindAsync(name, cancellationToken))?.Id;
+            if (id is null)
+            {
+                return null;
+            }
+
             if (await FindAsync(id, cancellationToken) is { } view && view.State.IsCalled(name))
             {
                 return view;
@@ -61,6 +69,10 @@ internal sealed class LogReader(ITableStore store, TableNames names, TableRoots 
     public Task<List<LogObject>> LoadAsync(IEnumerable<LogEntry> entries, CancellationToken cancellationToken) =>
         StoreCalls.MapAsync(entries, async entry => _objects.Find(entry.Identity) ?? Remember(LogObject.Decode(
             entry.Identity, (await store.ReadAsync(entry.Key, cancellationToken) ?? throw new FileGoneException(entry.Key)).Content)));
+
+    /// <summary>Returns the table's columns, including those that exist only in its log.</summary>
+    public async Task<IReadOnlyList<Column>> ReadColumnsAsync(TableView table, CancellationToken cancellationToken) =>
+        SchemaPlan.Extend(table.State.Metadata, [.. (await LoadAsync(table.Unfolded, cancellationToken)).OrderBy(item => item.Written)]);
 
     /// <summary>The time to give a new log object.</summary>
     /// <remarks>With unique ids it decides which row counts, so there it is later than all of the log, whatever the clocks say.</remarks>

@@ -17,6 +17,7 @@ internal sealed class TableCore
         Parts = parts;
         Roots = new TableRoots(parts);
         Names = new TableNames(parts, Roots);
+        Namespaces = new TableNamespaces(parts, Names);
         Log = new LogReader(parts.Store, Names, Roots, parts.Memory);
         Snapshots = new SnapshotReader(parts.Store, parts.Memory);
     }
@@ -30,6 +31,8 @@ internal sealed class TableCore
     public TableRoots Roots { get; }
 
     public TableNames Names { get; }
+
+    public TableNamespaces Namespaces { get; }
 
     public LogReader Log { get; }
 
@@ -77,22 +80,22 @@ internal sealed class TableCore
             return (found, false);
         }
 
-        if (!name.IsPlain)
-        {
-            throw TableException.Invalid(
-                $"'{name}' is not a valid table name. Use a letter followed by up to 63 letters, digits or underscores.");
-        }
-
         string id = Parts.NewId();
-        MetadataEdit edit = Roots.Begin(id).SetColumns(columns).SetProperty(TableProperties.Settings, json);
+        TableState holder = await Names.CreateAsync(name.RequirePlain(), id, BeginTable(id, columns, json), cancellationToken);
+        return (holder, holder.Id == id);
+    }
+
+    /// <summary>Begins the metadata of a table that Cairn writes to.</summary>
+    public MetadataEdit BeginTable(string id, IReadOnlyList<Column> columns, string settingsJson)
+    {
+        MetadataEdit edit = Roots.Begin(id).SetColumns(columns).SetProperty(TableProperties.Settings, settingsJson);
         foreach ((string property, string value) in TableProperties.ForEngines)
         {
             edit.SetProperty(property, value);
         }
 
         edit.AddPartitionSpec(new JsonObject { ["fields"] = JsonNode.Parse(ManifestCodec.DayFields) });
-        TableState holder = await Names.CreateAsync(name, id, edit, cancellationToken);
-        return (holder, holder.Id == id);
+        return edit;
     }
 
     /// <summary>

@@ -33,9 +33,6 @@ public sealed class TableDefinitions
     public async Task<bool> ExistsAsync(TableName name, CancellationToken cancellationToken) =>
         await _core.Names.FindOutlineAsync(name, cancellationToken) is not null;
 
-    public Task<IReadOnlyList<TableDescription>> ListAsync(string? pattern, CancellationToken cancellationToken) =>
-        ListAsync(pattern, TableAccess.Full, cancellationToken);
-
     /// <param name="pattern">Names, with * and ?; null for all.</param>
     /// <param name="access">Only the tables that this caller may read are listed.</param>
     /// <param name="cancellationToken">Stops the listing.</param>

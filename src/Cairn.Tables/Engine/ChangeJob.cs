@@ -1,15 +1,29 @@
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Engine;
 
-/// <summary>Deletes or replaces the rows that a query selects from its first table, which has no log.</summary>
-/// <param name="Query">Selects FileColumn and PositionColumn of these rows; in an update also all other columns.</param>
+/// <summary>Inserts, replaces or deletes the rows that a query selects.</summary>
+/// <param name="Query">Takes the places of existing rows from the table reference that is marked as the target, which has no log.</param>
 /// <param name="Target">Where to write.</param>
-/// <param name="IsUpdate">Whether the selected rows are written again.</param>
-public sealed record ChangeJob(QueryJob Query, FileTarget Target, bool IsUpdate)
+/// <param name="Kind">What the selected rows mean.</param>
+/// <param name="Columns">The columns of the table.</param>
+public sealed record ChangeJob(QueryJob Query, FileTarget Target, ChangeKind Kind, IReadOnlyList<Column> Columns)
 {
     /// <summary>The place of a row's file in the scan, as SQL names it. No user's column has a point in its name.</summary>
     public const string FileColumn = "\"cairn.file\"";
 
     public const string PositionColumn = "\"cairn.position\"";
+
+    /// <summary>False for a row that a merge deletes.</summary>
+    public const string KeptColumn = "\"cairn.kept\"";
+
+    /// <summary>The job fails if a new row has the id of another row. The query's target must then include all rows.</summary>
+    public bool ChecksUniqueIds { get; init; }
+
+    /// <summary>The rules for the ids of inserted rows. Null if all of those ids are generated.</summary>
+    public TableSettings? IdRules { get; init; }
+
+    /// <summary>The timestamp of all new rows, if the query selects none. They then need neither sorting nor splitting by day.</summary>
+    public DateTimeOffset? Timestamp { get; init; }
 }

@@ -9,6 +9,9 @@ namespace Cairn.Tables.Engine;
 /// <param name="Value">The constant, or the number of the parameter.</param>
 public sealed record ColumnCondition(string Column, string Operator, string Kind, string Value)
 {
+    /// <summary>For a parameter that is cast, the kind of constant that the cast produces.</summary>
+    public string? CastKind { get; init; }
+
     public Column? FindColumn(IReadOnlyList<Column> columns) =>
         columns.FirstOrDefault(column => column.Name.Equals(Column, StringComparison.OrdinalIgnoreCase));
 }

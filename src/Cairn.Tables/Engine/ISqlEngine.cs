@@ -15,11 +15,14 @@ public interface ISqlEngine
 
     Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken);
 
+    /// <summary>Finds the types of a query's columns and parameters without reading rows. The job may lack parameter values.</summary>
+    Task<QueryShape> DescribeAsync(QueryJob job, CancellationToken cancellationToken);
+
     /// <summary>Writes rows as Parquet files, one for each day, and uploads them.</summary>
     Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, CancellationToken cancellationToken);
 
-    /// <summary>Writes and uploads the delete files, and for an update the data files, that make a change.</summary>
-    Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, CancellationToken cancellationToken);
+    /// <summary>Writes and uploads the data files and delete files of a change.</summary>
+    Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken);
 
     /// <summary>Turns a user's Parquet file into JSON lines.</summary>
     Task<QueryOutput> ReadParquetAsync(Stream file, CancellationToken cancellationToken);

@@ -12,4 +12,7 @@ public sealed record Statement(string Sql, IReadOnlyList<TableReference> Tables,
 
     /// <summary>It has an ORDER BY somewhere.</summary>
     public bool IsSorted { get; init; }
+
+    /// <summary>The views that the text reads. Each comes after the views that it depends on.</summary>
+    public IReadOnlyList<NamedQuery> Views { get; init; } = [];
 }

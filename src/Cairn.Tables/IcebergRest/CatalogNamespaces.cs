@@ -5,7 +5,7 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.IcebergRest;
 
-/// <summary>Namespaces of one level. One exists if it was made, if it has a table, or if it is the default one.</summary>
+/// <summary>Serves the catalog's requests about namespaces, which have one level.</summary>
 internal sealed class CatalogNamespaces(TableCore core)
 {
     public async Task<CatalogAnswer> ListAsync(string? parent, TableAccess access, CancellationToken cancellationToken)
@@ -13,21 +13,14 @@ internal sealed class CatalogNamespaces(TableCore core)
         IEnumerable<string> names = [];
         if (string.IsNullOrEmpty(parent))
         {
-            names = (await core.Store.ListAllAsync(StoreKeys.Namespaces, cancellationToken))
-                .Concat(await core.Store.ListAllAsync(StoreKeys.Names, cancellationToken))
-                .Where(item => item.SizeBytes > 0)
-                .Select(item => item.Key.Split('/')[2..])
-                .Append([TableName.DefaultNamespace])
-                .Where(path => access.MayOnNamespace(TableAction.Read, path[0])
-                    || (path is [var space, var table] && access.May(TableAction.Read, TableName.Of(space, table))))
-                .Select(path => path[0]);
+            names = await core.Namespaces.ListAsync(access, cancellationToken);
         }
         else
         {
             await LoadAsync(parent, access, cancellationToken);
         }
 
-        JsonNode[] all = [.. names.Distinct().Order(StringComparer.Ordinal).Select(name => new JsonArray(name))];
+        JsonNode[] all = [.. names.Select(name => new JsonArray(name))];
         return CatalogAnswer.Of(new JsonObject { ["namespaces"] = new JsonArray(all) });
     }
 
@@ -37,10 +30,9 @@ internal sealed class CatalogNamespaces(TableCore core)
         access.DemandOnNamespace(TableAction.Create, name);
         Dictionary<string, string> properties = body.Pairs("properties").ToDictionary();
         await AllowNameAsync(TableName.CheckNamespace(name), cancellationToken);
-        return await FindAsync(name, cancellationToken) is null
-            && await core.Store.PutAsync(KeyOf(name), JsonText.Encode(properties), PutCondition.Absent, cancellationToken) is not null
-                ? Describe(name, properties)
-                : throw new TableException(TableError.Exists, $"The namespace {name} already exists.");
+        return await core.Namespaces.CreateAsync(name, properties, cancellationToken)
+            ? Describe(name, properties)
+            : throw TableNamespaces.Taken(name);
     }
 
     /// <summary>A caller sees a namespace if they may read it or one of its tables.</summary>
@@ -48,7 +40,7 @@ internal sealed class CatalogNamespaces(TableCore core)
     {
         name = TableName.CheckNamespace(name);
         if (!access.MayOnNamespace(TableAction.Read, name)
-            && await core.Names.ListAsync(name, table => access.May(TableAction.Read, table), cancellationToken) is [])
+            && !(await core.Names.ListNamesAsync(name, cancellationToken)).Any(table => access.May(TableAction.Read, table)))
         {
             access.DemandOnNamespace(TableAction.Read, name);
         }
@@ -56,17 +48,8 @@ internal sealed class CatalogNamespaces(TableCore core)
         return Describe(name, (await ReadAsync(name, cancellationToken)).Properties);
     }
 
-    public async Task<CatalogAnswer> DropAsync(string name, CancellationToken cancellationToken)
-    {
-        await ReadAsync(name, cancellationToken);
-        if (await HasTablesAsync(name, cancellationToken))
-        {
-            throw new TableException(TableError.Conflict, $"The namespace {name} still has tables. Drop them first.");
-        }
-
-        await core.Store.DeleteAsync(KeyOf(name), cancellationToken);
-        return CatalogAnswer.Empty;
-    }
+    public async Task<CatalogAnswer> DropAsync(string name, CancellationToken cancellationToken) =>
+        await core.Namespaces.DropAsync(name, cancellationToken) ? CatalogAnswer.Empty : throw TableNamespaces.NotFound(name);
 
     public async Task<CatalogAnswer> ChangeAsync(string name, JsonObject body, CancellationToken cancellationToken)
     {
@@ -79,13 +62,13 @@ internal sealed class CatalogNamespaces(TableCore core)
         }
 
         byte[] content = JsonText.Encode(updates.UnionBy(properties, pair => pair.Key).ToDictionary());
-        return await core.Store.PutAsync(KeyOf(name), content, PutCondition.Unchanged(etag), cancellationToken) is not null
+        return await core.Store.PutAsync(TableNamespaces.KeyOf(name), content, PutCondition.Unchanged(etag), cancellationToken) is not null
             ? new CatalogAnswer(200, JsonText.Encode(new { Updated = updates.Keys, Removed = removals[true], Missing = removals[false] }))
             : throw new TableException(TableError.Conflict, "Another request changed the namespace at the same time. Try again.");
     }
 
     public async Task<(Dictionary<string, string> Properties, string? ETag)> ReadAsync(string name, CancellationToken cancellationToken) =>
-        await FindAsync(name, cancellationToken) ?? throw new TableException(TableError.NotFound, $"There is no namespace {name}.");
+        await core.Namespaces.FindAsync(name, cancellationToken) ?? throw TableNamespaces.NotFound(name);
 
     /// <summary>A node of an earlier release could list no tables beside one whose name needs quotes.</summary>
     public async Task AllowNameAsync(string name, CancellationToken cancellationToken)
@@ -97,33 +80,10 @@ internal sealed class CatalogNamespaces(TableCore core)
         }
     }
 
-    private static string KeyOf(string name) => StoreKeys.Namespaces + TableName.CheckNamespace(name);
-
     /// <summary>Trino creates no table in a namespace without a location, although the catalog chooses each table's own.</summary>
     private CatalogAnswer Describe(string name, Dictionary<string, string> properties)
     {
         properties.TryAdd("location", core.Roots.AddressOf(StoreKeys.Tables.TrimEnd('/')));
         return new(200, JsonText.Encode(new { Namespace = new[] { name }, Properties = properties }));
-    }
-
-    private async Task<(Dictionary<string, string> Properties, string? ETag)?> FindAsync(
-        string name, CancellationToken cancellationToken) =>
-        await core.Store.ReadAsync(KeyOf(name), cancellationToken) is { } stored
-            ? (JsonText.Decode<Dictionary<string, string>>(stored.Content, $"The namespace {name}"), stored.ETag)
-            : TableName.CheckNamespace(name) == TableName.DefaultNamespace || await HasTablesAsync(name, cancellationToken)
-                ? ([], null)
-                : null;
-
-    private async Task<bool> HasTablesAsync(string name, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (await core.Names.ListAsync(TableName.CheckNamespace(name), _ => true, cancellationToken)).Count > 0;
-        }
-        catch (TableException failure) when (failure.Error == TableError.Damaged)
-        {
-            // The message names a table that the caller may not be allowed to see.
-            return true;
-        }
     }
 }

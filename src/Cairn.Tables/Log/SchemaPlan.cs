@@ -48,6 +48,32 @@ internal static class SchemaPlan
         return columns;
     }
 
+    /// <summary>Numbers the columns of CREATE TABLE, and appends id and timestamp unless the statement declares them.</summary>
+    public static List<Column> Define(IReadOnlyList<Column> declared)
+    {
+        List<Column> columns = [];
+        int lastId = FixedColumns.Timestamp.Id;
+        Column[] builtIn = [FixedColumns.Id, FixedColumns.Timestamp];
+        foreach (Column column in declared.Concat(builtIn.ExceptBy(declared.Select(each => each.Name), each => each.Name)))
+        {
+            Add(columns, (column.Name, column.Type) switch
+            {
+                _ when IndexOf(columns, column.Name) >= 0 =>
+                    throw TableException.Invalid($"The column {column.Name} is specified more than once."),
+                ("id", "string" or "int" or "long" or "uuid") => FixedColumns.Id with { Type = column.Type },
+                ("timestamp", "timestamptz" or "timestamp") => FixedColumns.Timestamp,
+                (FixedColumns.Rest, "string") when !column.IsRequired => column with { Id = ++lastId },
+                ("id" or "timestamp", _) => throw TableException.Invalid("The column id must be VARCHAR, INTEGER, BIGINT or UUID, and the "
+                    + $"column timestamp must be TIMESTAMPTZ. Change the type or the name of the column {column.Name}."),
+                _ when FixedColumns.IsReserved(column.Name) =>
+                    throw TableException.Invalid($"The column name {column.Name} is reserved. Choose another name."),
+                _ => column with { Id = ++lastId },
+            });
+        }
+
+        return columns;
+    }
+
     public static List<Column> Change(TableMetadata table, IReadOnlyList<SchemaChange> changes)
     {
         List<Column> columns = [.. table.Columns];
@@ -74,13 +100,19 @@ internal static class SchemaPlan
             (int, Column)? next = change.Action switch
             {
                 "drop" => null,
+                "make_optional" => (index, column with { IsRequired = false }),
+
+                // A concurrent write could still use the old name, and would leave the column empty.
+                "rename" when column.IsRequired => throw TableException.Invalid(
+                    $"The column {column.Name} is NOT NULL and cannot be renamed. Use ALTER COLUMN {column.Name} DROP NOT NULL first."),
                 "rename" => (index, column with { Name = FreeName(columns, change.NewName) }),
                 "move" => (change.After is null ? 0 : Find(columns, change.After) + 1, column),
                 "widen" => ColumnTypes.CanWiden(column.Type, Type())
                     ? (index, column with { Type = Type() })
                     : throw TableException.Invalid($"Cannot widen {column.Name} from {column.Type} to {Type()}. Only int to long, float "
                         + "to double and higher decimal precision are supported. Add a new column and fill it with UPDATE."),
-                _ => throw TableException.Invalid($"The action '{change.Action}' is unknown. Use add, drop, rename, widen or move."),
+                _ => throw TableException.Invalid(
+                    $"The action '{change.Action}' is unknown. Use add, drop, rename, widen, move or make_optional."),
             };
             if (next is var (place, changed))
             {

@@ -40,7 +40,12 @@ public static class FileFilter
         conditions.Select(condition => condition.Kind == "parameter"
             && int.TryParse(condition.Value, CultureInfo.InvariantCulture, out int number)
             && parameters.ElementAtOrDefault(number - 1) is { ValueKind: JsonValueKind.String or JsonValueKind.Number } value
-                ? condition with { Kind = value.ValueKind == JsonValueKind.String ? "text" : "number", Value = value.ToString() }
+            && (value.ValueKind == JsonValueKind.String || condition.CastKind is null or "number")
+                ? condition with
+                {
+                    Kind = condition.CastKind ?? (value.ValueKind == JsonValueKind.String ? "text" : "number"),
+                    Value = value.ToString(),
+                }
                 : condition);
 
     /// <summary>A bound of a whole number or a time. A column that was widened has bounds of both sizes.</summary>

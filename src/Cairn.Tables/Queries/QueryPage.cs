@@ -12,6 +12,6 @@ public sealed record QueryPage(IReadOnlyList<ResultColumn> Columns, IReadOnlyLis
     /// <summary>The tables that the statement names; empty for later pages.</summary>
     public IReadOnlyList<string> Tables { get; init; } = [];
 
-    /// <summary>One of select, update and delete.</summary>
+    /// <summary>For example "select", "insert" or "create table".</summary>
     public string Kind { get; init; } = "select";
 }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
@@ -13,31 +12,34 @@ namespace Cairn.Tables.Queries;
 internal sealed class QueryPlanner(TableCore core)
 {
     private const long CacheBytes = 8 << 20;
-    private const int MaxTables = 64;
+
+    // A generated SELECT is longer than the statement that it comes from, and its syntax tree is held in memory.
+    private const int MaxGeneratedLength = 10 * TableLimits.StatementLength;
 
     private readonly LruCache<Statement> _statements = new(core.Parts.Memory.ScaleCache(CacheBytes));
 
     public async Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken)
     {
-        if (string.IsNullOrWhiteSpace(sql) || sql.Length > TableLimits.StatementLength)
+        if (sql.Length > MaxGeneratedLength)
         {
-            throw TableException.Invalid(
-                $"A statement must have 1 to {TableLimits.StatementLength} characters. Example: SELECT * FROM events.");
+            throw TableException.Invalid("The statement has too many values or clauses. Split it into several statements.");
         }
 
-        Statement statement = _statements.Find(sql)
-            ?? _statements.Put(sql, await core.Parts.Engine.InspectAsync(sql, cancellationToken), 4L * sql.Length);
-        return statement.Tables.Count <= MaxTables
-            ? statement
-            : throw TableException.Invalid($"A statement can read at most {MaxTables} tables.");
+        return _statements.Find(sql) ?? _statements.Put(sql, await core.Parts.Engine.InspectAsync(sql, cancellationToken), 4L * sql.Length);
     }
 
-    public Task<List<TableView>> ReadViewsAsync(Statement statement, CancellationToken cancellationToken) =>
-        StoreCalls.MapAsync(statement.Tables, table => core.Log.ReadAsync(TableName.Parse(table.Name), cancellationToken));
+    public async Task<ResolvedQuery> ResolveAsync(QueryRequest query, CancellationToken cancellationToken) =>
+        await new NameResolver(core, this, query).ResolveAsync(await InspectAsync(query.Sql, cancellationToken), cancellationToken);
+
+    public Task<QueryShape> DescribeAsync(QueryRequest query, CancellationToken cancellationToken) => TableCore.PlanAsync(async () =>
+        await core.Parts.Engine.DescribeAsync(await PlanAsync(query, cancellationToken), cancellationToken));
+
+    public async Task<QueryJob> PlanAsync(QueryRequest query, CancellationToken cancellationToken) =>
+        await PlanAsync(await ResolveAsync(query, cancellationToken), query.Parameters, cancellationToken);
 
     public async Task<QueryJob> PlanAsync(
-        Statement statement, IReadOnlyList<TableView> views, IReadOnlyList<JsonElement> parameters, CancellationToken cancellationToken) =>
-        new(statement, await StoreCalls.MapAsync(statement.Tables.Zip(views), async pair =>
+        ResolvedQuery query, IReadOnlyList<JsonElement> parameters, CancellationToken cancellationToken) =>
+        new(query.Statement, await StoreCalls.MapAsync(query.Statement.Tables.Zip(query.Tables), async pair =>
         {
             (TableReference table, TableView view) = pair;
             TableMetadata metadata = view.State.Metadata;

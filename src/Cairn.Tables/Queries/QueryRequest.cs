@@ -1,8 +1,9 @@
 using System.Text.Json;
+using Cairn.Tables.Catalog;
 
 namespace Cairn.Tables.Queries;
 
-public sealed record QueryRequest(string Sql)
+public sealed record QueryRequest(string Sql, TableAccess Access)
 {
     /// <summary>Rows in a page, 1 to 10,000.</summary>
     public int Limit { get; init; } = 100;
@@ -15,7 +16,4 @@ public sealed record QueryRequest(string Sql)
 
     /// <summary>Allows a cached answer of this age, even if rows were written since.</summary>
     public TimeSpan MaxAge { get; init; }
-
-    /// <summary>Whether the caller may run UPDATE and DELETE.</summary>
-    public bool MayChange { get; init; }
 }

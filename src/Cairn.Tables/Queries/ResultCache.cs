@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Cairn.Tables.Log;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Queries;
@@ -15,9 +14,10 @@ internal sealed class ResultCache(TableEnvironment parts)
 
     private readonly LruCache<ResultPiece> _pages = new(parts.Memory.ScaleCache(CapacityBytes));
 
-    /// <summary>Without views it is the key for callers that allow an old answer.</summary>
-    public static string KeyOf(QueryRequest request, IEnumerable<TableView> views) => Convert.ToHexStringLower(SHA256.HashData(
-        JsonText.Encode<object[]>([request.Sql, request.Limit, request.Parameters, views.Select(view => view.Fingerprint)])));
+    /// <summary>Without a resolved query, this is the key for callers that allow a stale result.</summary>
+    public static string KeyOf(QueryRequest request, ResolvedQuery? query) => Convert.ToHexStringLower(SHA256.HashData(
+        JsonText.Encode<object?[]>(
+            [request.Sql, request.Limit, request.Parameters, query?.Tables.Select(table => table.Fingerprint), query?.Statement.Views])));
 
     public ResultPiece? Find(string key, TimeSpan maxAge) => IsFresh(_pages.Find(key), maxAge);
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Cairn.Primitives.Memory;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Storage;
 
@@ -8,7 +9,7 @@ namespace Cairn.Tables.Queries;
 
 /// <summary>Keeps what follows the first page of a result in the store, so that any node can give the next page.</summary>
 /// <remarks>A cursor is the result's random id, the number of a piece, and the number of rows of that piece that were given.</remarks>
-internal sealed partial class ResultPages(TableEnvironment parts)
+internal sealed partial class ResultPages(TableEnvironment parts, TableNames names)
 {
     private const string CutCursor = "cut";
 
@@ -24,7 +25,7 @@ internal sealed partial class ResultPages(TableEnvironment parts)
     public long MaxBytes => Math.Min(TableLimits.PagedBytes, parts.Memory.LargeRequests.CapacityBytes / 2 / Copies);
 
     /// <summary>Returns the first page of a result in JSON lines, and stores the rest.</summary>
-    public async Task<ResultPiece> SplitAsync(QueryOutput output, int limit, CancellationToken cancellationToken)
+    public async Task<ResultPiece> SplitAsync(QueryOutput output, int limit, ResultScope scope, CancellationToken cancellationToken)
     {
         long size = output.Content.Length;
         using MemoryLease? memory = size > UnreservedBytes ? await parts.ReserveAsync(Copies * size, cancellationToken) : null;
@@ -37,7 +38,7 @@ internal sealed partial class ResultPages(TableEnvironment parts)
         {
             int count = CountPage(rows, start, pieces.Count == 0 ? limit : int.MaxValue, TableLimits.PageBytes);
             string? next = start + count < rows.Count ? $"{id}.{pieces.Count + 1}.0" : output.IsCut ? CutCursor : null;
-            pieces.Add(new ResultPiece(output.Columns, next, parts.Time.GetUtcNow()) { Rows = rows.GetRange(start, count) });
+            pieces.Add(new ResultPiece(output.Columns, next, parts.Time.GetUtcNow()) { Rows = rows.GetRange(start, count), Scope = scope });
             start += count;
         }
 
@@ -47,7 +48,7 @@ internal sealed partial class ResultPages(TableEnvironment parts)
         return pieces[0] with { Rows = [.. pieces[0].Rows.Select(row => (ReadOnlyMemory<byte>)row.ToArray())] };
     }
 
-    public async Task<QueryPage> ReadAsync(string cursor, int limit, CancellationToken cancellationToken)
+    public async Task<QueryPage> ReadAsync(string cursor, int limit, TableAccess access, CancellationToken cancellationToken)
     {
         if (cursor == CutCursor)
         {
@@ -64,6 +65,13 @@ internal sealed partial class ResultPages(TableEnvironment parts)
                 : null;
             ResultPiece piece = ResultPiece.Decode(stored?.Content
                 ?? throw TableException.Invalid("The cursor is unknown or more than an hour old. Run the query again."));
+            if (!await MayReadAsync(piece, access, cancellationToken))
+            {
+                throw new TableException(
+                    TableError.Forbidden,
+                    "The cursor belongs to another caller, or you may no longer read its tables. Run the query again.");
+            }
+
             int start = Math.Min(piece.Rows.Count, int.Parse(place.Groups[3].ValueSpan, CultureInfo.InvariantCulture));
             int count = rows.Count > 0 && piece.Rows[0].Length > room ? 0 : CountPage(piece.Rows, start, limit - rows.Count, room);
             rows.AddRange(piece.Rows.Skip(start).Take(count));
@@ -77,6 +85,12 @@ internal sealed partial class ResultPages(TableEnvironment parts)
             cursor = piece.Next;
         }
     }
+
+    /// <summary>A piece without a scope may come from any table, so it requires the permission to read all of them.</summary>
+    private async Task<bool> MayReadAsync(ResultPiece piece, TableAccess access, CancellationToken cancellationToken) =>
+        piece.Scope is { } scope
+            ? scope.Principal == access.Principal && scope.IsReadableBy(access)
+            : (await names.ListNamesAsync(null, cancellationToken)).All(name => access.May(TableAction.Read, name));
 
     /// <summary>How many rows fit the limits; at least one if there is any.</summary>
     private static int CountPage(IReadOnlyList<ReadOnlyMemory<byte>> rows, int start, int limit, int room) =>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 
 namespace Cairn.Tables.Queries;
@@ -9,6 +10,9 @@ namespace Cairn.Tables.Queries;
 /// <param name="Made">When the result was computed.</param>
 internal sealed record ResultPiece(IReadOnlyList<ResultColumn> Columns, string? Next, DateTimeOffset Made)
 {
+    /// <summary>Null if a release without per-table permissions stored the piece.</summary>
+    public ResultScope? Scope { get; init; }
+
     [JsonIgnore]
     public IReadOnlyList<ReadOnlyMemory<byte>> Rows { get; init; } = [];
 
@@ -19,4 +23,8 @@ internal sealed record ResultPiece(IReadOnlyList<ResultColumn> Columns, string? 
     }
 
     public byte[] Encode() => GzipLines.Pack(JsonText.Encode(this), Rows);
+
+    /// <summary>Callers share a cached first page only if it has no cursor.</summary>
+    public bool CanBeReusedBy(TableAccess access) =>
+        Scope is not null && Scope.IsReadableBy(access) && (Next is null || Scope.Principal == access.Principal);
 }

@@ -7,10 +7,11 @@ using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
+using Cairn.Tables.Syntax;
 
 namespace Cairn.Tables.Queries;
 
-/// <summary>Finds, updates and deletes rows.</summary>
+/// <summary>Finds, inserts, updates and deletes rows.</summary>
 /// <remarks>
 /// A change folds the log, so that every row has a position in a file, and commits files that delete these positions and hold the
 /// new rows. If another commit has touched the same files in the meantime, it begins again.
@@ -50,7 +51,8 @@ public sealed class TableChanges
             LogObject[] rows = [LogObject.Hold(_core.Parts.NewId(), batch, state.Metadata.SchemaId)];
             IReadOnlyList<ScanFile> files = FileFilter.Apply(
                 (await _core.ReadFilesAsync(state, cancellationToken)).Scans, state.Metadata.Columns, [new("id", "=", "text", id)]);
-            return await _folder.WriteAsync(await _core.EnsureColumnsAsync(state, rows, cancellationToken), rows, files, cancellationToken);
+            TableState extended = await _core.EnsureColumnsAsync(state, rows, cancellationToken);
+            return (new ChangeResult(await _folder.WriteAsync(extended, rows, files, cancellationToken), 1), false);
         }, cancellationToken);
     }
 
@@ -62,36 +64,27 @@ public sealed class TableChanges
             throw TableException.Invalid($"Specify 1 to {TableLimits.BatchRows} IDs, or use DELETE FROM with a condition.");
         }
 
-        TableName name = TableName.Parse(table);
-        string condition = ids.Count == 1 ? "id = $1" : "id IN (SELECT unnest(from_json($1, '[\"VARCHAR\"]')))";
-        return RunAsync(
-            new ChangeStatement(name, $"SELECT {ChangeStatement.Places} FROM {ChangeStatement.Quote(name)} WHERE {condition}", []),
-            [JsonSerializer.SerializeToElement(ids.Count == 1 ? ids[0] : JsonText.EncodeText(ids))],
-            cancellationToken);
+        // An id of another type is compared as text, because a cast would round "1.4" to the id 1.
+        string condition =
+            ids.Count == 1 ? "id = $1 AND id::VARCHAR = $2" : "id::VARCHAR IN (SELECT unnest(from_json($1, '[\"VARCHAR\"]')))";
+        string[] values = ids.Count == 1 ? [ids[0], ids[0]] : [JsonText.EncodeText(ids)];
+        QueryRequest request =
+            new("", TableAccess.Full) { Parameters = [.. values.Select(text => JsonSerializer.SerializeToElement(text))] };
+        return RunAsync(new Command.Delete(TableName.Parse(table), condition), request, cancellationToken);
     }
 
+    /// <summary>The caller has checked the permission to change the table.</summary>
     /// <returns>The number of rows that were changed.</returns>
-    internal async Task<long> RunAsync(ChangeStatement change, IReadOnlyList<JsonElement> parameters, CancellationToken cancellationToken)
-    {
-        Statement statement = await _planner.InspectAsync(change.Select, cancellationToken);
-        TableReference target = statement.Tables.First(table => table is { Snapshot: null, Time: null } && table.Name == $"{change.Table}");
-        statement = statement with { Tables = [target, .. statement.Tables.Where(table => table != target)] };
-        return await ChangeAsync(change.Table, async state =>
+    internal Task<long> RunAsync(Command.Change change, QueryRequest request, CancellationToken cancellationToken) =>
+        ChangeAsync(change.Table, async state =>
         {
-            if (state.Settings.HasUniqueIds && change.Assigned.Contains("id"))
-            {
-                throw TableException.Invalid("UPDATE cannot change IDs in a table with unique_id. Write a new row and delete the old one.");
-            }
-
-            List<TableView> others =
-                await _planner.ReadViewsAsync(statement with { Tables = [.. statement.Tables.Skip(1)] }, cancellationToken);
-            QueryJob query = await _planner.PlanAsync(statement, [new TableView(state, []), .. others], parameters, cancellationToken);
-            return await _core.Parts.Engine.ChangeAsync(new ChangeJob(query, state.Target, change.IsUpdate), cancellationToken);
+            ChangeJob job =
+                await new ChangePlanner(_core, _planner).PlanAsync(change, new TableView(state, []), request, cancellationToken);
+            return (await _core.Parts.Engine.ChangeAsync(job, cancellationToken), job.ChecksUniqueIds);
         }, cancellationToken);
-    }
 
     private async Task<long> ChangeAsync(
-        TableName name, Func<TableState, Task<IReadOnlyList<DataFile>>> write, CancellationToken cancellationToken)
+        TableName name, Func<TableState, Task<(ChangeResult Result, bool AddsIds)>> write, CancellationToken cancellationToken)
     {
         for (int attempt = 0; attempt < Tries; attempt++)
         {
@@ -109,19 +102,26 @@ public sealed class TableChanges
         async Task<long?> TryAsync()
         {
             TableState state = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
-            IReadOnlyList<DataFile> files = await write(state);
-            return files.Count == 0
-                || await _core.CommitFilesAsync(state, FileChange.Of(files), _core.Roots.Edit, cancellationToken) is not null
-                ? files.Where(file => file.IsDeletes).Sum(file => file.Rows)
+            (ChangeResult result, bool addsIds) = await write(state);
+            MetadataEdit? Begin(TableState newest) => !addsIds || Folder.KeepsIdsUnique(state, newest) ? _core.Roots.Edit(newest) : null;
+            return result.Files.Count == 0
+                || await _core.CommitFilesAsync(state, FileChange.Of(result.Files), Begin, cancellationToken) is not null
+                ? result.Rows
                 : null;
         }
     }
 
     private async Task<ReadOnlyMemory<byte>?> FindAsync(TableView view, string id, CancellationToken cancellationToken)
     {
+        if (!view.State.Outline.Shape.FitsId(id))
+        {
+            return null;
+        }
+
         Statement statement = await _planner.InspectAsync(
-            $"SELECT * FROM {ChangeStatement.Quote(view.State.Name)} WHERE id = $1 ORDER BY \"timestamp\" DESC LIMIT 1", cancellationToken);
-        QueryJob job = await _planner.PlanAsync(statement, [view], [JsonSerializer.SerializeToElement(id)], cancellationToken);
+            $"SELECT * FROM {SqlText.Table(view.State.Name)} WHERE id = $1 ORDER BY \"timestamp\" DESC LIMIT 1", cancellationToken);
+        ResolvedQuery query = new(statement, [view], [view.State.Name]);
+        QueryJob job = await _planner.PlanAsync(query, [JsonSerializer.SerializeToElement(id)], cancellationToken);
         using QueryOutput output = await _core.Parts.Engine.QueryAsync(job, cancellationToken);
         byte[] line = new byte[output.Content.Length];
         await output.Content.ReadExactlyAsync(line, cancellationToken);

@@ -52,6 +52,11 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     {
         CheckSize(row.Payload.Length);
         string id = ids.Take(row.Id, table.Settings, now);
+        if (!table.Shape.FitsId(id))
+        {
+            throw TableException.Invalid($"Every row of this table needs an ID of type {table.Shape.IdType}, in its canonical form.");
+        }
+
         long time = TimeText.ToMicroseconds(row.Timestamp ?? now);
         (int length, string? misfit) = WriteLine(row, id, time);
         CheckSize(length);
@@ -151,7 +156,7 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
             length += Put("\",\"timestamp\":"u8, line[length..]);
             time.TryFormat(line[length..], out int digits, provider: CultureInfo.InvariantCulture);
             length += digits;
-            int place = 0;
+            (int place, int required) = (0, 0);
             foreach (ref readonly JsonMember member in members.Items)
             {
                 PayloadKey key = _keys[place++];
@@ -161,11 +166,18 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
                     ReadOnlySpan<byte> value = member.ValueIn(payload);
                     length = start + (member.IsPlain ? Put(value, line[start..]) : PutChecked(value, member.IsChecked, line[start..]));
                     misfit ??= key.FindMisfit(member.Kind, line[start..length]);
+                    required += key.Column is { IsRequired: true } && key.FindMisfit(member.Kind, line[start..length]) is null ? 1 : 0;
                     if ((key.Kinds & member.Kind) == 0)
                     {
                         _newKinds.Add((key, member.Kind));
                     }
                 }
+            }
+
+            if (required < table.Shape.Required.Length)
+            {
+                throw TableException.Invalid("The payload needs a valid value for each NOT NULL column: "
+                    + $"{string.Join(", ", table.Shape.Required.Select(column => column.Name))}.");
             }
 
             return (length + Put("}\n"u8, line[length..]), misfit);

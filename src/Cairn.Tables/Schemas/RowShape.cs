@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json;
 
@@ -16,11 +17,27 @@ public sealed class RowShape
             _columns[column.Name] = column;
         }
 
+        IdType = Find(FixedColumns.Id.Name)?.Type;
+        Required = [.. columns.Where(column => column.IsRequired && !FixedColumns.IsReserved(column.Name))];
         Signature = Convert.ToHexString(SHA256.HashData(JsonText.Encode(columns)), 0, 16);
     }
 
     /// <summary>Equal for equal columns.</summary>
     public string Signature { get; }
+
+    internal string? IdType { get; }
+
+    /// <summary>The NOT NULL columns, for which every payload needs a value.</summary>
+    internal Column[] Required { get; }
+
+    /// <summary>The log stores every id as text. An id of another type must be spelled exactly as SQL prints it.</summary>
+    internal bool FitsId(string id) => IdType switch
+    {
+        "int" or "long" => long.TryParse(id, CultureInfo.InvariantCulture, out long number)
+            && id == number.ToString(CultureInfo.InvariantCulture) && (IdType == "long" || number is >= int.MinValue and <= int.MaxValue),
+        "uuid" => Guid.TryParse(id, out Guid uuid) && id == uuid.ToString(),
+        _ => true,
+    };
 
     internal Column? Find(string name) => _columns.GetValueOrDefault(name);
 
@@ -46,7 +63,7 @@ public sealed class RowShape
             reader.Skip();
             ReadOnlySpan<byte> value = line[start..(int)reader.BytesConsumed];
             if (_columns.TryGetValue(name, out Column? column)
-                && (column.Id == FixedColumns.Timestamp.Id
+                && (column.Id == FixedColumns.Id.Id || column.Id == FixedColumns.Timestamp.Id
                     ? value.ToArray()
                     : ValueConversion.Convert(value, column.Type)) is { } converted)
             {

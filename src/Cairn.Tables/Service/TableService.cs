@@ -11,6 +11,7 @@ using Cairn.Tables.Log;
 using Cairn.Tables.Maintenance;
 using Cairn.Tables.Nodes;
 using Cairn.Tables.Queries;
+using Cairn.Tables.Statements;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
 
@@ -47,7 +48,7 @@ public sealed class TableService : IAsyncDisposable
         Writes = new TableWrites(_core, _watch, ids);
         Loads = new TableLoads(_core, _folder, ids);
         Changes = new TableChanges(_core, planner, _folder, ids);
-        Queries = new TableQueries(_core, planner, Changes);
+        Queries = new TableQueries(_core, planner, new CommandRunner(_core, planner, Changes, Definitions));
         Backups = new TableBackups(_core, _folder);
         Restores = new TableRestores(_core, _folder, Backups);
         Iceberg = new IcebergCatalog(_core, _folder);

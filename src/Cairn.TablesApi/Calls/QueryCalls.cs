@@ -2,11 +2,11 @@ using System.Buffers;
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json;
-using Cairn.Http.Tables;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Service;
+using Cairn.Tables.Syntax;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Metrics;
@@ -72,10 +72,35 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
         return new(true, estimate.Files, estimate.SizeBytes, estimate.Rows);
     }
 
+    /// <summary>Runs any statement for its whole result. The caller disposes of it.</summary>
+    public async Task<StatementResult> ExecuteAsync(
+        string sql, IReadOnlyList<JsonElement> parameters, Caller caller, CancellationToken cancellationToken)
+    {
+        long start = Stopwatch.GetTimestamp();
+        bool? isCached = null;
+        try
+        {
+            QueryRequest request = new(sql, caller.Access) { Parameters = parameters };
+            StatementResult result = await service.Queries.ExecuteAsync(request, cancellationToken);
+            isCached = false;
+            return result;
+        }
+        finally
+        {
+            metrics.CountQuery(StatementParser.KindOf(sql), table: null, isCached, Stopwatch.GetElapsedTime(start));
+        }
+    }
+
+    public Task<StatementDescription> DescribeAsync(string sql, Caller caller, CancellationToken cancellationToken) =>
+        service.Queries.DescribeAsync(new QueryRequest(sql, caller.Access), cancellationToken);
+
+    public Task<CatalogListing> ListAsync(Caller caller, CancellationToken cancellationToken) =>
+        service.Queries.ListAsync(caller.Access, cancellationToken);
+
     private static QueryRequest Read(Requests.Query query, Caller caller)
     {
         string? cursor = string.IsNullOrEmpty(query.Cursor) ? null : query.Cursor;
-        return new QueryRequest(cursor is null ? Given.Text(query.Sql, "sql") : "")
+        return new QueryRequest(cursor is null ? Given.Text(query.Sql, "sql") : "", caller.Access)
         {
             Cursor = cursor,
             Limit = query.Limit switch
@@ -90,7 +115,6 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
             MaxAge = query.MaxAgeSeconds is >= 0 and <= MaxAgeSeconds
                 ? TimeSpan.FromSeconds(query.MaxAgeSeconds)
                 : throw TableException.Invalid($"max_age_seconds is 0 to {MaxAgeSeconds}."),
-            MayChange = caller.May(TablePermission.Write, TablePermission.EveryTable),
         };
     }
 

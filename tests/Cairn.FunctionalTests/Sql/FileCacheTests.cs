@@ -1,5 +1,6 @@
 using Cairn.Primitives.Memory;
 using Cairn.Sql.Files;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
@@ -67,7 +68,7 @@ public sealed class FileCacheTests(SqlTables tables) : IClassFixture<SqlTables>
 
     private async Task<byte[]> ExportAsync(string sql)
     {
-        using QueryOutput output = await tables.Service.Queries.ExportAsync(new(sql), ResultFormat.Parquet, default);
+        using QueryOutput output = await tables.Service.Queries.ExportAsync(new(sql, TableAccess.Full), ResultFormat.Parquet, default);
         byte[] content = new byte[output.Content.Length];
         await output.Content.ReadExactlyAsync(content);
         return content;

@@ -1,4 +1,5 @@
 using Cairn.Sql.Parquet;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Xunit;
 using static Cairn.FunctionalTests.Sql.PrunedTables;
@@ -141,7 +142,8 @@ public sealed class PruningTests(PrunedTables nodes) : IClassFixture<PrunedTable
 
     private async Task<ParquetColumn> ReadColumnAsync(string sql)
     {
-        using QueryOutput output = await nodes.Writer.Service.Queries.ExportAsync(new(sql), ResultFormat.Parquet, default);
+        using QueryOutput output =
+            await nodes.Writer.Service.Queries.ExportAsync(new(sql, TableAccess.Full), ResultFormat.Parquet, default);
         return ParquetFooter.Read(((FileStream)output.Content).SafeFileHandle, output.Content.Length).Columns.Single();
     }
 

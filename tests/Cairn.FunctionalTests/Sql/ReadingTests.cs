@@ -1,7 +1,9 @@
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cairn.Sql.Engine;
 using Cairn.Tables;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Queries;
@@ -34,8 +36,24 @@ public sealed class ReadingTests(SqlTables tables) : IClassFixture<SqlTables>
             await tables.Service.FoldAsync("days", default);
         }
 
-        Assert.Equal(files, (await tables.Service.Queries.EstimateAsync(new(sql), default)).Files);
+        Assert.Equal(files, (await tables.Service.Queries.EstimateAsync(new(sql, TableAccess.Full), default)).Files);
         Assert.Equal($"{{'n':{count}}}", await tables.AskAsync(sql));
+    }
+
+    [Theory]
+    [InlineData("id = cast($1 as varchar)", "b", 1)]
+    [InlineData("n = cast($1 as bigint)", "2", 1)]
+    [InlineData("n = cast($1 as integer)", 1.6, 2)]
+    [InlineData("timestamp >= cast($1 as timestamptz)", "2024-01-02T00:00:00Z", 1)]
+    [InlineData("timestamp >= cast($1 as date)", "2024-01-02T13:00:00Z", 2)]
+    public async Task Files_are_left_out_through_a_cast_of_a_parameter(string condition, object value, int files)
+    {
+        await tables.RunAsync("create table if not exists casts as from "
+            + "(values ('a', timestamp '2024-01-01', 1), ('b', timestamp '2024-01-02', 2)) v(id, timestamp, n)");
+        string sql = $"select id from casts where {condition}";
+        QueryRequest request = new(sql, TableAccess.Full) { Parameters = [JsonSerializer.SerializeToElement(value)] };
+        Assert.Equal(files, (await tables.Service.Queries.EstimateAsync(request, default)).Files);
+        Assert.Equal("b", await tables.ReadAsync(sql, value));
     }
 
     [Fact]
@@ -57,7 +75,7 @@ public sealed class ReadingTests(SqlTables tables) : IClassFixture<SqlTables>
     [Fact]
     public async Task A_cached_answer_ends_with_the_next_row()
     {
-        QueryRequest count = new("select count(*) n from counted");
+        QueryRequest count = new("select count(*) n from counted", TableAccess.Full);
         await tables.WriteAsync("counted", "a - {}");
         Assert.False((await tables.Service.Queries.QueryAsync(count, default)).IsCached);
         Assert.True((await tables.Service.Queries.QueryAsync(count, default)).IsCached);
@@ -71,7 +89,7 @@ public sealed class ReadingTests(SqlTables tables) : IClassFixture<SqlTables>
     [Fact]
     public async Task Pages_have_every_row_once_and_say_where_they_end()
     {
-        QueryRequest request = new("select i, repeat('x', 40) from range(100001) t(i) order by i desc") { Limit = 7777 };
+        QueryRequest request = new("select i, repeat('x', 40) from range(100001) t(i) order by i desc", TableAccess.Full) { Limit = 7777 };
         List<long> seen = [];
         TableException end = await Assert.ThrowsAsync<TableException>(async () =>
         {
@@ -89,7 +107,7 @@ public sealed class ReadingTests(SqlTables tables) : IClassFixture<SqlTables>
     [Fact]
     public async Task A_result_that_fails_after_many_rows_is_an_error_and_not_a_shorter_result()
     {
-        QueryRequest request = new("SELECT (CASE WHEN i < 500000 THEN '1' ELSE 'late' END)::INT FROM range(600000) t(i)");
+        QueryRequest request = new("SELECT (CASE WHEN i < 500000 THEN '1' ELSE 'late' END)::INT FROM range(600000) t(i)", TableAccess.Full);
         TableException failure = await Assert.ThrowsAsync<TableException>(
             () => tables.Service.Queries.ExportAsync(request, ResultFormat.Csv, default));
         Assert.Equal(TableError.Invalid, failure.Error);

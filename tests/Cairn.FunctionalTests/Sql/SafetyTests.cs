@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using Cairn.Tables;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Xunit;
 
@@ -20,11 +21,12 @@ public sealed class SafetyTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("with duckdb_views as (from duckdb_views) from duckdb_views")]
     [InlineData("from (with a as (select 1) from a), a", TableError.NotFound)]
     [InlineData("from duckdb_settings()")]
-    [InlineData("from information_schema.tables")]
+    [InlineData("from system.information_schema.tables")]
+    [InlineData("from information_schema.character_sets", TableError.NotFound)]
     [InlineData("from memory._cairn.rows")]
     [InlineData("from _cairn.rows")]
     [InlineData("describe 'input.json'")]
-    [InlineData("show all tables")]
+    [InlineData("from (show all tables)")]
     [InlineData("select ('temp_directory').current_setting()")]
     [InlineData("select system.main.JSON_SERIALIZE_PLAN('from glob(''*'')')")]
     [InlineData("copy (select 1) to 'output'")]
@@ -36,7 +38,8 @@ public sealed class SafetyTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("pragma version")]
     public async Task What_is_not_a_query_of_tables_is_refused_before_it_runs(string sql, TableError error = TableError.Invalid) =>
         Assert.Equal(
-        error, (await Assert.ThrowsAsync<TableException>(() => tables.Service.Queries.EstimateAsync(new(sql), default))).Error);
+        error, (await Assert.ThrowsAsync<TableException>(
+            () => tables.Service.Queries.EstimateAsync(new(sql, TableAccess.Full), default))).Error);
 
     [Fact]
     public async Task Words_in_texts_and_comments_decide_nothing() => Assert.Equal(

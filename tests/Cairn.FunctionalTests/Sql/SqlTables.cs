@@ -5,6 +5,8 @@ using Cairn.Primitives.Scheduling;
 using Cairn.Sql.Engine;
 using Cairn.Sql.Worker;
 using Cairn.Sql.Workers;
+using Cairn.Tables;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
@@ -58,11 +60,27 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
         default);
 
     /// <summary>The rows of the first page, with ' for " and a space between them.</summary>
-    public async Task<string> AskAsync(string sql, params object?[] parameters)
+    public async Task<string> AskAsync(string sql, params object?[] parameters) =>
+        string.Join(' ', (await QueryAsync(sql, parameters)).Rows.Select(row => Encoding.UTF8.GetString(row.Span).Replace('"', '\'')));
+
+    /// <summary>Returns only the values, with commas between them and a space between rows. Null is empty.</summary>
+    public async Task<string> ReadAsync(string sql, params object?[] parameters) => string.Join(' ', (await QueryAsync(sql, parameters))
+        .Rows.Select(row => string.Join(',', JsonElement.Parse(row.Span).EnumerateObject().Select(cell => cell.Value))));
+
+    public async Task RunAsync(params string[] statements)
     {
-        QueryPage page = await Service.Queries.QueryAsync(
-            new(sql) { MayChange = true, Parameters = [.. parameters.Select(value => JsonSerializer.SerializeToElement(value))] }, default);
-        return string.Join(' ', page.Rows.Select(row => Encoding.UTF8.GetString(row.Span).Replace('"', '\'')));
+        foreach (string sql in statements)
+        {
+            await QueryAsync(sql, []);
+        }
+    }
+
+    /// <summary>Asserts that a statement fails, and returns the message.</summary>
+    public async Task<string> RefuseAsync(string sql, TableError error = TableError.Invalid)
+    {
+        TableException refused = await Assert.ThrowsAsync<TableException>(() => QueryAsync(sql, []));
+        Assert.True(refused.Error == error, $"{refused.Error}: {refused.Message}");
+        return refused.Message;
     }
 
     /// <summary>Asserts an answer while the rows are in the log, and again when they are in files.</summary>
@@ -80,4 +98,7 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
     Task IWorkScheduler.RunAsync(Action work) => Task.Run(work);
 
     void IWorkScheduler.Start(Func<Task> work) => Task.Run(work);
+
+    private Task<QueryPage> QueryAsync(string sql, object?[] parameters) => Service.Queries.QueryAsync(
+        new(sql, TableAccess.Full) { Parameters = [.. parameters.Select(value => JsonSerializer.SerializeToElement(value))] }, default);
 }

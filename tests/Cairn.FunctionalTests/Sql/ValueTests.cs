@@ -118,9 +118,9 @@ public sealed class ValueTests(SqlTables tables) : IClassFixture<SqlTables>
     public async Task A_text_in_csv_is_no_formula_and_parquet_comes_back_as_it_went()
     {
         const string Sql = "select '=1+1' as \"@a\", '-5' as b, 'x,\"y' as c, '' as d, null as e, [1.5] as f, interval 1 day as g";
-        using QueryOutput csv = await tables.Service.Queries.ExportAsync(new(Sql), ResultFormat.Csv, default);
+        using QueryOutput csv = await tables.Service.Queries.ExportAsync(new(Sql, TableAccess.Full), ResultFormat.Csv, default);
         Assert.Equal("'@a,b,c,d,e,f,g\n'=1+1,-5,\"x,\"\"y\",\"\",,[1.5],1 day\n", await new StreamReader(csv.Content).ReadToEndAsync());
-        using QueryOutput parquet = await tables.Service.Queries.ExportAsync(new(Sql), ResultFormat.Parquet, default);
+        using QueryOutput parquet = await tables.Service.Queries.ExportAsync(new(Sql, TableAccess.Full), ResultFormat.Parquet, default);
         using QueryOutput rows = await tables.Engine.ReadParquetAsync(parquet.Content, default);
         Assert.Equal(await tables.AskAsync(Sql) + "\n", (await new StreamReader(rows.Content).ReadToEndAsync()).Replace('"', '\''));
     }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Cairn.Server.Composition;
 using Cairn.Tables.Backups;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Rows;
@@ -52,7 +53,7 @@ public sealed class ConsistentCopyTests
             await new ConsistentCopy(PartsOf(source), CopyAsync).RunAsync((_, problem) => Assert.Fail(problem), Token);
 
             await using TableService restored = new(PartsOf(copy));
-            QueryPage page = await restored.Queries.QueryAsync(new("SELECT * FROM t"), Token);
+            QueryPage page = await restored.Queries.QueryAsync(new("SELECT * FROM t", TableAccess.Full), Token);
             IEnumerable<string> ids = page.Rows.Select(row => (string)JsonNode.Parse(row.Span)!["id"]!);
             Assert.Equal(["flushed", "logged"], ids.Where(id => id != "later").Order());
 

@@ -92,7 +92,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
     {
         await ExpectAsync("404 NoSuchTableException", "HEAD", $"{Tables}/{name}");
         await ExpectAsync(outcome, "POST", Tables, Create.Replace("'t'", $"'{name}'", StringComparison.Ordinal));
-        Assert.Equal(outcome == Refused ? 0 : 1, (await _service.Definitions.ListAsync(null, Cancellation)).Count);
+        Assert.Equal(outcome == Refused ? 0 : 1, (await _service.Definitions.ListAsync(null, TableAccess.Full, Cancellation)).Count);
     }
 
     [Fact]
@@ -252,7 +252,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
             Assert.True(answer.Status < 500, $"{variant}: {Encoding.UTF8.GetString(answer.Body)}");
 
             // Whatever was accepted leaves all tables readable.
-            Exception? failure = await Record.ExceptionAsync(() => copy._service.Definitions.ListAsync(null, Cancellation));
+            Exception? failure = await Record.ExceptionAsync(() => copy._service.Definitions.ListAsync(null, TableAccess.Full, Cancellation));
             Assert.True(failure is null, $"{variant}: {failure}");
         }
     }

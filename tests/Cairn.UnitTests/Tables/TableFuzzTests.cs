@@ -8,9 +8,9 @@ using Cairn.Tables.Avro;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
-using Cairn.Tables.Queries;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
+using Cairn.Tables.Syntax;
 using Cairn.Testing.Drives;
 using Cairn.Testing.Simulation.Tables;
 using Xunit;
@@ -103,9 +103,21 @@ public sealed class TableFuzzTests
     [Theory]
     [InlineData("UPDATE a.\"t\" AS x SET n=-1, \"s\" = concat('a;''b', [1, 2]) /* c */ WHERE x.id IN (SELECT $1) -- end")]
     [InlineData("delete from t where s = $q$ ) $q$ or s = e'\\'';")]
-    public void A_damaged_change_is_invalid_or_becomes_a_select(string sql) => Mutations.Run(
+    [InlineData("insert into a.t as x (id, n) values (?, default), ('a', [1]) on conflict (id) do update set n = 1 where true")]
+    [InlineData(
+        "merge into t using (from u) s(a) on a when matched and case when a then b end then delete when not matched then do nothing")]
+    [InlineData("create table if not exists t (id int, n decimal(9, 2) not null, primary key (id)) with (sort_by = 'n')")]
+    [InlineData("create or replace view \"v\" (a) as select 1")]
+    [InlineData("alter table t add column a int, rename b to c, alter d set data type bigint")]
+    [InlineData("show columns from a.\"t\";")]
+    public void A_damaged_statement_is_invalid_or_is_parsed_as_its_kind(string sql) => Mutations.Run(
         Encoding.UTF8.GetBytes(sql),
-        text => Assert.StartsWith("SELECT ", ChangeStatement.Parse(Encoding.UTF8.GetString(text))?.Select ?? "SELECT "),
+        bytes =>
+        {
+            string text = Encoding.UTF8.GetString(bytes);
+            Assert.Equal(StatementParser.KindOf(text) == StatementParser.QueryKind, StatementParser.Parse(text) is null);
+            Assert.StartsWith("SELECT ", ShowStatement.Parse(text)?.Query ?? "SELECT ");
+        },
         Is(TableError.Invalid),
         "'", "\"", "(", ")", ";", ",", "=", ".", "--", "/*", "*/", "$$", " where ", " set ", " from ", " as ");
 

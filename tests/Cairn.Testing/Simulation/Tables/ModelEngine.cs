@@ -42,8 +42,16 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
         return files;
     }
 
-    public async Task<IReadOnlyList<DataFile>> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) =>
-        await WriteDeletesAsync(job.Target, await SelectAsync(job.Query));
+    public Task<QueryShape> DescribeAsync(QueryJob job, CancellationToken cancellationToken) =>
+        Task.FromResult(new QueryShape([.. job.Scans[0].Columns.Select(column => new ResultColumn(column.Name, column.Type))], []));
+
+    public async Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<DataFile> files = job.Kind == ChangeKind.Insert
+            ? await WriteAsync(new WriteJob(job.Query.Scans[0], job.Target, []), cancellationToken)
+            : await WriteDeletesAsync(job.Target, await SelectAsync(job.Query));
+        return new ChangeResult(files, files.Sum(file => file.Rows));
+    }
 
     public Task<QueryOutput> ReadParquetAsync(Stream file, CancellationToken cancellationToken) =>
         throw new NotSupportedException("The model reads no Parquet.");
@@ -54,7 +62,7 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
         Encoding.UTF8.GetBytes(string.Concat(rows.Select(r => r.ToJsonString() + "\n")));
 
     private async Task<IEnumerable<(DataFile? File, int Position, JsonNode Values)>> SelectAsync(QueryJob job) =>
-        (await ReadAsync(job.Scans[0])).Where(row => job.Parameters is not [var id] || id.GetString() == IdOf(row.Values));
+        (await ReadAsync(job.Scans[0])).Where(row => job.Parameters is not [var id, ..] || id.GetString() == IdOf(row.Values));
 
     private async Task<List<(DataFile? File, int Position, JsonNode Values)>> ReadAsync(TableScan scan)
     {

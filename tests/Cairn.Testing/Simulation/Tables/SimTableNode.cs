@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Cairn.Tables;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
@@ -44,7 +45,8 @@ internal sealed class SimTableNode
     /// <summary>The ids and values of all rows of table t.</summary>
     public Task<List<(string Id, int Value)>> ReadAllAsync() => RunAsync(async tables =>
     {
-        QueryPage page = await tables.Queries.QueryAsync(new("SELECT * FROM t") { Limit = TableLimits.PageRows }, CancellationToken.None);
+        QueryPage page = await tables.Queries.QueryAsync(
+            new("SELECT * FROM t", TableAccess.Full) { Limit = TableLimits.PageRows }, CancellationToken.None);
         return page.Rows.Select(row => JsonNode.Parse(row.Span)!).Select(row => ((string)row["id"]!, (int)row["value"]!)).ToList();
     });
 

@@ -3,18 +3,16 @@ import { useEffect, useMemo, useRef, useState } from 'react';
 import { tables as api, TableError, type Estimate, type Table } from '../../api/tables';
 import { bytes, counted } from '../../format';
 import { useKeys } from '../../frame/keys';
-import { useMay } from '../../frame/session';
 import { IconBookmark, IconHistory, IconPlayerPlay, IconPlayerStop } from '../../icons';
 import { Button } from '../../parts/Button';
 import { Ask } from '../../parts/Dialog';
 import { Menu } from '../../parts/Menu';
-import { toast } from '../../parts/toasts';
 import { useValues } from '../../routes';
 import { Editor, type EditorHandle } from './Editor';
 import { Moment } from './Moment';
 import { Result } from './Result';
 import { Schema } from './Schema';
-import { firstRowsOf, isChange, isEmpty, mentionsOf, placeOf, withMoment } from './statement';
+import { firstRowsOf, isChange, isEmpty, mentionsOf, placeOf, verbOf, withMoment } from './statement';
 import { useKept } from './useKept';
 import { useRun } from './useRun';
 import buttons from '../../parts/Button.module.css';
@@ -48,7 +46,6 @@ function useStatement(): [string, (sql: string) => void, string] {
 
 export function Workbench({ tables }: { tables: Table[] }) {
   const client = useQueryClient();
-  const may = useMay();
   const [sql, setSql, settled] = useStatement();
   const { run, begin, more, stop } = useRun();
   const [isAsking, ask] = useState(false);
@@ -72,12 +69,13 @@ export function Workbench({ tables }: { tables: Table[] }) {
   };
   const onRun = () => {
     if (isRunning || isEmpty(sql)) return;
-    if (!isChange(sql)) start(sql);
-    else if (may('admin:WriteTables')) ask(true);
-    else toast('Changing rows requires the permission admin:WriteTables.', { isBad: true });
+    if (isChange(sql)) ask(true);
+    else start(sql);
   };
   useKeys({ 'ctrl enter': onRun });
 
+  const isUpdate = /^(update|delete|truncate)$/.test(verbOf(sql));
+  const deed = isUpdate ? 'Modify rows' : `Run ${verbOf(sql).toUpperCase()}`;
   const isSaved = saved.all.includes(sql);
   const kept = [...new Set([...saved.all, ...recent.all])];
   return (
@@ -136,8 +134,8 @@ export function Workbench({ tables }: { tables: Table[] }) {
         />
       </div>
       {isAsking && (
-        <Ask title="Modify rows?" deed="Modify rows" stay="Cancel" onDo={async () => start(sql)} onClose={() => ask(false)}>
-          This statement updates or deletes {estimate ? `up to ${counted(estimate.rows, 'row')}` : 'rows'}.
+        <Ask title={`${deed}?`} deed={deed} stay="Cancel" onDo={async () => start(sql)} onClose={() => ask(false)}>
+          {isUpdate && `This statement updates or deletes ${estimate ? `up to ${counted(estimate.rows, 'row')}` : 'rows'}. `}
           The change takes effect immediately for all users.
         </Ask>
       )}

@@ -22,7 +22,8 @@ function wordsOf(sql: string): Word[] {
 }
 
 export const isEmpty = (sql: string) => wordsOf(sql).length === 0;
-export const isChange = (sql: string) => /^(update|delete)$/.test(wordsOf(sql)[0]?.text ?? '');
+export const verbOf = (sql: string) => wordsOf(sql)[0]?.text ?? '';
+export const isChange = (sql: string) => /^(insert|update|delete|merge|truncate|create|alter|drop)$/.test(verbOf(sql));
 
 export interface Mention {
   table: string;
@@ -62,7 +63,7 @@ export function withMoment(sql: string, table: string, snapshot: string): string
 /** The word at which an error is, if that can be known. */
 export function placeOf(sql: string, message: string, position: number | undefined): { from: number; to: number } | null {
   const words = wordsOf(sql);
-  if (position === undefined) return null;
+  if (position === undefined && !isChange(sql)) return null;
 
   // The position is in another text where the server had to rewrite the statement.
   const isParsed = !message.startsWith('Parser');

@@ -28,6 +28,7 @@ it('reads the snapshot of a statement, and whether it changes rows', () => {
   const sql = "from a.t at (version => 9007199254740993) join u AT (TIMESTAMP => '2026-01-01')";
   expect(mentionsOf(sql, ['a.t', 'u']).map(m => m.moment)).toEqual(['9007199254740993', 'other']);
   expect(['/* a\nb */ -- c\n DELETE FROM t', '-- delete\nselect 1'].map(isChange)).toEqual([true, false]);
+  expect(['insert into t values (1)', 'DROP TABLE t', 'show tables'].map(isChange)).toEqual([true, true, false]);
   expect(['city', 'order', 'a"b'].map(quoted)).toEqual(['city', '"order"', '"a""b"']);
 });
 

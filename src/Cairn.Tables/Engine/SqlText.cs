@@ -1,13 +1,18 @@
 using System.Text.Json;
-using Cairn.Tables;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Schemas;
 
-namespace Cairn.Sql;
+namespace Cairn.Tables.Engine;
 
 /// <summary>Puts names, texts and types into SQL.</summary>
-internal static class SqlText
+public static class SqlText
 {
     public static string Name(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+
+    /// <summary>Quotes each part of a name whose parts are separated by periods.</summary>
+    public static string QualifiedName(string name) => string.Join('.', name.Split('.').Select(Name));
+
+    public static string Table(TableName name) => $"{Name(name.Namespace)}.{Name(name.Table)}";
 
     public static string Text(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
 
@@ -16,11 +21,14 @@ internal static class SqlText
     /// <summary>DuckDB's name of an Iceberg type.</summary>
     public static string Type(string type) => type switch
     {
-        "boolean" or "int" or "long" or "float" or "double" or "date" or "time" or "timestamp" or "timestamptz" or "uuid" => type,
+        "boolean" or "float" or "double" or "date" or "time" or "timestamp" or "uuid" => type.ToUpperInvariant(),
+        "int" => "INTEGER",
+        "long" => "BIGINT",
+        "timestamptz" => "TIMESTAMP WITH TIME ZONE",
         "string" => "VARCHAR",
         ['{', ..] => Nested(JsonElement.Parse(type)),
         _ when type == "binary" || type.StartsWith("fixed[", StringComparison.Ordinal) => "BLOB",
-        _ when ColumnTypes.FindDecimal(type) is var (precision, scale) => $"DECIMAL({precision}, {scale})",
+        _ when ColumnTypes.FindDecimal(type) is var (precision, scale) => $"DECIMAL({precision},{scale})",
         _ => throw TableException.Invalid($"The table has a column of type {type}, which Cairn cannot read."),
     };
 

@@ -1,0 +1,97 @@
+using Cairn.Sql.Scans;
+using Cairn.Tables;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Sql.Engine;
+
+/// <summary>Writes the SQL that enforces a table's rules on the rows of a change.</summary>
+internal static class RowChecks
+{
+    /// <summary>Wraps the job's query in a SELECT that fails on the first invalid value.</summary>
+    public static string Select(ChangeJob job)
+    {
+        List<string> cells = job.Kind == ChangeKind.Delete ? [] : [.. job.Columns.Select(column => Check(column, job))];
+        if (job.Kind != ChangeKind.Insert)
+        {
+            cells.AddRange(ScanSql.File, ScanSql.Position);
+        }
+
+        if (job.Kind == ChangeKind.Merge)
+        {
+            cells.Add(ChangeJob.KeptColumn);
+        }
+
+        return $"SELECT {SqlText.List(cells)} FROM (\n{job.Query.Statement.Sql}\n)";
+    }
+
+    /// <summary>Selects one id that would occur twice after the change, if there is any.</summary>
+    /// <param name="job">An insert or a merge.</param>
+    /// <param name="hits">All rows of the change.</param>
+    /// <param name="kept">The rows that are written.</param>
+    public static string SelectDuplicateId(ChangeJob job, string hits, string kept)
+    {
+        string remaining = SqlText.QualifiedName(job.Query.Statement.Tables.First(table => table.IsTarget).View);
+        if (job.Kind == ChangeKind.Merge)
+        {
+            remaining += $" AS existing ANTI JOIN {hits} USING ({ScanSql.File}, {ScanSql.Position})";
+        }
+
+        return $"SELECT id::VARCHAR FROM (SELECT id FROM {kept} UNION ALL SELECT id FROM {remaining} WHERE id IN (SELECT id FROM {kept})) "
+            + "GROUP BY id HAVING count(*) > 1 LIMIT 1";
+    }
+
+    private static string Check(Column column, ChangeJob job)
+    {
+        string name = SqlText.Name(column.Name), value = $"{name}::{SqlText.Type(column.Type)}";
+        if (column == FixedColumns.Timestamp && job.Timestamp is { } time)
+        {
+            return $"make_timestamptz({TimeText.ToMicroseconds(time)}) AS {name}";
+        }
+
+        if (!column.IsRequired)
+        {
+            return $"{value} AS {name}";
+        }
+
+        List<string> cases = job.Kind == ChangeKind.Merge ? [$"WHEN NOT {ChangeJob.KeptColumn} THEN NULL"] : [];
+        cases.Add(Refuse($"{value} IS NULL", $"The column {column.Name} cannot be null."));
+        if (column == FixedColumns.Timestamp)
+        {
+            cases.Add(Refuse($"coalesce(year({value}), 0) NOT BETWEEN 1 AND 9999", "A timestamp must be within the years 1 to 9999."));
+        }
+        else if (column.Id == FixedColumns.Id.Id && job.IdRules is { } rules)
+        {
+            if (job.Kind == ChangeKind.Merge)
+            {
+                cases.Add($"WHEN {ScanSql.File} IS NOT NULL THEN {value}");
+            }
+
+            cases.AddRange(CheckId($"{name}::VARCHAR", rules));
+        }
+
+        return $"CASE {string.Join(' ', cases)} ELSE {value} END AS {name}";
+    }
+
+    /// <summary>The same rules that RowIds applies to the rows of the log.</summary>
+    private static IEnumerable<string> CheckId(string id, TableSettings rules)
+    {
+        int maxLength = rules.IdMaxLength > 0 ? rules.IdMaxLength : TableLimits.IdLength;
+        yield return Refuse($"length({id}) NOT BETWEEN 1 AND {maxLength}", $"An ID must have 1 to {maxLength} characters.");
+        yield return Refuse($@"regexp_matches({id}, '[\p{{Cc}}\x{{FFFD}}]')", "An ID must be text without control characters.");
+        if (rules.IdAllowedCharacters is { Length: > 0 } allowed)
+        {
+            yield return Refuse(
+                $"translate({id}, {SqlText.Text(allowed)}, '') <> ''", $"IDs in this table may contain only these characters: {allowed}");
+        }
+
+        if (rules.IdPattern is { Length: > 0 } pattern)
+        {
+            yield return Refuse(
+                $"NOT regexp_matches({id}, {SqlText.Text(pattern)})", $"IDs in this table must match the pattern {pattern}");
+        }
+    }
+
+    private static string Refuse(string condition, string problem) => $"WHEN {condition} THEN error({SqlText.Text(problem)})";
+}

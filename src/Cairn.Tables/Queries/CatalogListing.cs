@@ -1,0 +1,4 @@
+namespace Cairn.Tables.Queries;
+
+/// <summary>The namespaces, tables and views that one caller may see, sorted by name.</summary>
+public sealed record CatalogListing(IReadOnlyList<string> Namespaces, IReadOnlyList<Relation> Relations);

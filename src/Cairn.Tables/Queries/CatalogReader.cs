@@ -1,0 +1,100 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Log;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Queries;
+
+/// <summary>Lists the tables and views that one caller may read.</summary>
+/// <remarks>
+/// Invariant: a view is listed only if the caller may also read everything below it, because its text and its columns reveal the names
+/// and columns of those tables.
+/// </remarks>
+internal sealed class CatalogReader(TableCore core, TableAccess access)
+{
+    // A listing is held in memory, by the node and then by a worker. This allows about 200,000 columns.
+    private const long MaxBytes = 24 << 20;
+    private const int ItemBytes = 100;
+
+    /// <param name="filter">Chooses the names to list.</param>
+    /// <param name="withColumns">Whether the columns are needed. Finding those of a table requires reading its log.</param>
+    /// <param name="cancellationToken">Stops the listing.</param>
+    public async Task<List<Relation>> ListAsync(Func<TableName, bool> filter, bool withColumns, CancellationToken cancellationToken)
+    {
+        IEnumerable<TableName> names = (await core.Names.ListNamesAsync(null, cancellationToken))
+            .Where(name => filter(name) && access.May(TableAction.Read, name));
+        long sizeBytes = 0;
+        List<Relation?> found = await StoreCalls.MapAsync(names, async name =>
+        {
+            Relation? relation = await TableCore.PlanAsync(() => FindTableAsync(name, withColumns, cancellationToken))
+                ?? await FindViewAsync(name, cancellationToken);
+            if (relation is not null && Interlocked.Add(ref sizeBytes, SizeOf(relation)) > MaxBytes)
+            {
+                throw new TableException(TableError.Stopped, "There are too many tables and columns to list at once. "
+                    + "Query information_schema with a condition such as table_schema = 'sales'.");
+            }
+
+            return relation;
+        });
+        return [.. found.OfType<Relation>()];
+    }
+
+    private static long SizeOf(Relation relation) => ItemBytes + (relation.ViewSql?.Length ?? 0)
+        + relation.Columns.Sum(column => (long)ItemBytes + column.Name.Length + column.Type.Length);
+
+    private static RelationColumn Describe(Column column)
+    {
+        try
+        {
+            return new RelationColumn(column.Name, SqlText.Type(column.Type), column.IsRequired);
+        }
+        catch (TableException)
+        {
+            // Another engine has used a type that Cairn cannot read. The table is still listed.
+            return new RelationColumn(column.Name, column.Type, column.IsRequired);
+        }
+    }
+
+    private async Task<Relation?> FindTableAsync(TableName name, bool withColumns, CancellationToken cancellationToken)
+    {
+        if (!withColumns)
+        {
+            TableOutline? outline = await core.Names.FindOutlineAsync(name, cancellationToken);
+            return outline is null ? null : new Relation(name, [], null) { HasPrimaryKey = outline.Settings.HasUniqueIds };
+        }
+
+        if (await core.Log.FindAsync(name, cancellationToken) is not TableView table)
+        {
+            return null;
+        }
+
+        IReadOnlyList<Column> columns = await core.Log.ReadColumnsAsync(table, cancellationToken);
+        return new Relation(name, [.. columns.Select(Describe)], null) { HasPrimaryKey = table.State.Settings.HasUniqueIds };
+    }
+
+    private async Task<Relation?> FindViewAsync(TableName name, CancellationToken cancellationToken)
+    {
+        if (await core.Names.FindViewAsync(name, cancellationToken) is not { } view)
+        {
+            return null;
+        }
+
+        HashSet<TableName> seen = [.. view.Reads];
+        for (Queue<TableName> pending = new(view.Reads); pending.TryDequeue(out TableName? source);)
+        {
+            if (!access.May(TableAction.Read, source))
+            {
+                return null;
+            }
+
+            foreach (TableName below in (await core.Names.FindViewAsync(source, cancellationToken))?.Reads.Where(seen.Add) ?? [])
+            {
+                pending.Enqueue(below);
+            }
+        }
+
+        return new Relation(name, [.. view.Columns.Select(column => new RelationColumn(column.Name, column.Type, false))], view.Sql);
+    }
+}

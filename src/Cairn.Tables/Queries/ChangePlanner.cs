@@ -1,0 +1,53 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Log;
+using Cairn.Tables.Syntax;
+
+namespace Cairn.Tables.Queries;
+
+/// <summary>Turns a statement that changes rows into a job for the engine.</summary>
+internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
+{
+    /// <summary>If the target has rows in its log, the job can be described and estimated, but not run.</summary>
+    public async Task<ChangeJob> PlanAsync(
+        Command.Change change, TableView target, QueryRequest request, CancellationToken cancellationToken)
+    {
+        TableState state = target.State.RequireManaged();
+        TargetTable table = new(state, await core.Log.ReadColumnsAsync(target, cancellationToken), change.Alias);
+        ChangeQuery query = change switch
+        {
+            Command.Insert insert => ChangeQuery.Of(insert, table, await ListSelectedAsync(insert, request, cancellationToken)),
+            Command.Update update => ChangeQuery.Of(update, table),
+            Command.Merge merge => ChangeQuery.Of(merge, table),
+            _ => ChangeQuery.Of((Command.Delete)change, table),
+        };
+        Statement statement = await planner.InspectAsync(query.Sql, cancellationToken);
+        bool checksIds = query.AddsRows && state.Settings.HasUniqueIds;
+        if (checksIds)
+        {
+            // This reference makes the caller need the permission to read, because a duplicate key reveals that a row exists.
+            statement = statement with { Tables = [.. statement.Tables, TableReference.TargetOf(state.Name)] };
+        }
+
+        ResolvedQuery resolved = await new NameResolver(core, planner, request, target).ResolveAsync(statement, cancellationToken);
+        QueryJob job = await planner.PlanAsync(resolved, request.Parameters, cancellationToken);
+        return new ChangeJob(job, state.Target, query.Kind, table.Columns)
+        {
+            ChecksUniqueIds = checksIds,
+            IdRules = query.SuppliesIds ? state.Settings : null,
+            Timestamp = query.OmitsTimestamp ? core.Time.GetUtcNow() : null,
+        };
+    }
+
+    private async Task<string[]?> ListSelectedAsync(Command.Insert insert, QueryRequest request, CancellationToken cancellationToken)
+    {
+        if (insert.Query is null)
+        {
+            return null;
+        }
+
+        QueryShape shape = await planner.DescribeAsync(request with { Sql = insert.Query }, cancellationToken);
+        return [.. shape.Columns.Select(column => column.Name)];
+    }
+}

@@ -1,0 +1,135 @@
+using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Syntax;
+
+namespace Cairn.Tables.Queries;
+
+/// <summary>A statement that changes rows, translated into a SELECT of those rows.</summary>
+/// <remarks>Invariant: the whole SELECT is inspected and authorized afterwards, so safety does not depend on this translation.</remarks>
+/// <param name="Kind">Determines the columns of the SELECT.</param>
+/// <param name="Sql">The SELECT.</param>
+internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
+{
+    private const string Places = $"{ChangeJob.FileColumn}, {ChangeJob.PositionColumn}";
+    private const string Source = "\"cairn source\"";
+    private const string Row = "\"cairn.row\"";
+
+    // Each clause becomes an expression for every column of the table.
+    private const int MaxMergeClauses = 32;
+
+    public bool AddsRows { get; private init; }
+
+    /// <summary>The statement specifies the ids of new rows.</summary>
+    public bool SuppliesIds { get; private init; }
+
+    /// <summary>The SELECT has no timestamp column, because all rows get the current time.</summary>
+    public bool OmitsTimestamp { get; private init; }
+
+    public static ChangeQuery Of(Command.Delete delete, TargetTable table) =>
+        new(ChangeKind.Delete, $"SELECT {Places} FROM {table.From}{Where(delete.Condition)}");
+
+    public static ChangeQuery Of(Command.Update update, TargetTable table)
+    {
+        IEnumerable<string> values = table.MatchUpdated(update.Columns)
+            .Zip(update.Values, (column, value) => $"{table.Cast(column, value)} AS {SqlText.Name(column.Name)}");
+        return new(ChangeKind.Update, $"SELECT * REPLACE ({SqlText.List(values)}) FROM {table.From}{Where(update.Condition)}");
+    }
+
+    /// <param name="insert">The statement.</param>
+    /// <param name="table">Its table.</param>
+    /// <param name="selected">The names of the columns of its query, or null if it has VALUES.</param>
+    public static ChangeQuery Of(Command.Insert insert, TargetTable table, IReadOnlyList<string>? selected)
+    {
+        IReadOnlyList<Column> given = table.MatchInserted(insert.Columns, (selected ?? insert.Rows![0]).Count);
+        IEnumerable<string> names = selected?.Select(SqlText.Name) ?? given.Select((_, index) => $"col{index}");
+        Dictionary<Column, string> values = given.Zip(names, (column, name) => (column, $"{Source}.{name}")).ToDictionary();
+        bool omitsTimestamp = insert.OnConflict is null && !values.ContainsKey(FixedColumns.Timestamp);
+        IEnumerable<string> cells = table.Columns
+            .Where(column => !omitsTimestamp || column != FixedColumns.Timestamp)
+            .Select(column => $"{table.Cast(column, values.GetValueOrDefault(column))} AS {SqlText.Name(column.Name)}");
+        string rows = $"SELECT {SqlText.List(cells)} FROM ({insert.Query ?? ListValues(insert.Rows!, given, table)}) AS {Source}";
+        ChangeQuery query = insert.OnConflict is null ? new(ChangeKind.Insert, rows) : Of(ToMerge(insert, rows, table), table);
+        return query with { AddsRows = true, SuppliesIds = HasId(given), OmitsTimestamp = omitsTimestamp };
+    }
+
+    /// <summary>Each kind of match has its own join, so that its expressions see only the tables that they may refer to.</summary>
+    public static ChangeQuery Of(Command.Merge merge, TargetTable table)
+    {
+        if (merge.Clauses.Count > MaxMergeClauses)
+        {
+            throw TableException.Invalid($"A MERGE can have at most {MaxMergeClauses} WHEN clauses. Combine some of them with CASE.");
+        }
+
+        string source = $"{Source} AS {SqlText.Name(merge.SourceAlias)}";
+        IEnumerable<string> branches = merge.Clauses.GroupBy(clause => clause.Match).Select(clauses =>
+        {
+            string from = clauses.Key switch
+            {
+                MergeMatch.Matched => $"{Places} FROM {table.From} JOIN {source}",
+                MergeMatch.NotMatchedBySource => $"{Places} FROM {table.From} ANTI JOIN {source}",
+                _ => $"NULL::INTEGER AS {ChangeJob.FileColumn}, NULL::BIGINT AS {ChangeJob.PositionColumn} "
+                    + $"FROM {source} ANTI JOIN {table.From}",
+            };
+            IEnumerable<string> cases = clauses.Select(clause => $"WHEN ({clause.Condition ?? "true"}) THEN {PackRow(clause, table)}");
+            return $"SELECT CASE {string.Join(' ', cases)} END AS {Row}, {from} ON ({merge.Condition})";
+        });
+        string sql = $"WITH {Source} AS MATERIALIZED ({merge.Source}) SELECT unnest({Row}), {Places} "
+            + $"FROM ({string.Join(" UNION ALL ", branches)}) WHERE {Row}.{ChangeJob.KeptColumn} IS NOT NULL";
+        MergeClause[] inserts = [.. merge.Clauses.Where(clause => clause.Action == ChangeKind.Insert)];
+        return new(ChangeKind.Merge, sql)
+        {
+            AddsRows = inserts.Length > 0,
+            SuppliesIds = inserts.Any(clause => HasId(table.MatchInserted(clause.Columns, clause.Values.Count))),
+        };
+    }
+
+    /// <summary>Returns a struct with the new values of a row and KeptColumn, which is null if the clause does nothing.</summary>
+    private static string PackRow(MergeClause clause, TargetTable table)
+    {
+        IReadOnlyList<Column> given = clause.Action == ChangeKind.Insert
+            ? table.MatchInserted(clause.Columns, clause.Values.Count)
+            : table.MatchUpdated(clause.Columns!);
+        Dictionary<Column, string> values = given.Zip(clause.Values).ToDictionary();
+        IEnumerable<string> fields = table.Columns.Select(column => $"{SqlText.Name(column.Name)} := " + clause.Action switch
+        {
+            ChangeKind.Update when !values.ContainsKey(column) => $"{table.Qualifier}.{SqlText.Name(column.Name)}",
+            ChangeKind.Update or ChangeKind.Insert => table.Cast(column, values.GetValueOrDefault(column)),
+            _ => table.Cast(column, "NULL"),
+        });
+        string isKept = clause.Action switch
+        {
+            null => "NULL::BOOLEAN",
+            ChangeKind.Delete => "false",
+            _ => "true",
+        };
+        return $"struct_pack({SqlText.List(fields)}, {ChangeJob.KeptColumn} := {isKept})";
+    }
+
+    private static Command.Merge ToMerge(Command.Insert insert, string rows, TargetTable table)
+    {
+        if (!table.Settings.HasUniqueIds)
+        {
+            throw TableException.Invalid($"ON CONFLICT needs a primary key, and the table {insert.Table} has none. Use MERGE instead.");
+        }
+
+        MergeClause add = new(MergeMatch.NotMatchedByTarget, null, ChangeKind.Insert)
+        {
+            Columns = null,
+            Values = [.. table.Columns.Select(column => $"excluded.{SqlText.Name(column.Name)}")],
+        };
+        string condition = $"{table.Qualifier}.id = excluded.id";
+        return insert.OnConflict is { Action: not null } update
+            ? new(insert.Table, rows, "excluded", condition, [update, add])
+            : new(insert.Table, $"SELECT DISTINCT ON (id) * FROM ({rows})", "excluded", condition, [add]);
+    }
+
+    /// <summary>Casts each value separately. DuckDB would otherwise first convert a column's values to one type, which can round.</summary>
+    private static string ListValues(IReadOnlyList<IReadOnlyList<string>> rows, IReadOnlyList<Column> columns, TargetTable table) =>
+        rows.All(row => row.Count == columns.Count)
+            ? "VALUES " + SqlText.List(rows.Select(row => $"({SqlText.List(columns.Zip(row, table.Cast))})"))
+            : throw TableException.Invalid("All rows of VALUES must have the same number of values.");
+
+    private static bool HasId(IReadOnlyList<Column> columns) => columns.Any(column => column.Id == FixedColumns.Id.Id);
+
+    private static string Where(string? condition) => condition is null ? "" : $" WHERE ({condition})";
+}

@@ -1,0 +1,137 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Log;
+using Cairn.Tables.Storage;
+
+namespace Cairn.Tables.Queries;
+
+/// <summary>Checks the caller's permission for every name that one query reads, and finds the tables and views of those names.</summary>
+/// <remarks>
+/// Invariants: a permission is checked before its name is looked up, so a refusal does not reveal whether the name exists. A view is
+/// read with the caller's own permissions, and a refusal names only what the caller wrote.
+/// Concurrency: an instance resolves one query.
+/// </remarks>
+/// <param name="core">The catalog.</param>
+/// <param name="planner">Checks the text of views.</param>
+/// <param name="request">The caller's permissions and parameters.</param>
+/// <param name="target">The table that the statement changes, if any. All references to that table see this state.</param>
+internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRequest request, TableView? target = null)
+{
+    private const int MaxNames = 64;
+
+    private readonly List<(TableReference Reference, TableView Table)> _tables = [];
+    private readonly List<TableReference> _listings = [];
+    private readonly List<NamedQuery> _views = [];
+    private readonly OrderedDictionary<TableName, TableView?> _found = [];
+
+    // The views that are being expanded, the outermost first.
+    private readonly List<TableName> _path = [];
+    private HashSet<string>? _columns = [];
+    private bool _isRepeatable = true;
+
+    public async Task<ResolvedQuery> ResolveAsync(Statement statement, CancellationToken cancellationToken)
+    {
+        await VisitAsync(statement, cancellationToken);
+        List<TableName> reads = [.. _found.Keys];
+        foreach (TableReference listing in TableReference.Combine(_listings))
+        {
+            (string sql, IEnumerable<TableName> shown) = await InformationSchema.ReadAsync(
+                core, listing.Name, FileFilter.Bind(listing.Conditions, request.Parameters), request.Access, cancellationToken);
+            _views.Insert(0, new NamedQuery(listing.View, sql));
+            reads.AddRange(shown);
+        }
+
+        Statement resolved = statement with
+        {
+            Tables = TableReference.Combine(_tables.Select(pair => pair.Reference)),
+            Views = _views,
+            Columns = _columns?.ToArray(),
+            IsRepeatable = _isRepeatable && _listings.Count == 0,
+        };
+        TableView[] tables = [.. _tables.DistinctBy(pair => pair.Reference.View).Select(pair => pair.Table)];
+        return new ResolvedQuery(resolved, tables, [.. reads.Distinct()]) { DependsOnCaller = _listings.Count > 0 };
+    }
+
+    private async Task VisitAsync(Statement statement, CancellationToken cancellationToken)
+    {
+        _isRepeatable &= statement.IsRepeatable;
+        _listings.AddRange(statement.Tables.Where(table => table.IsListing));
+        TableReference[] references = [.. statement.Tables.Where(table => !table.IsListing)];
+        TableName[] fresh = [.. references.Select(Authorize).Except(_found.Keys)];
+        int scans = references.Concat(_tables.Select(pair => pair.Reference)).DistinctBy(table => table.View).Count();
+        if (Math.Max(scans, _found.Count + fresh.Length) > MaxNames)
+        {
+            throw TableException.Invalid($"A statement can read at most {MaxNames} tables and views.");
+        }
+
+        List<TableView?> tables = await StoreCalls.MapAsync(
+            fresh, async name => name == target?.State.Name ? target : await core.Log.FindAsync(name, cancellationToken));
+        foreach ((TableName name, TableView? table) in fresh.Zip(tables))
+        {
+            _found[name] = table;
+        }
+
+        foreach (TableReference reference in references)
+        {
+            TableName name = TableName.Parse(reference.Name);
+            if (_found[name] is { } table)
+            {
+                _tables.Add((reference, table));
+                AddColumns(statement.Columns);
+            }
+            else if (!_views.Any(view => view.View == reference.View))
+            {
+                await ExpandViewAsync(name, reference, cancellationToken);
+            }
+        }
+    }
+
+    private TableName Authorize(TableReference reference)
+    {
+        TableName name = TableName.Parse(reference.Name);
+        if (_path.Count > 0 && !request.Access.May(TableAction.Read, name))
+        {
+            throw new TableException(TableError.Forbidden, $"You do not have permission to read all the tables that the view {_path[0]} "
+                + "uses. Ask for a policy that allows it.");
+        }
+
+        request.Access.Demand(TableAction.Read, name);
+        return reference.IsTarget && name != target?.State.Name ? throw TableName.TooManyParts() : name;
+    }
+
+    private void AddColumns(IReadOnlyList<string>? columns)
+    {
+        if (columns is null)
+        {
+            _columns = null;
+        }
+        else
+        {
+            _columns?.UnionWith(columns);
+        }
+    }
+
+    private async Task ExpandViewAsync(TableName name, TableReference reference, CancellationToken cancellationToken)
+    {
+        if (_path.Contains(name))
+        {
+            throw TableException.Invalid($"The view {name} refers to itself. Replace or drop it.");
+        }
+
+        ViewMetadata view = await core.Names.FindViewAsync(name, cancellationToken) ?? throw TableNames.NotFound(name);
+        if (reference is not { Snapshot: null, Time: null })
+        {
+            throw TableException.Invalid($"AT applies only to tables, and {name} is a view. Put the AT clause into the view's query.");
+        }
+
+        Statement body = await planner.InspectAsync(view.Sql, cancellationToken);
+        _path.Add(name);
+        await VisitAsync(body, cancellationToken);
+        _path.Remove(name);
+
+        // A view keeps its original columns when a table that it reads with * gains more.
+        string columns = SqlText.List(view.Columns.Select(column => $"body.{SqlText.Name(column.Name)}"));
+        _views.Add(new NamedQuery(reference.View, $"SELECT {columns} FROM (\n{body.Sql}\n) AS body"));
+    }
+}

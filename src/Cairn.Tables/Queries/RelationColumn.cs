@@ -1,0 +1,4 @@
+namespace Cairn.Tables.Queries;
+
+/// <summary>A column of a table or view, with DuckDB's name for its type.</summary>
+public sealed record RelationColumn(string Name, string Type, bool IsRequired);

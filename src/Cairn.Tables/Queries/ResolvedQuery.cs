@@ -1,0 +1,15 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Log;
+
+namespace Cairn.Tables.Queries;
+
+/// <summary>A query whose names have been authorized and looked up.</summary>
+/// <param name="Statement">Its table references are real tables, including those that it reads through views.</param>
+/// <param name="Tables">The state of the table for each of those references.</param>
+/// <param name="Reads">All tables and views that the result contains information about.</param>
+internal sealed record ResolvedQuery(Statement Statement, IReadOnlyList<TableView> Tables, IReadOnlyList<TableName> Reads)
+{
+    /// <summary>The query reads information_schema, so its result differs between callers.</summary>
+    public bool DependsOnCaller { get; init; }
+}

@@ -1,0 +1,11 @@
+using Cairn.Tables.Catalog;
+
+namespace Cairn.Tables.Queries;
+
+/// <summary>Determines who may read a cached or stored result.</summary>
+/// <param name="Principal">The caller that ran the query. Only this caller can use the result's cursors.</param>
+/// <param name="Tables">The tables and views that the result contains information about.</param>
+internal sealed record ResultScope(string Principal, IReadOnlyList<string> Tables)
+{
+    public bool IsReadableBy(TableAccess access) => Tables.All(name => access.May(TableAction.Read, TableName.Parse(name)));
+}

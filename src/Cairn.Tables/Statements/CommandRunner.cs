@@ -1,0 +1,177 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Definitions;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Log;
+using Cairn.Tables.Queries;
+using Cairn.Tables.Syntax;
+
+namespace Cairn.Tables.Statements;
+
+/// <summary>Authorizes and runs the statements that change rows or definitions. Each takes effect with one write to the store.</summary>
+internal sealed class CommandRunner(TableCore core, QueryPlanner planner, TableChanges changes, TableDefinitions definitions)
+{
+    /// <returns>The number of rows that were written or deleted, if the statement changes rows.</returns>
+    public Task<long?> RunAsync(Command command, QueryRequest request, CancellationToken cancellationToken) =>
+        WithoutPositionAsync<long?>(async () =>
+        {
+            Authorize(command, request.Access);
+            switch (command)
+            {
+                case Command.Change change:
+                    return await changes.RunAsync(change, request, cancellationToken);
+                case Command.CreateTable create:
+                    return await new TableCreation(core, planner).RunAsync(create, request, cancellationToken);
+                default:
+                    await DefineAsync(command, request.Access, cancellationToken);
+                    return null;
+            }
+        });
+
+    /// <summary>Plans the query of the statement, if it has one. Nothing is changed.</summary>
+    public async Task<QueryJob?> PreviewAsync(Command command, QueryRequest request, CancellationToken cancellationToken)
+    {
+        Authorize(command, request.Access);
+        switch (command)
+        {
+            case Command.Change change:
+                TableView target = await core.Log.ReadAsync(change.Table, cancellationToken);
+                return (await new ChangePlanner(core, planner).PlanAsync(change, target, request, cancellationToken)).Query;
+            case Command.CreateTable { Query: { } query }:
+                return await planner.PlanAsync(request with { Sql = query }, cancellationToken);
+            case Command.CreateView view:
+                return await planner.PlanAsync(request with { Sql = view.Query }, cancellationToken);
+            default:
+                return null;
+        }
+    }
+
+    /// <summary>Removes the position from an error, because it refers to a generated SELECT and not to the caller's text.</summary>
+    public static async Task<T> WithoutPositionAsync<T>(Func<Task<T>> work)
+    {
+        try
+        {
+            return await work();
+        }
+        catch (TableException failure) when (failure.Position is not null)
+        {
+            throw new TableException(failure.Error, failure.Message, failure);
+        }
+    }
+
+    /// <summary>Covers what the statement changes. <see cref="NameResolver"/> covers what its expressions read.</summary>
+    private static void Authorize(Command command, TableAccess access)
+    {
+        (TableAction, TableName)[] needed = command switch
+        {
+            Command.Insert { OnConflict: null } insert => [(TableAction.Write, insert.Table)],
+            Command.Change change => [(TableAction.Write, change.Table), (TableAction.Read, change.Table)],
+            Command.CreateTable { Query: null } create => [(TableAction.Create, create.Name)],
+            Command.CreateTable create => [(TableAction.Create, create.Name), (TableAction.Write, create.Name)],
+            Command.AlterColumns alter => [(TableAction.Alter, alter.Name)],
+            Command.AlterSettings alter => [(TableAction.Alter, alter.Name)],
+
+            // Without Read, a caller could move a table to a name that it may read.
+            Command.RenameTable(var from, var to) => [(TableAction.Read, from), (TableAction.Drop, from), (TableAction.Create, to)],
+            Command.DropTable drop => [(TableAction.Drop, drop.Name)],
+            Command.CreateView { Replaces: false } create => [(TableAction.Create, create.Name)],
+            Command.CreateView create => [(TableAction.Create, create.Name), (TableAction.Alter, create.Name)],
+            Command.DropView drop => [(TableAction.Drop, drop.Name)],
+            Command.CreateSchema or Command.DropSchema => [],
+            _ => throw new ArgumentOutOfRangeException(nameof(command)),
+        };
+        foreach ((TableAction action, TableName name) in needed)
+        {
+            access.Demand(action, name);
+        }
+
+        if (command is Command.CreateSchema created)
+        {
+            access.DemandOnNamespace(TableAction.Create, created.Name);
+        }
+        else if (command is Command.DropSchema dropped)
+        {
+            access.DemandOnNamespace(TableAction.Drop, dropped.Name);
+        }
+    }
+
+    private Task DefineAsync(Command command, TableAccess access, CancellationToken cancellationToken) => command switch
+    {
+        Command.AlterColumns alter => definitions.AlterAsync(alter.Name.ToString(), alter.Changes, cancellationToken),
+        Command.AlterSettings alter => definitions.ConfigureAsync(alter.Name.ToString(), alter.Apply, cancellationToken),
+        Command.RenameTable rename => RenameAsync(rename, cancellationToken),
+        Command.DropTable drop => DropAsync(drop, cancellationToken),
+        Command.CreateView create => new ViewCreation(core, planner).RunAsync(create, access, cancellationToken),
+        Command.DropView drop => DropAsync(drop, cancellationToken),
+        Command.CreateSchema create => CreateAsync(create, cancellationToken),
+        _ => DropAsync((Command.DropSchema)command, cancellationToken),
+    };
+
+    private async Task RenameAsync(Command.RenameTable rename, CancellationToken cancellationToken)
+    {
+        TableState table = await core.Names.ReadAsync(rename.Name, cancellationToken);
+        if (!await core.Names.NameAsync(table.Id, rename.NewName.RequirePlain(), undoesDrop: false, cancellationToken))
+        {
+            throw TableNames.Taken(rename.NewName);
+        }
+    }
+
+    private async Task DropAsync(Command.DropTable drop, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await definitions.DropAsync(drop.Name.ToString(), cascade: false, cancellationToken);
+        }
+        catch (TableException failure) when (failure.Error == TableError.NotFound && drop.IfExists)
+        {
+            if (await core.Names.IsViewAsync(drop.Name, cancellationToken))
+            {
+                throw;
+            }
+        }
+    }
+
+    private async Task DropAsync(Command.DropView drop, CancellationToken cancellationToken)
+    {
+        if (await core.Names.DropViewAsync(drop.Name, cancellationToken))
+        {
+            return;
+        }
+
+        if (await definitions.ExistsAsync(drop.Name, cancellationToken))
+        {
+            throw new TableException(TableError.NotFound, $"{drop.Name} is a table, not a view. Use DROP TABLE.");
+        }
+
+        if (!drop.IfExists)
+        {
+            throw new TableException(TableError.NotFound, $"There is no view {drop.Name}.");
+        }
+    }
+
+    private async Task CreateAsync(Command.CreateSchema create, CancellationToken cancellationToken)
+    {
+        if (!TableName.IsPlainName(create.Name))
+        {
+            throw TableName.NotPlain(create.Name, "namespace");
+        }
+
+        if (!await core.Namespaces.CreateAsync(create.Name, [], cancellationToken) && !create.IfNotExists)
+        {
+            throw TableNamespaces.Taken(create.Name);
+        }
+    }
+
+    private async Task DropAsync(Command.DropSchema drop, CancellationToken cancellationToken)
+    {
+        if (drop.Name == TableName.DefaultNamespace)
+        {
+            throw TableException.Invalid("The default namespace cannot be dropped.");
+        }
+
+        if (!await core.Namespaces.DropAsync(drop.Name, cancellationToken) && !drop.IfExists)
+        {
+            throw TableNamespaces.NotFound(drop.Name);
+        }
+    }
+}

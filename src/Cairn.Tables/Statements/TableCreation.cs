@@ -1,0 +1,115 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
+using Cairn.Tables.Queries;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+using Cairn.Tables.Syntax;
+
+namespace Cairn.Tables.Statements;
+
+/// <summary>Runs CREATE TABLE.</summary>
+/// <remarks>
+/// Steps of CREATE TABLE AS: (1) create the table in the dropped state; (2) write and commit its rows; (3) give it its name.
+/// Failure: no reader sees the table before (3). After a crash, maintenance deletes it like any other dropped table.
+/// </remarks>
+internal sealed class TableCreation(TableCore core, QueryPlanner planner)
+{
+    /// <returns>The number of rows that were written, or null if the statement has no query or the table already exists.</returns>
+    public async Task<long?> RunAsync(Command.CreateTable create, QueryRequest request, CancellationToken cancellationToken)
+    {
+        TableName name = create.Name.RequirePlain();
+        if (await core.Names.IsTakenAsync(name, cancellationToken))
+        {
+            return Skip(create);
+        }
+
+        IReadOnlyList<Column> declared = create.Query is null
+            ? create.Columns
+            : [.. (await planner.DescribeAsync(request with { Sql = create.Query }, cancellationToken)).Columns.Select(ToColumn)];
+        string id = core.Parts.NewId();
+        MetadataEdit edit = await DefineAsync(id, declared, create.Settings, cancellationToken);
+        if (create.Query is null)
+        {
+            return (await core.Names.CreateAsync(name, id, edit, cancellationToken)).Id == id ? null : Skip(create);
+        }
+
+        TableState staged = await core.Names.StageAsync(name, id, edit, cancellationToken); // (1)
+        try
+        {
+            Command.Insert insert = new(name, [.. declared.Select(column => column.Name)]) { Query = create.Query };
+            long count = await FillAsync(staged, insert, request, cancellationToken); // (2)
+            return await core.Names.NameAsync(id, name, undoesDrop: true, cancellationToken) ? count : Skip(create); // (3)
+        }
+        finally
+        {
+            await DiscardIfStagedAsync(staged);
+        }
+    }
+
+    private static long? Skip(Command.CreateTable create) => create.IfNotExists ? null : throw TableNames.Taken(create.Name);
+
+    private static Column ToColumn(ResultColumn column) => new(0, ColumnName.Clean(column.Name), SqlTypes.FindForResult(column.Type)
+        ?? throw TableException.Invalid(
+            $"The column {column.Name} has the type {column.Type}, which a table cannot store. Cast it to {SqlTypes.Supported}."));
+
+    private async Task<MetadataEdit> DefineAsync(
+        string id, IReadOnlyList<Column> declared, TableSettings settings, CancellationToken cancellationToken)
+    {
+        List<Column> columns = SchemaPlan.Define(declared);
+        if (settings.SortBy.FirstOrDefault(key => columns.All(column => column.Name != ColumnName.Clean(key))) is { } unknown)
+        {
+            throw TableException.Invalid($"sort_by names the column {unknown}, which the table does not have.");
+        }
+
+        MetadataEdit edit = core.BeginTable(id, columns, SettingRules.Encode(settings))
+            .SetProperty(TableProperties.Declared, string.Join(' ', declared.Select(column => column.Name).Where(FixedColumns.IsReserved)));
+        bool hasConstraints = columns.Except([FixedColumns.Id, FixedColumns.Timestamp]).Any(column => column.IsRequired);
+        if (hasConstraints
+            && await core.Parts.AllowSqlDefinitionsAsync("a NOT NULL column or an ID that is not text", cancellationToken) is { } obstacle)
+        {
+            throw TableException.Invalid(obstacle);
+        }
+
+        return edit;
+    }
+
+    private async Task<long> FillAsync(TableState table, Command.Insert insert, QueryRequest request, CancellationToken cancellationToken)
+    {
+        ChangeResult written = await TableCore.PlanAsync(async () => await core.Parts.Engine.ChangeAsync(
+            await new ChangePlanner(core, planner).PlanAsync(insert, new TableView(table, []), request, cancellationToken),
+            cancellationToken));
+        if (written.Files.Count > 0)
+        {
+            await core.Roots.CommitAsync(table.Id, AddFilesAsync, cancellationToken);
+        }
+
+        return written.Rows;
+
+        async Task<MetadataEdit?> AddFilesAsync(TableState state)
+        {
+            MetadataEdit edit = core.Roots.Edit(state);
+            FileChange change = FileChange.Of(written.Files);
+            await new SnapshotWriter(core.Parts).AddAsync(edit, state.Metadata, SnapshotFiles.None, change, cancellationToken);
+            return edit;
+        }
+    }
+
+    /// <summary>Lets the next maintenance delete a table that did not get its name. This also runs after a cancellation.</summary>
+    private async Task DiscardIfStagedAsync(TableState staged)
+    {
+        try
+        {
+            await core.Roots.EditAsync(
+                staged.Id,
+                state => state.Dropped == staged.Dropped ? core.Roots.Edit(state).SetProperty(TableProperties.Purged, "true") : null,
+                CancellationToken.None);
+        }
+        catch (TableException)
+        {
+            // Maintenance then deletes the table after the retention period of dropped tables.
+        }
+    }
+}

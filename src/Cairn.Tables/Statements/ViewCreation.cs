@@ -1,0 +1,73 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Queries;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Syntax;
+
+namespace Cairn.Tables.Statements;
+
+/// <summary>Runs CREATE VIEW. The query must be valid, and its author must be allowed to run it.</summary>
+internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
+{
+    public async Task RunAsync(Command.CreateView create, TableAccess access, CancellationToken cancellationToken)
+    {
+        TableName name = create.Name.RequirePlain();
+        ViewMetadata view = await DefineAsync(name, new QueryRequest(create.Query, access), cancellationToken);
+        if (create.Columns is { } names)
+        {
+            view = Rename(view, names);
+        }
+
+        if (await core.Parts.AllowSqlDefinitionsAsync("a view", cancellationToken) is { } obstacle)
+        {
+            throw TableException.Invalid(obstacle);
+        }
+
+        if (!await core.Names.PutViewAsync(name, view, create.Replaces, cancellationToken) && !create.IfNotExists)
+        {
+            throw TableNames.Taken(name);
+        }
+    }
+
+    private static ViewMetadata Rename(ViewMetadata view, IReadOnlyList<string> names)
+    {
+        if (names.Count != view.Columns.Count || names.Except([""], StringComparer.OrdinalIgnoreCase).Count() < names.Count)
+        {
+            throw TableException.Invalid($"The column list must have {view.Columns.Count} different names, one for each selected column.");
+        }
+
+        IEnumerable<string> cells = view.Columns.Zip(names, (column, name) => $"body.{SqlText.Name(column.Name)} AS {SqlText.Name(name)}");
+        return view with
+        {
+            Sql = $"SELECT {SqlText.List(cells)} FROM ({view.Sql}) AS body",
+            Columns = [.. view.Columns.Zip(names, (column, name) => column with { Name = name })],
+        };
+    }
+
+    private async Task<ViewMetadata> DefineAsync(TableName name, QueryRequest query, CancellationToken cancellationToken)
+    {
+        Statement statement = await planner.InspectAsync(query.Sql, cancellationToken);
+        QueryShape shape = await planner.DescribeAsync(query, cancellationToken);
+        if (statement.IsExplain || shape.ParameterTypes.Count > 0)
+        {
+            throw TableException.Invalid("The query of a view must be a SELECT without parameters.");
+        }
+
+        if (shape.Columns.Count > TableLimits.Columns)
+        {
+            throw TableException.Invalid($"A view can have at most {TableLimits.Columns} columns.");
+        }
+
+        ResolvedQuery resolved = await planner.ResolveAsync(query, cancellationToken);
+        if (resolved.Statement.Views.Any(view => view.View == TableReference.Of(name).View))
+        {
+            throw TableException.Invalid($"The view {name} would refer to itself. Select from its tables instead.");
+        }
+
+        return new ViewMetadata(
+            query.Sql,
+            [.. shape.Columns.Select(column => new ColumnDeclaration(column.Name, column.Type))],
+            [.. statement.Tables.Where(table => !table.IsListing).Select(table => TableName.Parse(table.Name)).Distinct()]);
+    }
+}

@@ -1,0 +1,55 @@
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Syntax;
+
+/// <summary>A parsed statement that changes rows or definitions. Its expressions and queries are still unchecked text.</summary>
+internal abstract record Command
+{
+    /// <summary>A statement that changes the rows of one table.</summary>
+    public abstract record Change(TableName Table) : Command
+    {
+        /// <summary>The alias as it was written, including any quotes.</summary>
+        public string? Alias { get; init; }
+    }
+
+    /// <summary>Has either Rows or a Query. Columns is null if the statement lists none.</summary>
+    public sealed record Insert(TableName Table, IReadOnlyList<string>? Columns) : Change(Table)
+    {
+        public IReadOnlyList<IReadOnlyList<string>>? Rows { get; init; }
+
+        public string? Query { get; init; }
+
+        public MergeClause? OnConflict { get; init; }
+    }
+
+    public sealed record Update(TableName Table, IReadOnlyList<string> Columns, IReadOnlyList<string> Values, string? Condition)
+        : Change(Table);
+
+    public sealed record Delete(TableName Table, string? Condition) : Change(Table);
+
+    /// <summary>Source is a query, to whose rows the expressions refer as SourceAlias.</summary>
+    public sealed record Merge(TableName Table, string Source, string SourceAlias, string Condition, IReadOnlyList<MergeClause> Clauses)
+        : Change(Table);
+
+    /// <summary>Has either Columns, which have no field ids yet, or a Query.</summary>
+    public sealed record CreateTable(TableName Name, bool IfNotExists, IReadOnlyList<Column> Columns, TableSettings Settings, string? Query)
+        : Command;
+
+    public sealed record AlterColumns(TableName Name, IReadOnlyList<SchemaChange> Changes) : Command;
+
+    public sealed record AlterSettings(TableName Name, Func<TableSettings, TableSettings> Apply) : Command;
+
+    public sealed record RenameTable(TableName Name, TableName NewName) : Command;
+
+    public sealed record DropTable(TableName Name, bool IfExists) : Command;
+
+    public sealed record CreateView(TableName Name, bool IfNotExists, bool Replaces, IReadOnlyList<string>? Columns, string Query)
+        : Command;
+
+    public sealed record DropView(TableName Name, bool IfExists) : Command;
+
+    public sealed record CreateSchema(string Name, bool IfNotExists) : Command;
+
+    public sealed record DropSchema(string Name, bool IfExists) : Command;
+}

@@ -1,0 +1,188 @@
+using System.Globalization;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Schemas;
+
+namespace Cairn.Tables.Syntax;
+
+/// <summary>Parses CREATE, ALTER and DROP. Each public method starts after the statement's first word.</summary>
+internal static class DefinitionParser
+{
+    private static readonly string[] AfterType =
+    [
+        ",", "not", "null", "primary", "default", "unique", "check", "references", "constraint", "collate", "generated", "as", "using",
+    ];
+
+    public static Command ReadCreate(SqlReader reader)
+    {
+        if (reader.TryRead("table"))
+        {
+            return ReadCreateTable(reader);
+        }
+
+        if (reader.TryRead("schema"))
+        {
+            reader.Usage = "CREATE SCHEMA [IF NOT EXISTS] name";
+            bool mayExist = reader.TryRead("if not exists");
+            return new Command.CreateSchema(TableName.CheckNamespace(reader.ReadName()), mayExist);
+        }
+
+        reader.Usage = "CREATE TABLE, CREATE SCHEMA or CREATE [OR REPLACE] VIEW";
+        bool replaces = reader.TryRead("or replace");
+        reader.Expect("view");
+        reader.Usage = "CREATE {OR REPLACE VIEW | VIEW [IF NOT EXISTS]} name [(column, ...)] AS query";
+        bool ifNotExists = !replaces && reader.TryRead("if not exists");
+        TableName name = reader.ReadTableName();
+        List<string>? columns = reader.IsAtGroup ? reader.ReadGroup(item => item.ReadName()) : null;
+        reader.Expect("as");
+        return new Command.CreateView(name, ifNotExists, replaces, columns, reader.ReadUntil());
+    }
+
+    public static Command ReadAlter(SqlReader reader)
+    {
+        reader.Usage = "ALTER TABLE table {ADD COLUMN name type | DROP COLUMN name | RENAME COLUMN name TO name | "
+            + "ALTER COLUMN name {TYPE type | DROP NOT NULL} | RENAME TO name | SET SCHEMA name | SET (option = value, ...)}";
+        reader.Expect("table");
+        TableName name = reader.IsAt("if exists") ? throw reader.Unexpected() : reader.ReadTableName();
+        if (reader.TryRead("rename to"))
+        {
+            return new Command.RenameTable(name, TableName.Of(name.Namespace, reader.ReadName()));
+        }
+
+        if (reader.TryRead("set schema"))
+        {
+            return new Command.RenameTable(name, TableName.Of(reader.ReadName(), name.Table));
+        }
+
+        return reader.TryRead("set")
+            ? new Command.AlterSettings(name, ReadOptions(reader))
+            : new Command.AlterColumns(name, reader.ReadList(ReadColumnChange));
+    }
+
+    public static Command ReadDrop(SqlReader reader)
+    {
+        reader.Usage = "DROP {TABLE | VIEW | SCHEMA} [IF EXISTS] name";
+        string kind = reader.IsAt("table", "view", "schema") ? reader.ReadWord().ToLowerInvariant() : throw reader.Unexpected();
+        bool ifExists = reader.TryRead("if exists");
+        return kind switch
+        {
+            "table" => new Command.DropTable(reader.ReadTableName(), ifExists),
+            "view" => new Command.DropView(reader.ReadTableName(), ifExists),
+            _ => new Command.DropSchema(TableName.CheckNamespace(reader.ReadName()), ifExists),
+        };
+    }
+
+    private static Command.CreateTable ReadCreateTable(SqlReader reader)
+    {
+        reader.Usage = "CREATE TABLE [IF NOT EXISTS] name (column type [NOT NULL] [PRIMARY KEY], ...) [WITH (option = value, ...)], "
+            + "or CREATE TABLE [IF NOT EXISTS] name [WITH (option = value, ...)] AS query";
+        bool ifNotExists = reader.TryRead("if not exists");
+        TableName name = reader.ReadTableName();
+        List<string> key = [];
+        List<Column?>? elements = reader.IsAtGroup ? reader.ReadGroup(item => ReadElement(item, key)) : null;
+        TableSettings settings = reader.TryRead("with") ? ReadOptions(reader)(new TableSettings()) : new TableSettings();
+        if (elements is null)
+        {
+            reader.Expect("as");
+            return new Command.CreateTable(name, ifNotExists, [], settings, reader.ReadUntil());
+        }
+
+        if (key is not ([] or ["id"]))
+        {
+            throw TableException.Invalid("Only the column id can be the primary key. Name the key column id, or omit PRIMARY KEY.");
+        }
+
+        settings = settings with { HasUniqueIds = settings.HasUniqueIds || key.Count > 0 };
+        return new Command.CreateTable(name, ifNotExists, [.. elements.OfType<Column>()], settings, null);
+    }
+
+    /// <summary>Reads a column, or returns null for a table constraint. Adds the columns of a primary key to the list.</summary>
+    private static Column? ReadElement(SqlReader reader, List<string> key)
+    {
+        if (reader.TryRead("primary key"))
+        {
+            key.AddRange(reader.ReadGroup(item => item.ReadColumnName()));
+            return null;
+        }
+
+        Column column = new(0, ReadPlainColumnName(reader), ReadType(reader));
+        if (!FixedColumns.IsReserved(column.Name) && reader.TryRead("null"))
+        {
+            return column;
+        }
+
+        bool isRequired = reader.TryRead("not null");
+        if (reader.TryRead("primary key"))
+        {
+            key.Add(column.Name);
+        }
+
+        return column with { IsRequired = isRequired || reader.TryRead("not null") };
+    }
+
+    private static SchemaChange ReadColumnChange(SqlReader reader)
+    {
+        string action = reader.IsAt("add", "drop", "rename", "alter") ? reader.ReadWord().ToLowerInvariant() : throw reader.Unexpected();
+        reader.TryRead("column");
+        string column = ReadPlainColumnName(reader);
+        switch (action)
+        {
+            case "add":
+                return new SchemaChange(action, column, ReadType(reader));
+            case "drop":
+                return new SchemaChange(action, column);
+            case "rename":
+                reader.Expect("to");
+                return new SchemaChange(action, column, NewName: ReadPlainColumnName(reader));
+            case "alter" when reader.TryRead("drop not null"):
+                return new SchemaChange("make_optional", column);
+            default:
+                reader.TryRead("set data");
+                reader.Expect("type");
+                return new SchemaChange("widen", column, ReadType(reader));
+        }
+    }
+
+    private static string ReadPlainColumnName(SqlReader reader)
+    {
+        if (reader.IsAt("constraint", "primary", "unique", "check", "foreign", "like", "if exists", "if not exists"))
+        {
+            throw reader.Unexpected();
+        }
+
+        string name = reader.ReadColumnName();
+        return name == ColumnName.Clean(name) ? name : throw TableException.Invalid(
+            $"A column name must consist of up to 128 letters, digits and underscores. Use {ColumnName.Clean(name)} instead.");
+    }
+
+    private static string ReadType(SqlReader reader)
+    {
+        string type = reader.ReadUntil(AfterType);
+        return SqlTypes.Find(type) ?? throw TableException.Invalid($"The type {type} is not supported. Use {SqlTypes.Supported}.");
+    }
+
+    private static Func<TableSettings, TableSettings> ReadOptions(SqlReader reader)
+    {
+        List<Func<TableSettings, TableSettings>> options = reader.ReadGroup(ReadOption);
+        return settings => options.Aggregate(settings, (before, option) => option(before));
+    }
+
+    private static Func<TableSettings, TableSettings> ReadOption(SqlReader reader)
+    {
+        string name = reader.ReadName().ToLowerInvariant();
+        reader.Expect("=");
+        string value = reader.ReadWord();
+        return name switch
+        {
+            "retention_days" when int.TryParse(value, CultureInfo.InvariantCulture, out int days) =>
+                settings => settings with { RetentionDays = days },
+            "unique_id" when bool.TryParse(value, out bool isUnique) => settings => settings with { HasUniqueIds = isUnique },
+            "reject_misfits" when bool.TryParse(value, out bool rejects) => settings => settings with { RejectsMisfits = rejects },
+            "sort_by" when value is ['\'', .. var list, '\''] => settings => settings with
+            {
+                SortBy = list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries),
+            },
+            _ => throw TableException.Invalid($"The option {name} is unknown or has an invalid value. The options have these forms: "
+                + "retention_days = 30, sort_by = 'city, name', unique_id = true, reject_misfits = true."),
+        };
+    }
+}

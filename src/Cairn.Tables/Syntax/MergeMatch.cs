@@ -1,0 +1,8 @@
+namespace Cairn.Tables.Syntax;
+
+internal enum MergeMatch
+{
+    Matched,
+    NotMatchedByTarget,
+    NotMatchedBySource,
+}

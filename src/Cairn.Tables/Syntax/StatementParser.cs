@@ -1,0 +1,71 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using Cairn.Primitives.Codecs;
+
+namespace Cairn.Tables.Syntax;
+
+/// <summary>Distinguishes queries from the statements that change something, and parses the latter.</summary>
+public static class StatementParser
+{
+    public const string QueryKind = "select";
+
+    /// <summary>
+    /// Returns a name from a fixed set, such as "insert" or "create table", without validating the statement. A text of the kind
+    /// <see cref="QueryKind"/> cannot change anything.
+    /// </summary>
+    public static string KindOf(string sql) => SqlTokens.Split(sql).Take(4).Select(word => word.Value.ToLowerInvariant()).ToArray() switch
+    {
+        [("insert" or "update" or "delete" or "merge") and var verb, ..] => verb,
+        ["create", "or", "replace", "view"] => "create view",
+        [("create" or "drop") and var verb, ("view" or "schema") and var noun, ..] => $"{verb} {noun}",
+        [("create" or "alter" or "drop" or "truncate") and var verb, ..] => $"{verb} table",
+        _ => QueryKind,
+    };
+
+    /// <summary>Returns null for a query.</summary>
+    internal static Command? Parse(string sql)
+    {
+        if (string.IsNullOrWhiteSpace(sql) || sql.Length > TableLimits.StatementLength)
+        {
+            throw TableException.Invalid(
+                $"A statement must have 1 to {TableLimits.StatementLength} characters. Example: SELECT * FROM events.");
+        }
+
+        if (KindOf(sql) == QueryKind)
+        {
+            return null;
+        }
+
+        SqlReader reader = new(NumberParameters(SqlTokens.TrimEnd(sql)));
+        Command command = reader.ReadWord().ToLowerInvariant() switch
+        {
+            "insert" => ChangeParser.ReadInsert(reader),
+            "update" => ChangeParser.ReadUpdate(reader),
+            "delete" => ChangeParser.ReadDelete(reader),
+            "truncate" => ChangeParser.ReadTruncate(reader),
+            "merge" => ChangeParser.ReadMerge(reader),
+            "create" => DefinitionParser.ReadCreate(reader),
+            "alter" => DefinitionParser.ReadAlter(reader),
+            _ => DefinitionParser.ReadDrop(reader),
+        };
+        reader.ExpectEnd();
+        return command;
+    }
+
+    /// <summary>Replaces each ? with $1, $2 and so on, because the generated SELECT reorders and repeats expressions.</summary>
+    private static string NumberParameters(string sql)
+    {
+        StringBuilder numbered = new();
+        (int copied, int count) = (0, 0);
+        foreach (Match token in sql.Contains('?') ? SqlTokens.Split(sql) : [])
+        {
+            if (token.ValueSpan is "?" && sql.AsSpan(token.Index) is not [_, >= '0' and <= '9', ..])
+            {
+                numbered.Append(sql, copied, token.Index - copied).Append(" $").Append(++count).Append(' ');
+                copied = token.Index + 1;
+            }
+        }
+
+        return numbered.Append(sql.AsSpan(copied)).ToString();
+    }
+}
