@@ -75,7 +75,7 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
             if (await core.Store.ReadAsync(StoreKeys.Roots + id, cancellationToken) is not null)
             {
                 // Validation would read the files of that table, and its errors could describe them.
-                throw new TableException(TableError.Conflict, "The location belongs to an existing table.");
+                throw new TableException(TableError.Exists, "The location belongs to an existing table.");
             }
 
             MetadataEdit edit = core.Roots.Begin(id);
@@ -171,8 +171,8 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
             && after.Columns.Except(before.Metadata.Columns).All(SchemaPlan.CanBeWritten)))
         {
             throw TableException.Invalid(
-                "Cairn writes to this table, so the table must keep its required columns and stay partitioned by day. All other "
-                + "columns must be optional, have lowercase names and use types that Cairn can write.");
+                "Cairn writes to this table, so the table must keep the columns id and timestamp, keep its NOT NULL columns, and stay "
+                + "partitioned by day. All other columns must be optional, have lowercase names and use types that Cairn can write.");
         }
 
         if (before is { IsManaged: true } && before.Metadata.Schemas.Keys.Except(after.Schemas.Keys).Any())
