@@ -84,13 +84,22 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         _hasTables = true;
         WorkerRequest select = new(WorkerAction.Run, $"CREATE OR REPLACE TABLE {Hits} AS {RowChecks.Select(job)}");
         await worker.CallAsync(select with { Parameters = job.Query.Parameters }, cancellationToken);
-        string kept = job.Kind == ChangeKind.Merge ? $"(FROM {Hits} WHERE {ChangeJob.KeptColumn})" : Hits;
-        if (await FindViolationAsync(job, kept, cancellationToken) is { } violation)
+        try
         {
-            await FinishAsync(cancellationToken);
-            throw violation;
+            return await WriteHitsAsync(job, day, isSorted, cancellationToken);
         }
+        catch (Exception) when (worker.IsUsable)
+        {
+            // The rows would otherwise take memory from the worker's next statements.
+            await FinishAsync(CancellationToken.None);
+            throw;
+        }
+    }
 
+    private async Task<ChangeResult> WriteHitsAsync(ChangeJob job, int? day, bool isSorted, CancellationToken cancellationToken)
+    {
+        string kept = job.Kind == ChangeKind.Merge ? $"(FROM {Hits} WHERE {ChangeJob.KeptColumn})" : Hits;
+        await CheckHitsAsync(job, kept, cancellationToken);
         if (job.Kind != ChangeKind.Delete)
         {
             await WriteDaysAsync(kept, job.Columns, day, isSorted, cancellationToken);
@@ -107,23 +116,21 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     }
 
     /// <summary>Checks the rules that involve more than one row.</summary>
-    private async Task<TableException?> FindViolationAsync(ChangeJob job, string kept, CancellationToken cancellationToken)
+    private async Task CheckHitsAsync(ChangeJob job, string kept, CancellationToken cancellationToken)
     {
         const string Repeated = $"SELECT 1 FROM {Hits} WHERE {ScanSql.File} IS NOT NULL "
             + $"GROUP BY {ScanSql.File}, {ScanSql.Position} HAVING count(*) > 1 LIMIT 1";
-        if (job.Kind == ChangeKind.Merge && await worker.ReadTextAsync(Repeated, cancellationToken) is [_])
+        if (job.Kind is ChangeKind.Merge or ChangeKind.Update && await worker.ReadTextAsync(Repeated, cancellationToken) is [_])
         {
-            return TableException.Invalid(
+            throw TableException.Invalid(
                 "Several source rows would change the same row of the table. Nothing was changed; remove the duplicates from the source.");
         }
 
         if (job.ChecksUniqueIds && await worker.ReadTextAsync(RowChecks.SelectDuplicateId(job, Hits, kept), cancellationToken) is [var id])
         {
-            return new TableException(TableError.Exists, $"Duplicate key: more than one row would have the ID {id}. Nothing was changed. "
+            throw new TableException(TableError.Exists, $"Duplicate key: more than one row would have the ID {id}. Nothing was changed. "
                 + "To update existing rows, use ON CONFLICT or MERGE.");
         }
-
-        return null;
     }
 
     private Task MakeTableAsync(string name, string select, CancellationToken cancellationToken)
@@ -137,11 +144,11 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         const string Time = "epoch_us(\"timestamp\")";
         IReadOnlyList<string> days = await worker.ReadTextAsync(
             $"SELECT DISTINCT (({Time} - ({Time} % {MicrosecondsPerDay} + {MicrosecondsPerDay}) % {MicrosecondsPerDay}) "
-            + $"// {MicrosecondsPerDay})::VARCHAR FROM {rows}",
+            + $"// {MicrosecondsPerDay})::VARCHAR FROM {rows} LIMIT {TableLimits.JobDays + 1}",
             cancellationToken);
         return days.Count <= TableLimits.JobDays
             ? [.. days.Select(text => int.Parse(text, CultureInfo.InvariantCulture))]
-            : throw TableException.Invalid($"The rows span too many days ({days.Count}); "
+            : throw TableException.Invalid($"The rows span too many days (more than {TableLimits.JobDays}); "
                 + "each day needs a separate file. Check for incorrect timestamps, or write fewer days at a time.");
     }
 

@@ -9,6 +9,8 @@ namespace Cairn.Sql.Engine;
 /// <summary>Writes the SQL that enforces a table's rules on the rows of a change.</summary>
 internal static class RowChecks
 {
+    private const int TermsPerGroup = 32;
+
     /// <summary>Wraps the job's query in a SELECT that fails on the first invalid value.</summary>
     public static string Select(ChangeJob job)
     {
@@ -61,17 +63,31 @@ internal static class RowChecks
         {
             cases.Add(Refuse($"coalesce(year({value}), 0) NOT BETWEEN 1 AND 9999", "A timestamp must be within the years 1 to 9999."));
         }
-        else if (column.Id == FixedColumns.Id.Id && job.IdRules is { } rules)
+        else if (column.Id == FixedColumns.Id.Id && job.Kind != ChangeKind.Update)
         {
             if (job.Kind == ChangeKind.Merge)
             {
+                // The remaining rules apply only to inserted rows.
                 cases.Add($"WHEN {ScanSql.File} IS NOT NULL THEN {value}");
             }
 
-            cases.AddRange(CheckId($"{name}::VARCHAR", rules));
+            cases.Add(CheckSize(job.Columns));
+            cases.AddRange(job.IdRules is { } rules ? CheckId($"{name}::VARCHAR", rules) : []);
         }
 
         return $"CASE {string.Join(' ', cases)} ELSE {value} END AS {name}";
+    }
+
+    private static string CheckSize(IReadOnlyList<Column> columns)
+    {
+        IEnumerable<string> sizes = columns.Where(column => column.Type is "string" or "binary")
+            .Select(column => $"coalesce({(column.Type == "string" ? "strlen" : "octet_length")}({SqlText.Name(column.Name)}), 0)");
+
+        // The terms are grouped, because DuckDB limits the depth of an expression.
+        string sum = string.Join(" + ", sizes.Append("0").Chunk(TermsPerGroup).Select(group => $"({string.Join(" + ", group)})"));
+        return Refuse(
+            $"{sum} > {TableLimits.RowBytes}",
+            $"A row must not exceed {TableLimits.RowBytes >> 20} MiB. Store large values as S3 objects.");
     }
 
     /// <summary>The same rules that RowIds applies to the rows of the log.</summary>

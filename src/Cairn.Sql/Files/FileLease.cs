@@ -14,6 +14,11 @@ internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) :
     /// <summary>The columns that a view may name. If all files are small it has all, so that a message can suggest the right one.</summary>
     public IReadOnlyList<Column> ColumnsOf(TableScan scan)
     {
+        if (scan.ReadsOnlyIds)
+        {
+            return [.. scan.Columns.Where(column => column.Id == FixedColumns.Id.Id)];
+        }
+
         if (names is null || scan.Files.All(rows => rows.File.SizeBytes <= CachedFile.WholeBytes))
         {
             return scan.Columns;
@@ -31,7 +36,7 @@ internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) :
         List<FileNeed> needs = [];
         foreach (TableScan scan in scans)
         {
-            IReadOnlyList<Column>? columns = names is null ? null : ColumnsOf(scan);
+            IReadOnlyList<Column>? columns = names is null && !scan.ReadsOnlyIds ? null : ColumnsOf(scan);
             needs.AddRange(scan.Files.Select(rows => new FileNeed(Take(rows.File), columns, rows.Span)));
             needs.AddRange(scan.Files.SelectMany(rows => rows.Deletes).Select(file => new FileNeed(Take(file), null, null)));
         }

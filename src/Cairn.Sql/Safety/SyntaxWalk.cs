@@ -95,6 +95,9 @@ internal sealed partial class SyntaxWalk
 
         switch (type)
         {
+            case "COLUMN_REF" when column is ["information_schema", _, _]:
+                item["column_names"]![0] = TableReference.ListingSchema;
+                break;
             case "BASE_TABLE":
                 AddTable(item, scope, conditions);
                 break;

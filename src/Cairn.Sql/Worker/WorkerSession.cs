@@ -108,19 +108,49 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
     private WorkerAnswer ReadShape(string select, WorkerRequest request)
     {
         string?[] types = ParameterTypes.Read(connection, select);
-        bool hasValues = request.Parameters.Count > 0 || types.Length == 0;
-        try
+        if (request.Parameters.Count > 0 || types.Length == 0)
         {
-            return With(hasValues ? request.Parameters : types.Select(ParameterTypes.SampleOf));
-        }
-        catch (DuckDBException) when (!hasValues)
-        {
-            // Some functions reject a sample while they are bound, such as the unit of date_trunc.
-            return With(types.Select(_ => JsonElement.Parse("null")));
+            return With(request.Parameters);
         }
 
-        WorkerAnswer With(IEnumerable<JsonElement> values) =>
-            new() { Columns = ReadColumns(select, request with { Parameters = [.. values] }), ParameterTypes = types };
+        if (TryWith([.. types.Select(ParameterTypes.SampleOf)]) is { } sampled)
+        {
+            return sampled;
+        }
+
+        // A sample was rejected, such as the text in n + $1. Only the parameters that accept no sample remain NULL.
+        JsonElement[] chosen = [.. types.Select(_ => JsonElement.Parse("null"))];
+        WorkerAnswer shape = With(chosen);
+        foreach ((int index, string? type) in types.Index())
+        {
+            foreach (string? guess in (string?[])[type, "INTEGER"])
+            {
+                JsonElement[] trial = [.. chosen];
+                trial[index] = ParameterTypes.SampleOf(guess);
+                if (TryWith(trial) is { } better)
+                {
+                    (chosen, shape) = (trial, better);
+                    break;
+                }
+            }
+        }
+
+        return shape;
+
+        WorkerAnswer With(IReadOnlyList<JsonElement> values) =>
+            new() { Columns = ReadColumns(select, request with { Parameters = values }), ParameterTypes = types };
+
+        WorkerAnswer? TryWith(IReadOnlyList<JsonElement> values)
+        {
+            try
+            {
+                return With(values);
+            }
+            catch (DuckDBException)
+            {
+                return null;
+            }
+        }
     }
 
     /// <returns>Whether the result was cut.</returns>

@@ -29,4 +29,13 @@ internal static class SettingRules
         };
         return problem is null ? json : throw TableException.Invalid(problem);
     }
+
+    /// <summary>This check is only for SQL. Through the API, sort_by may name a column that later rows will add.</summary>
+    public static void CheckSortColumns(TableSettings settings, IEnumerable<string> columns)
+    {
+        if (settings.SortBy.Select(ColumnName.Clean).Except(columns).FirstOrDefault() is { } unknown)
+        {
+            throw TableException.Invalid($"sort_by names the column {unknown}, which the table does not have.");
+        }
+    }
 }

@@ -92,7 +92,8 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
 
     /// <summary>Gives a table a name: a new one, or its own again after a drop or the loss of the catalog.</summary>
     /// <returns>False if a view or another table has that name.</returns>
-    public async Task<bool> NameAsync(string id, TableName name, bool undoesDrop, CancellationToken cancellationToken)
+    /// <remarks>A rename passes the name that its caller was authorized for, and fails if the table has moved since.</remarks>
+    public async Task<bool> NameAsync(string id, TableName name, TableName? renamedFrom, CancellationToken cancellationToken)
     {
         TableName? former = null;
         bool isFree = true;
@@ -106,7 +107,8 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
 
         async Task<MetadataEdit?> ChangeAsync(TableState state)
         {
-            former = state.IsPurged || (state.Dropped is not null && !undoesDrop) ? throw NotFound(state.Name) : state.Name;
+            bool isGone = state.IsPurged || (renamedFrom is not null && !state.IsCalled(renamedFrom));
+            former = isGone ? throw NotFound(renamedFrom ?? state.Name) : state.Name;
             isFree = (await ClaimAsync(name, state, cancellationToken))?.Id == id;
             return !isFree || state.IsCalled(name)
                 ? null

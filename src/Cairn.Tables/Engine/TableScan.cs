@@ -15,4 +15,7 @@ public sealed record TableScan(
 {
     /// <summary>Rows that fail one of these have no effect on the answer, so the engine may leave them out.</summary>
     public IReadOnlyList<ColumnCondition> Conditions { get; init; } = [];
+
+    /// <summary>The statement reads only the column id of this table, regardless of what it reads of other tables.</summary>
+    public bool ReadsOnlyIds { get; init; }
 }

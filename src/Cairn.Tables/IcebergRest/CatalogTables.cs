@@ -123,7 +123,7 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
         TableState table = await core.Names.ReadAsync(from, cancellationToken);
         await namespaces.ReadAsync(to.Namespace, cancellationToken);
         await namespaces.AllowNameAsync(to.Table, cancellationToken);
-        return await core.Names.NameAsync(table.Id, to, undoesDrop: false, cancellationToken) ? CatalogAnswer.Empty : throw Exists(to);
+        return await core.Names.NameAsync(table.Id, to, renamedFrom: from, cancellationToken) ? CatalogAnswer.Empty : throw Exists(to);
     }
 
     private static IEnumerable<(int Id, string Name)> NestedFields(JsonNode? type, string parent) => type is not JsonObject nested ? [] :

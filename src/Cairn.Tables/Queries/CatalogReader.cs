@@ -28,8 +28,7 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
         long sizeBytes = 0;
         List<Relation?> found = await StoreCalls.MapAsync(names, async name =>
         {
-            Relation? relation = await TableCore.PlanAsync(() => FindTableAsync(name, withColumns, cancellationToken))
-                ?? await FindViewAsync(name, cancellationToken);
+            Relation? relation = await FindAsync(name, withColumns, cancellationToken);
             if (relation is not null && Interlocked.Add(ref sizeBytes, SizeOf(relation)) > MaxBytes)
             {
                 throw new TableException(TableError.Stopped, "There are too many tables and columns to list at once. "
@@ -54,6 +53,20 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
         {
             // Another engine has used a type that Cairn cannot read. The table is still listed.
             return new RelationColumn(column.Name, column.Type, column.IsRequired);
+        }
+    }
+
+    private async Task<Relation?> FindAsync(TableName name, bool withColumns, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await TableCore.PlanAsync(() => FindTableAsync(name, withColumns, cancellationToken))
+                ?? await FindViewAsync(name, cancellationToken);
+        }
+        catch (TableException failure) when (failure.Error == TableError.Damaged)
+        {
+            // One damaged table must not hide the others. A query of that table reports the problem.
+            return new Relation(name, [], null);
         }
     }
 

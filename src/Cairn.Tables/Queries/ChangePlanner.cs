@@ -14,7 +14,7 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
         Command.Change change, TableView target, QueryRequest request, CancellationToken cancellationToken)
     {
         TableState state = target.State.RequireManaged();
-        TargetTable table = new(state, await core.Log.ReadColumnsAsync(target, cancellationToken), change.Alias);
+        TargetTable table = new(state, await core.Log.ReadColumnsAsync(target, cancellationToken), change.Alias, request.Parameters);
         ChangeQuery query = change switch
         {
             Command.Insert insert => ChangeQuery.Of(insert, table, await ListSelectedAsync(insert, request, cancellationToken)),
@@ -32,6 +32,11 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
 
         ResolvedQuery resolved = await new NameResolver(core, planner, request, target).ResolveAsync(statement, cancellationToken);
         QueryJob job = await planner.PlanAsync(resolved, request.Parameters, cancellationToken);
+        if (change is Command.Insert { OnConflict: null or { Action: null } })
+        {
+            job = job with { Scans = [.. job.Scans.Zip(job.Statement.Tables, (scan, use) => scan with { ReadsOnlyIds = use.IsTarget })] };
+        }
+
         return new ChangeJob(job, state.Target, query.Kind, table.Columns)
         {
             ChecksUniqueIds = checksIds,

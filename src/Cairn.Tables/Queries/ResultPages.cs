@@ -86,11 +86,17 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
         }
     }
 
-    /// <summary>A piece without a scope may come from any table, so it requires the permission to read all of them.</summary>
-    private async Task<bool> MayReadAsync(ResultPiece piece, TableAccess access, CancellationToken cancellationToken) =>
-        piece.Scope is { } scope
-            ? scope.Principal == access.Principal && scope.IsReadableBy(access)
-            : (await names.ListNamesAsync(null, cancellationToken)).All(name => access.May(TableAction.Read, name));
+    private async Task<bool> MayReadAsync(ResultPiece piece, TableAccess access, CancellationToken cancellationToken)
+    {
+        if (piece.Scope is { } scope)
+        {
+            return scope.Principal == access.Principal && scope.IsReadableBy(access);
+        }
+
+        // The piece may come from any table, even a dropped one. Only a permission for all tables covers a random name.
+        TableName random = TableName.Of(parts.NewId(), parts.NewId());
+        return (await names.ListNamesAsync(null, cancellationToken)).Append(random).All(name => access.May(TableAction.Read, name));
+    }
 
     /// <summary>How many rows fit the limits; at least one if there is any.</summary>
     private static int CountPage(IReadOnlyList<ReadOnlyMemory<byte>> rows, int start, int limit, int room) =>

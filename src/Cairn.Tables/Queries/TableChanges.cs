@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
@@ -19,11 +20,15 @@ namespace Cairn.Tables.Queries;
 public sealed class TableChanges
 {
     private const int Tries = 12;
+    private const int InserterCacheBytes = 256 << 10;
 
     private readonly TableCore _core;
     private readonly QueryPlanner _planner;
     private readonly Folder _folder;
     private readonly RowIds _ids;
+
+    // These locks only avoid lost races, so evicting one is harmless.
+    private readonly LruCache<AsyncLock> _inserters = new(InserterCacheBytes);
 
     internal TableChanges(TableCore core, QueryPlanner planner, Folder folder, RowIds ids) =>
         (_core, _planner, _folder, _ids) = (core, planner, folder, ids);
@@ -43,7 +48,7 @@ public sealed class TableChanges
         return ChangeAsync(TableName.Parse(table), async state =>
         {
             // A payload is checked before it is merged.
-            new RowBatch(state.Outline, _ids).Add(row, _core.Time.GetUtcNow());
+            new RowBatch(state.Outline, _ids) { IsPartial = isPartial }.Add(row, _core.Time.GetUtcNow());
             ReadOnlyMemory<byte> old = await FindAsync(new TableView(state, []), id, cancellationToken)
                 ?? throw new TableException(TableError.NotFound, $"The table {table} has no row with this ID. Write a new row instead.");
             RowBatch batch = new(state.Outline, _ids);
@@ -57,31 +62,45 @@ public sealed class TableChanges
     }
 
     /// <returns>The number of rows that were deleted.</returns>
-    public Task<long> DeleteAsync(string table, IReadOnlyList<string> ids, CancellationToken cancellationToken)
+    public async Task<long> DeleteAsync(string table, IReadOnlyList<string> ids, CancellationToken cancellationToken)
     {
         if (ids.Count is 0 or > TableLimits.BatchRows)
         {
             throw TableException.Invalid($"Specify 1 to {TableLimits.BatchRows} IDs, or use DELETE FROM with a condition.");
         }
 
-        // An id of another type is compared as text, because a cast would round "1.4" to the id 1.
-        string condition =
-            ids.Count == 1 ? "id = $1 AND id::VARCHAR = $2" : "id::VARCHAR IN (SELECT unnest(from_json($1, '[\"VARCHAR\"]')))";
-        string[] values = ids.Count == 1 ? [ids[0], ids[0]] : [JsonText.EncodeText(ids)];
-        QueryRequest request =
-            new("", TableAccess.Full) { Parameters = [.. values.Select(text => JsonSerializer.SerializeToElement(text))] };
-        return RunAsync(new Command.Delete(TableName.Parse(table), condition), request, cancellationToken);
+        // An id that does not fit the column is compared as text, because a cast could fail, or round "1.4" to the id 1.
+        TableName name = TableName.Parse(table);
+        bool isKey = ids is [var id] && (await _core.Names.FindOutlineAsync(name, cancellationToken))?.Shape.FitsId(id) == true;
+        string condition = isKey ? "id = $1" : "id::VARCHAR IN (SELECT unnest(from_json($1, '[\"VARCHAR\"]')))";
+        JsonElement value = JsonSerializer.SerializeToElement(isKey ? ids[0] : JsonText.EncodeText(ids));
+        return await RunAsync(new Command.Delete(name, condition), new("", TableAccess.Full) { Parameters = [value] }, cancellationToken);
     }
 
     /// <summary>The caller has checked the permission to change the table.</summary>
     /// <returns>The number of rows that were changed.</returns>
-    internal Task<long> RunAsync(Command.Change change, QueryRequest request, CancellationToken cancellationToken) =>
-        ChangeAsync(change.Table, async state =>
+    internal async Task<long> RunAsync(Command.Change change, QueryRequest request, CancellationToken cancellationToken)
+    {
+        using AsyncLock.Holder? turn = await QueueAsync(change, cancellationToken);
+        ChangePlanner planner = new(_core, _planner);
+        return await ChangeAsync(change.Table, async state =>
         {
-            ChangeJob job =
-                await new ChangePlanner(_core, _planner).PlanAsync(change, new TableView(state, []), request, cancellationToken);
+            ChangeJob job = await planner.PlanAsync(change, new TableView(state, []), request, cancellationToken);
             return (await _core.Parts.Engine.ChangeAsync(job, cancellationToken), job.ChecksUniqueIds);
         }, cancellationToken);
+    }
+
+    /// <summary>Only one of several concurrent inserts into a table with unique ids can commit, so a node runs them in order.</summary>
+    private async Task<AsyncLock.Holder?> QueueAsync(Command.Change change, CancellationToken cancellationToken)
+    {
+        if (change is not (Command.Insert or Command.Merge)
+            || await _core.Names.FindOutlineAsync(change.Table, cancellationToken) is not { Settings.HasUniqueIds: true } table)
+        {
+            return null;
+        }
+
+        return await (_inserters.Find(table.Id) ?? _inserters.Put(table.Id, new AsyncLock(), 0)).AcquireAsync(cancellationToken);
+    }
 
     private async Task<long> ChangeAsync(
         TableName name, Func<TableState, Task<(ChangeResult Result, bool AddsIds)>> write, CancellationToken cancellationToken)

@@ -1,3 +1,5 @@
+using System.Globalization;
+using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Schemas;
@@ -8,7 +10,8 @@ namespace Cairn.Tables.Queries;
 /// <param name="state">The table.</param>
 /// <param name="columns">Its columns, which may include some that exist only in its log.</param>
 /// <param name="alias">The alias that the statement gives the table, as SQL text.</param>
-internal sealed class TargetTable(TableState state, IReadOnlyList<Column> columns, string? alias)
+/// <param name="parameters">The values of the statement's parameters, if they are known.</param>
+internal sealed class TargetTable(TableState state, IReadOnlyList<Column> columns, string? alias, IReadOnlyList<JsonElement> parameters)
 {
     public IReadOnlyList<Column> Columns => columns;
 
@@ -46,6 +49,14 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
     /// <summary>Returns an expression of the column's type. A missing value, like the keyword DEFAULT, yields the default.</summary>
     public string Cast(Column column, string? value)
     {
+        if (value is ['$', .. var digits] && int.TryParse(digits, CultureInfo.InvariantCulture, out int number)
+            && parameters.ElementAtOrDefault(number - 1) is { ValueKind: JsonValueKind.Number } given && !given.TryGetInt64(out _)
+            && column.Type is not ("float" or "double"))
+        {
+            // The engine would bind this number as a double and lose digits. The parameter stays, because numbers cannot have gaps.
+            value = $"if({value} IS NULL, NULL, {SqlText.Text(given.GetRawText())})";
+        }
+
         bool isDefault = value is null || value.Equals("default", StringComparison.OrdinalIgnoreCase);
         return $"CAST(({(isDefault ? DefaultOf(column) : value)}) AS {SqlText.Type(column.Type)})";
     }

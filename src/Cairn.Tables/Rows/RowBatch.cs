@@ -45,6 +45,9 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     /// <summary>No row has an earlier timestamp than the row before.</summary>
     public bool IsInTimeOrder { get; private set; } = true;
 
+    /// <summary>The payloads are only checked, as parts of rows, so they may lack NOT NULL columns.</summary>
+    public bool IsPartial { get; init; }
+
     /// <summary>Adds a row, or nothing if it is refused.</summary>
     /// <returns>The row's id, and a sentence if one of its values goes to the column _rest.</returns>
     /// <exception cref="TableException">Invalid: the row is refused.</exception>
@@ -174,7 +177,7 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
                 }
             }
 
-            if (required < table.Shape.Required.Length)
+            if (!IsPartial && required < table.Shape.Required.Length)
             {
                 throw TableException.Invalid("The payload needs a valid value for each NOT NULL column: "
                     + $"{string.Join(", ", table.Shape.Required.Select(column => column.Name))}.");

@@ -98,7 +98,7 @@ internal sealed class CommandRunner(TableCore core, QueryPlanner planner, TableC
     private Task DefineAsync(Command command, TableAccess access, CancellationToken cancellationToken) => command switch
     {
         Command.AlterColumns alter => definitions.AlterAsync(alter.Name.ToString(), alter.Changes, cancellationToken),
-        Command.AlterSettings alter => definitions.ConfigureAsync(alter.Name.ToString(), alter.Apply, cancellationToken),
+        Command.AlterSettings alter => ConfigureAsync(alter, cancellationToken),
         Command.RenameTable rename => RenameAsync(rename, cancellationToken),
         Command.DropTable drop => DropAsync(drop, cancellationToken),
         Command.CreateView create => new ViewCreation(core, planner).RunAsync(create, access, cancellationToken),
@@ -107,10 +107,17 @@ internal sealed class CommandRunner(TableCore core, QueryPlanner planner, TableC
         _ => DropAsync((Command.DropSchema)command, cancellationToken),
     };
 
+    private async Task ConfigureAsync(Command.AlterSettings alter, CancellationToken cancellationToken)
+    {
+        TableDescription table = await definitions.DescribeAsync(alter.Name.ToString(), cancellationToken);
+        SettingRules.CheckSortColumns(alter.Apply(new TableSettings()), table.Columns.Select(column => column.Name));
+        await definitions.ConfigureAsync(table.Name, alter.Apply, cancellationToken);
+    }
+
     private async Task RenameAsync(Command.RenameTable rename, CancellationToken cancellationToken)
     {
         TableState table = await core.Names.ReadAsync(rename.Name, cancellationToken);
-        if (!await core.Names.NameAsync(table.Id, rename.NewName.RequirePlain(), undoesDrop: false, cancellationToken))
+        if (!await core.Names.NameAsync(table.Id, rename.NewName.RequirePlain(), renamedFrom: rename.Name, cancellationToken))
         {
             throw TableNames.Taken(rename.NewName);
         }

@@ -41,7 +41,7 @@ internal sealed class TableCreation(TableCore core, QueryPlanner planner)
         {
             Command.Insert insert = new(name, [.. declared.Select(column => column.Name)]) { Query = create.Query };
             long count = await FillAsync(staged, insert, request, cancellationToken); // (2)
-            return await core.Names.NameAsync(id, name, undoesDrop: true, cancellationToken) ? count : Skip(create); // (3)
+            return await core.Names.NameAsync(id, name, renamedFrom: null, cancellationToken) ? count : Skip(create); // (3)
         }
         finally
         {
@@ -59,11 +59,7 @@ internal sealed class TableCreation(TableCore core, QueryPlanner planner)
         string id, IReadOnlyList<Column> declared, TableSettings settings, CancellationToken cancellationToken)
     {
         List<Column> columns = SchemaPlan.Define(declared);
-        if (settings.SortBy.FirstOrDefault(key => columns.All(column => column.Name != ColumnName.Clean(key))) is { } unknown)
-        {
-            throw TableException.Invalid($"sort_by names the column {unknown}, which the table does not have.");
-        }
-
+        SettingRules.CheckSortColumns(settings, columns.Select(column => column.Name));
         MetadataEdit edit = core.BeginTable(id, columns, SettingRules.Encode(settings))
             .SetProperty(TableProperties.Declared, string.Join(' ', declared.Select(column => column.Name).Where(FixedColumns.IsReserved)));
         bool hasConstraints = columns.Except([FixedColumns.Id, FixedColumns.Timestamp]).Any(column => column.IsRequired);

@@ -54,9 +54,11 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
             throw TableException.Invalid("The query of a view must be a SELECT without parameters.");
         }
 
-        if (shape.Columns.Count > TableLimits.Columns)
+        if (shape.Columns.Count > TableLimits.Columns
+            || shape.Columns.Sum(column => (long)column.Name.Length + column.Type.Length) > TableLimits.StatementLength)
         {
-            throw TableException.Invalid($"A view can have at most {TableLimits.Columns} columns.");
+            throw TableException.Invalid($"A view can have at most {TableLimits.Columns} columns, whose names and types "
+                + $"must not exceed {TableLimits.StatementLength} characters in total.");
         }
 
         ResolvedQuery resolved = await planner.ResolveAsync(query, cancellationToken);

@@ -9,6 +9,9 @@ internal static class ChangeParser
     // An expression ends at this word so that the error names the unsupported clause.
     private const string Returning = "returning";
 
+    // The SELECT of a MERGE repeats the alias for every column in every clause.
+    private const int MaxAliasLength = 128;
+
     public static Command ReadInsert(SqlReader reader)
     {
         reader.Usage = "INSERT INTO table [(column, ...)] {VALUES (value, ...), ... | query} "
@@ -185,7 +188,10 @@ internal static class ChangeParser
             return null;
         }
 
-        return reader.IsAtName ? reader.ReadWord() : throw reader.Unexpected();
+        string alias = reader.IsAtName ? reader.ReadWord() : throw reader.Unexpected();
+        return alias.Length <= MaxAliasLength
+            ? alias
+            : throw TableException.Invalid($"An alias can have at most {MaxAliasLength} characters.");
     }
 
     private static bool IsAtQuery(SqlReader reader) =>

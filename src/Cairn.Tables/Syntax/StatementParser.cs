@@ -56,16 +56,22 @@ public static class StatementParser
     private static string NumberParameters(string sql)
     {
         StringBuilder numbered = new();
-        (int copied, int count) = (0, 0);
+        (int copied, int count, bool hasNumbers) = (0, 0, false);
         foreach (Match token in sql.Contains('?') ? SqlTokens.Split(sql) : [])
         {
-            if (token.ValueSpan is "?" && sql.AsSpan(token.Index) is not [_, >= '0' and <= '9', ..])
+            if (sql.AsSpan(token.Index) is ['?' or '$', >= '0' and <= '9', ..])
+            {
+                hasNumbers = true;
+            }
+            else if (token.ValueSpan is "?")
             {
                 numbered.Append(sql, copied, token.Index - copied).Append(" $").Append(++count).Append(' ');
                 copied = token.Index + 1;
             }
         }
 
-        return numbered.Append(sql.AsSpan(copied)).ToString();
+        return hasNumbers && count > 0
+            ? throw TableException.Invalid("Use either ? or numbered parameters such as $1, but not both.")
+            : numbered.Append(sql.AsSpan(copied)).ToString();
     }
 }

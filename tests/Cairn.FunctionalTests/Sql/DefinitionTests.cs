@@ -29,7 +29,7 @@ public sealed class DefinitionTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Equal((30, "name"), (settings.RetentionDays, Assert.Single(settings.SortBy)));
         Assert.Equal("shop,goods,table", await tables.ReadAsync("show tables from shop"));
         Assert.Equal("PRIMARY KEY,id", await tables.ReadAsync("""
-            select constraint_type, column_name from information_schema.table_constraints
+            select information_schema.table_constraints.constraint_type, column_name from information_schema.table_constraints
             natural join INFORMATION_SCHEMA.KEY_COLUMN_USAGE where table_schema = $1
             """, "shop"));
 
@@ -104,6 +104,7 @@ public sealed class DefinitionTests(SqlTables tables) : IClassFixture<SqlTables>
         await tables.Service.Changes.UpdateAsync(table, new(id, null, """{"m":2}"""u8.ToArray()), true, default);
         Assert.Equal("1,2", await tables.ReadAsync($"select n, m from {table}"));
         Assert.Null(await tables.Service.Changes.FindAsync(table, invalidId, default));
+        Assert.Equal(0, await tables.Service.Changes.DeleteAsync(table, [invalidId], default));
 
         await tables.RefuseAsync($"update {table} set n = null");
         await tables.RunAsync($"alter table {table} alter n drop not null");
@@ -113,9 +114,9 @@ public sealed class DefinitionTests(SqlTables tables) : IClassFixture<SqlTables>
     }
 
     [Theory]
-    [InlineData("select n + $1 a, s || $2::text b from typed where b = $3", "select", "INTEGER VARCHAR", "INTEGER VARCHAR BLOB")]
+    [InlineData("select n + $1 a, s || $2::text b from typed where b = $3", "select", "BIGINT VARCHAR", "? ? BLOB")]
     [InlineData("select n from typed where timestamp > $1", "select", "INTEGER", "TIMESTAMP WITH TIME ZONE")]
-    [InlineData("select $1", "select", "VARCHAR", "")]
+    [InlineData("select $1", "select", "VARCHAR", "?")]
     [InlineData("explain from typed", "select", "VARCHAR", "")]
     [InlineData("insert into typed (b, n) values ($1, $2)", "insert", "", "BLOB INTEGER")]
     [InlineData("update typed set b = $2 where n = $1", "update", "", "INTEGER BLOB")]
@@ -124,9 +125,8 @@ public sealed class DefinitionTests(SqlTables tables) : IClassFixture<SqlTables>
     {
         await tables.RunAsync("create table if not exists typed (n int, s text, b blob)");
         StatementDescription found = await tables.Service.Queries.DescribeAsync(new(sql, TableAccess.Full), default);
-        Assert.Equal(
-            (kind, columns, parameters),
-            (found.Kind, string.Join(' ', found.Columns.Select(column => column.Type)), string.Join(' ', found.ParameterTypes)));
+        Assert.Equal((kind, columns), (found.Kind, string.Join(' ', found.Columns.Select(column => column.Type))));
+        Assert.Equal(parameters, string.Join(' ', found.ParameterTypes.Select(type => type ?? "?")));
         await tables.Service.Queries.EstimateAsync(new(sql, TableAccess.Full), default);
         Assert.Equal("", await tables.ReadAsync("from typed"));
     }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Cairn.Tables;
 using Xunit;
 
@@ -18,7 +19,8 @@ public sealed class InsertTests(SqlTables tables) : IClassFixture<SqlTables>
             """);
         await tables.AskAsync(
             "insert into exact values (?, ?, ?, ?, ?, ?, ?, ?, ?)",
-            true, 9007199254740993, 0.1, Digits, "a;b), -- ?", "2024-02-29", "2024-01-01T01:00:00.000001+01:00", Uuid, @"\x00\xFF");
+            true, 9007199254740993, 0.1, JsonElement.Parse(Digits), "a;b), -- ?", "2024-02-29",
+            "2024-01-01T01:00:00.000001+01:00", Uuid, @"\x00\xFF");
         Assert.Equal(
             $"9007199254740993,0.1,{Digits},a;b), -- ?,2024-02-29,2024-01-01T00:00:00.000001Z,{Uuid},AP8=,2",
             await tables.ReadAsync("select b, c, d, e, f, g, h, i, count(distinct id) from exact where a group by all"));
@@ -55,10 +57,24 @@ public sealed class InsertTests(SqlTables tables) : IClassFixture<SqlTables>
     public async Task Only_one_of_several_concurrent_inserts_of_a_key_succeeds()
     {
         await tables.RunAsync("create table raced (id int primary key)");
+        await using SqlTables other = new(tables.Bucket, options => options);
         Exception?[] failures = await Task.WhenAll(
-            Enumerable.Range(0, 4).Select(async _ => await Record.ExceptionAsync(() => tables.AskAsync("insert into raced values (1)"))));
+            Enumerable.Range(0, 4).Select(async turn =>
+                await Record.ExceptionAsync(() => (turn % 2 == 0 ? tables : other).AskAsync("insert into raced values (1)"))));
         Assert.Equal(3, failures.Count(failure => failure is TableException { Error: TableError.Exists }));
         Assert.Equal("1", await tables.ReadAsync("select id from raced"));
+    }
+
+    [Fact]
+    public async Task The_check_of_a_key_fetches_only_the_ids()
+    {
+        await tables.RunAsync("create table heavy with (unique_id = true) as "
+            + "select i % 4000 as id, string_agg(sha256(i::text)) as noise from range(200000) t(i) group by all");
+        await using SqlTables other = new(tables.Bucket, options => options);
+        long before = tables.Bucket.CopiedBytes;
+        await other.RefuseAsync("insert into heavy values (7, 'x')", TableError.Exists);
+        Assert.Equal("1", await other.ReadAsync("insert into heavy values (7, 'x'), (-1, 'y') on conflict do nothing"));
+        Assert.InRange(tables.Bucket.CopiedBytes - before, 1, 1 << 20);
     }
 
     [Fact]
@@ -114,6 +130,10 @@ public sealed class InsertTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("insert into intact values (2); drop table intact", "one statement")]
     [InlineData("insert into intact values ((select count(*) from glob('*')))", "glob")]
     [InlineData("explain insert into intact values (2)", "EXPLAIN of a query")]
+    [InlineData("insert into intact (n, id) values (2, repeat('x', 3000000))", "2 MiB")]
+    [InlineData("update intact set n = unnest([2, 3])", "same row")]
+    [InlineData("update intact set n = $1 where n = ?", "not both")]
+    [InlineData("alter table intact set (sort_by = 'm')", "sort_by")]
     [InlineData("delete from intact limit", "Parser error")]
     [InlineData("from \"@target\".\"default\".intact", "two parts")]
     [InlineData("merge into intact using glob('*') g on true when matched then delete", "glob")]

@@ -62,7 +62,7 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
         Encoding.UTF8.GetBytes(string.Concat(rows.Select(r => r.ToJsonString() + "\n")));
 
     private async Task<IEnumerable<(DataFile? File, int Position, JsonNode Values)>> SelectAsync(QueryJob job) =>
-        (await ReadAsync(job.Scans[0])).Where(row => job.Parameters is not [var id, ..] || id.GetString() == IdOf(row.Values));
+        (await ReadAsync(job.Scans[0])).Where(row => job.Parameters is not [var id] || id.GetString() == IdOf(row.Values));
 
     private async Task<List<(DataFile? File, int Position, JsonNode Values)>> ReadAsync(TableScan scan)
     {
