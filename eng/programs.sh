@@ -33,13 +33,14 @@ ensure_current_programs() {
 case ${1:-} in
   interop)
     # The conda-forge packages of OpenLDAP and Prometheus have neither slapd nor promtool.
-    ensure_packages curl chromium haproxy nats-server openssl prometheus slapd
+    ensure_packages curl chromium default-jdk-headless haproxy libpostgresql-jdbc-java nats-server openssl prometheus slapd
     ensure_current_programs
     # The last versions that send Content-MD5 and sign the whole payload.
     ensure_environment older awscli=2.22.15 boto3=1.35.99
     ensure_environment peers python=3.13 boto3=1.43.107 garage=2.2.0 minio-client=2025.08.13.08.35.41 minio-server=2025.01.20.14.49.07 \
       nginx=1.31.1 opentofu=1.11.5 pyarrow=25.0.0 pyiceberg=0.11.1 terraform-provider-aws=6.46.0
     ensure_environment hugo hugo=0.162.1
+    ensure_environment psycopg python=3.13 psycopg=3.2.3 sqlalchemy=2.1.4
     ensure_environment trino trino-server=434
     ensure_environment kubernetes etcd=3.4.16 kubernetes-helm=4.2.0 kubernetes-server=1.34.3
     ensure_npm_packages "$clients/JavaScript"

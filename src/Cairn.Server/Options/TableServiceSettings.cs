@@ -36,6 +36,18 @@ internal static class TableServiceSettings
         Default = "9090", YamlKeys = ["server.metrics_port", "metrics.port"],
     };
 
+    public static readonly Setting Postgres = new(
+        "TABLES_POSTGRES_ADDRESS", "[host:]port", "The listen address for PostgreSQL clients, such as psql.", Port)
+    {
+        Default = "off",
+    };
+
+    public static readonly Setting PostgresConnections = new(
+        "TABLES_POSTGRES_CONNECTIONS", "number", "The maximum number of PostgreSQL connections to this node.", "1 to 10000")
+    {
+        Default = "100",
+    };
+
     public static readonly Setting NodeId = new(
         "TABLES_NODE_ID", "name", "The name of this node among the nodes that serve the same tables. The default is its host and port.",
         "1 to 128 letters, digits, '.', '_' and '-'")
@@ -236,7 +248,8 @@ internal static class TableServiceSettings
     /// <summary>All rows, in the order of the help text and of the reference page.</summary>
     public static IReadOnlyList<Setting> All { get; } =
     [
-        Enable, File, Rest, Grpc, Metrics, NodeId, Endpoint, AccessKey, SecretKey, StoreTls, Region, Bucket, AdminKeys, WriteKeys, ReadKeys,
+        Enable, File, Rest, Grpc, Metrics, Postgres, PostgresConnections,
+        NodeId, Endpoint, AccessKey, SecretKey, StoreTls, Region, Bucket, AdminKeys, WriteKeys, ReadKeys,
         Authentication, TokenSecret, Tls, Certificate, PrivateKey, FoldRows, FoldInterval, ResultCache, SharedCache, CacheLife, Folder,
         FolderSize, Memory, Timeout, Workers, Backup, BackupInterval, BackupDays, Leave, LogFormat, LogLevel,
     ];

@@ -34,12 +34,18 @@ public sealed record ServiceModel
 
     public ListenAddress? Metrics { get; init; }
 
+    public ListenAddress? Postgres { get; init; }
+
+    public int PostgresConnections { get; init; }
+
     /// <summary>The name of the setting for <see cref="Rest"/>, for the message that its port is in use.</summary>
     public string RestSetting { get; init; } = "";
 
     public string GrpcSetting { get; init; } = "";
 
     public string MetricsSetting { get; init; } = "";
+
+    public string PostgresSetting { get; init; } = "";
 
     public CertificateFiles? Certificate { get; init; }
 

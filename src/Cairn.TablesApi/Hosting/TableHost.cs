@@ -142,6 +142,11 @@ public sealed class TableHost : IAsyncDisposable
         string? rest = TablePorts.AddressOf(Ports.Rest);
         output.WriteLine($"  Tables        {rest ?? "no REST port"}  (gRPC {TablePorts.AddressOf(Ports.Grpc) ?? "none"}, "
             + $"metrics {TablePorts.AddressOf(Ports.Metrics) ?? "none"})");
+        if (TablePorts.AddressOf(Ports.Postgres) is { } postgres)
+        {
+            output.WriteLine($"  PostgreSQL    {postgres.Replace("http:", "postgresql:", StringComparison.Ordinal)}/cairn");
+        }
+
         string keyArguments = _model.Store is { } store ? $" --tables-store {store.Endpoint}"
             : credentialsFile is null ? ""
             : $" --credentials-file '{credentialsFile}'";

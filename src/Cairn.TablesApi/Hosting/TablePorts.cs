@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Cairn.Http.Hosting;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Configuration;
+using Cairn.TablesApi.Postgres;
 using Cairn.TablesApi.Rest;
 using Cairn.TablesApi.Rpc;
 using Microsoft.AspNetCore.Http;
@@ -11,7 +12,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace Cairn.TablesApi.Hosting;
 
-/// <summary>The three ports of tables.</summary>
+/// <summary>The ports of tables.</summary>
 /// <remarks>Failure: beside a store, a port that is taken is a line in the log, because a store without it is better than none.</remarks>
 internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsConnectionAdapterOptions? https) : IAsyncDisposable
 {
@@ -24,6 +25,10 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
 
     public HttpEndpoint? Metrics { get; private set; }
 
+    public HttpEndpoint? Postgres { get; private set; }
+
+    public PostgresEndpoint PostgresEndpoint { get; } = new(calls, https, parts.Model.PostgresConnections, parts.Memory);
+
     /// <exception cref="IOException">A port is taken, and the process serves nothing but tables.</exception>
     public async Task OpenAsync(RestEndpoint rest)
     {
@@ -35,15 +40,23 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
             listen.Use(next => connection => PlainHealthCheck.ServeAsync(connection, calls.Health, next));
         });
         Metrics = await OpenAsync(model.MetricsSetting, model.Metrics, new PrometheusEndpoint(calls).HandleAsync);
+
+        // Kestrel only accepts these connections. They never reach its HTTP handler, and they negotiate TLS within their own protocol.
+        Postgres = await ListenAsync(model.PostgresSetting, model.Postgres, tls: null, reserved => HttpEndpoint.StartAsync(
+            reserved,
+            _ => Task.CompletedTask,
+            parts.Logs,
+            listen => listen.Use(_ => PostgresEndpoint.ServeAsync),
+            PostgresEndpoint.ReadAheadBytes));
     }
 
     /// <summary>Lets requests in flight finish. The port for metrics stays open, so that monitors see it.</summary>
     public Task DrainAsync(TimeSpan limit) =>
-        Task.WhenAll(new[] { Rest, Grpc }.OfType<HttpEndpoint>().Select(port => port.DrainAsync(limit)));
+        Task.WhenAll(new[] { Rest, Grpc, Postgres }.OfType<HttpEndpoint>().Select(port => port.DrainAsync(limit)));
 
     public async ValueTask DisposeAsync()
     {
-        foreach (HttpEndpoint port in new[] { Rest, Grpc, Metrics }.OfType<HttpEndpoint>())
+        foreach (HttpEndpoint port in new[] { Rest, Grpc, Postgres, Metrics }.OfType<HttpEndpoint>())
         {
             await port.DisposeAsync();
         }
@@ -64,8 +77,12 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
         return $"{uri.Scheme}://{(isAny ? "127.0.0.1" : uri.Host)}:{uri.Port}";
     }
 
-    private async Task<HttpEndpoint?> OpenAsync(
-        string setting, ListenAddress? address, RequestDelegate handler, Action<ListenOptions>? prepare = null)
+    private Task<HttpEndpoint?> OpenAsync(
+        string setting, ListenAddress? address, RequestDelegate handler, Action<ListenOptions>? prepare = null) =>
+        ListenAsync(setting, address, https, reserved => HttpEndpoint.StartAsync(reserved, handler, parts.Logs, prepare));
+
+    private async Task<HttpEndpoint?> ListenAsync(
+        string setting, ListenAddress? address, HttpsConnectionAdapterOptions? tls, Func<ReservedAddress, Task<HttpEndpoint>> start)
     {
         if (address is null)
         {
@@ -74,8 +91,8 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
 
         try
         {
-            using var reserved = ReservedAddress.Take(setting, address with { Host = address.Host ?? parts.Host }, https);
-            return await HttpEndpoint.StartAsync(reserved, handler, parts.Logs, prepare);
+            using var reserved = ReservedAddress.Take(setting, address with { Host = address.Host ?? parts.Host }, tls);
+            return await start(reserved);
         }
         catch (Exception failure) when (parts.Store is not null && failure is IOException or SocketException)
         {

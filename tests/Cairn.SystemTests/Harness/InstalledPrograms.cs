@@ -11,6 +11,8 @@ internal static class InstalledPrograms
     /// <summary>A Python with MinIO, Garage, OpenTofu and PyIceberg beside it.</summary>
     public static string PeersPython { get; } = Find("peers", "bin/python");
 
+    public static string PsycopgPython { get; } = Find("psycopg", "bin/python");
+
     public static string TrinoFolder { get; } = Find("trino", "");
 
     public static string KubernetesFolder { get; } = Find("kubernetes", "");

@@ -1,0 +1,69 @@
+using System.Text.Json;
+using Cairn.Tables.Engine;
+using Cairn.TablesApi.Postgres.Types;
+using Cairn.TablesApi.Postgres.Wire;
+
+namespace Cairn.TablesApi.Postgres.Sessions;
+
+/// <summary>Encodes the description and the rows of a result.</summary>
+internal sealed class RowLayout(IReadOnlyList<ResultColumn> columns, FormatCodes formats)
+{
+    /// <summary>A cell can itself be as deep as the default limit of 64.</summary>
+    private static readonly JsonDocumentOptions Reading = new() { MaxDepth = 128 };
+
+    private readonly PostgresType[] _types = [.. columns.Select(column => PostgresType.Of(column.Type))];
+    private readonly bool[] _isBinary = formats.Expand(columns.Count);
+
+    /// <summary>A hash of the types and names. A generated name that contains a parameter is left out, because its cast can vary.</summary>
+    public int Shape => columns.Zip(_types).Aggregate(
+        0, (hash, pair) => HashCode.Combine(hash, pair.First.Name.Contains('$') ? "" : pair.First.Name, pair.Second.Oid));
+
+    /// <param name="hasModifiers">Whether to report the precision and scale of decimals.</param>
+    public FieldWriter Describe(bool hasModifiers)
+    {
+        FieldWriter body = new FieldWriter().Int16(checked((short)columns.Count));
+        foreach ((ResultColumn column, PostgresType type, bool isBinary) in columns.Zip(_types, _isBinary))
+        {
+            // The two zeros say that the table and the column of origin are unknown.
+            body.Text(column.Name == "count_star()" ? "count" : column.Name).Int32(0).Int16(0);
+            body.Int32(type.Oid).Int16(type.SizeBytes).Int32(hasModifiers ? PostgresType.ModifierOf(column.Type) : -1);
+            body.Int16(isBinary ? 1 : 0);
+        }
+
+        return body;
+    }
+
+    /// <summary>Converts a row of the engine's result, which is a JSON object, to the body of a DataRow.</summary>
+    public FieldWriter Encode(ReadOnlyMemory<byte> line)
+    {
+        using JsonDocument row = JsonDocument.Parse(line, Reading);
+        FieldWriter body = new FieldWriter().Int16(columns.Count), value = new();
+        int index = 0;
+        try
+        {
+            foreach (JsonProperty cell in row.RootElement.EnumerateObject())
+            {
+                // A struct or a nested list that contains NaN arrives as a string, because it is not valid JSON.
+                if (cell.Value.ValueKind == JsonValueKind.String && _types[index].Name == "json" && columns[index].Type[^1] is ')' or ']')
+                {
+                    throw new FormatException();
+                }
+
+                body.Value(TextValues.Format(_types[index], cell.Value) switch
+                {
+                    null => null,
+                    var text when _isBinary[index] => BinaryValues.Encode(_types[index], text, value.Clear()),
+                    var text => value.Clear().Utf8(text),
+                });
+                index++;
+            }
+        }
+        catch (Exception failure) when (BinaryValues.IsInvalidValue(failure))
+        {
+            throw new SqlStateException(
+                SqlState.DataException, $"A value of {columns[index].Name} is out of range for {_types[index].SqlName}. Cast it to text.");
+        }
+
+        return body;
+    }
+}

@@ -1,0 +1,164 @@
+using System.Security.Cryptography;
+using Cairn.Primitives.Memory;
+using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Postgres.Wire;
+
+namespace Cairn.TablesApi.Postgres.Sessions;
+
+/// <summary>The message loop of a client that has signed in.</summary>
+/// <remarks>
+/// Concurrency: messages are handled one at a time. Only <see cref="Cancel"/> is called from other connections.
+/// Failure: after an error in the extended protocol, messages are skipped until the next Sync. A fatal error ends the loop.
+/// </remarks>
+internal sealed class Session(MessageChannel channel, SessionState state, ClientIdentity client, TableCalls calls)
+{
+    /// <summary>This holds the largest row of a table, even if it is sent in hexadecimal.</summary>
+    public const int MaxMessageBytes = 8 << 20;
+
+    /// <summary>An open portal keeps its result file, so it must not stay idle indefinitely.</summary>
+    private static readonly TimeSpan PortalTimeout = TimeSpan.FromMinutes(30);
+
+    private readonly QueryProtocol _protocol = new(channel, state, new StatementRunner(calls, client, state));
+    private readonly int _secret = BitConverter.ToInt32(RandomNumberGenerator.GetBytes(sizeof(int)));
+    private volatile CancellationTokenSource? _running;
+
+    /// <param name="draining">Ends the session as soon as it is idle.</param>
+    /// <param name="closed">Signals that the client has disconnected.</param>
+    public async Task RunAsync(CancellationToken draining, CancellationToken closed)
+    {
+        channel.Send(BackendMessage.BackendKeyData, new FieldWriter().Int32(state.ProcessId).Int32(_secret));
+        try
+        {
+            do
+            {
+                await SendReadyAsync();
+            }
+            while (await RunBatchAsync(draining, closed));
+        }
+        catch (SqlStateException failure)
+        {
+            throw MentionWrites(failure);
+        }
+    }
+
+    /// <summary>Cancels the running statement if the secret is the one that this session gave to its client.</summary>
+    public void Cancel(int secret)
+    {
+        try
+        {
+            (secret == _secret ? _running : null)?.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The statement has already ended.
+        }
+    }
+
+    /// <summary>Handles the messages up to the next Sync or Query. Returns false if the client ends the session.</summary>
+    private async Task<bool> RunBatchAsync(CancellationToken draining, CancellationToken closed)
+    {
+        // A block with writes may finish during a shutdown, because its client would otherwise assume a rollback and repeat them.
+        char type = await ReadTypeAsync(state.Transaction.Writes == 0 ? draining : CancellationToken.None);
+        using var running = CancellationTokenSource.CreateLinkedTokenSource(closed);
+        _running = running;
+        for (bool isSkipping = false; type != 'X'; type = await ReadTypeAsync(CancellationToken.None))
+        {
+            int size = await channel.ReadSizeAsync(type is 'S' or 'H' ? 0 : MaxMessageBytes, closed);
+            bool isLast = type == 'S' || (type == 'Q' && !isSkipping);
+            isSkipping = isSkipping || !await TryHandleAsync(type, size, running.Token, closed);
+            await channel.SkipBodyAsync(closed);
+            if (isLast)
+            {
+                return true;
+            }
+
+            if (type == 'H' || isSkipping || channel.NeedsFlush)
+            {
+                await channel.FlushAsync();
+            }
+        }
+
+        return false;
+    }
+
+    private async Task<char> ReadTypeAsync(CancellationToken draining)
+    {
+        using var idle = CancellationTokenSource.CreateLinkedTokenSource(draining);
+        idle.CancelAfter(state.Portals.Values.Any(portal => portal.HasPendingRows) ? PortalTimeout : Timeout.InfiniteTimeSpan);
+        try
+        {
+            char type = await channel.ReadTypeAsync(idle.Token);
+            return "QPBDECSHX".Contains(type) ? type : throw SqlStateException.Malformed($"its type {(int)type} is not supported");
+        }
+        catch (OperationCanceledException) when (idle.IsCancellationRequested)
+        {
+            throw draining.IsCancellationRequested
+                ? new SqlStateException(SqlState.Shutdown, "This node is stopping. Connect again.")
+                : new SqlStateException(SqlState.LimitExceeded, $"A result was left unread for {PortalTimeout.TotalMinutes} minutes.");
+        }
+    }
+
+    private async Task<bool> TryHandleAsync(char type, int sizeBytes, CancellationToken running, CancellationToken closed)
+    {
+        try
+        {
+            using MemoryLease? memory = await state.Memory.ReserveMessageAsync(sizeBytes, running);
+            await HandleAsync(type, await channel.ReadBodyAsync(closed), running);
+            return true;
+        }
+        catch (Exception failure) when (failure is not IOException && !closed.IsCancellationRequested)
+        {
+            SqlStateException error = Failures.Translate(failure, calls.Logger);
+            if (error.IsFatal)
+            {
+                throw error;
+            }
+
+            state.Transaction.Fail();
+            channel.SendError(MentionWrites(error), isFatal: false);
+            return false;
+        }
+    }
+
+    private SqlStateException MentionWrites(SqlStateException error) => state.Transaction.Writes == 0
+        ? error
+        : new(error.State, $"{error.Message}\nChanges that this transaction or batch has already made are not rolled back.")
+        {
+            Routine = error.Routine,
+        };
+
+    private Task HandleAsync(char type, FieldReader message, CancellationToken cancellationToken)
+    {
+        switch (type)
+        {
+            case 'Q':
+                return _protocol.QueryAsync(message, cancellationToken);
+            case 'P':
+                return _protocol.ParseAsync(message, cancellationToken);
+            case 'D':
+                return _protocol.DescribeAsync(message, cancellationToken);
+            case 'E':
+                return _protocol.ExecuteAsync(message, cancellationToken);
+            case 'B':
+                _protocol.Bind(message);
+                break;
+            case 'C':
+                _protocol.Close(message);
+                break;
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private Task SendReadyAsync()
+    {
+        if (!state.Transaction.IsInBlock)
+        {
+            state.Transaction.End(isCommit: true);
+            state.Portals.Clear();
+        }
+
+        channel.Send(BackendMessage.ReadyForQuery, new FieldWriter().Byte(state.Transaction.Status));
+        return channel.FlushAsync();
+    }
+}

@@ -1,0 +1,34 @@
+using Cairn.TablesApi.Postgres.Wire;
+
+namespace Cairn.TablesApi.Postgres.Sessions;
+
+/// <summary>What a session keeps between statements.</summary>
+internal sealed class SessionState(MessageChannel channel, SessionSettings settings, PortMemory memory, int processId) : IDisposable
+{
+    /// <summary>The JDBC driver caches 256 statements, and psycopg caches 100.</summary>
+    public const int MaxStatements = 1_000;
+
+    /// <summary>Each portal can hold a result file.</summary>
+    public const int MaxPortals = 16;
+
+    /// <summary>Identifies the session in a request to cancel its statement.</summary>
+    public int ProcessId => processId;
+
+    public PortMemory Memory { get; } = memory;
+
+    public SessionSettings Settings { get; } = settings;
+
+    public TransactionState Transaction { get; } = new(channel, settings);
+
+    public NamedObjects<PreparedStatement> Statements { get; } =
+        new("prepared statement", MaxStatements, memory.Retained, SqlState.UnknownStatement, SqlState.DuplicateStatement);
+
+    public NamedObjects<Portal> Portals { get; } =
+        new("portal", MaxPortals, memory.Retained, SqlState.UnknownPortal, SqlState.DuplicatePortal);
+
+    public void Dispose()
+    {
+        Portals.Clear();
+        Statements.Clear();
+    }
+}

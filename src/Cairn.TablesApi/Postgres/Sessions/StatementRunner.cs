@@ -1,0 +1,129 @@
+using System.Diagnostics;
+using System.Text.Json;
+using Cairn.Primitives.Memory;
+using Cairn.Tables;
+using Cairn.Tables.Queries;
+using Cairn.TablesApi.Access;
+using Cairn.TablesApi.Calls;
+using Cairn.TablesApi.Postgres.Catalog;
+using Microsoft.AspNetCore.Http;
+
+namespace Cairn.TablesApi.Postgres.Sessions;
+
+/// <summary>Describes and runs the statements of a session with the permissions that its credential has at that moment.</summary>
+internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, SessionState session)
+{
+    public async Task<Caller> AdmitAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        Caller caller = await client.AdmitAsync(cancellationToken);
+        session.Transaction.DemandUsable();
+        return caller;
+    }
+
+    public async Task<StatementDescription> DescribeAsync(PreparedStatement statement, CancellationToken cancellationToken)
+    {
+        long startedAt = Stopwatch.GetTimestamp();
+        try
+        {
+            Caller caller = await AdmitAsync(cancellationToken);
+            return await calls.Queries.DescribeAsync(statement.TranslateUnbound().Sql, caller, cancellationToken);
+        }
+        catch (Exception failure)
+        {
+            client.Audit(nameof(Operation.QueryData), statement.Sql, Failures.HttpStatusOf(failure), startedAt);
+            throw;
+        }
+    }
+
+    public async Task<ResultRows> QueryAsync(Portal portal, CancellationToken cancellationToken)
+    {
+        StatementResult result = await ExecuteAsync(portal, cancellationToken);
+        try
+        {
+            return new ResultRows(result.Output!.Content, new RowLayout(result.Output.Columns, portal.Formats), session.Memory);
+        }
+        catch
+        {
+            result.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Runs a statement that returns no rows, and returns its command tag.</summary>
+    public async Task<string> RunAsync(Portal portal, CancellationToken cancellationToken)
+    {
+        if (portal.Statement.Kind is null)
+        {
+            await client.AdmitAsync(cancellationToken);
+            return SessionCommands.Run(portal.Statement.Sql, session);
+        }
+
+        session.Transaction.DemandWritable();
+        using StatementResult result = await ExecuteAsync(portal, cancellationToken);
+        bool isRowChange = result.Kind is "insert" or "update" or "delete" or "merge";
+        if (!isRowChange || result.Count != 0)
+        {
+            session.Transaction.CountWrite();
+        }
+
+        return result switch
+        {
+            { Kind: "insert" } => $"INSERT 0 {result.Count}",
+            { Kind: "create table", Count: not null } => $"SELECT {result.Count}",
+            _ => result.Kind.ToUpperInvariant() + (isRowChange ? $" {result.Count}" : ""),
+        };
+    }
+
+    private async Task<StatementResult> ExecuteAsync(Portal portal, CancellationToken cancellationToken)
+    {
+        (long startedAt, int status, bool hasStarted) = (Stopwatch.GetTimestamp(), StatusCodes.Status200OK, false);
+        try
+        {
+            Caller caller = await AdmitAsync(cancellationToken);
+            StatementTranslator translated = new(
+                portal.Statement.Sql,
+                portal.Statement.IsQuery ? [.. portal.Parameters.Select(item => item.HideNull())] : portal.Parameters);
+            List<JsonElement> values = [.. portal.Parameters.Select(parameter => parameter.Value)];
+            using MemoryLease? memory = translated.Relations.All(relation => relation.IsIndependent)
+                ? null
+                : await session.Memory.ReserveListingAsync(cancellationToken);
+            if (translated.Relations.Count > 0)
+            {
+                values.AddRange(portal.Statement.Kind == "create view"
+                    ? throw TableException.Invalid("A view cannot use pg_catalog or functions that depend on the session.")
+                    : await ReadCatalogAsync(translated.Relations, caller, cancellationToken));
+            }
+
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            timeout.CancelAfter(session.Settings.StatementTimeout);
+            hasStarted = true;
+            return await calls.Queries.ExecuteAsync(translated.Sql, values, caller, timeout.Token);
+        }
+        catch (Exception failure)
+        {
+            // After a cancellation or a failure of the store, it is unknown whether the statement has committed.
+            if (hasStarted && !portal.Statement.IsQuery && failure is not TableException { Error: not TableError.Unavailable })
+            {
+                session.Transaction.CountWrite();
+            }
+
+            status = Failures.HttpStatusOf(failure);
+            throw;
+        }
+        finally
+        {
+            client.Audit(nameof(Operation.QueryData), portal.Statement.Sql, status, startedAt);
+        }
+    }
+
+    private async Task<IEnumerable<JsonElement>> ReadCatalogAsync(
+        IReadOnlyList<SystemRelation> relations, Caller caller, CancellationToken cancellationToken)
+    {
+        CatalogListing listing = relations.All(relation => relation.IsIndependent)
+            ? new([], [])
+            : await calls.Queries.ListAsync(caller, cancellationToken);
+        CatalogSnapshot catalog = new(listing) { User = client.User, ProcessId = session.ProcessId, Settings = session.Settings.Values };
+        return relations.Select(relation => JsonElement.Parse(JsonText.Encode(JsonText.EncodeText(relation.Rows!(catalog)))));
+    }
+}

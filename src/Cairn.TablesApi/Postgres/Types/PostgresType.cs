@@ -1,0 +1,85 @@
+using Cairn.Tables.Schemas;
+
+namespace Cairn.TablesApi.Postgres.Types;
+
+/// <summary>A PostgreSQL data type and its counterpart in the SQL engine.</summary>
+/// <param name="Oid">PostgreSQL's fixed identifier of the type.</param>
+/// <param name="Name">The name in pg_type.</param>
+/// <param name="SqlName">The name that format_type returns.</param>
+/// <param name="EngineName">DuckDB's name.</param>
+/// <param name="SizeBytes">The size of a binary value, or -1 if it varies.</param>
+/// <param name="Category">The letter in pg_type.typcategory.</param>
+/// <param name="ArrayOid">The identifier of the array type, or 0 if Cairn has no arrays of this type.</param>
+internal sealed record PostgresType(int Oid, string Name, string SqlName, string EngineName, int SizeBytes, char Category, int ArrayOid)
+{
+    /// <summary>A parameter that is declared with this type counts as undeclared.</summary>
+    public const int UnknownOid = 705;
+
+    public static readonly PostgresType Text = new(25, "text", "text", "VARCHAR", -1, 'S', 1009);
+    public static readonly PostgresType Numeric = new(1700, "numeric", "numeric", "DECIMAL", -1, 'N', 0);
+    public static readonly PostgresType Json = new(114, "json", "json", "JSON", -1, 'U', 0);
+
+    // Where several types have the same engine type, results use the first.
+    private static readonly PostgresType[] Scalars =
+    [
+        Text,
+        Numeric,
+        Json,
+        new(16, "bool", "boolean", "BOOLEAN", 1, 'B', 1000),
+        new(17, "bytea", "bytea", "BLOB", -1, 'U', 0),
+        new(21, "int2", "smallint", "SMALLINT", 2, 'N', 1005),
+        new(23, "int4", "integer", "INTEGER", 4, 'N', 1007),
+        new(20, "int8", "bigint", "BIGINT", 8, 'N', 1016),
+        new(26, "oid", "oid", "BIGINT", 4, 'N', 1028),
+        new(700, "float4", "real", "FLOAT", 4, 'N', 1021),
+        new(701, "float8", "double precision", "DOUBLE", 8, 'N', 1022),
+        new(19, "name", "name", "VARCHAR", 64, 'S', 1003),
+        new(UnknownOid, "unknown", "unknown", "VARCHAR", -1, 'X', 0),
+        new(1042, "bpchar", "character", "VARCHAR", -1, 'S', 1014),
+        new(1043, "varchar", "character varying", "VARCHAR", -1, 'S', 1015),
+        new(1082, "date", "date", "DATE", 4, 'D', 1182),
+        new(1083, "time", "time without time zone", "TIME", 8, 'D', 1183),
+        new(1114, "timestamp", "timestamp without time zone", "TIMESTAMP", 8, 'D', 1115),
+        new(1184, "timestamptz", "timestamp with time zone", "TIMESTAMP WITH TIME ZONE", 8, 'D', 1185),
+        new(1186, "interval", "interval", "INTERVAL", 16, 'T', 0),
+        new(2950, "uuid", "uuid", "UUID", 16, 'U', 2951),
+        new(3802, "jsonb", "jsonb", "JSON", -1, 'U', 0),
+    ];
+
+    public static IReadOnlyList<PostgresType> All { get; } =
+    [
+        .. Scalars,
+        .. from type in Scalars
+           where type.ArrayOid != 0
+           select new PostgresType(type.ArrayOid, $"_{type.Name}", $"{type.SqlName}[]", $"{type.EngineName}[]", -1, 'A', 0)
+           {
+               Element = type,
+           },
+    ];
+
+    /// <summary>The type of an array's elements, or null if this is not an array type.</summary>
+    public PostgresType? Element { get; private init; }
+
+    public static PostgresType? Find(int oid) => All.FirstOrDefault(type => type.Oid == oid);
+
+    /// <summary>Returns the type that holds every value of an engine type.</summary>
+    public static PostgresType Of(string engineType)
+    {
+        string name = engineType switch
+        {
+            "TINYINT" or "UTINYINT" => "SMALLINT",
+            "USMALLINT" => "INTEGER",
+            "UINTEGER" => "BIGINT",
+            "UBIGINT" or "HUGEINT" or "UHUGEINT" or "BIGNUM" => "DECIMAL",
+            "TIMESTAMP_S" or "TIMESTAMP_MS" or "TIMESTAMP_NS" => "TIMESTAMP",
+            [.., ')'] => engineType.Split('(')[0],
+            _ => engineType,
+        };
+        bool isNested = name is "STRUCT" or "MAP" or "UNION" or "VARIANT" or [.., ']'];
+        return All.FirstOrDefault(type => type.EngineName == name) ?? (isNested ? Json : Text);
+    }
+
+    /// <summary>Returns the precision and scale of a decimal in the encoding of atttypmod, or -1 for any other type.</summary>
+    public static int ModifierOf(string engineType) =>
+        ColumnTypes.FindDecimal(engineType.ToLowerInvariant()) is var (precision, scale) ? (precision << 16) + scale + sizeof(int) : -1;
+}

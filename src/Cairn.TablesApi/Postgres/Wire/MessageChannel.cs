@@ -1,0 +1,128 @@
+using System.Buffers.Binary;
+using System.Net.Security;
+
+namespace Cairn.TablesApi.Postgres.Wire;
+
+/// <summary>Frames the messages of one connection.</summary>
+/// <remarks>
+/// Invariant: the channel never reads ahead, so bytes that were sent before the TLS handshake cannot pass as encrypted messages.
+/// See: PostgreSQL's manual, "Frontend/Backend Protocol".
+/// </remarks>
+internal sealed class MessageChannel(Stream stream) : IAsyncDisposable
+{
+    private const int FlushBytes = 32 << 10;
+
+    /// <summary>A client that stalls in the middle of a transfer holds memory and a result file, so it is disconnected.</summary>
+    private static readonly TimeSpan TransferTimeout = TimeSpan.FromMinutes(2);
+
+    private readonly byte[] _header = new byte[sizeof(int)];
+    private Stream _stream = stream;
+    private FieldWriter _output = new();
+    private int _unreadBytes;
+
+    public bool IsEncrypted => _stream is SslStream;
+
+    public bool NeedsFlush => _output.Written.Length >= FlushBytes;
+
+    /// <summary>Counts the flushes, after each of which the client may have waited for any length of time.</summary>
+    public long Flushes { get; private set; }
+
+    public Task EncryptAsync(SslServerAuthenticationOptions options, CancellationToken cancellationToken)
+    {
+        SslStream tls = new(_stream);
+        _stream = tls;
+        return tls.AuthenticateAsServerAsync(options, cancellationToken);
+    }
+
+    public async Task<char> ReadTypeAsync(CancellationToken cancellationToken)
+    {
+        await _stream.ReadExactlyAsync(_header.AsMemory(0, 1), cancellationToken);
+        return (char)_header[0];
+    }
+
+    /// <summary>Reads the length field and returns the size of the body that follows it.</summary>
+    public async Task<int> ReadSizeAsync(int maxBytes, CancellationToken cancellationToken)
+    {
+        await FillAsync(_header, cancellationToken);
+        long size = (long)BinaryPrimitives.ReadUInt32BigEndian(_header) - sizeof(int);
+        _unreadBytes = size >= 0 && size <= maxBytes
+            ? (int)size
+            : throw SqlStateException.Malformed($"its size must be 0 to {maxBytes} bytes");
+        return _unreadBytes;
+    }
+
+    public async Task<FieldReader> ReadBodyAsync(CancellationToken cancellationToken)
+    {
+        byte[] body = new byte[_unreadBytes];
+        await FillAsync(body, cancellationToken);
+        _unreadBytes = 0;
+        return new FieldReader(body);
+    }
+
+    /// <summary>Discards the body of the current message, unless it has been read.</summary>
+    public async Task SkipBodyAsync(CancellationToken cancellationToken)
+    {
+        while (_unreadBytes > 0)
+        {
+            byte[] piece = new byte[Math.Min(_unreadBytes, FlushBytes)];
+            await FillAsync(piece, cancellationToken);
+            _unreadBytes -= piece.Length;
+        }
+    }
+
+    /// <summary>Queues the single byte that accepts or declines encryption.</summary>
+    public void SendByte(char value) => _output.Byte(value);
+
+    /// <summary>Queues a message until the next flush.</summary>
+    public void Send(BackendMessage type, FieldWriter? body = null)
+    {
+        ReadOnlySpan<byte> bytes = body is null ? [] : body.Written.Span;
+        _output.Byte((int)type).Int32(sizeof(int) + bytes.Length).Bytes(bytes);
+    }
+
+    public void SendError(SqlStateException error, bool isFatal) =>
+        Send(BackendMessage.ErrorResponse, Report(isFatal ? "FATAL" : "ERROR", error));
+
+    public void SendWarning(string message) => Send(BackendMessage.NoticeResponse, Report("WARNING", new(SqlState.Warning, message)));
+
+    /// <summary>Sends the queued messages. Canceling a statement must not interrupt this, because it would cut a message short.</summary>
+    public async Task FlushAsync()
+    {
+        Flushes++;
+        using CancellationTokenSource timeout = new(TransferTimeout);
+        try
+        {
+            await _stream.WriteAsync(_output.Written, timeout.Token);
+        }
+        catch (OperationCanceledException failure)
+        {
+            throw new IOException("The client has stopped reading.", failure);
+        }
+
+        // An idle connection must not keep the buffer of its largest row.
+        _output = _output.Written.Length > 2 * FlushBytes ? new FieldWriter() : _output.Clear();
+    }
+
+    public ValueTask DisposeAsync() => _stream.DisposeAsync();
+
+    private static FieldWriter Report(string severity, SqlStateException error)
+    {
+        FieldWriter fields = new FieldWriter().Byte('S').Text(severity).Byte('V').Text(severity);
+        fields.Byte('C').Text(error.State).Byte('M').Text(error.Message);
+        return (error.Routine is null ? fields : fields.Byte('R').Text(error.Routine)).Byte(0);
+    }
+
+    private async Task FillAsync(byte[] buffer, CancellationToken cancellationToken)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(TransferTimeout);
+        try
+        {
+            await _stream.ReadExactlyAsync(buffer, timeout.Token);
+        }
+        catch (OperationCanceledException failure)
+        {
+            throw new IOException("The client has not completed its message.", failure);
+        }
+    }
+}

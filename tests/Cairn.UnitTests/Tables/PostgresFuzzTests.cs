@@ -1,0 +1,57 @@
+using System.Text;
+using Cairn.Primitives.Memory;
+using Cairn.TablesApi.Postgres.Sessions;
+using Cairn.TablesApi.Postgres.Types;
+using Cairn.TablesApi.Postgres.Wire;
+using Xunit;
+
+namespace Cairn.UnitTests.Tables;
+
+/// <summary>The parsers of the PostgreSQL port either accept a damaged input or report it with a SQLSTATE.</summary>
+public sealed class PostgresFuzzTests
+{
+    [Theory]
+    [InlineData("DECIMAL", "-12345.000678")]
+    [InlineData("DATE", "2024-02-29")]
+    [InlineData("TIME", "01:02:03.5")]
+    [InlineData("TIMESTAMP", "2024-02-29 01:02:03.5")]
+    [InlineData("INTERVAL", "1 year 2 days 01:02:03")]
+    [InlineData("UUID[]", "{f81d4fae-7dec-11d0-a765-00a0c91e6bf6}")]
+    [InlineData("BIGINT[]", "{1,NULL,-3}")]
+    [InlineData("VARCHAR[]", """{a,"b \" c",NULL}""")]
+    public void Damaged_parameters_are_read_or_refused(string engineType, string text)
+    {
+        PostgresType type = PostgresType.Of(engineType);
+        byte[] binary = BinaryValues.Encode(type, text, new FieldWriter()).Written.ToArray();
+        Mutations.Run(binary, bytes => Parameter.Read(1, type, new FieldReader(bytes), isBinary: true), IsRefusal);
+        Mutations.Run(Encoding.UTF8.GetBytes(text), bytes => Parameter.Read(1, type, new FieldReader(bytes), isBinary: false), IsRefusal);
+    }
+
+    [Fact]
+    public void Damaged_SCRAM_messages_are_read_or_refused() =>
+        Mutations.Run([.. "n,,n=a,r=abcdef"u8], bytes => _ = new ScramExchange(Encoding.UTF8.GetString(bytes)), IsRefusal, ",", "=");
+
+    [Theory]
+    [InlineData("BEGIN READ ONLY; SAVEPOINT a; ROLLBACK TO a; SET statement_timeout = '5s'; SHOW TimeZone; RESET ALL; DEALLOCATE x; END")]
+    [InlineData(@"SELECT format_type(a, $1::numeric), CAST('t' AS regclass), '\x00'::bytea FROM pg_catalog.pg_class c WHERE c.a ~ 'b'")]
+    public void Damaged_statements_are_translated_or_refused(string sql) => Mutations.Run(
+        Encoding.UTF8.GetBytes(sql),
+        bytes =>
+        {
+            MessageChannel channel = new(Stream.Null);
+            PortMemory memory = new(MemoryBudget.CreateAmple(TimeProvider.System), 1);
+            using SessionState session = new(channel, new SessionSettings(channel, []), memory, 1);
+            foreach (string text in PreparedStatement.Split(Encoding.UTF8.GetString(bytes)).Where(text => text.Length > 0))
+            {
+                PreparedStatement statement = new(text, []);
+                _ = statement.Kind is null
+                    ? SessionCommands.Run(statement.Sql, session)
+                    : statement.TranslateUnbound().Sql;
+                _ = session.Settings.StatementTimeout;
+            }
+        },
+        IsRefusal,
+        "(", ")", "'", "\"", "::", ",", ".", ";", " $9", " $0", " pg_catalog.", " AS ", " OPERATOR(a.~)", " COLLATE default", "--");
+
+    private static bool IsRefusal(Exception failure) => failure is SqlStateException;
+}
