@@ -47,6 +47,7 @@ public static class WorkerProgram
             SET max_temp_directory_size = '{limits.SpillBytes}B'; SET TimeZone = 'UTC'; SET errors_as_json = true;
             SET parquet_metadata_cache = true; SET enable_external_file_cache = false; SET enable_progress_bar = false;
             CREATE SCHEMA {OwnSchema}; CREATE SCHEMA "{TableName.DefaultNamespace}"; USE memory."{TableName.DefaultNamespace}";
+            CREATE MACRO current_database() AS '{TableName.CatalogName}'; CREATE MACRO current_catalog() AS '{TableName.CatalogName}';
             ATTACH ':memory:' AS {SqlText.Name(TableReference.TargetCatalog)};
             SET allowed_directories = [{SqlText.Text(cache + "/")}, {SqlText.Text(folder + "/")}];
             SET enable_external_access = false; SET lock_configuration = true

@@ -8,6 +8,9 @@ public sealed partial record TableName
 {
     public const string DefaultNamespace = "default";
 
+    /// <summary>The name of the database in information_schema and current_database().</summary>
+    public const string CatalogName = "cairn";
+
     private TableName(string space, string table) => (Namespace, Table) = (space, table);
 
     public string Namespace { get; }

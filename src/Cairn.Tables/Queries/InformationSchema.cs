@@ -8,7 +8,7 @@ namespace Cairn.Tables.Queries;
 /// <summary>Builds the tables of information_schema for one caller. DuckDB's own tables of that name are never accessible.</summary>
 internal static class InformationSchema
 {
-    private const string CatalogName = "cairn";
+    private const string CatalogName = TableName.CatalogName;
     private const string TableColumns = "table_catalog table_schema table_name";
     private const string ConstraintColumns = $"constraint_catalog constraint_schema constraint_name {TableColumns}";
 

@@ -30,7 +30,8 @@ public sealed class DefinitionTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Equal("shop,goods,table", await tables.ReadAsync("show tables from shop"));
         Assert.Equal("PRIMARY KEY,id", await tables.ReadAsync("""
             select information_schema.table_constraints.constraint_type, column_name from information_schema.table_constraints
-            natural join INFORMATION_SCHEMA.KEY_COLUMN_USAGE where table_schema = $1
+            natural join INFORMATION_SCHEMA.KEY_COLUMN_USAGE
+            where table_schema = $1 and table_catalog = current_database() and constraint_catalog = current_catalog
             """, "shop"));
 
         await tables.RefuseAsync("create table shop.goods (n int)", TableError.Exists);

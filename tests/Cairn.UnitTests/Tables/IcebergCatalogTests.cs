@@ -252,7 +252,8 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
             Assert.True(answer.Status < 500, $"{variant}: {Encoding.UTF8.GetString(answer.Body)}");
 
             // Whatever was accepted leaves all tables readable.
-            Exception? failure = await Record.ExceptionAsync(() => copy._service.Definitions.ListAsync(null, TableAccess.Full, Cancellation));
+            Exception? failure =
+                await Record.ExceptionAsync(() => copy._service.Definitions.ListAsync(null, TableAccess.Full, Cancellation));
             Assert.True(failure is null, $"{variant}: {failure}");
         }
     }
