@@ -67,6 +67,12 @@ public sealed class DocumentCatalog
             ? $"Not every node can read {subject} yet. {obstacle}"
             : null;
 
+    /// <summary>The same for s3tables actions and the closed tables bucket, both of which an older node would ignore.</summary>
+    public async ValueTask<string?> AllowTablePoliciesAsync(CancellationToken cancellationToken) =>
+        await _requirement.EnsureAsync(ProtocolRange.WithTablePermissions, cancellationToken) is { } obstacle
+            ? $"Not every node enforces permissions per table yet. {obstacle}"
+            : null;
+
     /// <summary>As SharedCache.Changed.</summary>
     internal Action<string> Changed
     {

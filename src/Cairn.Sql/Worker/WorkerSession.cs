@@ -12,6 +12,8 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
 {
     private const string DescribePrefix = "DESCRIBE SELECT * FROM (";
 
+    public static ResultColumn PlanColumn { get; } = new("plan", "VARCHAR");
+
     public WorkerAnswer Answer(WorkerRequest request)
     {
         bool isDescribing = false;
@@ -30,14 +32,18 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
             // The line break ends a comment at the end of the statement.
             string select = $"{request.Sql}\n";
             isDescribing = true;
-            IReadOnlyList<ResultColumn> columns = request.Columns
-                ?? Read($"{DescribePrefix}{select})", request, row => new ResultColumn(row.GetString(0), row.GetString(1)));
+            if (request.Action == WorkerAction.Describe)
+            {
+                return ReadShape(select, request);
+            }
+
+            IReadOnlyList<ResultColumn> columns = request.Columns ?? ReadColumns(select, request);
             isDescribing = false;
             if (request.Action == WorkerAction.Explain)
             {
                 IEnumerable<string> plan =
                     Read($"EXPLAIN {select}", request, row => row.GetString(1)).SelectMany(text => text.TrimEnd().Split('\n'));
-                (select, columns) = ($"SELECT unnest([{SqlText.List(plan.Select(SqlText.Text))}]) AS plan", [new("plan", "VARCHAR")]);
+                (select, columns) = ($"SELECT unnest([{SqlText.List(plan.Select(SqlText.Text))}]) AS plan", [PlanColumn]);
                 request = request with { Parameters = [] };
             }
 
@@ -95,6 +101,57 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
         JsonValueKind.Number => parameter.TryGetInt64(out long whole) ? (object)whole : parameter.GetDouble(),
         _ => parameter.ToString(),
     };
+
+    private List<ResultColumn> ReadColumns(string select, WorkerRequest request) =>
+        Read($"{DescribePrefix}{select})", request, row => new ResultColumn(row.GetString(0), row.GetString(1)));
+
+    private WorkerAnswer ReadShape(string select, WorkerRequest request)
+    {
+        string?[] types = ParameterTypes.Read(connection, select);
+        if (request.Parameters.Count > 0 || types.Length == 0)
+        {
+            return With(request.Parameters);
+        }
+
+        if (TryWith([.. types.Select(ParameterTypes.SampleOf)]) is { } sampled)
+        {
+            return sampled;
+        }
+
+        // A sample was rejected, such as the text in n + $1. Only the parameters that accept no sample remain NULL.
+        JsonElement[] chosen = [.. types.Select(_ => JsonElement.Parse("null"))];
+        WorkerAnswer shape = With(chosen);
+        foreach ((int index, string? type) in types.Index())
+        {
+            foreach (string? guess in (string?[])[type, "INTEGER"])
+            {
+                JsonElement[] trial = [.. chosen];
+                trial[index] = ParameterTypes.SampleOf(guess);
+                if (TryWith(trial) is { } better)
+                {
+                    (chosen, shape) = (trial, better);
+                    break;
+                }
+            }
+        }
+
+        return shape;
+
+        WorkerAnswer With(IReadOnlyList<JsonElement> values) =>
+            new() { Columns = ReadColumns(select, request with { Parameters = values }), ParameterTypes = types };
+
+        WorkerAnswer? TryWith(IReadOnlyList<JsonElement> values)
+        {
+            try
+            {
+                return With(values);
+            }
+            catch (DuckDBException)
+            {
+                return null;
+            }
+        }
+    }
 
     /// <returns>Whether the result was cut.</returns>
     private bool Write(string select, IReadOnlyList<ResultColumn> columns, WorkerRequest request)

@@ -40,7 +40,12 @@ public static class FileFilter
         conditions.Select(condition => condition.Kind == "parameter"
             && int.TryParse(condition.Value, CultureInfo.InvariantCulture, out int number)
             && parameters.ElementAtOrDefault(number - 1) is { ValueKind: JsonValueKind.String or JsonValueKind.Number } value
-                ? condition with { Kind = value.ValueKind == JsonValueKind.String ? "text" : "number", Value = value.ToString() }
+            && (value.ValueKind == JsonValueKind.String || condition.CastKind is null or "number")
+                ? condition with
+                {
+                    Kind = condition.CastKind ?? (value.ValueKind == JsonValueKind.String ? "text" : "number"),
+                    Value = value.ToString(),
+                }
                 : condition);
 
     /// <summary>A bound of a whole number or a time. A column that was widened has bounds of both sizes.</summary>
@@ -63,7 +68,8 @@ public static class FileFilter
         // SQL treats a zone in the text differently for each type, and may round what is finer than a microsecond.
         (long Value, long Margin)? constant = (type, condition.Kind) switch
         {
-            ("int" or "long", "number") when long.TryParse(condition.Value, CultureInfo.InvariantCulture, out long whole) => (whole, 0),
+            ("int" or "long", "number" or "text") when long.TryParse(condition.Value, CultureInfo.InvariantCulture, out long whole) =>
+                (whole, 0),
             ("timestamp" or "timestamptz", "text" or "time") when TimeText.TryParse(condition.Value, out DateTimeOffset time)
                 && time.Offset == TimeSpan.Zero => (TimeText.ToMicroseconds(time), condition.Value.Contains('.') ? 1 : 0),
             _ => null,

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Cairn.Primitives.Scheduling;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
@@ -7,10 +8,11 @@ using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Storage;
+using Cairn.Tables.Syntax;
 
 namespace Cairn.Tables.Queries;
 
-/// <summary>Finds, updates and deletes rows.</summary>
+/// <summary>Finds, inserts, updates and deletes rows.</summary>
 /// <remarks>
 /// A change folds the log, so that every row has a position in a file, and commits files that delete these positions and hold the
 /// new rows. If another commit has touched the same files in the meantime, it begins again.
@@ -18,11 +20,15 @@ namespace Cairn.Tables.Queries;
 public sealed class TableChanges
 {
     private const int Tries = 12;
+    private const int InserterCacheBytes = 256 << 10;
 
     private readonly TableCore _core;
     private readonly QueryPlanner _planner;
     private readonly Folder _folder;
     private readonly RowIds _ids;
+
+    // These locks only avoid lost races, so evicting one is harmless.
+    private readonly LruCache<AsyncLock> _inserters = new(InserterCacheBytes);
 
     internal TableChanges(TableCore core, QueryPlanner planner, Folder folder, RowIds ids) =>
         (_core, _planner, _folder, _ids) = (core, planner, folder, ids);
@@ -42,7 +48,7 @@ public sealed class TableChanges
         return ChangeAsync(TableName.Parse(table), async state =>
         {
             // A payload is checked before it is merged.
-            new RowBatch(state.Outline, _ids).Add(row, _core.Time.GetUtcNow());
+            new RowBatch(state.Outline, _ids) { IsPartial = isPartial }.Add(row, _core.Time.GetUtcNow());
             ReadOnlyMemory<byte> old = await FindAsync(new TableView(state, []), id, cancellationToken)
                 ?? throw new TableException(TableError.NotFound, $"The table {table} has no row with this ID. Write a new row instead.");
             RowBatch batch = new(state.Outline, _ids);
@@ -50,48 +56,54 @@ public sealed class TableChanges
             LogObject[] rows = [LogObject.Hold(_core.Parts.NewId(), batch, state.Metadata.SchemaId)];
             IReadOnlyList<ScanFile> files = FileFilter.Apply(
                 (await _core.ReadFilesAsync(state, cancellationToken)).Scans, state.Metadata.Columns, [new("id", "=", "text", id)]);
-            return await _folder.WriteAsync(await _core.EnsureColumnsAsync(state, rows, cancellationToken), rows, files, cancellationToken);
+            TableState extended = await _core.EnsureColumnsAsync(state, rows, cancellationToken);
+            return (new ChangeResult(await _folder.WriteAsync(extended, rows, files, cancellationToken), 1), false);
         }, cancellationToken);
     }
 
     /// <returns>The number of rows that were deleted.</returns>
-    public Task<long> DeleteAsync(string table, IReadOnlyList<string> ids, CancellationToken cancellationToken)
+    public async Task<long> DeleteAsync(string table, IReadOnlyList<string> ids, CancellationToken cancellationToken)
     {
         if (ids.Count is 0 or > TableLimits.BatchRows)
         {
             throw TableException.Invalid($"Specify 1 to {TableLimits.BatchRows} IDs, or use DELETE FROM with a condition.");
         }
 
+        // An id that does not fit the column is compared as text, because a cast could fail, or round "1.4" to the id 1.
         TableName name = TableName.Parse(table);
-        string condition = ids.Count == 1 ? "id = $1" : "id IN (SELECT unnest(from_json($1, '[\"VARCHAR\"]')))";
-        return RunAsync(
-            new ChangeStatement(name, $"SELECT {ChangeStatement.Places} FROM {ChangeStatement.Quote(name)} WHERE {condition}", []),
-            [JsonSerializer.SerializeToElement(ids.Count == 1 ? ids[0] : JsonText.EncodeText(ids))],
-            cancellationToken);
+        bool isKey = ids is [var id] && (await _core.Names.FindOutlineAsync(name, cancellationToken))?.Shape.FitsId(id) == true;
+        string condition = isKey ? "id = $1" : "id::VARCHAR IN (SELECT unnest(from_json($1, '[\"VARCHAR\"]')))";
+        JsonElement value = JsonSerializer.SerializeToElement(isKey ? ids[0] : JsonText.EncodeText(ids));
+        return await RunAsync(new Command.Delete(name, condition), new("", TableAccess.Full) { Parameters = [value] }, cancellationToken);
     }
 
+    /// <summary>The caller has checked the permission to change the table.</summary>
     /// <returns>The number of rows that were changed.</returns>
-    internal async Task<long> RunAsync(ChangeStatement change, IReadOnlyList<JsonElement> parameters, CancellationToken cancellationToken)
+    internal async Task<long> RunAsync(Command.Change change, QueryRequest request, CancellationToken cancellationToken)
     {
-        Statement statement = await _planner.InspectAsync(change.Select, cancellationToken);
-        TableReference target = statement.Tables.First(table => table is { Snapshot: null, Time: null } && table.Name == $"{change.Table}");
-        statement = statement with { Tables = [target, .. statement.Tables.Where(table => table != target)] };
+        using AsyncLock.Holder? turn = await QueueAsync(change, cancellationToken);
+        ChangePlanner planner = new(_core, _planner);
         return await ChangeAsync(change.Table, async state =>
         {
-            if (state.Settings.HasUniqueIds && change.Assigned.Contains("id"))
-            {
-                throw TableException.Invalid("UPDATE cannot change IDs in a table with unique_id. Write a new row and delete the old one.");
-            }
-
-            List<TableView> others =
-                await _planner.ReadViewsAsync(statement with { Tables = [.. statement.Tables.Skip(1)] }, cancellationToken);
-            QueryJob query = await _planner.PlanAsync(statement, [new TableView(state, []), .. others], parameters, cancellationToken);
-            return await _core.Parts.Engine.ChangeAsync(new ChangeJob(query, state.Target, change.IsUpdate), cancellationToken);
+            ChangeJob job = await planner.PlanAsync(change, new TableView(state, []), request, cancellationToken);
+            return (await _core.Parts.Engine.ChangeAsync(job, cancellationToken), job.ChecksUniqueIds);
         }, cancellationToken);
     }
 
+    /// <summary>Only one of several concurrent inserts into a table with unique ids can commit, so a node runs them in order.</summary>
+    private async Task<AsyncLock.Holder?> QueueAsync(Command.Change change, CancellationToken cancellationToken)
+    {
+        if (change is not (Command.Insert or Command.Merge)
+            || await _core.Names.FindOutlineAsync(change.Table, cancellationToken) is not { Settings.HasUniqueIds: true } table)
+        {
+            return null;
+        }
+
+        return await (_inserters.Find(table.Id) ?? _inserters.Put(table.Id, new AsyncLock(), 0)).AcquireAsync(cancellationToken);
+    }
+
     private async Task<long> ChangeAsync(
-        TableName name, Func<TableState, Task<IReadOnlyList<DataFile>>> write, CancellationToken cancellationToken)
+        TableName name, Func<TableState, Task<(ChangeResult Result, bool AddsIds)>> write, CancellationToken cancellationToken)
     {
         for (int attempt = 0; attempt < Tries; attempt++)
         {
@@ -109,19 +121,26 @@ public sealed class TableChanges
         async Task<long?> TryAsync()
         {
             TableState state = (await _folder.FoldAllAsync(name, cancellationToken)).RequireManaged();
-            IReadOnlyList<DataFile> files = await write(state);
-            return files.Count == 0
-                || await _core.CommitFilesAsync(state, FileChange.Of(files), _core.Roots.Edit, cancellationToken) is not null
-                ? files.Where(file => file.IsDeletes).Sum(file => file.Rows)
+            (ChangeResult result, bool addsIds) = await write(state);
+            MetadataEdit? Begin(TableState newest) => !addsIds || Folder.KeepsIdsUnique(state, newest) ? _core.Roots.Edit(newest) : null;
+            return result.Files.Count == 0
+                || await _core.CommitFilesAsync(state, FileChange.Of(result.Files), Begin, cancellationToken) is not null
+                ? result.Rows
                 : null;
         }
     }
 
     private async Task<ReadOnlyMemory<byte>?> FindAsync(TableView view, string id, CancellationToken cancellationToken)
     {
+        if (!view.State.Outline.Shape.FitsId(id))
+        {
+            return null;
+        }
+
         Statement statement = await _planner.InspectAsync(
-            $"SELECT * FROM {ChangeStatement.Quote(view.State.Name)} WHERE id = $1 ORDER BY \"timestamp\" DESC LIMIT 1", cancellationToken);
-        QueryJob job = await _planner.PlanAsync(statement, [view], [JsonSerializer.SerializeToElement(id)], cancellationToken);
+            $"SELECT * FROM {SqlText.Table(view.State.Name)} WHERE id = $1 ORDER BY \"timestamp\" DESC LIMIT 1", cancellationToken);
+        ResolvedQuery query = new(statement, [view], [view.State.Name]);
+        QueryJob job = await _planner.PlanAsync(query, [JsonSerializer.SerializeToElement(id)], cancellationToken);
         using QueryOutput output = await _core.Parts.Engine.QueryAsync(job, cancellationToken);
         byte[] line = new byte[output.Content.Length];
         await output.Content.ReadExactlyAsync(line, cancellationToken);

@@ -45,6 +45,9 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     /// <summary>No row has an earlier timestamp than the row before.</summary>
     public bool IsInTimeOrder { get; private set; } = true;
 
+    /// <summary>The payloads are only checked, as parts of rows, so they may lack NOT NULL columns.</summary>
+    public bool IsPartial { get; init; }
+
     /// <summary>Adds a row, or nothing if it is refused.</summary>
     /// <returns>The row's id, and a sentence if one of its values goes to the column _rest.</returns>
     /// <exception cref="TableException">Invalid: the row is refused.</exception>
@@ -52,6 +55,11 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     {
         CheckSize(row.Payload.Length);
         string id = ids.Take(row.Id, table.Settings, now);
+        if (!table.Shape.FitsId(id))
+        {
+            throw TableException.Invalid($"Every row of this table needs an ID of type {table.Shape.IdType}, in its canonical form.");
+        }
+
         long time = TimeText.ToMicroseconds(row.Timestamp ?? now);
         (int length, string? misfit) = WriteLine(row, id, time);
         CheckSize(length);
@@ -151,7 +159,7 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
             length += Put("\",\"timestamp\":"u8, line[length..]);
             time.TryFormat(line[length..], out int digits, provider: CultureInfo.InvariantCulture);
             length += digits;
-            int place = 0;
+            (int place, int required) = (0, 0);
             foreach (ref readonly JsonMember member in members.Items)
             {
                 PayloadKey key = _keys[place++];
@@ -161,11 +169,18 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
                     ReadOnlySpan<byte> value = member.ValueIn(payload);
                     length = start + (member.IsPlain ? Put(value, line[start..]) : PutChecked(value, member.IsChecked, line[start..]));
                     misfit ??= key.FindMisfit(member.Kind, line[start..length]);
+                    required += key.Column is { IsRequired: true } && key.FindMisfit(member.Kind, line[start..length]) is null ? 1 : 0;
                     if ((key.Kinds & member.Kind) == 0)
                     {
                         _newKinds.Add((key, member.Kind));
                     }
                 }
+            }
+
+            if (!IsPartial && required < table.Shape.Required.Length)
+            {
+                throw TableException.Invalid("The payload needs a valid value for each NOT NULL column: "
+                    + $"{string.Join(", ", table.Shape.Required.Select(column => column.Name))}.");
             }
 
             return (length + Put("}\n"u8, line[length..]), misfit);

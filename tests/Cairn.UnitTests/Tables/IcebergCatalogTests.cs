@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.Server.Composition;
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.IcebergRest;
 using Cairn.Tables.Maintenance;
@@ -91,7 +92,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
     {
         await ExpectAsync("404 NoSuchTableException", "HEAD", $"{Tables}/{name}");
         await ExpectAsync(outcome, "POST", Tables, Create.Replace("'t'", $"'{name}'", StringComparison.Ordinal));
-        Assert.Equal(outcome == Refused ? 0 : 1, (await _service.Definitions.ListAsync(null, Cancellation)).Count);
+        Assert.Equal(outcome == Refused ? 0 : 1, (await _service.Definitions.ListAsync(null, TableAccess.Full, Cancellation)).Count);
     }
 
     [Fact]
@@ -251,7 +252,8 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
             Assert.True(answer.Status < 500, $"{variant}: {Encoding.UTF8.GetString(answer.Body)}");
 
             // Whatever was accepted leaves all tables readable.
-            Exception? failure = await Record.ExceptionAsync(() => copy._service.Definitions.ListAsync(null, Cancellation));
+            Exception? failure =
+                await Record.ExceptionAsync(() => copy._service.Definitions.ListAsync(null, TableAccess.Full, Cancellation));
             Assert.True(failure is null, $"{variant}: {failure}");
         }
     }
@@ -297,7 +299,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
             path.Split('?')[0].Split('/'),
             path.Split('?')[1..].Select(pair => pair.Split('=')).ToDictionary(pair => pair[0], pair => pair[1]),
             Encoding.UTF8.GetBytes(body.Replace('\'', '"')),
-            null),
+            null) { Access = TableAccess.Full },
         Cancellation);
 
     private async Task<string> ExpectAsync(string outcome, string method, string path, string body = "")
