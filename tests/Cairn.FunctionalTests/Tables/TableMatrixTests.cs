@@ -1,15 +1,17 @@
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
+using Cairn.FunctionalTests.Postgres;
 using Cairn.FunctionalTests.Sessions;
 using Cairn.FunctionalTests.WebConsole;
 using Cairn.Http.Tables;
 using Cairn.TablesApi.Rpc.Contract;
 using Grpc.Core;
+using Npgsql;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Tables;
 
-/// <summary>Each kind of user gets exactly what the policy says, on every interface that speaks HTTP.</summary>
+/// <summary>Each kind of user gets exactly what the policy says, on every interface.</summary>
 public sealed class TableMatrixTests(S3Server server)
 {
     private const string All = "hr.salaries sales.leads sales.orders";
@@ -36,6 +38,7 @@ public sealed class TableMatrixTests(S3Server server)
 
         await CheckRoutesAsync(OnRestPort("/v1/"), reads, writes);
         await CheckGrpcAsync(new(tables.Node.Channel), [.. headers.Select(one => new Metadata.Entry(one.Name, one.Value))], reads, writes);
+        await CheckPostgresAsync(new(tables.Node), key, reads, writes);
         await CheckCatalogAsync(OnRestPort("/iceberg/v1/"), reads, writes);
         await CheckCatalogAsync((method, path, body) => SendSignedAsync(method, "/_iceberg/v1/" + path, body), reads, writes);
         Assert.Equal(files, await FindAllowedAsync(async name => await SendSignedAsync("GET", await tables.FindFileAsync(name), null)));
@@ -98,6 +101,27 @@ public sealed class TableMatrixTests(S3Server server)
         Assert.Equal(reads, await FindAllowedAsync(name => ReadAsync(client.GetTableAsync(new() { TableName = name }, key))));
         Assert.Equal(reads, await FindAllowedAsync(name => ReadAsync(client.QueryDataAsync(new() { Sql = $"FROM {name}" }, key))));
         Assert.Equal(writes, await FindAllowedAsync(name => ReadAsync(client.WriteDataAsync(new() { Table = name, Data = row }, key))));
+    }
+
+    private static async Task CheckPostgresAsync(PostgresNode node, KeyProof key, string reads, string writes)
+    {
+        Assert.Equal(reads, FindNames((await QueryAsync("SELECT string_agg(relname, ' ') FROM pg_class")).Text));
+        Assert.Equal(reads, await FindAllowedAsync(name => QueryAsync($"SELECT n FROM {name}")));
+        Assert.Equal(writes, await FindAllowedAsync(name => QueryAsync($"INSERT INTO {name} (id) VALUES ('b')")));
+
+        async Task<(int Status, string Text)> QueryAsync(string sql)
+        {
+            try
+            {
+                string settings = key.SessionToken is null ? "" : $"Options='-c session_token={key.SessionToken}'";
+                await using NpgsqlConnection connection = await node.ConnectAsync(key.AccessKey, key.Secret, settings);
+                return (200, $"{await connection.Command(sql).ExecuteScalarAsync()}");
+            }
+            catch (PostgresException refusal) when (refusal.SqlState == PostgresErrorCodes.InsufficientPrivilege)
+            {
+                return (403, refusal.MessageText);
+            }
+        }
     }
 
     private static string FindNames(string listing) =>

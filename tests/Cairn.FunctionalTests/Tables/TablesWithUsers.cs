@@ -11,7 +11,7 @@ internal sealed record TablesWithUsers(TestTables Node, Uri S3, Uri Console) : I
 
     public static async Task<TablesWithUsers> StartAsync(S3Server server)
     {
-        TestTables node = await TestTables.StartAsync(server);
+        TestTables node = await TestTables.StartAsync(server, [.. TestTables.Keys, ("CAIRN_TABLES_POSTGRES_ADDRESS", "0")]);
         S3Options options = new() { TablesBucket = node.Bucket };
         Uri console = await server.StartConsoleAsync(change: parts => parts with { Options = options, Tables = node.Host.Routes });
         Uri s3 = await server.StartAsync(options, change: parts => parts with { Tables = node.Host.Routes });
