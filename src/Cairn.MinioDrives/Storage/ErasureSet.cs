@@ -61,7 +61,7 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
         {
             return XlMeta.Parse(file.Content).ConvertAll(entry => entry.IsDeleteMarker || entry.Scheme.TotalShards == Size
                 ? new VersionCopy(entry, folder, file.Modified, position)
-                : throw new InvalidDataException("The file xl.meta belongs to an erasure set of another size."));
+                : throw new InvalidDataException("The file xl.meta belongs to a set with a different number of drives."));
         }
 
         return DriveFiles.IsFile(Path.Join(folder, XlMeta.LegacyFileName)) ? throw new InvalidDataException(XlMeta.LegacyReason) : [];

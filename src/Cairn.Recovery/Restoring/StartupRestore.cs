@@ -113,7 +113,7 @@ public sealed class StartupRestore(RecoveryNode node, RestoreRequest request)
         if (saved.Point.FailureCount > 0 && !request.IsPartialAllowed)
         {
             throw new BackupException($"The restore point {saved.Point.Name} lacks {saved.Point.FailureCount} items that could not be "
-                + "saved. Choose an earlier point with --restore-at, or add --restore-partial on to restore everything else.");
+                + "saved. Choose an earlier point with --restore-at, or pass '--restore-partial on' to restore everything else.");
         }
 
         request.InstallKeys(await saved.ReadManifestAsync(stop));
@@ -143,7 +143,7 @@ public sealed class StartupRestore(RecoveryNode node, RestoreRequest request)
         if (progress.FailureCount > 0 && !request.IsPartialAllowed)
         {
             throw new BackupException($"{progress.FailureCount} versions are damaged or missing in the backup; the log names them. "
-                + "Start again with an intact copy of the backup, or add --restore-partial on to use the store without them.");
+                + "Start again with an intact copy of the backup, or pass '--restore-partial on' to use the store without them.");
         }
 
         await restore.RestoreDocumentsAsync(stop);

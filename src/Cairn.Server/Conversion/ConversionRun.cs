@@ -183,7 +183,7 @@ internal sealed class ConversionRun(ServerModel model, RootCredential credential
     }
 
     private static string Summarize(MigrationReport report) =>
-        $"Equal versions: {report.EqualVersions:N0}. Replaced version IDs: {report.ReplacedIds:N0}. "
+        $"Verified versions: {report.EqualVersions:N0}. Replaced version IDs: {report.ReplacedIds:N0}. "
         + $"Problems with objects: {report.ObjectProblems:N0}. Problems with settings or identities: {report.SettingProblems:N0}.";
 
     private void Finish(MigrationReport report, SortedDictionary<string, string>[] folders)
