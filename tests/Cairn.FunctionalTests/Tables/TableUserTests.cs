@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Json.Nodes;
+using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.FunctionalTests.Sessions;
@@ -89,6 +90,26 @@ public sealed class TableUserTests(S3Server server)
             string[] parts = request.Replace("%", space, StringComparison.Ordinal).Split('|');
             return $"{await tables.Node.ExpectAsync(403, parts[0], parts[1], Basic(user))}".Replace(space, "%", StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task Lifting_a_general_Deny_needs_access_to_the_closed_bucket_if_the_user_would_gain_it()
+    {
+        const string General = """{"Effect":"Allow","Action":["s3:*","admin:AttachUserOrGroupPolicy"],"Resource":"*"}""";
+        const string Named = """{"Effect":"Allow","Action":"s3:GetObject","Resource":"arn:aws:s3:::cairn-tables/*"}""";
+        const string Suspension = """{"Version":"2012-10-17","Statement":[{"Effect":"Deny","Action":"s3:*","Resource":"*"}]}""";
+        using TestUser root = TestUser.Root(server), helpDesk = await TestUser.AddWithAsync(server, General);
+        using TestUser owner = await TestUser.AddWithAsync(server, $"{General},{Named}");
+        using TestUser engine = await TestUser.AddWithAsync(server, Named), ordinary = await TestUser.AddAsync(server, "readwrite");
+        PolicyAttachment suspension = new() { Policy = TestUser.NewName("suspension"), User = engine.Name };
+        await root.Admin.PutPolicyAsync(suspension.Policy, Encoding.UTF8.GetBytes(Suspension), default);
+        await root.Admin.AttachPolicyAsync(suspension, default);
+        await root.Admin.AttachPolicyAsync(suspension with { User = ordinary.Name }, default);
+
+        await helpDesk.Admin.DetachPolicyAsync(suspension with { User = ordinary.Name }, default);
+        AdminException refusal = await Assert.ThrowsAsync<AdminException>(() => helpDesk.Admin.DetachPolicyAsync(suspension, default));
+        Assert.Contains("permission to s3:GetObject", refusal.Message, StringComparison.Ordinal);
+        await owner.Admin.DetachPolicyAsync(suspension, default);
     }
 
     [Fact]

@@ -85,9 +85,20 @@ internal static class GrantRule
         Grantor author,
         (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) had,
         (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) has,
-        bool isRevived) =>
-        FindMissing(author, isRevived ? has.Policies : Except(has, had), PolicyEffect.Allow)
-            ?? FindMissing(author, Except(had, has), PolicyEffect.Deny);
+        bool isRevived)
+    {
+        IEnumerable<PolicyStatement> granted = StatementsOf(isRevived ? has.Policies : Except(has, had), PolicyEffect.Allow);
+        PolicyStatement[] lifted = [.. StatementsOf(Except(had, has), PolicyEffect.Deny)];
+        if (lifted.Length > 0 && author.ClosedBucket is { } bucket)
+        {
+            // A general Deny applies to the closed bucket, but a general Allow does not. Lifting the Deny can therefore grant more than
+            // the author has, if the user has a statement that names the bucket.
+            granted = granted.Concat(StatementsOf(has.Policies, PolicyEffect.Allow)
+                .Where(statement => statement.Resources?.Naming(bucket).Resources.Length > 0));
+        }
+
+        return FindMissing(author, granted.Concat(lifted));
+    }
 
     private static string? FindMissing(Grantor author, IdentityDirectory before, IdentityDirectory after, AccessKeyRecord key)
     {
@@ -104,15 +115,18 @@ internal static class GrantRule
 
         // Bucket policies, which are not known here, can let a user in who has no policies. They can do so for anything in S3.
         IEnumerable<PolicyDocument> rights = after.FindAttached(key.Owner, withDisabledGroups: true);
-        return FindMissing(
-            author,
-            before.State.Users.ContainsKey(key.Owner) ? rights.Append(BuiltInPolicies.Find("readwrite")!) : rights,
-            PolicyEffect.Allow);
+        if (before.State.Users.ContainsKey(key.Owner))
+        {
+            rights = rights.Append(BuiltInPolicies.Find("readwrite")!);
+        }
+
+        return FindMissing(author, StatementsOf(rights, PolicyEffect.Allow));
     }
 
-    private static string? FindMissing(Grantor author, IEnumerable<PolicyDocument> policies, PolicyEffect effect) => policies
-        .SelectMany(policy => policy.Statements)
-        .Where(statement => statement.Effect == effect && statement.Actions.Count > 0)
+    private static IEnumerable<PolicyStatement> StatementsOf(IEnumerable<PolicyDocument> policies, PolicyEffect effect) =>
+        policies.SelectMany(policy => policy.Statements).Where(statement => statement.Effect == effect && statement.Actions.Count > 0);
+
+    private static string? FindMissing(Grantor author, IEnumerable<PolicyStatement> statements) => statements
         .Select(statement =>
             RightsCoverage.FindMissing(author.Policies, statement, author.Identity.Kind == IdentityKind.Root, author.ClosedBucket))
         .FirstOrDefault(missing => missing is not null);
