@@ -20,6 +20,7 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
     private readonly TreeComparison _comparison = new(source, target, options, report);
     private readonly TreeCopy _copy = new(source, target, options, report);
     private bool _hasSourceEntries;
+    private bool _hasMissingEntries;
     private long _extraCount;
 
     public bool Deletes { get; init; }
@@ -48,6 +49,12 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
         {
             report.Fail(source.Describe(""), "the source is empty, so nothing was deleted; check its name, or empty the target with rm");
         }
+        else if (await FindRespelledAsync(cancellationToken) is { } name)
+        {
+            report.Fail(
+                target.Describe(name),
+                "nothing was deleted, because the file system stores this path with another spelling; rename it to match the key exactly");
+        }
         else
         {
             IAsyncEnumerable<TreeEntry> extra = _comparison.PairAsync(cancellationToken)
@@ -57,6 +64,21 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
                 .TakeWhile(_ => MayDeleteAnother());
             await TreeDeletion.RunAsync(target, extra, options, report, cancellationToken);
         }
+    }
+
+    /// <summary>Finds a download that exists but is not listed under its name, as happens on a file system that ignores case.</summary>
+    /// <remarks>The source lacks the name under which such a file is listed, so the file would be deleted.</remarks>
+    private async Task<string?> FindRespelledAsync(CancellationToken cancellationToken)
+    {
+        if (options.IsDryRun || !_hasMissingEntries || target is not FolderTree folder)
+        {
+            return null;
+        }
+
+        return await _comparison.PairAsync(cancellationToken)
+            .Where(pair => pair.Target is null && folder.MayContain(pair.Source!.Name))
+            .Select(pair => pair.Source!.Name)
+            .FirstOrDefaultAsync(cancellationToken);
     }
 
     /// <summary>Limits the deletions to the number that the first listing found, in case the source is being emptied.</summary>
@@ -75,6 +97,7 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
     private bool Admit(TreeEntry? original, TreeEntry? copy)
     {
         _hasSourceEntries |= original is not null;
+        _hasMissingEntries |= copy is null;
         _extraCount += original is null ? 1 : 0;
         if (original is null || (TrustsTimes && original.Size == copy?.Size && IsCurrentByTime(original, copy)))
         {

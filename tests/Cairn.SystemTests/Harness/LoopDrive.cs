@@ -25,7 +25,8 @@ internal sealed class LoopDrive : IAsyncDisposable
     /// <param name="folder">Where to mount it.</param>
     /// <param name="size">In bytes; takes no room before it is used.</param>
     /// <param name="images">Where its content is kept; by default in the system's folder for temporary files.</param>
-    public static async Task<LoopDrive> MountAsync(string folder, long size, string? images = null)
+    /// <param name="ignoresCase">Whether to use exFAT instead of ext4. It cannot be frozen or mounted again.</param>
+    public static async Task<LoopDrive> MountAsync(string folder, long size, string? images = null, bool ignoresCase = false)
     {
         Assert.SkipUnless(Environment.IsPrivilegedProcess && File.Exists("/dev/loop-control"), "Needs root and loop devices.");
         LoopDrive drive = new(folder, images);
@@ -35,8 +36,9 @@ internal sealed class LoopDrive : IAsyncDisposable
             file.SetLength(size);
         }
 
-        await drive.RunAsync($"{Tools}/mkfs.ext4", "-q", "-F", image);
-        ProgramResult mounted = await drive.Program("/usr/bin/mount").RunAsync(["-o", "loop", image, folder]);
+        await (ignoresCase ? drive.RunAsync($"{Tools}/mkfs.exfat", image) : drive.RunAsync($"{Tools}/mkfs.ext4", "-q", "-F", image));
+        string type = ignoresCase ? "exfat-fuse" : "ext4";
+        ProgramResult mounted = await drive.Program("/usr/bin/mount").RunAsync(["-t", type, "-o", "loop", image, folder]);
         drive._isMounted = mounted.ExitCode == 0;
         Assert.SkipUnless(drive._isMounted, $"A loop device cannot be mounted here: {mounted.Errors}");
         return drive;
