@@ -51,7 +51,7 @@ public static class CairnCommandLine
     }
 
     /// <summary>Parses the arguments. For the object commands, "@types" is a file to copy, not a file of further arguments.</summary>
-    internal static ParseResult Parse(RootCommand root, string[] arguments) => arguments is ["cp" or "mv" or "sync" or "diff" or "rm", ..]
+    internal static ParseResult Parse(RootCommand root, string[] arguments) => ObjectCommands.TakesFileNames(arguments)
         ? root.Parse(arguments, new ParserConfiguration { ResponseFileTokenReplacer = null })
         : root.Parse(arguments);
 

@@ -11,4 +11,7 @@ internal static class ObjectCommands
         CopyCommand.BuildCat(), StatCommand.Build(), BucketCommand.BuildCreate(), BucketCommand.BuildDelete(), ListCommand.BuildUsage(),
         PresignCommand.Build(), SyncCommand.BuildDiff(), ReadyCommand.Build(), CompletionCommand.Build(),
     ];
+
+    /// <summary>Whether the command line runs a command whose arguments include file names or patterns.</summary>
+    public static bool TakesFileNames(string[] arguments) => arguments is ["cp" or "mv" or "sync" or "diff" or "rm", ..];
 }
