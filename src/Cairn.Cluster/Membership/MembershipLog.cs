@@ -23,11 +23,11 @@ public sealed partial class MembershipLog(ILogger logger) : IMembershipObserver
         }
     }
 
-    [LoggerMessage(3100, LogLevel.Information, "Node {Address} ({Node}): {Kind} {Detail}")]
+    [LoggerMessage(3100, LogLevel.Information, "Node {Address} ({Node}): {Kind} ({Detail})")]
     private static partial void NodeChanged(
         ILogger logger, string address, NodeId node, MembershipChangeKind kind, string detail);
 
-    [LoggerMessage(3101, LogLevel.Warning, "Node {Address} ({Node}): {Kind} {Detail}")]
+    [LoggerMessage(3101, LogLevel.Warning, "Node {Address} ({Node}): {Kind} ({Detail})")]
     private static partial void NodeNeedsAttention(
         ILogger logger, string address, NodeId node, MembershipChangeKind kind, string detail);
 }
