@@ -30,7 +30,7 @@ public sealed class FolderFiles(string root) : IBackupFiles
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new BackupException($"The backup cannot be written: {failure.Message.TrimEnd('.')}. Earlier runs are intact.");
+            throw new BackupException($"The backup cannot be written: {failure.Message.TrimEnd('.')}. Any earlier runs are intact.");
         }
         finally
         {

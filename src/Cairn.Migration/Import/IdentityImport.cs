@@ -153,7 +153,7 @@ public sealed class IdentityImport(AdminClient client, ImportReport report, stri
 
         if (Conflicts.Contains($"user {parent}") && !present.Contains((name, parent)))
         {
-            report.Refuse($"access key {name} of {parent}", "Fix the problem with its owner and run the command again.");
+            report.Refuse($"access key {name} of {parent}", "Its owner has a problem. Fix that and run the command again.");
             return;
         }
 

@@ -92,7 +92,7 @@ internal sealed class ObjectCommand(CommandWithExamples command)
         _followLinks = canFollowLinks ? AddFlag("--follow-symlinks", "Follow the symbolic links in a folder that is read.") : null;
         _concurrency = AddNumber(
             "--concurrency", "count", "The number of objects to handle at once.", TransferOptions.DefaultConcurrency, (1, MaxConcurrency));
-        _second = new TargetOptions("The region of the server that an HTTP URL names (default: --region).");
+        _second = new TargetOptions("The region for a source or target that is an HTTP URL (default: --region).");
         _second.AddTo(command);
         return WithFilter();
     }

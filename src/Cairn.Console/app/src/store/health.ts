@@ -138,7 +138,7 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
         trouble: 'A service is failing.',
         state: 'warn',
         rest: 'Objects can be read and written.',
-        detail: 'Tables, replication, event notifications or backups are failing: see below.',
+        detail: 'Tables, replication, event notifications or backups are failing. The alerts say which.',
       };
     case 'well':
       if ((verdict.drivesOnOneDevice ?? 0) > verdict.spareShards) {

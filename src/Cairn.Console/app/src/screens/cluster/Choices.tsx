@@ -22,7 +22,7 @@ export function TakeIn({ layout, change, set }: Choice) {
   return (
     <Panel title="Add nodes">
       {layout.candidates.length === 0 ? (
-        <p className="second">No nodes are waiting to join. Start a node with the cluster's endpoints and its own.</p>
+        <p className="second">No nodes are waiting to join. Start the new node with the endpoints of all nodes, including itself.</p>
       ) : (
         <ul className={css.choices}>
           {layout.candidates.map(c => (

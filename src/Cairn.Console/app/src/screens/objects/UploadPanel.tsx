@@ -60,7 +60,7 @@ export function UploadPanel() {
           {all.refused.length > 0 && <RefusedFiles refused={all.refused} />}
           {!isDone && (
             <p className="note">
-              You may close this page. To resume, drop the same folders again: files that already exist are skipped.
+              Closing this page stops the upload. To resume, drop the same folders again: files that already exist are skipped.
             </p>
           )}
         </div>
