@@ -170,7 +170,7 @@ def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         workspace, port = Workspace(Path(folder)), find_port()
         tables_url, api_key = f"http://127.0.0.1:{port}", workspace.cairn("tables", "key").split()[0]
-        with workspace.start_cairn(tables_port=port) as store, start_trino(workspace, store, tables_url, api_key) as trino:
+        with workspace.start_cairn(tables_port=port) as store, start_trino(workspace, store, tables_url) as trino:
             access = {"s3.endpoint": store, "s3.region": REGION, "s3.access-key-id": ROOT_USER, "s3.secret-access-key": ROOT_PASSWORD}
             catalog = load_catalog("cairn", type="rest", uri=f"{tables_url}/iceberg", token=api_key, **access)
             check_creation(trino)

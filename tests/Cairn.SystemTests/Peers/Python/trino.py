@@ -1,13 +1,15 @@
-"""Starts Trino on loopback with the catalog settings of docs/tables/engines.md, and runs statements."""
+"""Starts Trino on loopback with the files of deploy/trino, and runs statements."""
 
 import json
 import os
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from servers import REGION, ROOT_PASSWORD, ROOT_USER, Workspace, fetch, find_port
+from servers import ROOT_PASSWORD, Workspace, fetch, find_port, wait_until
+
+DEPLOY = Path(__file__).parents[4] / "deploy/trino"
 
 
 class TrinoError(Exception):
@@ -33,55 +35,59 @@ class Trino:
             raise TrinoError(": ".join(messages))
         return rows
 
-    def is_ready(self) -> bool:
-        if json.loads(fetch(f"{self.url}/v1/info"))["starting"]:
-            return False
+    def has_started(self) -> bool:
+        return not json.loads(fetch(f"{self.url}/v1/info"))["starting"]
+
+    def count_nodes(self) -> int:
         try:
-            return bool(self.run("SELECT count(*) FROM system.runtime.nodes"))
+            return len(self.run("SELECT node_id FROM system.runtime.nodes WHERE state = 'active'"))
         except TrinoError:
-            return False
+            return 0
 
 
-def write_properties(path: Path, properties: dict[str, str]) -> None:
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text("".join(f"{name}={value}\n" for name, value in properties.items()))
+def build_command(folder: Path, plugins: Sequence[str]) -> list[str | Path]:
+    """Passes the files to Java as Trino's launcher does. The other options fit several nodes on one small machine."""
+    home = Path(os.environ["TRINO_HOME"])
+    (folder / "plugins").mkdir(parents=True)
+    (folder / "catalog").mkdir()
+    (folder / "catalog/cairn.properties").symlink_to(DEPLOY / "catalog/cairn.properties")
+    for plugin in ["iceberg", *plugins]:
+        (folder / "plugins" / plugin).symlink_to(home / "opt/trino-server/plugin" / plugin)
+    for plugin in plugins:
+        (folder / f"catalog/{plugin}.properties").write_text(f"connector.name={plugin}\n")
+    properties = [
+        *(DEPLOY / "node.properties").read_text().split(),
+        "node.bind-ip=127.0.0.1",
+        "node.internal-address=127.0.0.1",
+        "http-server.log.enabled=false",
+        f"plugin.dir={folder}/plugins",
+        f"catalog.config-dir={folder}/catalog",
+    ]
+    options = [*(DEPLOY / "jvm.config").read_text().split(), "-Xmx2400m", "-XX:TieredStopAtLevel=1"]
+    return [home / "bin/java", *options, *(f"-D{line}" for line in properties), "-cp", f"{home}/opt/trino-server/lib/*"]
 
 
 @contextmanager
-def start_trino(workspace: Workspace, store_url: str, tables_url: str, api_key: str) -> Iterator[Trino]:
-    """TRINO_HOME names the conda environment with Trino. Its catalog is called "cairn"."""
-    home, folder, port = Path(os.environ["TRINO_HOME"]), workspace.folder / "trino", find_port()
-    catalog = {
-        "connector.name": "iceberg",
-        "iceberg.catalog.type": "rest",
-        "iceberg.rest-catalog.uri": f"{tables_url}/iceberg",
-        "iceberg.rest-catalog.security": "OAUTH2",
-        "iceberg.rest-catalog.oauth2.token": api_key,
-        "fs.native-s3.enabled": "true",
-        "s3.endpoint": store_url,
-        "s3.path-style-access": "true",
-        "s3.region": REGION,
-        "s3.aws-access-key": ROOT_USER,
-        "s3.aws-secret-key": ROOT_PASSWORD,
+def start_trino(workspace: Workspace, store_url: str, tables_url: str, plugins: Sequence[str] = ()) -> Iterator[Trino]:
+    """Starts a coordinator and two workers from the conda environment TRINO_HOME. The catalogs are "cairn" and one for each plugin."""
+    workspace.add_user(store_url, "trino", json.loads((DEPLOY / "policy.json").read_text())["Statement"])
+    variables = {
+        "AWS_EC2_METADATA_DISABLED": "true",
+        "CAIRN_S3_URL": store_url,
+        "CAIRN_TABLES_URL": tables_url,
+        "CAIRN_ACCESS_KEY": "trino",
+        "CAIRN_SECRET_KEY": ROOT_PASSWORD,
+        "TRINO_SHARED_SECRET": "shared-by-the-test-nodes",
     }
-    server = {
-        "node.environment": "test",
-        "node.bind-ip": "127.0.0.1",
-        "node.internal-address": "127.0.0.1",
-        "http-server.http.port": str(port),
-        "http-server.log.enabled": "false",
-        "discovery.uri": f"http://127.0.0.1:{port}",
-        "plugin.dir": str(folder / "plugins"),
-        "catalog.config-dir": str(folder / "catalogs"),
-    }
-    write_properties(folder / "catalogs/cairn.properties", catalog)
-    write_properties(folder / "config.properties", server)
-    (folder / "plugins").mkdir()
-    (folder / "plugins/iceberg").symlink_to(home / "opt/trino-server/plugin/iceberg")
-
-    options = ["-Xmx2400m", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=256m"]
-    options.append("-Djdk.attach.allowAttachSelf=true")
-    program = [f"-Dconfig={folder}/config.properties", "-cp", f"{home}/opt/trino-server/lib/*", "io.trino.server.TrinoServer"]
-    trino = Trino(f"http://127.0.0.1:{port}")
-    with workspace.serve([home / "bin/java", *options, *program], {"AWS_EC2_METADATA_DISABLED": "true"}, trino.is_ready):
+    roles = ["coordinator", "worker", "worker"]
+    with ExitStack() as nodes:
+        for index, role in enumerate(roles):
+            folder, port = workspace.folder / f"trino{index}", find_port()
+            node = Trino(f"http://127.0.0.1:{port}")
+            variables.setdefault("TRINO_COORDINATOR_URL", node.url)
+            command = [*build_command(folder, plugins), f"-Dconfig={DEPLOY}/{role}.properties", "io.trino.server.TrinoServer"]
+            nodes.enter_context(Workspace(folder).serve(command, variables | {"TRINO_PORT": str(port)}, node.has_started))
+        trino = Trino(variables["TRINO_COORDINATOR_URL"])
+        if not wait_until(lambda: trino.count_nodes() == len(roles), 300):
+            raise TimeoutError("The workers did not join the coordinator.")
         yield trino
