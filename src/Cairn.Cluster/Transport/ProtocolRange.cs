@@ -70,8 +70,14 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes enforce permissions per table and the closed tables bucket. It has no new messages.</summary>
     public const byte WithTablePermissions = 18;
 
+    /// <summary>The first version whose nodes feed the inventories of buckets. It has no new messages.</summary>
+    public const byte WithInventories = 19;
+
+    /// <summary>The first version whose nodes read everything that the Iceberg catalog can store, such as nested namespaces.</summary>
+    public const byte WithFullCatalog = 19;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithTablePermissions);
+    public static ProtocolRange Current => new(1, WithFullCatalog);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)

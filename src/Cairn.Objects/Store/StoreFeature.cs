@@ -28,4 +28,7 @@ public enum StoreFeature
 
     /// <summary>Views, NOT NULL columns, and id columns that are not text.</summary>
     SqlDefinitions = ProtocolRange.WithTablePermissions,
+
+    /// <summary>The entries of the table catalog that docs/formats/versions.md lists for this version.</summary>
+    FullCatalog = ProtocolRange.WithFullCatalog,
 }

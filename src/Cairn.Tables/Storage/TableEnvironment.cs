@@ -26,6 +26,9 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>The same check for views, NOT NULL columns and IDs that are not text.</summary>
     public Func<string, CancellationToken, ValueTask<string?>> AllowSqlDefinitionsAsync { get; init; } = static (_, _) => default;
 
+    /// <summary>The same check for the entries of the catalog that need wire version 19.</summary>
+    public Func<string, CancellationToken, ValueTask<string?>> AllowFullCatalogAsync { get; init; } = static (_, _) => default;
+
     /// <summary>Reserves memory for a large body or result, and waits briefly for it.</summary>
     /// <exception cref="TableException">Unavailable: other requests have it.</exception>
     public async ValueTask<MemoryLease> ReserveAsync(long bytes, CancellationToken cancellationToken) =>

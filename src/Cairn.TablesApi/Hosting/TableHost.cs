@@ -71,10 +71,8 @@ public sealed class TableHost : IAsyncDisposable
             Jobs = parts.Store?.Jobs.All ?? new JobList(TimeProvider.System, logger),
             WriterBytes = _engine.WriterBytes,
             AllowWiderTablesAsync = (subject, token) => parts.Store?.Documents.AllowWiderSettingsAsync(subject, token) ?? default,
-            AllowSqlDefinitionsAsync = async (subject, token) =>
-                parts.Store is { } store && await store.RequireAsync(StoreFeature.SqlDefinitions, token) is { } obstacle
-                    ? $"Not every node can read {subject} yet. {obstacle}"
-                    : null,
+            AllowSqlDefinitionsAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.SqlDefinitions, subject, token),
+            AllowFullCatalogAsync = (subject, token) => RequireAsync(parts.Store, StoreFeature.FullCatalog, subject, token),
         });
         service.Events.Folded += metrics.CountFold;
         service.Events.Noted += sentence => Log.Noted(logger, sentence);
@@ -179,6 +177,12 @@ public sealed class TableHost : IAsyncDisposable
     }
 
     public static string Version => NodeCalls.Version;
+
+    private static async ValueTask<string?> RequireAsync(
+        ObjectStore? store, StoreFeature feature, string subject, CancellationToken cancellationToken) =>
+        store is not null && await store.RequireAsync(feature, cancellationToken) is { } obstacle
+            ? $"Not every node can read {subject} yet. {obstacle}"
+            : null;
 
     private static string? FindObstacle(MemoryLimit limit) => limit.Bytes >= MemoryBudget.MinBytesWithTables
         ? null
