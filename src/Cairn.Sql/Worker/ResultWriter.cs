@@ -108,15 +108,16 @@ internal sealed partial class ResultWriter
     }
 
     /// <summary>An apostrophe keeps a spreadsheet from running a text as a formula. An empty text has quotes, and null has none.</summary>
+    /// <remarks>A spreadsheet may also trim a cell, or split it at a semicolon or a tab, before it looks for a formula.</remarks>
     private static string CsvText(string text)
     {
-        if (text is ['=' or '+' or '-' or '@' or '\t' or '\r', ..]
-            && !double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _))
+        bool isFormula = text is ['+' or '-' or '@' or '\t' or '\r', ..] || text.AsSpan().TrimStart() is ['=', ..];
+        if (isFormula && !double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out _))
         {
             text = $"'{text}";
         }
 
-        return text.Length == 0 || text.AsSpan().ContainsAny(",;\"\n\r") ? SqlText.Name(text) : text;
+        return text.Length == 0 || text.AsSpan().ContainsAny(",;\t\"\n\r") ? SqlText.Name(text) : text;
     }
 
     [GeneratedRegex(@"^(JSON|VARIANT)$|^(STRUCT|MAP|UNION)\(|\]$")]
