@@ -68,7 +68,7 @@ it('packs and tags a folder, and finds its objects by tag and by name', async ()
   await page.getByText('2 objects tagged.').waitFor();
 
   await click('Search all subfolders');
-  await page.getByLabel('Search for').fill('beach');
+  await page.getByLabel('Name contains').fill('beach');
   await click('Search');
   await page.getByText('1 match in all 3 objects').waitFor();
   await page.goto(page.url().replace(/\?.*/, '?by=tag&find=year%3D2026'));

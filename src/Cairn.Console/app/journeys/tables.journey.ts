@@ -107,7 +107,8 @@ it('offers a reader nothing that would be refused, and names what is missing', a
 
   const { page, faults } = await openPage(browser);
   await signIn(page, `${address}/tables`, 'reader', 'a secret of a reader');
-  await page.getByText('admin:ReadTables').waitFor();
+  await page.getByText('s3tables:GetTableData').waitFor();
+  expect(await page.getByRole('button', { name: 'Import file' }).count()).toBe(0);
   await page.goto(`${address}/buckets`);
   await page.getByRole('searchbox', { name: 'Search buckets' }).waitFor();
   expect(await page.getByRole('button', { name: 'Create bucket' }).count()).toBe(0);

@@ -18,6 +18,7 @@ export class ApiError extends Error {
 }
 
 export type ReadError = (response: Response) => Promise<ApiError>;
+export type Transport = (url: string, init: RequestInit) => Promise<Response>;
 
 /** Called with every answer, and when there was none. */
 let answered: (isThere: boolean) => void = () => {};
@@ -35,14 +36,20 @@ export function whenSessionEnds(then: () => void): void {
  * Sends a request by the session of the page. It carries the header that only this page can send.
  * An answer that is not a success becomes an {@link ApiError}.
  */
-export async function send(method: string, url: string, init: RequestInit, readError: ReadError): Promise<Response> {
+export async function send(
+  method: string,
+  url: string,
+  init: RequestInit,
+  readError: ReadError,
+  transport: Transport = fetch,
+): Promise<Response> {
   const headers = new Headers(init.headers);
   const isReading = method === 'GET' || method === 'HEAD';
   headers.set('X-Cairn-Console', '1');
   let response: Response;
   try {
     // With no-store the browser adds a Cache-Control header, which a PUT would store with the object.
-    response = await fetch(url, { ...init, method, headers, credentials: 'same-origin', cache: isReading ? 'no-store' : 'default' });
+    response = await transport(url, { ...init, method, headers, credentials: 'same-origin', cache: isReading ? 'no-store' : 'default' });
   } catch (e) {
     if (e instanceof DOMException && e.name === 'AbortError') throw e;
     answered(false);

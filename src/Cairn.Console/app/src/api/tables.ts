@@ -1,6 +1,7 @@
 import { Base, readError } from './admin';
 import type { TablesFailure, TablesRequests as Requests, TablesResponses as Responses } from './generated';
-import { ApiError, retryAfter, send } from './request';
+import { withProgress } from './progress';
+import { ApiError, query, retryAfter, send } from './request';
 
 /** The name includes the namespace, unless that is the default one. Only `describe` returns the snapshots. */
 export type Table = Responses['GetTable']['table_info'];
@@ -8,6 +9,15 @@ export type ResultPage = Extract<Responses['QueryData'], { result_json: string }
 export type Column = ResultPage['columns'][number];
 /** An upper bound on what a statement reads. */
 export type Estimate = Extract<Responses['QueryData'], { dry_run: boolean }>;
+/** The columns and first rows that a file would give a new table. */
+export type Preview = { columns: Column[]; rows: (string | null)[][]; warnings: string[]; records_count: number };
+/** The query parameters of a load. The server detects whatever they omit. */
+export type ImportOptions = Record<string, string | undefined>;
+
+export interface Transfer {
+  signal: AbortSignal;
+  onProgress: (share: number) => void;
+}
 
 export class TableError extends ApiError {
   constructor(
@@ -34,6 +44,14 @@ function call(path: string, body: Requests['QueryData'] | null, signal: AbortSig
 const json = async <R>(path: string, body: Requests['QueryData'] | null, signal: AbortSignal) =>
   (await (await call(path, body, signal)).json()) as R;
 
+function upload<R>(route: string) {
+  return async (table: string, file: File, options: ImportOptions, { signal, onProgress }: Transfer) => {
+    const url = `${Base}tables/tables/${encodeURIComponent(table)}/${route}${query(options)}`;
+    const init = { signal, body: file, headers: { 'Content-Type': 'application/octet-stream' } };
+    return (await (await send('POST', url, init, readEither, withProgress(onProgress))).json()) as R;
+  };
+}
+
 const PageRows = 500;
 
 /** The API of tables. Aborting a request stops its statement. */
@@ -43,7 +61,9 @@ export const tables = {
     (await json<Responses['GetTable']>(`tables/${encodeURIComponent(name)}`, null, signal)).table_info,
   nodes: async (signal: AbortSignal) => (await json<Responses['GetStatus']>('status', null, signal)).nodes,
   estimate: (sql: string, signal: AbortSignal) => json<Estimate>('query', { sql, dry_run: true }, signal),
-  page: (from: { sql: string } | { cursor: string }, signal: AbortSignal) =>
-    json<ResultPage>('query', { ...from, limit: PageRows }, signal),
-  file: async (sql: string, format: 'csv' | 'parquet', signal: AbortSignal) => (await call('query', { sql, format }, signal)).blob(),
+  page: (from: { sql: string; limit?: number } | { cursor: string }, signal: AbortSignal) =>
+    json<ResultPage>('query', { limit: PageRows, ...from }, signal),
+  file: (sql: string, format: 'csv' | 'jsonl' | 'parquet', signal: AbortSignal) => call('query', { sql, format }, signal),
+  preview: upload<Preview>('preview'),
+  load: upload<Responses['LoadFile']>('load'),
 };

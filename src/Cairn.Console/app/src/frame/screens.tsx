@@ -52,7 +52,8 @@ export const screens: Screen[] = [
     isMore: true,
     group: 'Data',
     icon: <IconTable size={20} stroke={1.6} />,
-    needs: ['admin:ReadTables'],
+    // A query of objects needs only S3 permissions.
+    needs: [],
     view: load(() => import('../screens/tables')),
   },
   {

@@ -1,5 +1,6 @@
+import { Fragment } from 'react';
 import { IconBan, IconCheck } from './icons';
-import { joined, type Sentence } from './sentences';
+import type { Sentence } from './sentences';
 import css from './Access.module.css';
 
 /** `onPoint` tells whose lines to mark; null: none. */
@@ -12,9 +13,13 @@ export function Sentences({ sentences, onPoint }: { sentences: Sentence[]; onPoi
             {s.isAllowed ? <IconCheck size={16} /> : <IconBan size={16} />}
           </span>
           <p className="name-long">
-            May {s.isAllowed ? '' : 'never '}
-            <strong>{joined(s.verbs, s.isAllowed ? 'and' : 'or')}</strong> {s.what}
-            {s.only && <span className="second">, {s.only}</span>}.
+            {s.verbs.map(verbs => (
+              <Fragment key={verbs}>
+                May {s.isAllowed ? '' : 'never '}
+                <strong>{verbs}</strong> {s.what}
+                {s.only && <span className="second">, {s.only}</span>}.{' '}
+              </Fragment>
+            ))}
           </p>
           <span className="note">{i + 1}</span>
         </li>

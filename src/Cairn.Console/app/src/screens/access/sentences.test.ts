@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { joined, linesOf, read } from './sentences';
+import { linesOf, read } from './sentences';
+import { folderPolicy } from './templates';
 
 const text = JSON.stringify(
   {
@@ -24,12 +25,23 @@ const text = JSON.stringify(
   2,
 );
 
+const summarize = (policy: string) =>
+  read(policy).flatMap(s => s.verbs.map(verbs => `${s.isAllowed ? 'May' : 'May never'} ${verbs} ${s.what}${s.only && `, ${s.only}`}.`));
+
+test('a verb with its own object does not share a sentence with plain verbs', () => {
+  expect(summarize(JSON.stringify(folderPolicy('photos', 'ridge/', true))).slice(1)).toEqual([
+    'May read, write and delete photos/ridge/.',
+    'May abort multipart uploads to photos/ridge/.',
+  ]);
+});
+
+test('the exceptions of NotAction stay in one sentence', () => {
+  const Statement = { Effect: 'Allow', NotAction: ['s3:DeleteObject', 's3:DeleteObjectVersion'], Resource: 'arn:aws:s3:::a/b/*' };
+  expect(summarize(JSON.stringify({ Statement }))).toEqual(['May do everything except delete versions of and delete a/b/.']);
+});
+
 test('statements are sentences', () => {
-  const said = read(text).map(
-    s =>
-      `${s.isAllowed ? 'May' : 'May never'} ${joined(s.verbs, s.isAllowed ? 'and' : 'or')} ${s.what}${s.only && `, ${s.only}`}.`,
-  );
-  expect(said).toEqual([
+  expect(summarize(text)).toEqual([
     'May list the bucket photos, only under ridge/.',
     'May never write or delete photos/ridge/raw/.',
     'May read everything in exports, only from 10.20.0.0/16.',

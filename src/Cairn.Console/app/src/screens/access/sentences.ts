@@ -1,7 +1,7 @@
 /** What a statement of a policy says, in words. It describes; whether a request is allowed only the server judges. */
 export interface Sentence {
   isAllowed: boolean;
-  /** Words for actions: "read", "write". */
+  /** The words for the actions, such as "read and write". Each item gets a sentence of its own. */
   verbs: string[];
   /** What they may be done to. */
   what: string;
@@ -69,20 +69,34 @@ export function read(text: string): Sentence[] {
     policy?.Statement === undefined ? [] : Array.isArray(policy.Statement) ? policy.Statement : [policy.Statement];
   const lines = linesOf(text);
   return statements.map((s, i) => {
-    const isNot = s.NotAction !== undefined;
-    const verbs = list(isNot ? s.NotAction : s.Action).map(a => Verbs[a] ?? a);
     const resources = list(s.NotResource ?? s.Resource).map(resource);
     const named = resources.length > 4 ? [...resources.slice(0, 3), `${resources.length - 3} more`] : resources;
     const isAdmin = list(s.Action).length > 0 && list(s.Action).every(a => /^(admin|kms):/.test(a));
     const what = isAdmin ? 'the store' : named.length === 0 ? 'it' : joined(named, 'and');
     return {
       isAllowed: s.Effect === 'Allow',
-      verbs: isNot ? [`do everything except ${joined(verbs, 'and')}`] : verbs,
+      verbs: verbsOf(s),
       what: s.NotResource === undefined ? what : `everything except ${what}`,
       only: conditions(s.Condition),
       lines: lines[i] ?? [1, 1],
     };
   });
+}
+
+/**
+ * A verb with an object of its own goes into a second sentence. Otherwise "read and abort multipart uploads to photos" would seem to
+ * allow reading only the uploads.
+ */
+function verbsOf(statement: Statement): string[] {
+  const verbs = [...new Set(list(statement.NotAction ?? statement.Action).map(action => Verbs[action] ?? action))];
+  const hasObject = (verb: string) => / (of|to|on|in|about)$/.test(verb);
+  const groups = [verbs.filter(verb => !hasObject(verb)), verbs.filter(hasObject)].filter(group => group.length > 0);
+  if (statement.NotAction !== undefined) {
+    // The exceptions must stay in one sentence. There, the plain verbs come last, next to their object.
+    return [`do everything except ${joined(groups.reverse().flat(), 'and')}`];
+  }
+
+  return groups.map(group => joined(group, statement.Effect === 'Allow' ? 'and' : 'or'));
 }
 
 function resource(arn: string): string {

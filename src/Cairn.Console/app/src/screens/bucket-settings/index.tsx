@@ -13,6 +13,7 @@ import { BucketTags } from './BucketTags';
 import { Cors } from './Cors';
 import { Encryption, useEncryption } from './Encryption';
 import { Events } from './Events';
+import { Inventory, useInventory } from './Inventory';
 import { Lifecycle } from './Lifecycle';
 import { Locks, useLocks } from './Locks';
 import { useEventRules } from './notification';
@@ -37,6 +38,7 @@ export default function BucketSettings({ bucket }: { bucket: string }) {
   const isPublic = useIsPublic(bucket);
   const report = useBucketReports(bucket).data?.byName.get(bucket);
   const events = useEventRules(bucket).data;
+  const inventory = useInventory(bucket).data;
 
   const sections: { id: string; title: string; about: string; now?: ReactNode; content: ReactNode }[] = [
     {
@@ -87,6 +89,13 @@ export default function BucketSettings({ bucket }: { bucket: string }) {
       about: 'Notify a webhook when objects are created or deleted.',
       now: events && (events.length || 'none'),
       content: <Events bucket={bucket} />,
+    },
+    {
+      id: 'inventory',
+      title: 'Inventory',
+      about: 'List the objects and their changes in tables, for SQL and fast search.',
+      now: inventory === null ? 'off' : inventory && 'on',
+      content: <Inventory bucket={bucket} />,
     },
     { id: 'tags', title: 'Tags', about: 'Key-value pairs for applications and billing.', content: <BucketTags bucket={bucket} /> },
     {

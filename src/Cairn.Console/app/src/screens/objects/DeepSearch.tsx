@@ -1,104 +1,123 @@
-import { useEffect, useState } from 'react';
-import { counted } from '../../format';
+import { useEffect, useState, type ChangeEvent } from 'react';
+import { bytes, counted, time } from '../../format';
 import { Failure } from '../../parts/Answers';
 import { Button, Link } from '../../parts/Button';
-import { Segments, TextField } from '../../parts/Field';
+import { Buttons } from '../../parts/Dialog';
+import { TextField } from '../../parts/Field';
 import { SidePanel } from '../../parts/Panel';
-import { objectsPath, useValues } from '../../routes';
-import { objectsOf } from './selection';
-import { readTags } from './Tags';
+import { bucketSettingsPath, objectsPath, useValues } from '../../routes';
+import { launch } from '../tables/launch';
+import { FilterFields, isBlank, readFilter, type Filter } from './filter';
+import { search, type Found, type Search } from './search';
 import css from './Objects.module.css';
 
-const MostHits = 500;
+const Idle = { found: null as Found | null, error: null as unknown, stop: null as AbortController | null };
 
-type Kind = 'name' | 'tag';
-
-/** Reads through everything below a prefix, and tells its hits as they come. A tag is "name" or "name=value". */
-function useSearch(bucket: string, prefix: string, kind: Kind, text: string, round: number) {
-  const [state, set] = useState({ hits: [] as string[], seen: 0, isWhole: false, error: null as unknown, stop: null as AbortController | null });
+/** Runs the search, and again whenever `round` changes. `stop` is null unless it is running. */
+function useSearch(request: Search, round: number) {
+  const [state, set] = useState(Idle);
   useEffect(() => {
-    if (text === '') return;
+    if (isBlank(request.filter)) return set(Idle);
     const stop = new AbortController();
-    const hits: string[] = [];
-    let seen = 0;
-    const tell = (end = {}) => set(old => (old.stop === stop ? { ...old, hits: [...hits], seen, ...end } : old));
-    const hasTag = async (key: string) => {
-      const tags = await readTags(bucket, key, null, stop.signal).catch(e => (e.code === 'NoSuchKey' ? [] : Promise.reject(e)));
-      tell();
-      return tags.some(([name, value]) => text === name || text === `${name}=${value}`);
-    };
-    const search = async () => {
-      for await (const part of objectsOf({ bucket, prefix, begins: '', hasDeleted: false }, { isAll: true, keys: new Set() }, stop.signal)) {
-        for (const { key } of part) {
-          if (hits.length === MostHits) return false;
-          if (kind === 'tag' ? await hasTag(key) : key.slice(prefix.length).toLowerCase().includes(text.toLowerCase())) hits.push(key);
-          seen++;
-        }
-
-        tell();
-      }
-
-      return true;
+    const update = (change: Partial<typeof Idle>) => set(old => (old.stop === stop ? { ...old, ...change } : old));
+    const run = async () => {
+      for await (const found of search(request, stop.signal)) update({ found });
     };
 
-    set({ hits: [], seen, isWhole: false, error: null, stop });
-    search().then(
-      isWhole => tell({ isWhole, stop: null }),
-      error => tell({ error: stop.signal.aborted ? null : error, stop: null }),
+    set({ ...Idle, stop });
+    run().then(
+      () => update({ stop: null }),
+      error => update({ error: stop.signal.aborted ? null : error, stop: null }),
     );
     return () => stop.abort();
-  }, [bucket, prefix, kind, text, round]);
+  }, [JSON.stringify(request), round]);
   return state;
+}
+
+/** The changes to the URL for a filter. The panel is open while the URL has `find`, and null closes it. */
+function valuesOf(filter: Filter | null): Record<string, string | null> {
+  return { ...Object.fromEntries(FilterFields.map(name => [name, filter?.[name] || null])), find: filter?.find ?? null, by: null };
 }
 
 export function DeepSearch({ bucket, prefix }: { bucket: string; prefix: string }) {
   const [values, change] = useValues();
-  const [text, kind] = [values.get('find') ?? '', values.get('by') === 'tag' ? 'tag' : 'name'] as const;
-  const [draft, setDraft] = useState(text);
+  const filter = readFilter(values);
+  const [draft, setDraft] = useState(filter);
+  useEffect(() => setDraft(filter), [JSON.stringify(filter)]);
   const [round, setRound] = useState(0);
-  const { hits, seen, isWhole, error, stop } = useSearch(bucket, prefix, kind, text, round);
+  const { found, error, stop } = useSearch({ bucket, prefix, filter }, round);
+  const field = (name: keyof Filter) => ({
+    value: draft[name],
+    onChange: (e: ChangeEvent<HTMLInputElement>) => setDraft({ ...draft, [name]: e.target.value }),
+  });
   return (
-    <SidePanel title="Search all subfolders" onClose={() => change({ find: null, by: null })}>
+    <SidePanel title="Search all subfolders" onClose={() => change(valuesOf(null))}>
       <form
         className={css.form}
         onSubmit={e => {
           e.preventDefault();
-          change({ find: draft });
+          change(valuesOf(draft));
           setRound(round + 1);
         }}>
-        <Segments<Kind>
-          label="Search by"
-          value={kind}
-          options={[
-            { value: 'name', text: 'Name contains' },
-            { value: 'tag', text: 'Has tag' },
-          ]}
-          onChange={by => change({ by, find: '' })}
-        />
-        <TextField
-          label="Search for"
-          hint={kind === 'tag' && 'Enter a tag key, or key=value. This sends one request per object, so it is slow in large folders.'}
-          required
-          autoFocus
-          value={draft}
-          onChange={e => setDraft(e.target.value)}
-        />
-        <Button type="submit">Search</Button>
+        <TextField label="Name contains" autoFocus {...field('find')} />
+        <div className={css.pairs}>
+          <TextField label="File extension" placeholder="such as pdf" {...field('extension')} />
+          <TextField label="Has tag" placeholder="key or key=value" {...field('tag')} />
+          <TextField label="Larger than (MB)" type="number" min={0} step="any" {...field('over')} />
+          <TextField label="Smaller than (MB)" type="number" min={0} step="any" {...field('under')} />
+          <TextField label="Modified from" type="date" {...field('since')} />
+          <TextField label="Modified through" type="date" {...field('until')} />
+        </div>
+        <Buttons>
+          <Button type="submit" disabled={isBlank(draft)}>
+            Search
+          </Button>
+          {stop !== null && <Button onClick={() => stop.abort()}>Stop</Button>}
+          {found?.source === 'inventory' && <Button onClick={() => launch(found.sql)}>Open as SQL</Button>}
+        </Buttons>
       </form>
-      {stop !== null && <Button onClick={() => stop.abort()}>Stop</Button>}
       {error !== null && <Failure error={error} />}
-      {text !== '' && (
-        <>
-          <p role="status" aria-busy={stop !== null}>
-            {counted(hits.length, 'match', 'matches')} in {isWhole ? 'all' : 'the first'} {counted(seen, 'object')}
+      <div role="status" aria-busy={stop !== null}>
+        {found === null ? stop !== null && 'Searching…' : <Summary bucket={bucket} found={found} />}
+      </div>
+      {found?.hits.map(({ key, size, changed }) => (
+        <div key={key}>
+          <Link className="name-long" to={objectsPath(bucket, key.slice(0, key.lastIndexOf('/') + 1), { key })}>
+            {key.slice(prefix.length) || key}
+          </Link>
+          <p className="note">
+            {bytes(size)}, {time(changed)}
           </p>
-          {hits.map(key => (
-            <Link key={key} className="name-long" to={objectsPath(bucket, key.slice(0, key.lastIndexOf('/') + 1), { key })}>
-              {key.slice(prefix.length)}
-            </Link>
-          ))}
-        </>
-      )}
+        </div>
+      ))}
     </SidePanel>
+  );
+}
+
+function Summary({ bucket, found }: { bucket: string; found: Found }) {
+  const matches = counted(found.hits.length, 'match', 'matches');
+  if (found.source === 'inventory') {
+    return (
+      <>
+        <p>{found.isWhole ? matches : `The first ${matches}`} in the inventory</p>
+        <p className="note">The inventory may lack the latest changes, and omits tags that you may not read.</p>
+      </>
+    );
+  }
+
+  return (
+    <>
+      <p>
+        {matches} in {found.isWhole ? 'all' : 'the first'} {counted(found.seen, 'object')}
+      </p>
+      {found.inventoryProblem === null ? (
+        <p className="note">
+          An <Link to={`${bucketSettingsPath(bucket)}?part=inventory`}>inventory</Link> speeds up searches in large buckets,
+          especially by tag.
+        </p>
+      ) : (
+        <p className="note name-long">This search does not use the inventory. {found.inventoryProblem}</p>
+      )}
+    </>
   );
 }

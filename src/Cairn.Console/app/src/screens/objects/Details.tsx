@@ -2,13 +2,15 @@ import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { s3 } from '../../api/s3';
 import { bytes } from '../../format';
-import { IconDownload, IconShare3, IconTrash } from '../../icons';
+import { IconDownload, IconShare3, IconTable, IconTrash } from '../../icons';
 import { Failure, Loading } from '../../parts/Answers';
 import { Button, IconButton } from '../../parts/Button';
 import { SidePanel } from '../../parts/Panel';
+import { launch } from '../tables/launch';
 import { download, downloadPath, nameOf } from './download';
 import { Metadata } from './Metadata';
 import { Preview } from './Preview';
+import { statementFor } from './query';
 import { Tags } from './Tags';
 import { useVersions, Versions } from './Versions';
 import css from './Details.module.css';
@@ -44,6 +46,8 @@ export function Details({
     enabled: isThere,
     queryFn: async ({ signal }) => (await s3('HEAD', bucket, objectKey, { versionId: version }, { signal })).headers,
   });
+  // SQL reads only the current version.
+  const statement = shown?.isLatest ? statementFor(bucket, objectKey, about.data?.get('Content-Type') ?? '') : null;
 
   return (
     <SidePanel
@@ -64,6 +68,11 @@ export function Details({
             }}>
             Download
           </Button>
+          {statement !== null && (
+            <Button icon={<IconTable size={18} />} onClick={() => launch(statement)}>
+              Query
+            </Button>
+          )}
           <Button icon={<IconShare3 size={18} />} onClick={onShare}>
             Share
           </Button>

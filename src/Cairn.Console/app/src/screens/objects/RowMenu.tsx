@@ -1,7 +1,9 @@
 import { useImperativeHandle, useRef, useState, type Ref } from 'react';
-import { IconDownload, IconShare3, IconTrash } from '../../icons';
+import { IconDownload, IconShare3, IconTable, IconTrash } from '../../icons';
+import { launch } from '../tables/launch';
 import type { Row } from './listing';
 import { download } from './download';
+import { statementFor } from './query';
 import css from '../../parts/Menu.module.css';
 
 export interface MenuHandle {
@@ -30,7 +32,7 @@ export function RowMenu({
         setRow(next);
         const { right, bottom, top } = button.getBoundingClientRect();
         const { style } = list.current!;
-        const isBelow = bottom + 150 < innerHeight;
+        const isBelow = bottom + 190 < innerHeight;
         style.right = `${Math.max(8, document.documentElement.clientWidth - right)}px`;
         style.top = isBelow ? `${bottom}px` : 'auto';
         style.bottom = isBelow ? 'auto' : `${innerHeight - top}px`;
@@ -39,6 +41,7 @@ export function RowMenu({
     [],
   );
 
+  const statement = row && statementFor(bucket, row.key);
   const item = (deed: (row: Row) => void) => () => {
     list.current!.hidePopover();
     deed(row!);
@@ -67,6 +70,12 @@ export function RowMenu({
             <IconDownload size={18} />
             Download
           </button>
+          {statement !== null && (
+            <button type="button" role="menuitem" onClick={item(() => launch(statement))}>
+              <IconTable size={18} />
+              Query
+            </button>
+          )}
           <button type="button" role="menuitem" onClick={item(r => onShare(r.key))}>
             <IconShare3 size={18} />
             Share

@@ -1,11 +1,12 @@
 import { useQueryClient } from '@tanstack/react-query';
-import { useCallback, useEffect, useMemo, useRef, useState, type DragEvent, type KeyboardEvent } from 'react';
+import { useCallback, useEffect, useMemo, useRef, useState, type KeyboardEvent } from 'react';
 import { count } from '../../format';
 import { useKeys } from '../../frame/keys';
 import { Page } from '../../frame/Page';
 import { useMayAt } from '../../frame/session';
 import { Empty, Failure, Loading } from '../../parts/Answers';
 import { Button, Link } from '../../parts/Button';
+import { DropHint, useDrop } from '../../parts/Drop';
 import { toast } from '../../parts/toasts';
 import { VirtualGrid } from '../../parts/VirtualGrid';
 import { navigate, Phone, useMedia, usePath, useValues } from '../../routes';
@@ -146,9 +147,12 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
     [listing, rows, isWhole, error],
   );
 
-  const drop = useDrop(picked =>
+  const drop = useDrop(dropped =>
     may('s3:PutObject')
-      ? uploads.add(bucket, prefix, picked)
+      ? droppedOf(dropped).then(
+          picked => uploads.add(bucket, prefix, picked),
+          (e: Error) => toast(`The folder could not be read: ${e.message}`, { isBad: true }),
+        )
       : toast('Uploading here requires the permission s3:PutObject.', { isBad: true }),
   );
   const hasRail = !isPhone && shownOrder === undefined && begins === '' && (after !== '' || !isWhole || rows.length > Ahead);
@@ -251,12 +255,12 @@ export default function Objects({ bucket, prefix }: { bucket: string; prefix: st
         </div>
         <UploadPanel />
         {drop.isOver && may('s3:PutObject') && (
-          <div className={css.drop}>
+          <DropHint>
             Drop to upload into{' '}
             <strong className="name">
               {bucket}/{prefix}
             </strong>
-          </div>
+          </DropHint>
         )}
       </div>
       <RowMenu
@@ -293,31 +297,4 @@ function Nothing({ question }: { question: Question }) {
       {may('s3:PutObject') ? 'Drop files or folders here, or use Upload above.' : 'Uploading here requires the permission s3:PutObject.'}
     </Empty>
   );
-}
-
-/** Takes files that are dragged from outside of the browser. */
-function useDrop(onDrop: (picked: Awaited<ReturnType<typeof droppedOf>>) => void) {
-  const [isOver, setOver] = useState(false);
-  const hasFiles = (e: DragEvent) => e.dataTransfer.types.includes('Files');
-  return {
-    isOver,
-    handlers: {
-      onDragOver: (e: DragEvent) => {
-        if (!hasFiles(e)) return;
-        e.preventDefault();
-        setOver(true);
-      },
-      onDragLeave: (e: DragEvent) => {
-        if (!e.currentTarget.contains(e.relatedTarget as Node | null)) setOver(false);
-      },
-      onDrop: (e: DragEvent) => {
-        if (!hasFiles(e)) return;
-        e.preventDefault();
-        setOver(false);
-        droppedOf(e.dataTransfer).then(onDrop, (x: Error) =>
-          toast(`The folder could not be read: ${x.message}`, { isBad: true }),
-        );
-      },
-    },
-  };
 }

@@ -15,7 +15,7 @@ import { tags } from '@lezer/highlight';
 import { useEffect, useImperativeHandle, useRef, type Ref } from 'react';
 import { flushSync } from 'react-dom';
 import type { Table } from '../../api/tables';
-import { mentionsOf, quoted } from './statement';
+import { mentionsOf, partsOf, quoted } from './statement';
 import css from './Tables.module.css';
 
 /** Fewer words than PostgreSQL has, which would colour names such as "name" and "month". */
@@ -72,7 +72,9 @@ const fromScreen = Annotation.define<true>();
 function completionOf(tables: Table[]): Extension {
   const columnsOf = (table: Table) =>
     table.columns.map((c): Completion => ({ label: c.name, apply: quoted(c.name), detail: c.type, boost: 1 }));
-  const schema: SQLNamespace = Object.fromEntries(tables.map(t => [t.name, columnsOf(t)]));
+  // CodeMirror splits a name at each period that is not escaped.
+  const pathOf = (table: Table) => partsOf(table.name).map(part => part.replaceAll('.', '\\.')).join('.');
+  const schema: SQLNamespace = Object.fromEntries(tables.map(t => [pathOf(t), columnsOf(t)]));
   return autocompletion({
     icons: false,
     // Enter after a whole word makes a new line.
@@ -84,7 +86,7 @@ function completionOf(tables: Table[]): Extension {
         const word = context.matchBefore(/[\p{L}\d_.'"]*/u)!;
         const line = context.state.sliceDoc(context.state.doc.lineAt(context.pos).from, word.from);
         if (/[.'"]|^\d/.test(word.text) || (word.text === '' && !context.explicit) || /--|\b(from|join)\s+$/i.test(line)) return null;
-        const named = mentionsOf(context.state.doc.toString(), Object.keys(schema)).map(m => m.table);
+        const named = mentionsOf(context.state.doc.toString(), tables.map(t => t.name)).map(m => m.table);
         return { from: word.from, options: tables.filter(t => named.length === 0 || named.includes(t.name)).flatMap(columnsOf) };
       },
     ],

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'react';
-import { tables, TableError, type Estimate } from '../../api/tables';
+import { TableError, type Estimate } from '../../api/tables';
 import { bytes, counted } from '../../format';
 import { IconDownload } from '../../icons';
 import { Empty, Failure, Loading } from '../../parts/Answers';
@@ -10,6 +10,7 @@ import { toast } from '../../parts/toasts';
 import { useValues } from '../../routes';
 import { saveBlob } from '../objects/download';
 import { Chart } from './Chart';
+import { exportRows, type Format } from './export';
 import { Rows } from './Rows';
 import { axesOf, MostPoints } from './series';
 import { isChange } from './statement';
@@ -102,11 +103,11 @@ function Download({ sql }: { sql: string }) {
   const [isBusy, setBusy] = useState(false);
   const request = useRef(new AbortController());
   useEffect(() => () => request.current.abort(), []);
-  const save = async (format: 'csv' | 'parquet') => {
+  const save = async (format: Format) => {
     const { signal } = (request.current = new AbortController());
     setBusy(true);
     try {
-      saveBlob(await tables.file(sql, format, signal), `rows.${format}`);
+      saveBlob(await exportRows(sql, format, signal), `rows.${format}`);
     } catch (e) {
       if (!signal.aborted) toast(`The download failed: ${(e as Error).message}`, { isBad: true });
     }
@@ -122,6 +123,7 @@ function Download({ sql }: { sql: string }) {
       className={buttons.button!}
       items={[
         { text: 'All rows as CSV', onDo: () => void save('csv') },
+        { text: 'All rows as JSON', onDo: () => void save('json') },
         { text: 'All rows as Parquet', onDo: () => void save('parquet') },
       ]}>
       <IconDownload size={18} />

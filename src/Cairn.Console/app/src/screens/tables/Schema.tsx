@@ -1,10 +1,10 @@
-import { useRef, useState } from 'react';
+import { useRef, useState, type ReactNode } from 'react';
 import type { Table } from '../../api/tables';
 import { about, counted } from '../../format';
 import { useKeys } from '../../frame/keys';
 import { IconChevronDown, IconChevronRight, IconSearch, IconTable } from '../../icons';
 import { TextField } from '../../parts/Field';
-import { quoted } from './statement';
+import { partsOf, quoted } from './statement';
 import css from './Tables.module.css';
 
 /** The search finds the others. */
@@ -14,13 +14,15 @@ interface Props {
   tables: Table[];
   /** Open until the user says otherwise. */
   inUse: string | undefined;
+  /** Shown above the list. */
+  action: ReactNode;
   onInsert: (text: string) => void;
   onShow: (table: string) => void;
 }
 
-const spaceOf = (table: Table) => (table.name.includes('.') ? table.name.split('.')[0]! : '');
+const spaceOf = (table: Table) => partsOf(table.name).at(-2) ?? '';
 
-export function Schema({ tables, inUse, onInsert, onShow }: Props) {
+export function Schema({ tables, inUse, action, onInsert, onShow }: Props) {
   const [search, setSearch] = useState('');
   const [chosen, choose] = useState(new Map<string, boolean>());
   const field = useRef<HTMLInputElement>(null);
@@ -65,6 +67,7 @@ export function Schema({ tables, inUse, onInsert, onShow }: Props) {
 
   return (
     <section className={css.schema} aria-label="Tables and their columns">
+      {action}
       <TextField
         ref={field}
         label="Search tables and columns"
@@ -84,7 +87,7 @@ export function Schema({ tables, inUse, onInsert, onShow }: Props) {
           <ul>{shown.filter(t => spaceOf(t) === space).map(item)}</ul>
         </div>
       ))}
-      {found.length === 0 && (
+      {found.length === 0 && search !== '' && (
         <p className="note name-long">
           No table or column has “<bdi>{search}</bdi>” in its name.
         </p>

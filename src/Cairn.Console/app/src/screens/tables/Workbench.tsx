@@ -9,10 +9,13 @@ import { Ask } from '../../parts/Dialog';
 import { Menu } from '../../parts/Menu';
 import { useValues } from '../../routes';
 import { Editor, type EditorHandle } from './Editor';
+import { takeLaunched } from './launch';
 import { Moment } from './Moment';
+import { NoTables } from './NoTables';
 import { Result } from './Result';
 import { Schema } from './Schema';
 import { firstRowsOf, isChange, isEmpty, mentionsOf, placeOf, verbOf, withMoment } from './statement';
+import { useImport } from './useImport';
 import { useKept } from './useKept';
 import { useRun } from './useRun';
 import buttons from '../../parts/Button.module.css';
@@ -67,8 +70,18 @@ export function Workbench({ tables }: { tables: Table[] }) {
     recent.add(text);
     void begin(text).then(() => client.invalidateQueries({ queryKey: ['tables'] }));
   };
+  const show = (table: string) => {
+    setSql(firstRowsOf(table));
+    start(firstRowsOf(table));
+  };
+  const fileImport = useImport(tables, show);
+  useEffect(() => {
+    // The timer skips the trial mount of React's strict mode, whose cleanup would cancel the statement.
+    const timer = setTimeout(() => takeLaunched() === sql && start(sql));
+    return () => clearTimeout(timer);
+  }, []);
   const onRun = () => {
-    if (isRunning || isEmpty(sql)) return;
+    if (isRunning || fileImport.isOpen || isEmpty(sql)) return;
     if (isChange(sql)) ask(true);
     else start(sql);
   };
@@ -79,15 +92,13 @@ export function Workbench({ tables }: { tables: Table[] }) {
   const isSaved = saved.all.includes(sql);
   const kept = [...new Set([...saved.all, ...recent.all])];
   return (
-    <div className={css.screen}>
+    <div className={css.screen} {...fileImport.handlers}>
       <Schema
         tables={tables}
         inUse={mentions[0]?.table}
+        action={fileImport.button}
         onInsert={text => editor.current!.insert(text)}
-        onShow={table => {
-          setSql(firstRowsOf(table));
-          start(firstRowsOf(table));
-        }}
+        onShow={show}
       />
       <div className={css.work}>
         <div className={css.bar}>
@@ -126,13 +137,18 @@ export function Workbench({ tables }: { tables: Table[] }) {
           </Button>
         </div>
         <Editor text={sql} tables={tables} mistake={run?.sql === sql ? place : null} onChange={setSql} handle={editor} />
-        <Result
-          run={run}
-          estimate={client.getQueryData<Estimate>(['estimate', run?.sql])}
-          line={place && run!.sql.slice(0, place.from).split('\n').length}
-          onMore={more}
-        />
+        {run === null && tables.length === 0 ? (
+          <NoTables />
+        ) : (
+          <Result
+            run={run}
+            estimate={client.getQueryData<Estimate>(['estimate', run?.sql])}
+            line={place && run!.sql.slice(0, place.from).split('\n').length}
+            onMore={more}
+          />
+        )}
       </div>
+      {fileImport.overlay}
       {isAsking && (
         <Ask title={`${deed}?`} deed={deed} stay="Cancel" onDo={async () => start(sql)} onClose={() => ask(false)}>
           {isUpdate && `This statement updates or deletes ${estimate ? `up to ${counted(estimate.rows, 'row')}` : 'rows'}. `}

@@ -91,4 +91,7 @@ const Reserved = new Set([
 export const quoted = (name: string) =>
   /^[a-z_]\w*$/i.test(name) && !Reserved.has(name.toLowerCase()) ? name : `"${name.replaceAll('"', '""')}"`;
 
-export const firstRowsOf = (table: string) => `SELECT *\nFROM ${table.split('.').map(quoted).join('.')}\nLIMIT 100`;
+/** Splits a name into its namespace, if any, and its table. A nested namespace contains periods itself. */
+export const partsOf = (table: string) => table.split(/\.(?=[^.]*$)/);
+
+export const firstRowsOf = (table: string) => `SELECT *\nFROM ${partsOf(table).map(quoted).join('.')}\nLIMIT 100`;

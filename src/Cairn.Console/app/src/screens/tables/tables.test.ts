@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { readRows, writerOf } from './rows';
 import { drawingOf, ticksOf } from './series';
-import { isChange, mentionsOf, placeOf, quoted, withMoment } from './statement';
+import { firstRowsOf, isChange, mentionsOf, placeOf, quoted, withMoment } from './statement';
 
 it('keeps every digit, the order of columns, and nested values as text', () => {
   const json = '[{"b":9007199254740993,"1":"a\\",:}","c":{"d":[1.10,18446744073709551615]},"__proto__":null},{"b":"null"}]';
@@ -39,6 +39,11 @@ it.each([
 ])('finds the mistake in %j', (sql, message, position, word) => {
   const { from, to } = placeOf(sql, message, position)!;
   expect(sql.slice(from, to)).toBe(word);
+});
+
+it('quotes a nested namespace as one name, and finds its table again', () => {
+  expect(firstRowsOf('a.b.t')).toContain('FROM "a.b".t');
+  expect(mentionsOf(firstRowsOf('a.b.t'), ['a.b.t'])).toHaveLength(1);
 });
 
 it('says when a chart adds up, and when it is a sample', () => {

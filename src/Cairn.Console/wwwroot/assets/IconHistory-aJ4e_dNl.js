@@ -1,1 +1,0 @@
-import{a8 as o}from"./index-D1XS2amC.js";const n=[["path",{d:"M6 9l6 6l6 -6",key:"svg-0"}]],s=o("outline","chevron-down","ChevronDown",n);const t=[["path",{d:"M12 8l0 4l2 2",key:"svg-0"}],["path",{d:"M3.05 11a9 9 0 1 1 .5 4m-.5 5v-5h5",key:"svg-1"}]],a=o("outline","history","History",t);export{s as I,a};
