@@ -8,6 +8,8 @@ namespace Cairn.Import;
 /// <summary>What a user says about a file. Whatever is null is found out from the file, or asked for if that leaves a doubt.</summary>
 public sealed record ImportOptions
 {
+    internal const string UtcNote = "Timestamps without a time zone were read as UTC; to use another zone, set the option time_zone.";
+
     static ImportOptions() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
 
     public Encoding? Encoding { get; init; }
@@ -74,12 +76,14 @@ public sealed record ImportOptions
     /// <summary>Refuses a file that lacks a column which the user has named.</summary>
     internal void RequireColumns(IReadOnlyCollection<string> present)
     {
-        if (new[] { IdColumn, TimestampColumn }.Except(["id", "timestamp", "none"]).Concat(Types.Keys).Except(present)
-            .FirstOrDefault() is { } missing)
+        if (FindMissingColumn(present) is { } missing)
         {
             throw TableException.Invalid($"The file has no column {missing}. Its columns are {string.Join(", ", present.Take(50))}.");
         }
     }
+
+    internal string? FindMissingColumn(IEnumerable<string> present) =>
+        new[] { IdColumn, TimestampColumn }.Except(["id", "timestamp", "none"]).Concat(Types.Keys).Except(present).FirstOrDefault();
 
     internal string? FindType(string column) => Types.GetValueOrDefault(column) ?? TableTypes.GetValueOrDefault(column);
 

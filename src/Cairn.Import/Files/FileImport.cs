@@ -4,7 +4,6 @@ using Cairn.Import.Text;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
-using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Service;
 using Cairn.Tables.Writing;
@@ -18,51 +17,57 @@ namespace Cairn.Import.Files;
 /// </remarks>
 public sealed class FileImport(TableService tables, ISqlEngine engine)
 {
+    private const int BufferBytes = 64 << 10;
+    private const int NamedMisfits = 3;
+
     /// <summary>Whether the rest of a file with this start can be read as it arrives: JSON in UTF-8 needs only one pass.</summary>
     /// <remarks>A load into a table with unique ids fails if anybody commits meanwhile, so it must not wait for a network.</remarks>
     public async Task<bool> CanStreamAsync(string table, Stream start, ImportOptions options, CancellationToken cancellationToken) =>
         FindJson(start, options) is not null && await FindAsync(table, cancellationToken) is not { Settings.HasUniqueIds: true };
 
     /// <param name="table">It is made if it does not exist.</param>
-    /// <param name="file">Must be able to seek.</param>
+    /// <param name="file">A temporary file of the engine.</param>
     /// <param name="rest">What follows the file, if CanStreamAsync has agreed; otherwise null.</param>
     /// <param name="options">What the user has said.</param>
     /// <param name="cancellationToken">The rows may or may not be loaded.</param>
     public async Task<ImportReport> LoadAsync(
-        string table, Stream file, Stream? rest, ImportOptions options, CancellationToken cancellationToken)
+        string table, FileStream file, Stream? rest, ImportOptions options, CancellationToken cancellationToken)
     {
         List<string> notes = [];
         KeyValuePair<string, string>[] known = await ReadTypesAsync(table, cancellationToken);
         options = options with { TableTypes = known.ToDictionary() };
-        using QueryOutput? parquet = StartsWith(file, "PAR1"u8) ? await engine.ReadParquetAsync(file, cancellationToken) : null;
-        ImportedRows imported = parquet is not null ? ParquetRows.Read(parquet, options, notes)
-            : rest is not null ? JsonRows.Read(FindJson(file, options)!.OpenUtf8(), options, notes, rest: rest)
-            : Read(file, options, notes, cancellationToken);
-        long? line = null;
-        try
+        LoadReceipt receipt;
+        if (await FindParquetAsync(file, cancellationToken) is { } parquet)
         {
-            LoadReceipt receipt = await tables.Loads.LoadAsync(table, imported.Columns, TrackAsync(), cancellationToken);
-            string[] added = [.. (await ReadTypesAsync(table, cancellationToken)).Except(known).Select(type => $"{type.Key} {type.Value}")];
-            notes.InsertRange(0, added.Length > 0 ? [$"New columns: {string.Join(", ", added)}."] : []);
-            notes.AddRange(receipt.Misfits.Take(3).Select(misfit => $"Row {misfit.Index + 1}: {misfit.Message}"));
-            notes.AddRange(receipt.MisfitRows > 3 ? [$"{receipt.MisfitRows} rows have a value in the column {FixedColumns.Rest}, "
-                + "which holds values that do not fit the table's columns."] : []);
-            return new ImportReport(receipt.Rows, notes);
+            receipt = await LoadParquetAsync(table, parquet, options, notes, cancellationToken);
         }
-        catch (TableException failure) when (failure.Error == TableError.Invalid && line is not null)
+        else
         {
-            throw Problem.At(line.Value, failure.Message);
+            ImportedRows rows = rest is null
+                ? Read(new BufferedStream(file, BufferBytes), options, notes, cancellationToken)
+                : JsonRows.Read(FindJson(file, options)!.OpenUtf8(), options, notes, rest: rest);
+            receipt = await LoadRowsAsync(table, rows, cancellationToken);
         }
 
-        async IAsyncEnumerable<RowInput> TrackAsync()
-        {
-            await foreach ((long number, RowInput row) in imported.Rows.WithCancellation(cancellationToken))
-            {
-                line = number;
-                yield return row;
-                line = null;
-            }
-        }
+        string[] added = [.. (await ReadTypesAsync(table, cancellationToken)).Except(known).Select(type => $"{type.Key} {type.Value}")];
+        notes.InsertRange(0, added.Length > 0 ? [$"New columns: {string.Join(", ", added)}."] : []);
+        return Report(receipt, notes);
+    }
+
+    /// <summary>Shows what a new table would get from a file. Only the first rows of a Parquet file are checked.</summary>
+    public async Task<(LoadPreview Preview, ImportReport Report)> PreviewAsync(
+        FileStream file, ImportOptions options, CancellationToken cancellationToken)
+    {
+        List<string> notes = [];
+        ParquetUpload? parquet = await FindParquetAsync(file, cancellationToken);
+        using QueryOutput? lines =
+            parquet is null ? null : await engine.ReadParquetAsync(parquet, LoadPreview.ShownRows, cancellationToken);
+        ImportedRows imported = parquet is null
+            ? Read(new BufferedStream(file, BufferBytes), options, notes, cancellationToken)
+            : new ParquetImport(parquet, options, notes).Read(lines!);
+        (LoadPreview preview, LoadReceipt receipt) =
+            await imported.PassToAsync(rows => tables.Loads.PreviewAsync(imported.Columns, rows, cancellationToken), cancellationToken);
+        return (preview, Report(receipt with { Rows = parquet?.Rows ?? receipt.Rows }, notes));
     }
 
     /// <summary>Reads every format but Parquet.</summary>
@@ -95,6 +100,37 @@ public sealed class FileImport(TableService tables, ISqlEngine engine)
         file.Position = 0;
         return magic.SequenceEqual(start);
     }
+
+    private static ImportReport Report(LoadReceipt receipt, List<string> notes)
+    {
+        notes.AddRange(receipt.Misfits.Take(NamedMisfits).Select(misfit => $"Row {misfit.Index + 1}: {misfit.Message}"));
+        if (receipt.MisfitRows > NamedMisfits)
+        {
+            notes.Add($"{receipt.MisfitRows} rows have a value in the column {FixedColumns.Rest}, "
+                + "which holds values that do not fit the table's columns.");
+        }
+
+        return new ImportReport(receipt.Rows, notes);
+    }
+
+    private async Task<ParquetUpload?> FindParquetAsync(FileStream file, CancellationToken cancellationToken) =>
+        StartsWith(file, "PAR1"u8) ? await engine.DescribeParquetAsync(file.Name, cancellationToken) : null;
+
+    private async Task<LoadReceipt> LoadParquetAsync(
+        string table, ParquetUpload file, ImportOptions options, List<string> notes, CancellationToken cancellationToken)
+    {
+        ParquetImport import = new(file, options, notes);
+        if (await import.TryCopyAsync(tables.Loads, table, cancellationToken) is { } copied)
+        {
+            return copied;
+        }
+
+        using QueryOutput lines = await engine.ReadParquetAsync(file, file.Rows, cancellationToken);
+        return await LoadRowsAsync(table, import.Read(lines), cancellationToken);
+    }
+
+    private Task<LoadReceipt> LoadRowsAsync(string table, ImportedRows imported, CancellationToken cancellationToken) =>
+        imported.PassToAsync(rows => tables.Loads.LoadAsync(table, imported.Columns, rows, cancellationToken), cancellationToken);
 
     private async Task<KeyValuePair<string, string>[]> ReadTypesAsync(string table, CancellationToken cancellationToken) =>
         [.. ((await FindAsync(table, cancellationToken))?.Columns ?? [])

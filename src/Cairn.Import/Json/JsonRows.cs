@@ -196,7 +196,7 @@ internal sealed partial class JsonRows(ImportOptions options, List<string> notes
         if (time is { HasTime: true, Offset: null } && options.TimeZone is null && !_hasNotedZone)
         {
             _hasNotedZone = true;
-            notes.Add("Timestamps without a time zone were read as UTC; to use another zone, set the option time_zone.");
+            notes.Add(ImportOptions.UtcNote);
         }
 
         bool isCertain = time is { HasShortYear: false } && time == CellValues.ReadTime(text.Trim(), options.IsDayFirst ?? false);

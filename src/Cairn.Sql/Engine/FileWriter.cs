@@ -39,29 +39,21 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     private readonly List<DataFile> _written = [];
     private bool _hasTables;
 
-    public async Task<IReadOnlyList<DataFile>> WriteAsync(
-        TableScan rows, FileLease files, TableScan replaced, FileLease ids, CancellationToken cancellationToken)
-    {
-        int? day = rows.Log.Select(item => item.Day).Concat(rows.Files.Select(scan => scan.File.Day)).Distinct().ToArray() is [var only]
-            ? only
-            : null;
-        string? log = rows.Log.Count > 0 ? $"({LogSql.Write(worker.InputPath, rows)})" : null;
-        if (log is not null && (day is null || replaced.Files.Count > 0))
-        {
-            // These rows are read more than once.
-            await MakeTableAsync(Rows, $"FROM {log}", cancellationToken);
-            log = Rows;
-        }
+    // Generated ids ascend with time. If the rows are not reordered, the bounds of a row group serve as well as a bloom filter.
+    private bool _hasAscendingIds;
 
-        string select = $"({ScanSql.Select(rows, files, log, hasPositions: false)})";
-        bool isSorted = rows is { Log: [{ IsInTimeOrder: true }], Files: [], HasUniqueIds: false } && target.SortBy.Count == 0;
-        await WriteDaysAsync(select, rows.Columns, day, isSorted, cancellationToken);
+    public async Task<IReadOnlyList<DataFile>> WriteAsync(
+        WriteJob job, FileLease files, TableScan replaced, FileLease ids, CancellationToken cancellationToken)
+    {
+        string written = job.Upload is { } piece
+            ? await WriteUploadAsync(piece, job.Rows.Columns, cancellationToken)
+            : await WriteScanAsync(job.Rows, files, isReadAgain: replaced.Files.Count > 0, cancellationToken);
         if (replaced.Files.Count > 0)
         {
             await MakeTableAsync(
                 Hits,
                 $"SELECT {ScanSql.File}, {ScanSql.Position} "
-                + $"FROM ({ScanSql.Select(replaced, ids, null, hasPositions: true)}) WHERE id IN (SELECT id FROM {select})",
+                + $"FROM ({ScanSql.Select(replaced, ids, null, hasPositions: true)}) WHERE id IN (SELECT id FROM {written})",
                 cancellationToken);
             await WriteDeletesAsync(replaced.Files, cancellationToken);
         }
@@ -77,6 +69,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         if (day is not null && job is { Kind: ChangeKind.Insert, ChecksUniqueIds: false, Query.Parameters: [] })
         {
             // These rows are read only once, so they stream from the query into the file.
+            _hasAscendingIds = isSorted && job.IdRules is null;
             await WriteDaysAsync($"({RowChecks.Select(job)})", job.Columns, day, isSorted, cancellationToken);
             return new ChangeResult(await FinishAsync(cancellationToken), _written.Sum(file => file.Rows));
         }
@@ -94,6 +87,48 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             await FinishAsync(CancellationToken.None);
             throw;
         }
+    }
+
+    /// <returns>A subquery with the ids of the rows.</returns>
+    private async Task<string> WriteScanAsync(TableScan rows, FileLease files, bool isReadAgain, CancellationToken cancellationToken)
+    {
+        int? day = rows.Log.Select(item => item.Day).Concat(rows.Files.Select(scan => scan.File.Day)).Distinct().ToArray() is [var only]
+            ? only
+            : null;
+        string? log = rows.Log.Count > 0 ? $"({LogSql.Write(worker.InputPath, rows)})" : null;
+        if (log is not null && (day is null || isReadAgain))
+        {
+            // These rows are read more than once.
+            await MakeTableAsync(Rows, $"FROM {log}", cancellationToken);
+            log = Rows;
+        }
+
+        string select = $"({ScanSql.Select(rows, files, log, hasPositions: false)})";
+        bool isSorted = rows is { Log: [{ IsInTimeOrder: true }], Files: [], HasUniqueIds: false } && target.SortBy.Count == 0;
+        await WriteDaysAsync(select, rows.Columns, day, isSorted, cancellationToken);
+        return select;
+    }
+
+    /// <returns>A subquery with the ids of the rows.</returns>
+    private async Task<string> WriteUploadAsync(UploadPiece piece, IReadOnlyList<Column> columns, CancellationToken cancellationToken)
+    {
+        UploadSql sql = new(piece, columns);
+        IReadOnlyList<string> survey = await worker.ReadTextAsync(sql.Survey, cancellationToken);
+        int[] days = [.. survey.Take(2).Select(time => TimeText.ToDay(long.Parse(time, CultureInfo.InvariantCulture)))];
+        (bool isInTimeOrder, bool hasDuplicates) = (survey[2] == "0", survey[3] != "0");
+        int? day = days[0] == days[1] ? days[0] : null;
+        bool isSorted = isInTimeOrder && !hasDuplicates && target.SortBy.Count == 0;
+        _hasAscendingIds = isSorted && !sql.HasIds && piece.Settings.IdStrategy != "custom";
+        string rows = sql.Select(hasDuplicates);
+        if (day is null)
+        {
+            // In a sorted table, the query for one day skips the rows of the other days.
+            await MakeTableAsync(Rows, $"FROM {rows} {(isSorted ? "" : "ORDER BY \"timestamp\"")}", cancellationToken);
+            (rows, isSorted) = (Rows, target.SortBy.Count == 0);
+        }
+
+        await WriteDaysAsync(rows, columns, day, isSorted, cancellationToken);
+        return sql.Ids;
     }
 
     private async Task<ChangeResult> WriteHitsAsync(ChangeJob job, int? day, bool isSorted, CancellationToken cancellationToken)
@@ -198,8 +233,9 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         string format = $"FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}, "
             + $"STRING_DICTIONARY_PAGE_SIZE_LIMIT {Math.Min(DictionaryBytes, (int)(AllDictionaryBytes * scale) / columns.Count)}, "
             + $"KV_METADATA {{'iceberg.schema': {SqlText.Text(schema)}}}";
-        await worker.CallAsync(
-            new WorkerRequest(WorkerAction.Copy, $"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} ({format})"), cancellationToken);
+        Column? id = columns.FirstOrDefault(column => column is { Name: "id", Type: "string" or "int" or "long" or "uuid" });
+        WorkerRequest copy = new(WorkerAction.Copy, $"COPY ({select}) TO {SqlText.Text(worker.OutputPath)} ({format})");
+        await worker.CallAsync(copy with { FilteredIdType = _hasAscendingIds ? null : id?.Type }, cancellationToken);
         await using FileStream local = File.OpenRead(worker.OutputPath);
         if (local.Length > MaxFileBytes)
         {

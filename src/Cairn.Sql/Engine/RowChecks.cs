@@ -44,6 +44,16 @@ internal static class RowChecks
             + "GROUP BY id HAVING count(*) > 1 LIMIT 1";
     }
 
+    /// <summary>Returns an expression for the bytes in the text and binary columns of a row.</summary>
+    public static string SumSizes(IReadOnlyList<Column> columns)
+    {
+        IEnumerable<string> sizes = columns.Where(column => column.Type is "string" or "binary")
+            .Select(column => $"coalesce({(column.Type == "string" ? "strlen" : "octet_length")}({SqlText.Name(column.Name)}), 0)");
+
+        // The terms are grouped, because DuckDB limits the depth of an expression.
+        return string.Join(" + ", sizes.Append("0").Chunk(TermsPerGroup).Select(group => $"({string.Join(" + ", group)})"));
+    }
+
     private static string Check(Column column, ChangeJob job)
     {
         string name = SqlText.Name(column.Name), value = $"{name}::{SqlText.Type(column.Type)}";
@@ -78,17 +88,9 @@ internal static class RowChecks
         return $"CASE {string.Join(' ', cases)} ELSE {value} END AS {name}";
     }
 
-    private static string CheckSize(IReadOnlyList<Column> columns)
-    {
-        IEnumerable<string> sizes = columns.Where(column => column.Type is "string" or "binary")
-            .Select(column => $"coalesce({(column.Type == "string" ? "strlen" : "octet_length")}({SqlText.Name(column.Name)}), 0)");
-
-        // The terms are grouped, because DuckDB limits the depth of an expression.
-        string sum = string.Join(" + ", sizes.Append("0").Chunk(TermsPerGroup).Select(group => $"({string.Join(" + ", group)})"));
-        return Refuse(
-            $"{sum} > {TableLimits.RowBytes}",
-            $"A row must not exceed {TableLimits.RowBytes >> 20} MiB. Store large values as S3 objects.");
-    }
+    private static string CheckSize(IReadOnlyList<Column> columns) => Refuse(
+        $"{SumSizes(columns)} > {TableLimits.RowBytes}",
+        $"A row must not exceed {TableLimits.RowBytes >> 20} MiB. Store large values as S3 objects.");
 
     /// <summary>The same rules that RowIds applies to the rows of the log.</summary>
     private static IEnumerable<string> CheckId(string id, TableSettings rules)

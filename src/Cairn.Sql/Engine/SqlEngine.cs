@@ -93,7 +93,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         using FileLease ids = await _cache.LeaseAsync([replaced], [FixedColumns.Id.Name], cancellationToken);
         IReadOnlyList<DataFile> written = await _writers.RunAsync(
             WriteTimeout,
-            (worker, stop) => new FileWriter(worker, _cache, _store, job.Target).WriteAsync(job.Rows, files, replaced, ids, stop),
+            (worker, stop) => new FileWriter(worker, _cache, _store, job.Target).WriteAsync(job, files, replaced, ids, stop),
             cancellationToken);
 
         // Files that were compacted would fill the cache, although only queries of the past read them again.
@@ -109,13 +109,19 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             new FileWriter(worker, _cache, _store, job.Target).ChangeAsync(job with { Query = pruned }, files, stop),
         cancellationToken);
 
-    public async Task<QueryOutput> ReadParquetAsync(Stream file, CancellationToken cancellationToken)
+    public Task<ParquetUpload> DescribeParquetAsync(string path, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
-        await using FileStream copy = await OpenTemporaryAsync();
-        await file.CopyToAsync(copy, cancellationToken);
-        RefuseWideDecimals(copy);
-        WorkerRequest request = new(WorkerAction.Query, $"SELECT * FROM {ScanSql.Read([copy.Name])}") { MaxBytes = MaxUnpackedBytes };
-        return await OnLocalFilesAsync(() =>
+        List<RowSpan> pieces = UploadFooter.ReadPieces(path, WriterBytes);
+        WorkerRequest request = new(WorkerAction.Describe, $"SELECT * FROM {ScanSql.Read([path])}");
+        WorkerAnswer shape = await _writers.RunAsync(WriteTimeout, (worker, stop) => worker.CallAsync(request, stop), cancellationToken);
+        return new ParquetUpload(path, shape.Columns, pieces);
+    });
+
+    public Task<QueryOutput> ReadParquetAsync(ParquetUpload file, long rows, CancellationToken cancellationToken)
+    {
+        string select = $"SELECT * FROM {ScanSql.Read([file.Path])}{(rows < file.Rows ? $" LIMIT {rows}" : "")}";
+        WorkerRequest request = new(WorkerAction.Query, select) { MaxBytes = MaxUnpackedBytes };
+        return OnLocalFilesAsync(() =>
             _readers.RunAsync(WriteTimeout, (worker, stop) => worker.ReadResultAsync(request, stop), cancellationToken));
     }
 
@@ -129,26 +135,6 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         await _writers.DisposeAsync();
         await _workers.DisposeAsync();
         _folder.Dispose();
-    }
-
-    private static void RefuseWideDecimals(FileStream file)
-    {
-        string? column;
-        try
-        {
-            column = ParquetFooter.FindWideDecimal(ParquetFooter.ReadFields(file.SafeFileHandle, file.Length));
-        }
-        catch (InvalidDataException failure)
-        {
-            throw TableException.Invalid($"The Parquet file cannot be read. {failure.Message}");
-        }
-
-        if (column is not null)
-        {
-            throw TableException.Invalid(
-                $"The column {column} is a decimal of more than {ColumnTypes.MaxPrecision} digits, which cannot be read exactly. "
-                + "Export it as a narrower decimal or as text.");
-        }
     }
 
     private static async Task<T> OnLocalFilesAsync<T>(Func<Task<T>> work)

@@ -5,7 +5,7 @@ namespace Cairn.Sql.Parquet;
 
 /// <summary>A top-level column of a Parquet file.</summary>
 /// <param name="Field">Its name, id and nested fields in this file.</param>
-/// <param name="BoundTypes">The Iceberg types whose binary form the bounds of its chunks have.</param>
+/// <param name="BoundTypes">The Iceberg types whose binary form the bounds of its chunks have. The first is its own type.</param>
 /// <param name="Chunks">One for each row group; several for a nested column.</param>
 internal sealed record ParquetColumn(ParquetField Field, IReadOnlyList<string> BoundTypes, IReadOnlyList<ParquetChunk> Chunks)
 {

@@ -37,11 +37,14 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
                 : throw new InvalidDataException("It does not end with a Parquet footer.");
     }
 
-    public static ThriftStruct ReadFields(SafeFileHandle file, long sizeBytes)
+    public static ThriftStruct ReadFields(SafeFileHandle file, long sizeBytes) => new ThriftReader(ReadBytes(file, sizeBytes)).ReadStruct();
+
+    /// <summary>Reads the footer together with its trailer.</summary>
+    public static byte[] ReadBytes(SafeFileHandle file, long sizeBytes)
     {
         byte[] footer = new byte[ReadLength(file, sizeBytes)];
         RandomAccess.Read(file, footer, sizeBytes - footer.Length);
-        return new ThriftReader(footer).ReadStruct();
+        return footer;
     }
 
     public static long CountRows(ThriftStruct fields) => fields.FindNumber(3) ?? 0;
@@ -109,13 +112,14 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
     /// <summary>Another engine may store a column in a different unit or without a sign. Its bounds then have none of our types.</summary>
     private static string[] BoundTypesOf(ThriftStruct element)
     {
-        const long Int32 = 1, Int64 = 2, Bytes = 6, Repeated = 2;
+        const long Int32 = 1, Int64 = 2, Bytes = 6, FixedBytes = 7, Repeated = 2;
         const long Utf8 = 0, Microseconds = 10, Signed32 = 17, Signed64 = 18;
         ThriftStruct? logical = element.FindStruct(10);
         return (element.FindNumber(1), element.FindNumber(6)) switch
         {
             _ when element.FindNumber(3) == Repeated => [],
             (Bytes, Utf8) => ["string"],
+            (FixedBytes, null) when logical?.FindStruct(14) is not null => ["uuid"],
             (Int32, Signed32) => ["int", "long"],
             (Int32, null) when logical is null => ["int", "long"],
             (Int64, Signed64) => ["long"],

@@ -18,6 +18,7 @@ internal sealed class ThriftReader(byte[] input)
             read.Fields[id] = (head & 15) is 1 or 2 ? (head & 15) == 1 : Read(head & 15, depth + 1);
         }
 
+        read.StopOffset = _position - 1;
         return read;
     }
 

@@ -7,13 +7,15 @@ using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Schemas;
+using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Sql.Scans;
 
 /// <summary>Narrows a scan to the row groups that can meet its conditions, so that the others are not fetched.</summary>
 /// <remarks>
-/// Purpose: (1) the bounds in a footer rule out row groups; (2) for a key such as an id, whose bounds rule out nothing, a worker
-/// searches the key's column first. A file that is in the cache stays as it is, since DuckDB leaves out the same groups.
+/// Purpose: (1) bloom filters rule out the row groups that lack an id; (2) the bounds in a footer rule out row groups; (3) for a key
+/// whose bounds rule out nothing, a worker searches the key's column first. The last two steps skip files that are in the cache,
+/// because DuckDB leaves out the same groups. Step 1 includes them, because DuckDB would read each bloom filter in full.
 /// Invariant: the view filters by the positions of the span, so no answer depends on what DuckDB concludes from bounds.
 /// </remarks>
 /// <param name="cache">Fetches footers and keys.</param>
@@ -31,8 +33,12 @@ internal sealed class ScanPruning(FileCache cache, FileLease files, Func<WorkerR
     // cheaper to fetch all once.
     private const int GroupsPerHit = 4;
 
+    // Fetching this span of a column fetches only its bloom filters.
+    private static readonly RowSpan NoRows = new(-1, -1);
+
     public async Task<TableScan> PruneAsync(TableScan scan, CancellationToken cancellationToken)
     {
+        scan = await FilterIdsAsync(scan, cancellationToken); // (1)
         IReadOnlyList<Column> columns = files.ColumnsOf(scan);
         HashSet<ScanFile> lacking = new(
             scan.Files.Where(rows => scan.Conditions.Count > 0 && rows.File.SizeBytes > CachedFile.WholeBytes
@@ -44,8 +50,8 @@ internal sealed class ScanPruning(FileCache cache, FileLease files, Func<WorkerR
         }
 
         await cache.FetchAsync(lacking.Select(rows => new FileNeed(files.Take(rows.File), [], null)), cancellationToken);
-        scan = With(scan, scan.Files.Select(rows => lacking.Contains(rows) ? Narrow(rows, FindByBounds(scan, rows)) : rows)); // (1)
-        return await SearchAsync(scan, columns, cancellationToken); // (2)
+        scan = With(scan, scan.Files.Select(rows => lacking.Contains(rows) ? Narrow(rows, FindByBounds(scan, rows)) : rows)); // (2)
+        return await SearchAsync(scan, columns, cancellationToken); // (3)
     }
 
     private static TableScan With(TableScan scan, IEnumerable<ScanFile?> narrowed)
@@ -78,6 +84,33 @@ internal sealed class ScanPruning(FileCache cache, FileLease files, Func<WorkerR
         : groups[0] == FooterOf(rows).Groups[0] && groups[^1] == FooterOf(rows).Groups[^1] ? rows
         : rows with { Span = new RowSpan(groups[0].First, groups[^1].Last) };
 
+    private async Task<TableScan> FilterIdsAsync(TableScan scan, CancellationToken cancellationToken)
+    {
+        ColumnCondition? key = scan.Conditions.FirstOrDefault(condition => condition is { Column: "id", Operator: "=" });
+        if (key?.FindColumn(scan.Columns) is not { } column
+            || (column.Type, key.Kind) is not (("string" or "uuid", "text") or ("int" or "long", "text" or "number")))
+        {
+            return scan;
+        }
+
+        await cache.FetchAsync(scan.Files.Select(rows => new FileNeed(files.Take(rows.File), [column], NoRows)), cancellationToken);
+        return With(scan, scan.Files.Select(rows => FilterIds(rows, column, key.Value)));
+    }
+
+    private ScanFile? FilterIds(ScanFile rows, Column column, string id)
+    {
+        if (FooterOf(rows).Find(column) is not { } own || !own.BoundTypes.Contains(column.Type)
+            || BloomFilter.FindHash(own.BoundTypes[0], id) is not { } hash)
+        {
+            return rows;
+        }
+
+        using SafeFileHandle local = File.OpenHandle(files.Take(rows.File).Path, share: FileShare.ReadWrite);
+        return Narrow(rows, [.. own.Chunks
+            .Where(chunk => chunk.BloomFilter is not { } filter || !BloomFilter.Excludes(local, filter, hash))
+            .Select(chunk => chunk.Rows)]);
+    }
+
     private List<RowSpan> FindByBounds(TableScan scan, ScanFile rows)
     {
         HashSet<RowSpan> excluded = [];
@@ -90,7 +123,7 @@ internal sealed class ScanPruning(FileCache cache, FileLease files, Func<WorkerR
             }
         }
 
-        return [.. FooterOf(rows).Groups.Where(group => !excluded.Contains(group))];
+        return [.. GroupsOf(rows).Where(group => !excluded.Contains(group))];
     }
 
     private async Task<TableScan> SearchAsync(TableScan scan, IReadOnlyList<Column> columns, CancellationToken cancellationToken)

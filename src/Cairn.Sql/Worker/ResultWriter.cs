@@ -63,7 +63,8 @@ internal sealed partial class ResultWriter
         _file.Write(_line.WrittenSpan);
     }
 
-    private static (CellKind Kind, string Sql) Choose(string type, string value)
+    /// <summary>Returns the SQL that turns a value of this type into text, and the kind of that text.</summary>
+    public static (CellKind Kind, string Sql) Choose(string type, string value)
     {
         string Time() => $"CASE WHEN isfinite({value}) THEN strftime(make_timestamp(epoch_us({value})), '%Y-%m-%dT%H:%M:%S.%f') "
             + $"ELSE {value}::VARCHAR END";

@@ -16,6 +16,9 @@ internal sealed record WorkerRequest(WorkerAction Action, string Sql)
 
     public ResultFormat Format { get; init; }
 
+    /// <summary>For a copy whose column id gets bloom filters, the Iceberg type of that column.</summary>
+    public string? FilteredIdType { get; init; }
+
     public bool IsSorted { get; init; }
 
     public long MaxRows { get; init; } = long.MaxValue;

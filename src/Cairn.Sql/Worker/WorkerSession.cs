@@ -26,7 +26,7 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
 
             if (request.Action == WorkerAction.Copy)
             {
-                return PendingStatement.Run(connection, request.Sql) is { } message ? Describe(message) with { Position = null } : new();
+                return Copy(request);
             }
 
             // The line break ends a comment at the end of the statement.
@@ -104,6 +104,21 @@ internal sealed class WorkerSession(DuckDBConnection connection, string outputPa
 
     private List<ResultColumn> ReadColumns(string select, WorkerRequest request) =>
         Read($"{DescribePrefix}{select})", request, row => new ResultColumn(row.GetString(0), row.GetString(1)));
+
+    private WorkerAnswer Copy(WorkerRequest request)
+    {
+        if (PendingStatement.Run(connection, request.Sql) is { } message)
+        {
+            return Describe(message) with { Position = null };
+        }
+
+        if (request.FilteredIdType is { } type)
+        {
+            IdFilters.Add(connection, outputPath, type);
+        }
+
+        return new();
+    }
 
     private WorkerAnswer ReadShape(string select, WorkerRequest request)
     {

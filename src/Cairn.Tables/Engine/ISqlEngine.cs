@@ -24,6 +24,9 @@ public interface ISqlEngine
     /// <summary>Writes and uploads the data files and delete files of a change.</summary>
     Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken);
 
-    /// <summary>Turns a user's Parquet file into JSON lines.</summary>
-    Task<QueryOutput> ReadParquetAsync(Stream file, CancellationToken cancellationToken);
+    /// <summary>Reads the footer of a user's Parquet file, which must be a temporary file of the engine.</summary>
+    Task<ParquetUpload> DescribeParquetAsync(string path, CancellationToken cancellationToken);
+
+    /// <summary>Turns this many rows from the start of a user's Parquet file into JSON lines.</summary>
+    Task<QueryOutput> ReadParquetAsync(ParquetUpload file, long rows, CancellationToken cancellationToken);
 }

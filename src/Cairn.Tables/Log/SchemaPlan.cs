@@ -7,18 +7,20 @@ namespace Cairn.Tables.Log;
 internal static class SchemaPlan
 {
     /// <summary>Adds a column for each new key, with a type that holds all its values. Returns the same list if none is new.</summary>
-    public static IReadOnlyList<Column> Extend(TableMetadata table, IReadOnlyList<LogObject> log)
+    public static IReadOnlyList<Column> Extend(TableMetadata table, IReadOnlyList<LogObject> log) =>
+        Extend(table.Columns, table.LastColumnId, [.. log.Select(item => item.NamedAsIn(table))]);
+
+    public static IReadOnlyList<Column> Extend(IReadOnlyList<Column> present, int lastId, IReadOnlyList<LogObject> log)
     {
-        log = [.. log.Select(item => item.NamedAsIn(table))];
-        HashSet<string> known = [.. table.Columns.Select(column => column.Name)];
+        HashSet<string> known = [.. present.Select(column => column.Name)];
         OrderedDictionary<string, ValueKinds> fresh = [];
         foreach ((string name, ValueKinds kinds) in log.SelectMany(item => item.Header.Kinds).Where(pair => !known.Contains(pair.Key)))
         {
             fresh[name] = fresh.GetValueOrDefault(name) | kinds;
         }
 
-        int id = table.LastColumnId;
-        List<Column> columns = [.. table.Columns];
+        int id = lastId;
+        List<Column> columns = [.. present];
         columns.AddRange(fresh
             .Take(TableLimits.Columns - columns.Count)
             .Select(pair => new Column(++id, pair.Key, ColumnTypes.Infer(pair.Value))));
@@ -28,7 +30,7 @@ internal static class SchemaPlan
             columns.Add(new Column(++id, FixedColumns.Rest, "string"));
         }
 
-        return columns.Count == table.Columns.Count ? table.Columns : columns;
+        return columns.Count == present.Count ? present : columns;
     }
 
     /// <summary>Adds the declared columns that are not there. Those that are there keep their types.</summary>

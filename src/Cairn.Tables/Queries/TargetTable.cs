@@ -79,13 +79,7 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
             return column == FixedColumns.Timestamp ? "now()" : "NULL";
         }
 
-        if (column.Type is "int" or "long"
-            || Settings is { IdStrategy: "snowflake" } or { IdStrategy: "user_provided", IsIdGenerated: false })
-        {
-            throw TableException.Invalid($"SQL cannot generate IDs for the table {state.Name}. Specify a value for the column id.");
-        }
-
-        string id = Settings.IdStrategy == "custom" ? "strftime(now(), '%Y%m%d%H%M%S%g') || right(uuid()::VARCHAR, 12)" : "uuidv7()";
-        return Settings.IdPrefix.Length == 0 ? id : $"{SqlText.Text(Settings.IdPrefix)} || {id}";
+        return IdSql.FindGenerator(Settings, column.Type)
+            ?? throw TableException.Invalid($"SQL cannot generate IDs for the table {state.Name}. Specify a value for the column id.");
     }
 }

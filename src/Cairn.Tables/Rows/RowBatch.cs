@@ -38,6 +38,8 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
     /// <summary>How many of the rows' columns the table does not have yet.</summary>
     public int NewColumns { get; private set; }
 
+    public long Cells => (long)Rows * (table.ColumnCount + NewColumns);
+
     public long Oldest { get; private set; } = long.MaxValue;
 
     public long Newest { get; private set; } = long.MinValue;

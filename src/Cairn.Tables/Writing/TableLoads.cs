@@ -2,6 +2,7 @@ using System.Buffers;
 using Cairn.Primitives.Memory;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
+using Cairn.Tables.Engine;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Log;
@@ -35,47 +36,23 @@ public sealed class TableLoads
     public async Task<LoadReceipt> LoadAsync(
         string table, IReadOnlyList<ColumnDeclaration> columns, IAsyncEnumerable<RowInput> rows, CancellationToken cancellationToken)
     {
-        (long pieceBytes, long pieceCells) = (_core.Parts.ScaleJob(PieceBytes), _core.Parts.ScaleJob(TableLimits.JobCells));
         // One more piece is being filled, and a buffer can be twice as large as its content.
-        using MemoryLease memory = await _core.Parts.ReserveAsync(2 * (PiecesAtOnce + 1) * pieceBytes, cancellationToken);
+        using MemoryLease memory = await _core.Parts.ReserveAsync(2 * (PiecesAtOnce + 1) * _core.Parts.ScaleJob(PieceBytes), cancellationToken);
         TableState planned = await PrepareAsync(TableName.Parse(table), columns, cancellationToken), state = planned;
         List<DataFile> files = [];
-        List<RowProblem> misfits = [];
-        (long count, long misfitCount, DateTimeOffset now) = (0, 0, _core.Time.GetUtcNow());
         ArrayBufferWriter<byte> filling = new();
-        RowBatch piece = new(state.Outline, _ids, filling);
         Queue<(Task<IReadOnlyList<DataFile>> Files, ArrayBufferWriter<byte> Buffer)> writing = [];
-        await foreach (RowInput row in rows.WithCancellation(cancellationToken))
-        {
-            if (piece.Add(row, now).Misfit is { } misfit && ++misfitCount <= MisfitsNamed)
-            {
-                misfits.Add(new RowProblem(count, misfit));
-            }
-
-            count++;
-            if (piece.Lines.Length >= pieceBytes || (long)piece.Rows * (state.Metadata.Columns.Count + piece.NewColumns) >= pieceCells)
-            {
-                await PassOnAsync();
-            }
-        }
-
-        if (piece.Rows > 0)
-        {
-            await PassOnAsync();
-        }
-
+        LoadReceipt receipt = await ReadPiecesAsync(rows, () => new RowBatch(state.Outline, _ids, filling), PassOnAsync, cancellationToken);
         while (writing.TryDequeue(out var last))
         {
             files.AddRange(await last.Files);
         }
 
-        return count == 0 || await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is not null
-            ? new LoadReceipt(count, misfitCount, misfits)
-            : throw new TableException(
-                TableError.Conflict, $"The table {table} was changed during the load. No rows were loaded; try again.");
+        await CommitAsync(planned, files, cancellationToken);
+        return receipt;
 
         // Workers write pieces while the next is read. With unique ids, a piece needs the files of all before it.
-        async Task PassOnAsync()
+        async Task PassOnAsync(RowBatch piece)
         {
             LogObject[] full = [LogObject.Hold(_core.Parts.NewId(), piece, planned.Metadata.SchemaId)];
             state = await _core.EnsureColumnsAsync(state, full, cancellationToken);
@@ -87,9 +64,94 @@ public sealed class TableLoads
                 free.ResetWrittenCount();
             }
 
-            writing.Enqueue((WritePieceAsync(planned, state, full, files, cancellationToken), filling));
+            ScanFile[] replaced = await ReadReplacedAsync(planned, files, cancellationToken);
+            writing.Enqueue((_folder.WriteAsync(state, full, replaced, cancellationToken), filling));
             filling = free ?? new(filling.Capacity);
-            piece = new RowBatch(state.Outline, _ids, filling);
+        }
+    }
+
+    /// <summary>Loads a Parquet file column by column. The result is the same as if its rows were loaded one by one.</summary>
+    /// <returns>Null if the engine cannot guarantee that result or runs out of memory. No rows are loaded then.</returns>
+    public async Task<LoadReceipt?> TryCopyAsync(
+        string table, IReadOnlyList<ColumnDeclaration> columns, ParquetUpload file, CancellationToken cancellationToken)
+    {
+        TableState state = await PrepareAsync(TableName.Parse(table), columns, cancellationToken);
+        TableScan shape = new(state.Id, state.Metadata.Columns, [], [], state.Settings.HasUniqueIds);
+        DateTimeOffset now = _core.Time.GetUtcNow();
+        List<DataFile> files = [];
+        try
+        {
+            foreach (RowSpan rows in file.Pieces)
+            {
+                WriteJob job = new(shape, state.Target, await ReadReplacedAsync(state, files, cancellationToken))
+                {
+                    Upload = new UploadPiece(file, rows, state.Settings, now),
+                };
+                files.AddRange(await _core.Parts.Engine.WriteAsync(job, cancellationToken));
+            }
+        }
+        catch (TableException failure) when (failure.Error is TableError.Invalid or TableError.Stopped)
+        {
+            await _core.Roots.TidyAsync(files.Select(written => written.Key), cancellationToken);
+            return null;
+        }
+
+        await CommitAsync(state, files, cancellationToken);
+        return new LoadReceipt(file.Rows, 0, []);
+    }
+
+    /// <summary>Finds out what loading these rows into a new table would do. It does not access the store.</summary>
+    public async Task<(LoadPreview Preview, LoadReceipt Receipt)> PreviewAsync(
+        IReadOnlyList<ColumnDeclaration> columns, IAsyncEnumerable<RowInput> rows, CancellationToken cancellationToken)
+    {
+        using MemoryLease memory = await _core.Parts.ReserveAsync(2 * _core.Parts.ScaleJob(PieceBytes), cancellationToken);
+        LoadPreview preview = new(columns, _ids);
+        return (preview, await ReadPiecesAsync(rows, preview.BeginPiece, AddAsync, cancellationToken));
+
+        Task AddAsync(RowBatch piece)
+        {
+            preview.Add(piece);
+            return Task.CompletedTask;
+        }
+    }
+
+    /// <summary>Checks the rows, and passes them on in pieces that fit in memory.</summary>
+    private async Task<LoadReceipt> ReadPiecesAsync(
+        IAsyncEnumerable<RowInput> rows, Func<RowBatch> begin, Func<RowBatch, Task> passOn, CancellationToken cancellationToken)
+    {
+        (long pieceBytes, long pieceCells) = (_core.Parts.ScaleJob(PieceBytes), _core.Parts.ScaleJob(TableLimits.JobCells));
+        List<RowProblem> misfits = [];
+        (long count, long misfitCount, DateTimeOffset now) = (0, 0, _core.Time.GetUtcNow());
+        RowBatch piece = begin();
+        await foreach (RowInput row in rows.WithCancellation(cancellationToken))
+        {
+            if (piece.Add(row, now).Misfit is { } misfit && ++misfitCount <= MisfitsNamed)
+            {
+                misfits.Add(new RowProblem(count, misfit));
+            }
+
+            count++;
+            if (piece.Lines.Length >= pieceBytes || piece.Cells >= pieceCells)
+            {
+                await passOn(piece);
+                piece = begin();
+            }
+        }
+
+        if (piece.Rows > 0)
+        {
+            await passOn(piece);
+        }
+
+        return new LoadReceipt(count, misfitCount, misfits);
+    }
+
+    private async Task CommitAsync(TableState planned, List<DataFile> files, CancellationToken cancellationToken)
+    {
+        if (files.Count > 0 && await _core.CommitFilesAsync(planned, FileChange.Of(files), Begin, cancellationToken) is null)
+        {
+            throw new TableException(
+                TableError.Conflict, $"The table {planned.Name} was changed during the load. No rows were loaded; try again.");
         }
 
         MetadataEdit? Begin(TableState newest) => Folder.KeepsIdsUnique(planned, newest) ? _core.Roots.Edit(newest) : null;
@@ -109,18 +171,17 @@ public sealed class TableLoads
         return await _core.Roots.EditAsync(state.Id, Declare, cancellationToken) ?? state;
     }
 
-    private async Task<IReadOnlyList<DataFile>> WritePieceAsync(
-        TableState planned, TableState state, LogObject[] rows, List<DataFile> files, CancellationToken cancellationToken)
+    /// <summary>Returns the files in which the next piece replaces rows: those of the table, and those of the earlier pieces.</summary>
+    private async Task<ScanFile[]> ReadReplacedAsync(TableState planned, List<DataFile> files, CancellationToken cancellationToken)
     {
-        ScanFile[] replaced = [];
-        if (state.Settings.HasUniqueIds)
+        if (!planned.Settings.HasUniqueIds)
         {
-            ILookup<string?, DataFile> deletes = files.ToLookup(file => file.ReferencedPath);
-            replaced = [.. (await _core.ReadFilesAsync(planned, cancellationToken)).Scans
-                .Concat(deletes[null].Select(file => new ScanFile(file, [])))
-                .Select(scan => scan with { Deletes = [.. scan.Deletes, .. deletes[scan.File.Path]] })];
+            return [];
         }
 
-        return await _folder.WriteAsync(state, rows, replaced, cancellationToken);
+        ILookup<string?, DataFile> deletes = files.ToLookup(file => file.ReferencedPath);
+        return [.. (await _core.ReadFilesAsync(planned, cancellationToken)).Scans
+            .Concat(deletes[null].Select(file => new ScanFile(file, [])))
+            .Select(scan => scan with { Deletes = [.. scan.Deletes, .. deletes[scan.File.Path]] })];
     }
 }

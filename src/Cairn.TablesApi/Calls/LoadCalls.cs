@@ -4,7 +4,9 @@ using Cairn.Import.Files;
 using Cairn.Sql.Engine;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Schemas;
 using Cairn.Tables.Service;
+using Cairn.Tables.Writing;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Contracts;
 using Cairn.TablesApi.Metrics;
@@ -28,23 +30,12 @@ internal sealed class LoadCalls(TableService service, FileImport import, SqlEngi
         string table, HttpRequest request, ImportOptions options, Caller caller, CancellationToken cancellationToken)
     {
         table = TableName.Parse(table).ToString();
-        caller.DemandUnsignedBody();
-        await new WriteTarget(table, caller).AuthorizeAsync(service, cancellationToken);
-        if (request.ContentType?.StartsWith("multipart/", StringComparison.OrdinalIgnoreCase) == true)
-        {
-            throw TableException.Invalid(
-                "Send the file itself as the request body, not as a form: curl --data-binary @FILE, or curl -T FILE -X POST.");
-        }
-
+        await CheckRequestAsync(table, request, caller, cancellationToken);
         (long start, ImportReport? report) = (Stopwatch.GetTimestamp(), null);
         await using LoadBody body = new(request);
         try
         {
-            if (Interlocked.Increment(ref _loads) > MaxLoads)
-            {
-                throw new TableException(TableError.Busy, $"This node is already loading {MaxLoads} files. Try again when one finishes.");
-            }
-
+            CountLoad();
             report = await ImportAsync(table, body, options, cancellationToken);
             return new(true, $"Loaded {report.Rows} rows into {table}.", report.Rows, report.Notes);
         }
@@ -56,6 +47,46 @@ internal sealed class LoadCalls(TableService service, FileImport import, SqlEngi
         }
     }
 
+    public async Task<Answers.Previewed> PreviewAsync(
+        string table, HttpRequest request, ImportOptions options, Caller caller, CancellationToken cancellationToken)
+    {
+        await CheckRequestAsync(table, request, caller, cancellationToken);
+        await using LoadBody body = new(request);
+        try
+        {
+            CountLoad();
+            await using FileStream file = await engine.OpenTemporaryAsync();
+            await ReceiveAsync(body, file, long.MaxValue, cancellationToken);
+            (LoadPreview preview, ImportReport report) = await import.PreviewAsync(file, options, cancellationToken);
+            ColumnDeclaration[] columns = [.. preview.Columns.Select(column => new ColumnDeclaration(column.Name, column.Type))];
+            return new(columns, preview.Rows, report.Rows, report.Notes);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _loads);
+        }
+    }
+
+    private async Task CheckRequestAsync(string table, HttpRequest request, Caller caller, CancellationToken cancellationToken)
+    {
+        caller.DemandUnsignedBody();
+        await new WriteTarget(table, caller).AuthorizeAsync(service, cancellationToken);
+        if (request.ContentType?.StartsWith("multipart/", StringComparison.OrdinalIgnoreCase) == true)
+        {
+            throw TableException.Invalid(
+                "Send the file itself as the request body, not as a form: curl --data-binary @FILE, or curl -T FILE -X POST.");
+        }
+    }
+
+    /// <summary>The caller decrements the count, also if the load is refused.</summary>
+    private void CountLoad()
+    {
+        if (Interlocked.Increment(ref _loads) > MaxLoads)
+        {
+            throw new TableException(TableError.Busy, $"This node is already loading {MaxLoads} files. Try again when one finishes.");
+        }
+    }
+
     private async Task<ImportReport> ImportAsync(string table, LoadBody body, ImportOptions options, CancellationToken cancellationToken)
     {
         await using FileStream file = await engine.OpenTemporaryAsync();
@@ -63,7 +94,7 @@ internal sealed class LoadCalls(TableService service, FileImport import, SqlEngi
         if (file.Length < StartBytes || !await import.CanStreamAsync(table, file, options, cancellationToken))
         {
             await ReceiveAsync(body, file, long.MaxValue, cancellationToken);
-            return await import.LoadAsync(table, new BufferedStream(file, 64 << 10), rest: null, options, cancellationToken);
+            return await import.LoadAsync(table, file, rest: null, options, cancellationToken);
         }
 
         try

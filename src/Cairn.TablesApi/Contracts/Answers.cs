@@ -20,6 +20,10 @@ internal static class Answers
 
     public sealed record Loaded(bool Success, string Message, long RecordsCount, IReadOnlyList<string> Warnings);
 
+    public sealed record Previewed(
+        IReadOnlyList<ColumnDeclaration> Columns, IReadOnlyList<IReadOnlyList<string?>> Rows, long RecordsCount,
+        IReadOnlyList<string> Warnings);
+
     public sealed record Deleted(bool Success, string Message, long DeletedCount, IReadOnlyList<string> Errors);
 
     public sealed record Page(string ResultJson, bool HasMore, string NextCursor, IReadOnlyList<ResultColumn> Columns, bool Cached);

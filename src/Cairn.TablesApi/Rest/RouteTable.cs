@@ -58,6 +58,10 @@ internal static class RouteTable
             call => call.Tables.Loads.LoadAsync(
                 call.Values[0], call.Http.Request, ImportOptions.Parse(call.Query), call.Caller, call.Cancellation))
             with { Parameters = ImportFlags.Parameters },
+        Plain("POST", "tables/{table}/preview", Operation.LoadFile, "Shows the columns and first rows that a file would give a new table.",
+            call => call.Tables.Loads.PreviewAsync(
+                call.Values[0], call.Http.Request, ImportOptions.Parse(call.Query), call.Caller, call.Cancellation))
+            with { Parameters = ImportFlags.Parameters },
         Plain("POST", "tables/{table}/compact", Operation.FoldTable, "Merges small files now.",
             call => call.Tables.Definitions.CompactAsync(call.Values[0], call.Caller, call.Cancellation)),
         Plain("POST", "tables/{table}/fold", Operation.FoldTable, "Flushes the log to Parquet now.",

@@ -87,8 +87,9 @@ public sealed class ProjectionTests(SqlTables tables) : IClassFixture<SqlTables>
         // The precision is field 8 of the schema element, right behind the scale. Thrift doubles both numbers.
         byte[] file = Write("SELECT 1.5::DECIMAL(38, 2) AS amount", "");
         file[file.AsSpan().IndexOf((ReadOnlySpan<byte>)[0x15, 2 * 2, 0x15, 2 * 38]) + 3] = 2 * 50;
-        TableException refusal =
-            await Assert.ThrowsAsync<TableException>(() => tables.Engine.ReadParquetAsync(new MemoryStream(file), default));
+        await using FileStream upload = await tables.Engine.OpenTemporaryAsync();
+        await upload.WriteAsync(file);
+        TableException refusal = await Assert.ThrowsAsync<TableException>(() => tables.Engine.DescribeParquetAsync(upload.Name, default));
         Assert.Contains("amount is a decimal of more than 38 digits", refusal.Message);
     }
 

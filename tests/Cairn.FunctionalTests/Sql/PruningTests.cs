@@ -13,7 +13,6 @@ public sealed class PruningTests(PrunedTables nodes) : IClassFixture<PrunedTable
 
     // A row group of these columns has about 2.3 MB, and a file 5.4 MB. Each footer costs 0.3 MB.
     private const long OneGroupBytes = 4_000_000;
-    private const long AllIdsAndOneGroupBytes = 6_000_000;
 
     [Theory]
     [InlineData("t a WHERE n BETWEEN 40000 AND 41000", 1000)]
@@ -73,7 +72,7 @@ public sealed class PruningTests(PrunedTables nodes) : IClassFixture<PrunedTable
     [InlineData("timestamp BETWEEN '1970-01-01 06:00:00' AND '1970-01-01 06:00:05'", OneGroupBytes)]
     [InlineData("small = 7", OneGroupBytes)]
     [InlineData("old = 'é100000'", OneGroupBytes)]
-    [InlineData("id = '9e3779b97f4a7c15'", AllIdsAndOneGroupBytes)]
+    [InlineData("id = '9e3779b97f4a7c15'", OneGroupBytes)]
     public async Task Only_row_groups_that_can_match_are_fetched(string condition, long mostBytes)
     {
         long before = nodes.Writer.Bucket.CopiedBytes;

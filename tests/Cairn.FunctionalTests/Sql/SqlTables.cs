@@ -7,6 +7,7 @@ using Cairn.Sql.Worker;
 using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
@@ -73,6 +74,15 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
         {
             await QueryAsync(sql, []);
         }
+    }
+
+    /// <summary>Writes the result of a query to a temporary file that can be imported.</summary>
+    public async Task<FileStream> ExportParquetAsync(string sql)
+    {
+        using QueryOutput parquet = await Service.Queries.ExportAsync(new(sql, TableAccess.Full), ResultFormat.Parquet, default);
+        FileStream file = await _engine.OpenTemporaryAsync();
+        await parquet.Content.CopyToAsync(file);
+        return file;
     }
 
     /// <summary>Asserts that a statement fails, and returns the message.</summary>

@@ -120,8 +120,9 @@ public sealed class ValueTests(SqlTables tables) : IClassFixture<SqlTables>
         const string Sql = "select '=1+1' as \"@a\", '-5' as b, 'x,\"y' as c, '' as d, null as e, [1.5] as f, interval 1 day as g";
         using QueryOutput csv = await tables.Service.Queries.ExportAsync(new(Sql, TableAccess.Full), ResultFormat.Csv, default);
         Assert.Equal("'@a,b,c,d,e,f,g\n'=1+1,-5,\"x,\"\"y\",\"\",,[1.5],1 day\n", await new StreamReader(csv.Content).ReadToEndAsync());
-        using QueryOutput parquet = await tables.Service.Queries.ExportAsync(new(Sql, TableAccess.Full), ResultFormat.Parquet, default);
-        using QueryOutput rows = await tables.Engine.ReadParquetAsync(parquet.Content, default);
+        await using FileStream file = await tables.ExportParquetAsync(Sql);
+        ParquetUpload parquet = await tables.Engine.DescribeParquetAsync(file.Name, default);
+        using QueryOutput rows = await tables.Engine.ReadParquetAsync(parquet, parquet.Rows, default);
         Assert.Equal(await tables.AskAsync(Sql) + "\n", (await new StreamReader(rows.Content).ReadToEndAsync()).Replace('"', '\''));
     }
 }

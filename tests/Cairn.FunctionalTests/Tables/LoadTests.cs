@@ -83,13 +83,33 @@ public sealed class LoadTests(S3Server server)
         await node.ExpectAsync(403, "POST /v1/tables/t/load", "a\nb\n", ("X-API-Key", TestTables.ReadKey));
     }
 
+    [Fact]
+    public async Task A_preview_shows_types_and_first_rows_and_creates_nothing()
+    {
+        await using TestTables node = await TestTables.StartAsync(server);
+        async Task<string> PreviewAsync(string file)
+        {
+            using HttpResponseMessage answer = await LoadAsync(node, "", Encoding.UTF8.GetBytes(file), "preview");
+            return (await answer.Content.ReadAsStringAsync()).Replace('"', '\'');
+        }
+
+        Assert.Contains(
+            "{'name':'sold','type':'date'}],'rows':[['a','2024-01-18T00:00:00Z','2024-02-13'],['b','2024-01-19T00:00:00Z',null]],",
+            await PreviewAsync("id;timestamp;sold\na;18.01.2024;13.02.2024\nb;19.01.2024;\n"));
+        string many = string.Concat(Enumerable.Repeat("{\"n\":1}\n", 30));
+        Assert.Matches(@"'n','type':'string'}],'rows':\[(\[[^]]*,'1'],?){20}],'records_count':31", await PreviewAsync(many + "{\"n\":[]}"));
+        Assert.Contains("Line 31: An ID must be text", await PreviewAsync(many + "{\"id\":\"\\n\"}"));
+        await node.ExpectAsync(404, "GET /v1/tables/t");
+        await node.ExpectAsync(403, "POST /v1/tables/t/preview", "a\nb\n", ("X-API-Key", TestTables.ReadKey));
+    }
+
     /// <summary>20 MB, which is more than a node receives before it begins to read JSON.</summary>
     private static string Lines() =>
         string.Concat(Enumerable.Range(0, 20_000).Select(n => $"{{\"n\":{n},\"s\":\"{new string('x', 1000)}\"}}\n"));
 
-    private static async Task<HttpResponseMessage> LoadAsync(TestTables node, string query, byte[] file)
+    private static async Task<HttpResponseMessage> LoadAsync(TestTables node, string query, byte[] file, string action = "load")
     {
-        using HttpRequestMessage request = new(HttpMethod.Post, $"/v1/tables/t/load{query}") { Content = new ByteArrayContent(file) };
+        using HttpRequestMessage request = new(HttpMethod.Post, $"/v1/tables/t/{action}{query}") { Content = new ByteArrayContent(file) };
         request.Headers.Add("X-API-Key", TestTables.WriteKey);
         return await node.Http.SendAsync(request);
     }

@@ -53,7 +53,10 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
         return new ChangeResult(files, files.Sum(file => file.Rows));
     }
 
-    public Task<QueryOutput> ReadParquetAsync(Stream file, CancellationToken cancellationToken) =>
+    public Task<ParquetUpload> DescribeParquetAsync(string path, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("The model reads no Parquet.");
+
+    public Task<QueryOutput> ReadParquetAsync(ParquetUpload file, long rows, CancellationToken cancellationToken) =>
         throw new NotSupportedException("The model reads no Parquet.");
 
     private static string IdOf(JsonNode row) => (string)row["id"]!;

@@ -1,0 +1,84 @@
+using Cairn.Import.Json;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Writing;
+
+namespace Cairn.Import.Files;
+
+/// <summary>Applies the options of an import to a Parquet file. Its columns keep their types.</summary>
+/// <remarks>
+/// Purpose: a worker copies most files column by column. The remaining files are read row by row as JSON, which reports the first bad
+/// row and moves values that do not fit to the column _rest.
+/// </remarks>
+internal sealed class ParquetImport(ParquetUpload file, ImportOptions options, List<string> notes)
+{
+    private readonly ResultColumn[] _cleaned = [.. file.Columns.Select(column => column with { Name = ColumnName.Clean(column.Name) })];
+
+    private ColumnDeclaration[] Declared => [.. _cleaned
+        .Where(column => column.Name != options.IdColumn && column.Name != options.TimestampColumn)
+        .Select(column => new ColumnDeclaration(column.Name, options.FindType(column.Name) ?? TypeOf(column.Type)))];
+
+    /// <summary>Returns null, and loads no rows, if the file has to be read row by row.</summary>
+    public async Task<LoadReceipt?> TryCopyAsync(TableLoads loads, string table, CancellationToken cancellationToken)
+    {
+        HashSet<string> taken = [];
+        ResultColumn[] named = [.. _cleaned.Select(column => column with { Name = NameInTable(column.Name, taken) })];
+        string? timeType = FindType(options.TimestampColumn);
+        bool needsZone = timeType is "timestamp" or "date" && options.TimeZone is not null;
+
+        // A row in the form of the API has its columns inside its only member, payload.
+        bool mayBeWrapped = Declared is [{ Name: "payload" }] && _cleaned.First(column => column.Name == "payload").Type != "VARCHAR";
+        if (file.Rows == 0 || needsZone || mayBeWrapped
+            || named.DistinctBy(column => column.Name).Count() < named.Length
+            || options.FindMissingColumn(_cleaned.Select(column => column.Name)) is not null
+            || await loads.TryCopyAsync(table, Declared, file with { Columns = named }, cancellationToken) is not { } receipt)
+        {
+            return null;
+        }
+
+        NoteNumericIds();
+        if (timeType == "timestamp")
+        {
+            notes.Add(ImportOptions.UtcNote);
+        }
+
+        return receipt;
+    }
+
+    /// <param name="lines">The rows of the file as JSON lines.</param>
+    public ImportedRows Read(QueryOutput lines)
+    {
+        if (lines.IsCut)
+        {
+            throw TableException.Invalid($"The file's rows exceed {lines.Content.Length >> 30} GiB as text. Split the file.");
+        }
+
+        NoteNumericIds();
+        return JsonRows.Read(lines.Content, options, notes, mayBeWrapped: false) with { Columns = Declared };
+    }
+
+    /// <summary>Lists, structures and whatever else has no counterpart become text.</summary>
+    private static string TypeOf(string type) => type == "TIMESTAMP_NS" ? "timestamp" : SqlTypes.Find(type) ?? "string";
+
+    private string? FindType(string name) =>
+        _cleaned.Where(column => column.Name == name).Select(column => TypeOf(column.Type)).FirstOrDefault();
+
+    private string NameInTable(string name, HashSet<string> taken)
+    {
+        if (name == options.IdColumn)
+        {
+            return FixedColumns.Id.Name;
+        }
+
+        return name == options.TimestampColumn ? FixedColumns.Timestamp.Name : ColumnName.Claim(name, taken);
+    }
+
+    private void NoteNumericIds()
+    {
+        if (FindType(options.IdColumn) is "int" or "long")
+        {
+            notes.Add(ImportOptions.DescribeNumericIds(options.IdColumn));
+        }
+    }
+}
