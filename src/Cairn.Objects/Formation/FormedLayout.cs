@@ -10,6 +10,6 @@ namespace Cairn.Objects.Formation;
 /// <param name="Register">Changes the layout.</param>
 public sealed record FormedLayout(DeploymentId Deployment, StoreLayout Layout, LayoutWatch Watch, ILayoutRegister Register)
 {
-    /// <summary>Whether this node has just created the store by proposing its first layout.</summary>
+    /// <summary>Whether this node has created the store and must still set it up, possibly after a restart.</summary>
     public bool IsNewStore { get; init; }
 }

@@ -40,7 +40,6 @@ public sealed class LayoutFormation
     private long _version;
     private DeploymentId _deployment;
     private int _turn;
-    private bool _hasProposedFirst;
 
     private LayoutFormation(
         IFormationNodes nodes, AgreementAcceptor acceptor, TimeProvider time, IEntropy entropy, Action<string> waiting)
@@ -84,7 +83,7 @@ public sealed class LayoutFormation
                 VoterEntry entry = new(nodes.Names[nodes.Self], formation._entry!, layout);
                 LayoutWatch watch = new(formation._agreement!, formation._version, entry, time);
                 AgreedLayout register = new(formation._agreement!, nodes);
-                return new FormedLayout(formation._deployment, layout, watch, register) { IsNewStore = formation._hasProposedFirst };
+                return new FormedLayout(formation._deployment, layout, watch, register) { IsNewStore = layout.IsNew && nodes.Self == 0 };
             }
 
             await Task.Delay(Pause, time, cancellationToken);
@@ -175,7 +174,8 @@ public sealed class LayoutFormation
             layout = LayoutPlanner.PlanFirst(
                 [.. known.SelectMany(node => node!.Drives.Select(drive => new LayoutDrive(drive, node.Name)))],
                 Parity.Standard,
-                Parity.Reduced);
+                Parity.Reduced,
+                isNew: true);
         }
         catch (ArgumentException unfit)
         {
@@ -183,7 +183,6 @@ public sealed class LayoutFormation
         }
 
         AgreedDocument first = new(DeploymentId.New(_entropy), 1, LayoutCodec.Encode(layout));
-        _hasProposedFirst = true;
 
         // If another node came first, the next round reads its layout.
         _ = await _agreement!.TryChangeAsync(first, cancellationToken);

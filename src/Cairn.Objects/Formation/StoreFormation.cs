@@ -142,7 +142,7 @@ public sealed class StoreFormation : IAsyncDisposable
     /// <summary>Turns on usage tracking and closes the tables bucket, if this node has just created the store.</summary>
     /// <remarks>
     /// A single node does this before it serves. In a cluster the other nodes must open the store first, so a job waits for them. If this
-    /// node stops before then, both steps are left to an administrator.
+    /// node stops before then, the layout still marks the store as new, and the next start continues.
     /// </remarks>
     /// <param name="isRestored">Whether a backup will fill the store. The backup then decides whether the tables bucket is closed.</param>
     /// <param name="stop">Cancels the first attempt.</param>
@@ -211,15 +211,16 @@ public sealed class StoreFormation : IAsyncDisposable
     private async ValueTask<TimeSpan?> TrySetUpAsync(bool isRestored, CancellationToken stop)
     {
         IReadOnlyList<NodeStanding> nodes = await _formed.Register.AskAsync(stop);
-        if (nodes.Any(node => node.Version is > 0 and < ProtocolRange.WithUsage))
-        {
-            // The store began with an older release, so updating that node later must not prevent a rollback.
-            return null;
-        }
-
         bool staysOpen = isRestored || nodes.Any(node => node.Version is > 0 and < ProtocolRange.WithTablePermissions);
         string? problem = staysOpen ? null : await TablesBucketMark.CloseAsync(Store.Documents, stop);
-        problem ??= await Store.Usage.KeepAsync(stop);
+        problem ??= await EndSetupAsync(stop);
+
+        // If the store began with an older release, updating that node later must not prevent a rollback.
+        if (!nodes.Any(node => node.Version is > 0 and < ProtocolRange.WithUsage))
+        {
+            problem ??= await Store.Usage.KeepAsync(stop);
+        }
+
         if (problem is null)
         {
             return null;
@@ -234,6 +235,13 @@ public sealed class StoreFormation : IAsyncDisposable
 
         return delay;
     }
+
+    /// <returns>Null on success; otherwise a sentence with the obstacle and the remedy.</returns>
+    private async ValueTask<string?> EndSetupAsync(CancellationToken stop) =>
+        await _formed.Register.ReadAsync(stop) is { } layout
+        && (!layout.IsNew || await _formed.Register.TryChangeAsync(layout, layout.EndSetup(), stop))
+            ? null
+            : "The nodes could not agree on the layout. Start all nodes.";
 
     private void Propose(DriveProposal proposal)
     {

@@ -61,6 +61,11 @@ public static class LayoutCodec
                 WriteProgress(json, layout.Progress);
             }
 
+            if (layout.IsNew)
+            {
+                json.WriteBoolean("isNew", true);
+            }
+
             if (version > VersionWithProgress)
             {
                 json.WriteNumber("leastVersion", layout.LeastVersion);
@@ -104,6 +109,7 @@ public static class LayoutCodec
                 DecodeTable(root.GetProperty("partitions").GetBytesFromBase64()))
             {
                 LeastVersion = least,
+                IsNew = root.TryGetProperty("isNew", out JsonElement isNew) && isNew.GetBoolean(),
                 Voters = version > FirstVersion ? ReadVoters(root.GetProperty("voters")) : null,
                 FormerVoters = root.TryGetProperty("formerVoters", out JsonElement former) ? ReadVoters(former) : [],
                 Progress = version > FirstVersion ? ReadProgress(root, version) : LayoutProgress.None,

@@ -18,9 +18,10 @@ public static class LayoutPlanner
     /// <param name="drives">All drives; their order does not matter.</param>
     /// <param name="standardParity">Parity shards of STANDARD (EC:m); null: by the width table.</param>
     /// <param name="reducedParity">Parity shards of REDUCED_REDUNDANCY; null: half of STANDARD's.</param>
+    /// <param name="isNew">The value of <see cref="StoreLayout.IsNew"/>.</param>
     /// <exception cref="ArgumentException">No or repeated drives, or parity above half of the width.</exception>
     public static StoreLayout PlanFirst(
-        IReadOnlyList<LayoutDrive> drives, int? standardParity = null, int? reducedParity = null)
+        IReadOnlyList<LayoutDrive> drives, int? standardParity = null, int? reducedParity = null, bool isNew = false)
     {
         ArgumentNullException.ThrowIfNull(drives);
         LayoutDrive[] sorted = [.. drives.OrderBy(drive => drive.Id.Value)];
@@ -28,7 +29,10 @@ public static class LayoutPlanner
         int width = WidthTable.WidthFor(nodes >= WidthTable.MinNodesAsDomains ? nodes : sorted.Length);
         int standard = standardParity ?? WidthTable.StandardParityFor(width);
         return new StoreLayout(
-            epoch: 1, sorted, width, standard, reducedParity ?? WidthTable.ReducedParityFor(standard), Assign(sorted, width));
+            epoch: 1, sorted, width, standard, reducedParity ?? WidthTable.ReducedParityFor(standard), Assign(sorted, width))
+        {
+            IsNew = isNew,
+        };
     }
 
     private static ushort[] Assign(LayoutDrive[] drives, int width)

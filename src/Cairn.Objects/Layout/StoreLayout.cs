@@ -36,6 +36,9 @@ public sealed class StoreLayout
     /// </summary>
     public byte LeastVersion { get; internal init; }
 
+    /// <summary>True from the creation of the store until its first node has closed the tables bucket, or decided not to.</summary>
+    public bool IsNew { get; internal init; }
+
     /// <summary>How far a change has come that moves partitions.</summary>
     internal LayoutProgress Progress
     {
@@ -186,6 +189,7 @@ public sealed class StoreLayout
         return new StoreLayout(Epoch + 1, drives, Width, Standard.ParityShards, ReducedRedundancy.ParityShards, _table)
         {
             LeastVersion = LeastVersion,
+            IsNew = IsNew,
             Voters = Voters,
             Progress = Progress,
             Former = [.. Former, new FormerDrive(gone, index)],
@@ -197,6 +201,16 @@ public sealed class StoreLayout
         new(Epoch + 1, Drives, Width, Standard.ParityShards, ReducedRedundancy.ParityShards, _table)
         {
             LeastVersion = version,
+            IsNew = IsNew,
+            Voters = Voters,
+            Progress = Progress,
+            Former = Former,
+        };
+
+    internal StoreLayout EndSetup() =>
+        new(Epoch + 1, Drives, Width, Standard.ParityShards, ReducedRedundancy.ParityShards, _table)
+        {
+            LeastVersion = LeastVersion,
             Voters = Voters,
             Progress = Progress,
             Former = Former,
@@ -207,6 +221,7 @@ public sealed class StoreLayout
         new(Epoch + 1, drives, Width, Standard.ParityShards, ReducedRedundancy.ParityShards, table)
         {
             LeastVersion = LeastVersion,
+            IsNew = IsNew,
             Voters = Voters,
             Progress = progress with { HasBegun = true },
             Former = Former,
@@ -217,6 +232,7 @@ public sealed class StoreLayout
         new(Epoch + 1, Drives, Width, Standard.ParityShards, ReducedRedundancy.ParityShards, _table)
         {
             LeastVersion = LeastVersion,
+            IsNew = IsNew,
             Voters = [.. voters.Order(StringComparer.Ordinal)],
             FormerVoters = Voters,
             Progress = Progress,

@@ -57,6 +57,17 @@ public sealed class LateDrivesTests
         AssertSame(first, await StartAsync(world, disks));
     });
 
+    [Fact]
+    public void A_store_stays_new_across_restarts_until_its_setup_ends() => Play(4, async (world, disks) =>
+    {
+        FormedLayout first = await FormAsync(world, disks);
+        Assert.True(await first.Register.TryChangeAsync(first.Layout, first.Layout.Demand(4), default));
+        FormedLayout second = await FormAsync(world, disks);
+        Assert.True(second.IsNewStore);
+        Assert.True(await second.Register.TryChangeAsync(second.Layout, second.Layout.EndSetup(), default));
+        Assert.False((await FormAsync(world, disks)).IsNewStore);
+    });
+
     private static void AssertSame(StoreLayout expected, StoreLayout actual)
     {
         Assert.Equal(expected.Epoch, actual.Epoch);
@@ -69,7 +80,9 @@ public sealed class LateDrivesTests
         world.Run(() => scenario(world, [.. Enumerable.Range(1, disks).Select(i => new SimDisk(world, "disk " + i))]));
     }
 
-    private async Task<StoreLayout> StartAsync(World world, SimDisk[] disks)
+    private async Task<StoreLayout> StartAsync(World world, SimDisk[] disks) => (await FormAsync(world, disks)).Layout;
+
+    private async Task<FormedLayout> FormAsync(World world, SimDisk[] disks)
     {
         _last?.Kill();
         Array.ForEach([.. disks.Where(disk => disk.IsPresent)], disk => disk.LosePower());
@@ -95,6 +108,6 @@ public sealed class LateDrivesTests
             await set.SettleAsync();
         }
 
-        return formed.Layout;
+        return formed;
     }
 }
