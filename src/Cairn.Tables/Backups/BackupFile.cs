@@ -11,17 +11,25 @@ internal sealed record BackupFile(int Format, string NodeId, IReadOnlyList<Backu
 {
     private const int CurrentFormat = 1;
 
-    public static byte[] Encode(string nodeId, IReadOnlyList<BackupEntry> tables) =>
-        JsonText.Encode(new BackupFile(CurrentFormat, nodeId, tables, ChecksumOf(tables)));
+    public IReadOnlyList<BackupView> Views { get; init; } = [];
+
+    /// <summary>The views have a checksum of their own, so that older releases can still verify the tables.</summary>
+    public string ViewsChecksum { get; init; } = ChecksumOf<BackupView>([]);
+
+    public static byte[] Encode(string nodeId, IReadOnlyList<BackupEntry> tables, IReadOnlyList<BackupView> views) =>
+        JsonText.Encode(new BackupFile(CurrentFormat, nodeId, tables, ChecksumOf(tables))
+        {
+            Views = views,
+            ViewsChecksum = ChecksumOf(views),
+        });
 
     public static BackupFile Decode(byte[] content, string name) =>
         JsonText.Decode<BackupFile>(content, $"The backup {name}") is { Format: CurrentFormat } file
-            && file.Checksum == ChecksumOf(file.Tables)
+            && file.Checksum == ChecksumOf(file.Tables) && file.ViewsChecksum == ChecksumOf(file.Views)
             ? file
             : throw new TableException(
                 TableError.Damaged,
                 $"The backup {name} is damaged or has a newer format. Use another backup, or set from_latest, which needs no backup.");
 
-    private static string ChecksumOf(IReadOnlyList<BackupEntry> tables) =>
-        Convert.ToHexStringLower(SHA256.HashData(JsonText.Encode(tables)));
+    private static string ChecksumOf<T>(IReadOnlyList<T> items) => Convert.ToHexStringLower(SHA256.HashData(JsonText.Encode(items)));
 }

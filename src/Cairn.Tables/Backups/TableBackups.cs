@@ -8,6 +8,9 @@ namespace Cairn.Tables.Backups;
 /// <summary>Makes, lists and thins out backups of the catalog.</summary>
 public sealed class TableBackups
 {
+    // A backup is held in memory, and listing the backups reads several at once.
+    private const int MaxViewBytes = 4 << 20;
+
     private readonly TableCore _core;
     private readonly Folder _folder;
 
@@ -44,7 +47,7 @@ public sealed class TableBackups
             }
         }
 
-        byte[] content = BackupFile.Encode(_core.Parts.Options.NodeId, entries);
+        byte[] content = BackupFile.Encode(_core.Parts.Options.NodeId, entries, await ReadViewsAsync(entries, cancellationToken));
         await _core.Parts.PutPatientlyAsync(StoreKeys.Backups + name, content, PutCondition.None, cancellationToken);
         return new BackupDescription(name, _core.Parts.Options.NodeId, BackupName.FindTime(name)!.Value, content.Length);
     }
@@ -97,6 +100,32 @@ public sealed class TableBackups
             _core.NoteFailure(TableJobs.Backup, $"Flushing the table {table.Name} for a backup", failure);
             return table;
         }
+    }
+
+    private async Task<List<BackupView>> ReadViewsAsync(List<BackupEntry> tables, CancellationToken cancellationToken)
+    {
+        List<BackupView> views = [];
+        int sizeBytes = 0;
+        List<TableName> names = await _core.Names.ListNamesAsync(null, cancellationToken);
+        foreach (TableName name in names.Except(tables.Select(table => TableName.Parse(table.Name))))
+        {
+            if (await _core.Names.ExportViewAsync(name, cancellationToken) is not { } content)
+            {
+                continue;
+            }
+
+            if (sizeBytes + content.Length > MaxViewBytes)
+            {
+                _core.NoteFailure(TableJobs.Backup, $"Backing up the view {name}", TableException.Invalid(
+                    $"A backup can hold at most {MaxViewBytes >> 20} MiB of views. Drop unused views, or copy the bucket."));
+                continue;
+            }
+
+            sizeBytes += content.Length;
+            views.Add(new BackupView(name.ToString(), content));
+        }
+
+        return views;
     }
 
     private async Task<string> FindMakerAsync(string name, CancellationToken cancellationToken)

@@ -10,7 +10,7 @@ namespace Cairn.Tables.Backups;
 /// <summary>Brings tables back, from the files that the store still has of them.</summary>
 /// <remarks>
 /// A table whose root or name is missing returns with its newest metadata and its log, so a lost catalog loses no row. A backup adds
-/// two things: tables that were dropped since, and the state to go back to.
+/// the views, the tables that were dropped since, and the state to go back to.
 /// </remarks>
 public sealed class TableRestores
 {
@@ -52,6 +52,11 @@ public sealed class TableRestores
                     ? await RestoreAsync(state, hasRoot, entry, request, cancellationToken)
                     : new RestoredTable(table, RestoreOutcome.Failed, "The table cannot be restored because its files were deleted."));
             }
+        }
+
+        foreach (BackupView view in backup?.Views.Where(view => IsWanted(request, view.Name)) ?? [])
+        {
+            await AttemptAsync(view.Name, async () => await RestoreAsync(view, request, cancellationToken));
         }
 
         return new RestoreReport(name, report);
@@ -151,6 +156,28 @@ public sealed class TableRestores
         return new RestoredTable($"{state.Name}", RestoreOutcome.Restored, (request.IsDryRun ? "Would be restored" : "Restored")
             + (past is null ? " with all its rows" : " as it was in the backup")
             + (name == state.Name ? "." : $", under the name {name} because another table has its original name."));
+    }
+
+    private async Task<RestoredTable> RestoreAsync(BackupView view, RestoreRequest request, CancellationToken cancellationToken)
+    {
+        TableName name = TableName.Parse(view.Name);
+        if (await _core.Names.FindOutlineAsync(name, cancellationToken) is not null)
+        {
+            return new RestoredTable(view.Name, RestoreOutcome.Failed, "A table has the name of this view. Rename or drop the table.");
+        }
+
+        if (!request.Overwrites && await _core.Names.IsViewAsync(name, cancellationToken))
+        {
+            return new RestoredTable(view.Name, RestoreOutcome.Skipped, "The view already exists. To roll it back, set overwrite.");
+        }
+
+        if (request.IsDryRun)
+        {
+            return new RestoredTable(view.Name, RestoreOutcome.Restored, "Would be restored as it was in the backup.");
+        }
+
+        await _core.Names.RestoreViewAsync(name, view.Content, request.Overwrites, cancellationToken);
+        return new RestoredTable(view.Name, RestoreOutcome.Restored, "Restored as it was in the backup.");
     }
 
     private async Task ValidateAsync(TableState state, Snapshot? snapshot, CancellationToken cancellationToken)
