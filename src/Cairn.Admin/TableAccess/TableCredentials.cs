@@ -2,10 +2,12 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Cairn.Admin.Calls;
 using Cairn.Http.Errors;
+using Cairn.Http.Tables;
 using Cairn.Objects.Documents;
 using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Identities.Sessions;
+using Cairn.Security.Policies;
 
 namespace Cairn.Admin.TableAccess;
 
@@ -17,7 +19,7 @@ namespace Cairn.Admin.TableAccess;
 internal sealed class TableCredentials(AdminServices services, string region, Signer? caller, string name)
 {
     public async Task<IReadOnlyDictionary<string, string>> VendAsync(
-        IReadOnlyList<string> locations, bool isWritable, CancellationToken cancellationToken)
+        IReadOnlyList<string> locations, string table, IReadOnlyList<TablePermission> permissions, CancellationToken cancellationToken)
     {
         // Vended credentials replace an engine's own key. In an upgraded store, that must wait until the bucket is closed.
         if (services.FindIdentities(Account.Store) is not { } identities
@@ -26,8 +28,9 @@ internal sealed class TableCredentials(AdminServices services, string region, Si
             return new Dictionary<string, string>();
         }
 
-        (SessionKeys? keys, IdentityProblem? problem) =
-            await identities.Sessions.VendAsync(caller, name, WritePolicy(locations, isWritable), cancellationToken);
+        string policy = WritePolicy(locations, isWritable: permissions.Contains(TablePermission.Write));
+        TableGrant grant = new(table, [.. permissions.Select(permission => permission.Action)]);
+        (SessionKeys? keys, IdentityProblem? problem) = await identities.Sessions.VendAsync(caller, name, policy, grant, cancellationToken);
         if (keys is null)
         {
             throw new S3Exception(S3Error.ServiceUnavailable.Because(

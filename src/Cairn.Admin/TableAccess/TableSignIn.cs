@@ -1,3 +1,4 @@
+using System.Net;
 using Cairn.Admin.Calls;
 using Cairn.Http.Calls;
 using Cairn.Http.Errors;
@@ -6,6 +7,7 @@ using Cairn.Http.Targets;
 using Cairn.Objects.Documents;
 using Cairn.S3.Requests;
 using Cairn.Security.Identities;
+using Cairn.Security.Identities.Sessions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -20,9 +22,11 @@ public sealed class TableSignIn(S3Services s3, AdminServices services)
     /// <summary>The ports of the tables write their own audit records.</summary>
     private readonly S3Services _unaudited = s3 with { Audit = null };
 
+    private readonly FailedSignIns _failures = new(s3.Time);
+
     public StoreUsers Users => new(
         AuthenticateAsync,
-        FindSecretAsync,
+        ProveSecretAsync,
         name => new TableCredentials(services, _unaudited.Options.Region, caller: null, name).VendAsync,
         async token => await TablesBucketMark.IsClosedAsync(services.Store.Documents, token) is { IsOk: true, Value: false });
 
@@ -44,11 +48,17 @@ public sealed class TableSignIn(S3Services s3, AdminServices services)
         return signature;
     }
 
-    private static async Task<RequestSignature> VerifySecretAsync(S3Call call, KeyProof proof)
+    private async Task<RequestSignature> VerifySecretAsync(S3Call call, KeyProof proof)
     {
         call.Request.Headers[KeyProof.TokenHeader] = proof.SessionToken;
         (Signer? signer, S3Error? error) = await call.Authenticator.FindSignerAsync(call, proof.AccessKey);
-        if (error is not null || !CredentialDirectory.IsSecretOf(signer, proof.Secret))
+        bool isRight = CredentialDirectory.IsSecretOf(signer, proof.Secret);
+        if (error is null && !proof.IsSignedIn)
+        {
+            CountAttempt(proof.AccessKey, call.Http.Connection.RemoteIpAddress, isRight);
+        }
+
+        if (error is not null || signer is null || !isRight)
         {
             throw new S3Exception(error ?? WrongKey);
         }
@@ -67,11 +77,32 @@ public sealed class TableSignIn(S3Services s3, AdminServices services)
         return TableOperations.DescribeUser(call, services) with { BodyHash = call.Signature.Payload.Hash };
     }
 
-    private async Task<string?> FindSecretAsync(string accessKey, string? sessionToken, CancellationToken cancellationToken)
+    private async Task<string?> ProveSecretAsync(
+        KeyProof claim, IPAddress? address, Func<string, bool> accepts, CancellationToken cancellationToken)
     {
         using S3Call call = new(_unaudited, new DefaultHttpContext { RequestAborted = cancellationToken }, requestId: "");
-        call.Request.Headers[KeyProof.TokenHeader] = sessionToken;
-        (Signer? signer, S3Error? error) = await call.Authenticator.FindSignerAsync(call, accessKey);
-        return error is { Status: StatusCodes.Status503ServiceUnavailable } ? throw new S3Exception(error) : signer?.Credential.SecretKey;
+        call.Request.Headers[KeyProof.TokenHeader] = claim.SessionToken;
+        (Signer? signer, S3Error? error) = await call.Authenticator.FindSignerAsync(call, claim.AccessKey);
+        if (error is { Status: StatusCodes.Status503ServiceUnavailable })
+        {
+            throw new S3Exception(error);
+        }
+
+        // The proof of an unknown user is verified too, so that both failures take the same time.
+        string? secret = signer?.Credential.SecretKey;
+        bool isRight = accepts(secret ?? "") && secret is not null;
+        CountAttempt(claim.AccessKey, address, isRight);
+        return isRight ? secret : null;
+    }
+
+    /// <exception cref="S3Exception">The address has sent too many wrong secrets for this key, so even the right one must wait.</exception>
+    private void CountAttempt(string accessKey, IPAddress? address, bool isRight)
+    {
+        // All clients of a proxy share its address, so any of them could lock the user out.
+        if (!_unaudited.Options.TrustedProxies.IsTrusted(address)
+            && !_failures.Try(accessKey, address, () => isRight, out TimeSpan wait) && wait > TimeSpan.Zero)
+        {
+            throw new S3Exception(ConsoleSignIn.TooManyFailures(wait));
+        }
     }
 }

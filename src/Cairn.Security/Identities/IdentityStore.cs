@@ -11,6 +11,7 @@ using Cairn.Security.Identities.Records;
 using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Keys;
 using Cairn.Security.Policies;
+using Cairn.Security.Policies.Documents;
 
 namespace Cairn.Security.Identities;
 
@@ -52,6 +53,9 @@ public sealed class IdentityStore(
     private volatile IdentityDirectory? _rootAlone;
 
     public string TablesBucket { get; init; } = AccessRequest.DefaultTablesBucket;
+
+    /// <summary>Reads the policy of the tables bucket, which can admit users whose own policies do not.</summary>
+    public Func<string, CancellationToken, Task<PolicyDocument?>>? FindBucketPolicyAsync { get; init; }
 
     /// <summary>Whose users these are.</summary>
     public Account Account
@@ -473,7 +477,9 @@ public sealed class IdentityStore(
 
         bool isOpen = !Account.IsStore
             || await TablesBucketMark.IsClosedAsync(documents, cancellationToken) is { IsOk: true, Value: false };
-        return GrantRule.Check(new(author.Identity, author.Policies, isOpen ? null : TablesBucket), before, edit.ToDirectory(), Now);
+        PolicyDocument? policy =
+            isOpen || FindBucketPolicyAsync is null ? null : await FindBucketPolicyAsync(TablesBucket, cancellationToken);
+        return GrantRule.Check(new(author.Identity, author.Policies, isOpen ? null : TablesBucket, policy), before, edit.ToDirectory(), Now);
     }
 
     private Signer CreateRoot() =>

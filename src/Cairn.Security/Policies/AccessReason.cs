@@ -27,6 +27,9 @@ public enum AccessReason
     /// <summary>Denied: a policy compares something that is not known before the request is carried out.</summary>
     ValueIsNotKnown,
 
+    /// <summary>Denied: the caller lacks a permission on the table for which these credentials were vended.</summary>
+    TablePermissionIsMissing,
+
     /// <summary>Allowed: the root of an account may do everything there.</summary>
     Root,
 

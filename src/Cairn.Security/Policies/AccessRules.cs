@@ -31,6 +31,11 @@ public static class AccessRules
             return new AccessDecision(AccessReason.Root);
         }
 
+        if (request.Policies?.VendedFor is var (grant, own) && !grant.IsHeld(request, own))
+        {
+            return new AccessDecision(AccessReason.TablePermissionIsMissing);
+        }
+
         // A request that names no operation is told so by whoever handles it, once root was let in.
         return PolicyActions.TryFind(request.Action, out int action)
             ? AccessEvaluation.Decide(request, action)

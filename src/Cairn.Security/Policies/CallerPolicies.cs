@@ -5,4 +5,8 @@ namespace Cairn.Security.Policies;
 /// <summary>The policies that somebody brings along. Made once whenever they change.</summary>
 /// <param name="Identity">Those of the user and of its groups; all count together.</param>
 /// <param name="Session">What temporary keys and service accounts may do at most; null when they are not limited.</param>
-public sealed record CallerPolicies(IReadOnlyList<PolicyDocument> Identity, PolicyDocument? Session = null);
+public sealed record CallerPolicies(IReadOnlyList<PolicyDocument> Identity, PolicyDocument? Session = null)
+{
+    /// <summary>Vended credentials work only while the caller's own policies still allow this grant.</summary>
+    internal (TableGrant Grant, CallerPolicies Own)? VendedFor { get; init; }
+}

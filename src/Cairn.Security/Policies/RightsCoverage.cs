@@ -30,6 +30,12 @@ internal static class RightsCoverage
 
         (string[] resources, string[] tables) = (Describe(statement.Resources), Describe(statement.Tables));
         string[] closed = closedBucket is null || statement.Resources is null ? [] : Describe(statement.Resources.Naming(closedBucket));
+        if (statement.Principals is not null && closed.Length < resources.Length)
+        {
+            // A statement of the closed bucket's own policy applies to that bucket even if it does not spell out the name.
+            resources = closed = [$"{closedBucket}", $"{closedBucket}/{Anything}"];
+        }
+
         if (closed.Length > 0 && HasAllTables())
         {
             // The closed bucket holds nothing that this administrator cannot already read and change.

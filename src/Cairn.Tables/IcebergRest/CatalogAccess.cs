@@ -28,9 +28,11 @@ internal static class CatalogAccess
         if (request.VendAsync is { } vend && request.Access.May(TableAction.Read, name))
         {
             // Overwriting files destroys snapshots and backups. An engine's own table cannot be written in any other way.
-            bool isWritable = request.Access.May(TableAction.Write, name)
-                && (!table.Properties.ContainsKey(TableProperties.Settings) || request.Access.May(TableAction.Alter, name));
-            foreach ((string setting, string value) in await vend([table.Location, .. table.MoreLocations], isWritable))
+            TableAction[] writing = table.Properties.ContainsKey(TableProperties.Settings)
+                ? [TableAction.Read, TableAction.Write, TableAction.Alter]
+                : [TableAction.Read, TableAction.Write];
+            TableAction[] actions = writing.All(action => request.Access.May(action, name)) ? writing : [TableAction.Read];
+            foreach ((string setting, string value) in await vend([table.Location, .. table.MoreLocations], name, actions))
             {
                 settings[setting] = value;
             }

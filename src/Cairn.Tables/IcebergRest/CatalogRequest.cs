@@ -13,5 +13,5 @@ public sealed record CatalogRequest(
     public required TableAccess Access { get; init; }
 
     /// <summary>Takes locations and whether they may be written, and returns S3 credentials as client settings. It may be null.</summary>
-    public Func<IReadOnlyList<string>, bool, Task<IReadOnlyDictionary<string, string>>>? VendAsync { get; init; }
+    public Func<IReadOnlyList<string>, TableName, TableAction[], Task<IReadOnlyDictionary<string, string>>>? VendAsync { get; init; }
 }

@@ -32,7 +32,7 @@ internal sealed record Caller(string Name, Func<TablePermission, string, bool> M
         }
     }
 
-    private static TablePermission PermissionOf(TableAction action, bool isNamespace) => action switch
+    public static TablePermission PermissionOf(TableAction action, bool isNamespace) => action switch
     {
         TableAction.Read => isNamespace ? TablePermission.ReadNamespace : TablePermission.Read,
         TableAction.Write => isNamespace ? TablePermission.AlterNamespace : TablePermission.Write,

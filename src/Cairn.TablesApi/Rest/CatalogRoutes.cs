@@ -79,7 +79,11 @@ internal static class CatalogRoutes
                 call.StoreAddress?.GetLeftPart(UriPartial.Authority) is { } address ? address + "/" : null)
             {
                 Access = call.Caller.Access,
-                VendAsync = vendor is null ? null : (locations, isWritable) => vendor(locations, isWritable, call.Cancellation),
+                VendAsync = vendor is null ? null : (locations, name, actions) => vendor(
+                    locations,
+                    $"{name.Namespace}/{name.Table}",
+                    [.. actions.Select(action => Caller.PermissionOf(action, isNamespace: false))],
+                    call.Cancellation),
             },
             call.Cancellation);
         await call.AnswerAsync(answer.Body, RestJson.ContentType, answer.Status);

@@ -95,6 +95,23 @@ public sealed class PostgresAccessTests(S3Server server)
     }
 
     [Fact]
+    public async Task Wrong_secrets_delay_new_sign_ins_but_not_open_connections_or_other_users()
+    {
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        using TestUser user = await TestUser.AddWithAsync(server, MayRead("t"));
+        await using NpgsqlConnection open = await node.ConnectAsync(user.AccessKey, user.SecretKey);
+        for (int attempt = 0; attempt < 5; attempt++)
+        {
+            await node.ConnectAsync(user.AccessKey, "wrong", "SSL Mode=Disable").FailsWithAsync("28P01");
+        }
+
+        await open.RunAsync("SET application_name = 'still open'");
+        await node.ConnectAsync(user.AccessKey, user.SecretKey).FailsWithAsync("53000");
+        await node.Tables.ExpectAsync(429, "GET /v1/tables", null, ("X-API-Key", $"{user.AccessKey}:{user.SecretKey}"));
+        await using NpgsqlConnection other = await node.ConnectAsync();
+    }
+
+    [Fact]
     public async Task With_a_certificate_TLS_is_required_and_API_keys_sign_in()
     {
         TestCertificate certificate = new(Directory.CreateTempSubdirectory().FullName);

@@ -13,6 +13,34 @@ public sealed class TablesBucketTests
     private const string Named = """{"Effect":"Allow","Action":"s3:GetObject","Resource":"arn:aws:s3:::cairn-tables/*"}""";
 
     [Fact]
+    public async Task An_administrator_cannot_act_as_or_readmit_a_user_whom_the_bucket_policy_admits()
+    {
+        const string HelpDesk = General + """,{"Effect":"Allow","Action":["admin:*Policy","admin:*User","admin:CreateServiceAccount"]}""";
+        const string Suspension = """{"Effect":"Deny","Action":"s3:*","Resource":"*"}""";
+        await using S3Server server = new();
+        await server.InitializeAsync();
+        using TestUser root = TestUser.Root(server), helpDesk = await TestUser.AddWithAsync(server, HelpDesk),
+            owner = await TestUser.AddWithAsync(server, $"{HelpDesk},{Named}"),
+            engine = await TestUser.AddWithAsync(server, Suspension), ordinary = await TestUser.AddAsync(server);
+        await root.PutAsync("/cairn-tables", "");
+        Assert.Equal(204, (await root.PutPolicyAsync("cairn-tables", $$"""
+            {"Statement":[{"Principal":{"AWS":["arn:aws:iam:::user/{{engine.Name}}","arn:aws:iam:::user/future"]},{{Named[1..]}}]}
+            """)).Status);
+        string policy = (await root.Admin.ListUsersAsync(default)).Single(user => user.Name == engine.Name).Policies[0];
+        await helpDesk.Admin.CreateKeyAsync(new() { User = ordinary.Name }, default);
+        foreach (Func<AdminClient, Task> change in new Func<AdminClient, Task>[]
+        {
+            admin => admin.CreateKeyAsync(new() { User = engine.Name }, default),
+            admin => admin.DetachPolicyAsync(new() { Policy = policy, User = engine.Name }, default),
+            admin => admin.AddUserAsync(new() { Name = "future" }, default),
+        })
+        {
+            Assert.Contains("s3:GetObject", (await Assert.ThrowsAsync<AdminException>(() => change(helpDesk.Admin))).Message);
+            await change(owner.Admin);
+        }
+    }
+
+    [Fact]
     public async Task A_new_store_is_closed_and_an_upgraded_one_stays_open_until_it_is_closed()
     {
         await using S3Server server = new();
@@ -20,6 +48,7 @@ public sealed class TablesBucketTests
         using TestUser root = TestUser.Root(server), general = await TestUser.AddAsync(server, "readwrite"),
             named = await TestUser.AddWithAsync(server, Named),
             granter = await TestUser.AddWithAsync(server, General + """,{"Effect":"Allow","Action":"admin:*Policy"}""");
+        Assert.False(server.Store.Layout.IsNew);
         Assert.Equal(403, (await general.PutAsync("/cairn-tables", "")).Status);
         Assert.Equal(200, (await root.PutAsync("/cairn-tables", "")).Status);
         Assert.Equal(200, (await root.PutAsync(File, "rows")).Status);

@@ -20,11 +20,13 @@ internal static class GrantRule
             bool isRevived = IsRevived(before.State.Users.GetValueOrDefault(name), user, now);
             string? missing = FindMissing(
                     author,
+                    name,
                     (before.FindAttached(name, withDisabledGroups: false), before),
                     (after.FindAttached(name, withDisabledGroups: false), after),
                     isRevived)
                 ?? FindMissing(
                     author,
+                    name,
                     (before.FindAttached(name, withDisabledGroups: true), before),
                     (after.FindAttached(name, withDisabledGroups: true), after),
                     isRevived: false);
@@ -37,8 +39,8 @@ internal static class GrantRule
         foreach (string name in before.State.Groups.Keys.Union(after.State.Groups.Keys))
         {
             // Not only users of the store are in groups, but also whomever a provider or a directory says to be.
-            string? missing = FindMissing(author, GetGroup(before, name, false), GetGroup(after, name, false), isRevived: false)
-                ?? FindMissing(author, GetGroup(before, name, true), GetGroup(after, name, true), isRevived: false);
+            string? missing = FindMissing(author, user: null, GetGroup(before, name, false), GetGroup(after, name, false), isRevived: false)
+                ?? FindMissing(author, user: null, GetGroup(before, name, true), GetGroup(after, name, true), isRevived: false);
             if (missing is not null)
             {
                 return Refuse($"the group {name}", missing);
@@ -83,6 +85,7 @@ internal static class GrantRule
     /// <summary>What the author lacks to give a user what it has after a change, and to lift what denied it something before.</summary>
     private static string? FindMissing(
         Grantor author,
+        string? user,
         (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) had,
         (IReadOnlyList<PolicyDocument> Policies, IdentityDirectory Directory) has,
         bool isRevived)
@@ -95,6 +98,11 @@ internal static class GrantRule
             // the author has, if the user has a statement that names the bucket.
             granted = granted.Concat(StatementsOf(has.Policies, PolicyEffect.Allow)
                 .Where(statement => statement.Resources?.Naming(bucket).Resources.Length > 0));
+        }
+
+        if (lifted.Length > 0 || isRevived)
+        {
+            granted = granted.Concat(author.ListBucketGrants(user));
         }
 
         return FindMissing(author, granted.Concat(lifted));
@@ -113,14 +121,14 @@ internal static class GrantRule
             return null;
         }
 
-        // Bucket policies, which are not known here, can let a user in who has no policies. They can do so for anything in S3.
+        // The policies of ordinary buckets are not known here, and can grant anything in S3 to a user who has no policies.
         IEnumerable<PolicyDocument> rights = after.FindAttached(key.Owner, withDisabledGroups: true);
         if (before.State.Users.ContainsKey(key.Owner))
         {
             rights = rights.Append(BuiltInPolicies.Find("readwrite")!);
         }
 
-        return FindMissing(author, StatementsOf(rights, PolicyEffect.Allow));
+        return FindMissing(author, StatementsOf(rights, PolicyEffect.Allow).Concat(author.ListBucketGrants(key.Owner)));
     }
 
     private static IEnumerable<PolicyStatement> StatementsOf(IEnumerable<PolicyDocument> policies, PolicyEffect effect) =>

@@ -93,7 +93,7 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
     {
         byte[] proof = SessionCodec.ProveParent(identities.SessionKey!, credential.AccessKey, parent.Credential.SecretKey);
         if (!CryptographicOperations.FixedTimeEquals(proof, record.ParentProof)
-            || (record is { Policy: not null, IsVended: false } && parent.Policies?.Session is not null))
+            || ((record.IsVended ? record.OriginPolicy : record.Policy) is not null && parent.Policies?.Session is not null))
         {
             // Since the keys were issued, the parent's key got another secret, or a policy of its own: both cannot limit one session.
             return null;
@@ -106,11 +106,14 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
     private static CallerPolicies Combine(CallerPolicies? own, SessionRecord record)
     {
         static PolicyDocument? Read(string? json) => json is null ? null : IdentityDirectory.ReadLimit(json);
-        PolicyDocument? limit = Read(record.Policy);
+        PolicyDocument? limit = Read(record.Policy), origin = Read(record.OriginPolicy);
 
         // Vended credentials keep all policies of the caller, so that each Deny still applies. The limit caps what they allow.
-        PolicyDocument?[] added = record.IsVended ? [limit, own?.Session, Read(record.OriginPolicy)] : [];
-        return new CallerPolicies([.. own?.Identity ?? [], .. added.OfType<PolicyDocument>()], limit);
+        PolicyDocument?[] added = record.IsVended ? [limit, own?.Session, origin] : [];
+        return new CallerPolicies([.. own?.Identity ?? [], .. added.OfType<PolicyDocument>()], limit)
+        {
+            VendedFor = record.Grant is { } grant ? (grant, new CallerPolicies(own?.Identity ?? [], origin ?? own?.Session)) : null,
+        };
     }
 
     private static SessionOrigin OriginOf(SessionRecord record) =>

@@ -117,9 +117,10 @@ public sealed class SessionIssuer
     /// <param name="caller">The user, or null for the holder of an API key of the tables.</param>
     /// <param name="name">Identifies the holder of an API key in the audit log.</param>
     /// <param name="policy">The permissions to grant.</param>
+    /// <param name="grant">The permissions that a user must keep for the credentials to work.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
     public async Task<(SessionKeys? Keys, IdentityProblem? Problem)> VendAsync(
-        Signer? caller, string name, string policy, CancellationToken cancellationToken)
+        Signer? caller, string name, string policy, TableGrant grant, CancellationToken cancellationToken)
     {
         (IdentityDirectory? directory, IdentityProblem? problem) = await _identities.LoadWithSessionKeyAsync(cancellationToken);
         problem ??= IdentityRules.CheckPolicy("", PolicyKind.Session, policy);
@@ -143,6 +144,7 @@ public sealed class SessionIssuer
             Policy = policy,
             OriginPolicy = origin.Policy,
             IsVended = true,
+            Grant = caller is null ? null : grant,
             IsOfConsole = false,
             ParentProof = parent is null ? null : SessionCodec.ProveParent(sessionKey, accessKey, parent.SecretKey),
         };

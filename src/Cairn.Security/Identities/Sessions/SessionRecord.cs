@@ -25,6 +25,9 @@ internal sealed record SessionRecord
     /// <summary>The policy of the session that requested vended credentials, or null.</summary>
     public string? OriginPolicy { get; init; }
 
+    /// <summary>What the user of vended credentials must remain allowed to do. It is null for an API key.</summary>
+    public TableGrant? Grant { get; init; }
+
     /// <summary>Its token is the cookie of a browser, and signs nothing.</summary>
     public bool IsOfConsole { get; init; }
 
