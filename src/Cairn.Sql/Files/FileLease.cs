@@ -37,7 +37,8 @@ internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) :
         foreach (TableScan scan in scans)
         {
             IReadOnlyList<Column>? columns = names is null && !scan.ReadsOnlyIds ? null : ColumnsOf(scan);
-            needs.AddRange(scan.Files.Select(rows => new FileNeed(Take(rows.File), columns, rows.Span)));
+            needs.AddRange(scan.Files.Select(rows =>
+                new FileNeed(Take(rows.File), rows.OnlyColumns is null ? columns : rows.Restrict(scan.Columns), rows.Span)));
             needs.AddRange(scan.Files.SelectMany(rows => rows.Deletes).Select(file => new FileNeed(Take(file), null, null)));
         }
 

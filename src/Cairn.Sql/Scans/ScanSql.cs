@@ -32,8 +32,9 @@ internal static class ScanSql
         int run = 0;
         List<string> parts = [.. scan.Files.Index()
             .GroupBy(rows => $"{files.Take(rows.Item.File).Footer.Signature} {rows.Item.Deletes.Count > 0} "
-                + $"{(rows.Item.Span is null ? run : -++run)} {FindConstants(rows.Item.File, columns, files)}")
-            .Select(group => $"SELECT {shown} FROM {Group([.. group], columns, files, hasPositions)}")];
+                + $"{(rows.Item.Span is null ? run : -++run)} {FindConstants(rows.Item.File, columns, files)} "
+                + SqlText.List(rows.Item.OnlyColumns ?? []))
+            .Select(group => $"SELECT {shown} FROM {PaddedGroup([.. group], columns, files, hasPositions)}")];
         if (log is not null && scan.HasUniqueIds && parts.Count > 0)
         {
             parts = [$"SELECT * FROM ({string.Join(" UNION ALL ", parts)}) ANTI JOIN (SELECT id FROM {log}) USING (id)"];
@@ -49,6 +50,14 @@ internal static class ScanSql
         return parts.Count > 0
             ? string.Join(" UNION ALL ", parts)
             : $"SELECT {shown} FROM (SELECT {Casts(columns, null, null)}, 0 AS {File}, 0::BIGINT AS {Position}) WHERE false";
+    }
+
+    /// <summary>Adds NULL for the columns that are not read from these files.</summary>
+    private static string PaddedGroup((int Index, ScanFile Item)[] group, IReadOnlyList<Column> columns, FileLease files, bool hasPositions)
+    {
+        IReadOnlyList<Column> read = group[0].Item.Restrict(columns);
+        string rows = Group(group, read, files, hasPositions);
+        return read.Count == columns.Count ? rows : $"(SELECT *, {Casts([.. columns.Except(read)], null, null)} FROM {rows})";
     }
 
     private static string Group((int Index, ScanFile Item)[] group, IReadOnlyList<Column> columns, FileLease files, bool hasPositions)

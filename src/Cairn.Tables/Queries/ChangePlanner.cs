@@ -9,6 +9,9 @@ namespace Cairn.Tables.Queries;
 /// <summary>Turns a statement that changes rows into a job for the engine.</summary>
 internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
 {
+    /// <summary>Whether planning may run a query for <see cref="MergePruning"/>. The target's log must then be empty.</summary>
+    public bool PrunesMerges { get; init; }
+
     /// <summary>If the target has rows in its log, the job can be described and estimated, but not run.</summary>
     public async Task<ChangeJob> PlanAsync(
         Command.Change change, TableView target, QueryRequest request, CancellationToken cancellationToken)
@@ -22,7 +25,11 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
             Command.Merge merge => ChangeQuery.Of(merge, table),
             _ => ChangeQuery.Of((Command.Delete)change, table),
         };
-        Statement statement = await planner.InspectAsync(query.Sql, cancellationToken);
+        MergePruning? pruning = PrunesMerges && query.Merge is not null
+            ? await MergePruning.FindAsync(core, planner, query.Merge, (target, table), request, cancellationToken)
+            : null;
+        string sql = pruning is null ? query.Sql : ChangeQuery.Of(query.Merge!, table, pruning.Guard).Sql;
+        Statement statement = await planner.InspectAsync(sql, cancellationToken);
         bool checksIds = query.AddsRows && state.Settings.HasUniqueIds;
         if (checksIds)
         {
@@ -37,7 +44,7 @@ internal sealed class ChangePlanner(TableCore core, QueryPlanner planner)
             job = job with { Scans = [.. job.Scans.Zip(job.Statement.Tables, (scan, use) => scan with { ReadsOnlyIds = use.IsTarget })] };
         }
 
-        return new ChangeJob(job, state.Target, query.Kind, table.Columns)
+        return new ChangeJob(pruning?.Apply(job) ?? job, state.Target, query.Kind, table.Columns)
         {
             ChecksUniqueIds = checksIds,
             IdRules = query.SuppliesIds ? state.Settings : null,

@@ -10,12 +10,16 @@ namespace Cairn.Tables.Queries;
 /// <param name="Sql">The SELECT.</param>
 internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
 {
+    public const string Source = "\"cairn source\"";
+
     private const string Places = $"{ChangeJob.FileColumn}, {ChangeJob.PositionColumn}";
-    private const string Source = "\"cairn source\"";
     private const string Row = "\"cairn.row\"";
 
     // Each clause becomes an expression for every column of the table.
     private const int MaxMergeClauses = 32;
+
+    /// <summary>The statement as a MERGE, if it is one or has ON CONFLICT.</summary>
+    public Command.Merge? Merge { get; private init; }
 
     public bool AddsRows { get; private init; }
 
@@ -41,19 +45,23 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
     public static ChangeQuery Of(Command.Insert insert, TargetTable table, IReadOnlyList<string>? selected)
     {
         IReadOnlyList<Column> given = table.MatchInserted(insert.Columns, (selected ?? insert.Rows![0]).Count);
-        IEnumerable<string> names = selected?.Select(SqlText.Name) ?? given.Select((_, index) => $"col{index}");
+
+        // The name of an expression with a parameter changes with the type that ExactNumbers chooses.
+        bool hasNames = selected?.Any(name => name.Contains('$')) == false;
+        string[] names = [.. hasNames ? selected!.Select(SqlText.Name) : given.Select((_, index) => $"col{index}")];
+        string alias = hasNames || selected is null ? Source : $"{Source}({SqlText.List(names)})";
         Dictionary<Column, string> values = given.Zip(names, (column, name) => (column, $"{Source}.{name}")).ToDictionary();
         bool omitsTimestamp = insert.OnConflict is null && !values.ContainsKey(FixedColumns.Timestamp);
         IEnumerable<string> cells = table.Columns
             .Where(column => !omitsTimestamp || column != FixedColumns.Timestamp)
             .Select(column => $"{table.Cast(column, values.GetValueOrDefault(column))} AS {SqlText.Name(column.Name)}");
-        string rows = $"SELECT {SqlText.List(cells)} FROM ({insert.Query ?? ListValues(insert.Rows!, given, table)}) AS {Source}";
+        string rows = $"SELECT {SqlText.List(cells)} FROM ({insert.Query ?? ListValues(insert.Rows!, given, table)}) AS {alias}";
         ChangeQuery query = insert.OnConflict is null ? new(ChangeKind.Insert, rows) : Of(ToMerge(insert, rows, table), table);
         return query with { AddsRows = true, SuppliesIds = HasId(given), OmitsTimestamp = omitsTimestamp };
     }
 
     /// <summary>Each kind of match has its own join, so that its expressions see only the tables that they may refer to.</summary>
-    public static ChangeQuery Of(Command.Merge merge, TargetTable table)
+    public static ChangeQuery Of(Command.Merge merge, TargetTable table, string matchGuard = "")
     {
         if (merge.Clauses.Count > MaxMergeClauses)
         {
@@ -71,13 +79,15 @@ internal sealed record ChangeQuery(ChangeKind Kind, string Sql)
                     + $"FROM {source} ANTI JOIN {table.From}",
             };
             IEnumerable<string> cases = clauses.Select(clause => $"WHEN ({clause.Condition ?? "true"}) THEN {PackRow(clause, table)}");
-            return $"SELECT CASE {string.Join(' ', cases)} END AS {Row}, {from} ON ({merge.Condition})";
+            string guard = clauses.Key == MergeMatch.Matched ? matchGuard : "";
+            return $"SELECT CASE {guard} {string.Join(' ', cases)} END AS {Row}, {from} ON ({merge.Condition})";
         });
         string sql = $"WITH {Source} AS MATERIALIZED ({merge.Source}) SELECT unnest({Row}), {Places} "
             + $"FROM ({string.Join(" UNION ALL ", branches)}) WHERE {Row}.{ChangeJob.KeptColumn} IS NOT NULL";
         MergeClause[] inserts = [.. merge.Clauses.Where(clause => clause.Action == ChangeKind.Insert)];
         return new(ChangeKind.Merge, sql)
         {
+            Merge = merge,
             AddsRows = inserts.Length > 0,
             SuppliesIds = inserts.Any(clause => HasId(table.MatchInserted(clause.Columns, clause.Values.Count))),
         };

@@ -39,7 +39,7 @@ internal sealed class QueryPlanner(TableCore core)
 
     public async Task<QueryJob> PlanAsync(
         ResolvedQuery query, IReadOnlyList<JsonElement> parameters, CancellationToken cancellationToken) =>
-        new(query.Statement, await StoreCalls.MapAsync(query.Statement.Tables.Zip(query.Tables), async pair =>
+        ExactNumbers.Bind(new(query.Statement, await StoreCalls.MapAsync(query.Statement.Tables.Zip(query.Tables), async pair =>
         {
             (TableReference table, TableView view) = pair;
             TableMetadata metadata = view.State.Metadata;
@@ -56,7 +56,7 @@ internal sealed class QueryPlanner(TableCore core)
             {
                 Conditions = conditions,
             };
-        }), parameters);
+        }), parameters));
 
     private static Snapshot? FindPast(TableReference table, TableMetadata metadata) => table is { Snapshot: null, Time: null }
         ? null

@@ -14,6 +14,9 @@ public sealed record QueryRequest(string Sql, TableAccess Access)
     /// <summary>Values for $1, $2 and so on: text, numbers, booleans or null.</summary>
     public IReadOnlyList<JsonElement> Parameters { get; init; } = [];
 
+    /// <summary>A result that is not paged is cut after the row that exceeds this size.</summary>
+    public long MaxBytes { get; init; } = long.MaxValue;
+
     /// <summary>Allows a cached answer of this age, even if rows were written since.</summary>
     public TimeSpan MaxAge { get; init; }
 }

@@ -82,8 +82,16 @@ public sealed class TableChanges
     internal async Task<long> RunAsync(Command.Change change, QueryRequest request, CancellationToken cancellationToken)
     {
         using AsyncLock.Holder? turn = await QueueAsync(change, cancellationToken);
-        ChangePlanner planner = new(_core, _planner);
-        return await ChangeAsync(change.Table, async state =>
+        try
+        {
+            return await RunWithAsync(new(_core, _planner) { PrunesMerges = true });
+        }
+        catch (TableException failure) when (failure.Message.EndsWith(MergePruning.Missed, StringComparison.Ordinal))
+        {
+            return await RunWithAsync(new(_core, _planner));
+        }
+
+        Task<long> RunWithAsync(ChangePlanner planner) => ChangeAsync(change.Table, async state =>
         {
             ChangeJob job = await planner.PlanAsync(change, new TableView(state, []), request, cancellationToken);
             return (await _core.Parts.Engine.ChangeAsync(job, cancellationToken), job.ChecksUniqueIds);

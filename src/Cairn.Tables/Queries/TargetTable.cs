@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
@@ -13,6 +12,8 @@ namespace Cairn.Tables.Queries;
 /// <param name="parameters">The values of the statement's parameters, if they are known.</param>
 internal sealed class TargetTable(TableState state, IReadOnlyList<Column> columns, string? alias, IReadOnlyList<JsonElement> parameters)
 {
+    private readonly bool _hasAmbiguousText = parameters.Any(ByteaText.IsAmbiguous);
+
     public IReadOnlyList<Column> Columns => columns;
 
     public TableSettings Settings => state.Settings;
@@ -49,16 +50,15 @@ internal sealed class TargetTable(TableState state, IReadOnlyList<Column> column
     /// <summary>Returns an expression of the column's type. A missing value, like the keyword DEFAULT, yields the default.</summary>
     public string Cast(Column column, string? value)
     {
-        if (value is ['$', .. var digits] && int.TryParse(digits, CultureInfo.InvariantCulture, out int number)
-            && parameters.ElementAtOrDefault(number - 1) is { ValueKind: JsonValueKind.Number } given && !given.TryGetInt64(out _)
-            && column.Type is not ("float" or "double"))
+        bool isDefault = value is null || value.Equals("default", StringComparison.OrdinalIgnoreCase);
+        string cast = $"CAST(({(isDefault ? DefaultOf(column) : value)}) AS {SqlText.Type(column.Type)})";
+        if (isDefault || column.Type != "binary" || !_hasAmbiguousText)
         {
-            // The engine would bind this number as a double and lose digits. The parameter stays, because numbers cannot have gaps.
-            value = $"if({value} IS NULL, NULL, {SqlText.Text(given.GetRawText())})";
+            return cast;
         }
 
-        bool isDefault = value is null || value.Equals("default", StringComparison.OrdinalIgnoreCase);
-        return $"CAST(({(isDefault ? DefaultOf(column) : value)}) AS {SqlText.Type(column.Type)})";
+        return $"CASE WHEN typeof(({value})) = 'VARCHAR' AND regexp_matches(({value})::VARCHAR, {SqlText.Text(ByteaText.Pattern)}) "
+            + $@"THEN error('Text such as \x4142 is ambiguous in a binary column. Cast the parameter, or use unhex.') ELSE {cast} END";
     }
 
     private Column[] Match(IReadOnlyList<string> names)

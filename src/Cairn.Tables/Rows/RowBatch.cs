@@ -181,8 +181,8 @@ internal sealed class RowBatch(TableOutline table, RowIds ids, ArrayBufferWriter
 
             if (!IsPartial && required < table.Shape.Required.Length)
             {
-                throw TableException.Invalid("The payload needs a valid value for each NOT NULL column: "
-                    + $"{string.Join(", ", table.Shape.Required.Select(column => column.Name))}.");
+                // The columns are not named, because a writer may lack the permission to read the table.
+                throw TableException.Invalid("The payload needs a valid value for each NOT NULL column. DESCRIBE lists these columns.");
             }
 
             return (length + Put("}\n"u8, line[length..]), misfit);

@@ -13,7 +13,7 @@ internal sealed class CommandRunner(TableCore core, QueryPlanner planner, TableC
 {
     /// <returns>The number of rows that were written or deleted, if the statement changes rows.</returns>
     public Task<long?> RunAsync(Command command, QueryRequest request, CancellationToken cancellationToken) =>
-        WithoutPositionAsync<long?>(async () =>
+        WithSafeErrorsAsync<long?>(command, request.Access, async () =>
         {
             Authorize(command, request.Access);
             switch (command)
@@ -47,11 +47,16 @@ internal sealed class CommandRunner(TableCore core, QueryPlanner planner, TableC
     }
 
     /// <summary>Removes the position from an error, because it refers to a generated SELECT and not to the caller's text.</summary>
-    public static async Task<T> WithoutPositionAsync<T>(Func<Task<T>> work)
+    /// <remarks>That SELECT also names all columns of the table, so only a caller who may read the table sees its errors.</remarks>
+    public static async Task<T> WithSafeErrorsAsync<T>(Command command, TableAccess access, Func<Task<T>> work)
     {
         try
         {
             return await work();
+        }
+        catch (TableException failure) when (command is Command.Change change && HiddenColumns.CouldLeak(failure, access, change.Table))
+        {
+            throw HiddenColumns.Refuse(change.Table);
         }
         catch (TableException failure) when (failure.Position is not null)
         {

@@ -72,7 +72,9 @@ public sealed class TableQueries
         }
 
         return await WithPlanAsync(
-            request, job => _core.Parts.Engine.QueryAsync(job! with { Format = format }, cancellationToken), cancellationToken);
+            request,
+            job => _core.Parts.Engine.QueryAsync(job! with { Format = format, MaxBytes = request.MaxBytes }, cancellationToken),
+            cancellationToken);
     }
 
     public Task<QueryEstimate> EstimateAsync(QueryRequest request, CancellationToken cancellationToken) =>
@@ -114,7 +116,7 @@ public sealed class TableQueries
     /// <summary>Plans a statement without changing anything. The plan is null for a statement that runs no query.</summary>
     private Task<T> WithPlanAsync<T>(QueryRequest request, Func<QueryJob?, Task<T>> use, CancellationToken cancellationToken) =>
         TableCore.PlanAsync(async () => StatementParser.Parse(request.Sql) is { } command
-            ? await CommandRunner.WithoutPositionAsync(async () =>
+            ? await CommandRunner.WithSafeErrorsAsync(command, request.Access, async () =>
                 await use(await _commands.PreviewAsync(command, request, cancellationToken)))
             : await use(await _planner.PlanAsync(await TranslateAsync(request, cancellationToken), cancellationToken)));
 

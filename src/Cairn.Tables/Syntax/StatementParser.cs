@@ -53,7 +53,7 @@ public static class StatementParser
     }
 
     /// <summary>Replaces each ? with $1, $2 and so on, because the generated SELECT reorders and repeats expressions.</summary>
-    private static string NumberParameters(string sql)
+    internal static string NumberParameters(string sql)
     {
         StringBuilder numbered = new();
         (int copied, int count, bool hasNumbers) = (0, 0, false);
@@ -62,6 +62,8 @@ public static class StatementParser
             if (sql.AsSpan(token.Index) is ['?' or '$', >= '0' and <= '9', ..])
             {
                 hasNumbers = true;
+                numbered.Append(sql, copied, token.Index - copied).Append(" $");
+                copied = token.Index + 1;
             }
             else if (token.ValueSpan is "?")
             {

@@ -74,13 +74,13 @@ internal sealed class QueryCalls(TableService service, TableMetrics metrics, Que
 
     /// <summary>Runs any statement for its whole result. The caller disposes of it.</summary>
     public async Task<StatementResult> ExecuteAsync(
-        string sql, IReadOnlyList<JsonElement> parameters, Caller caller, CancellationToken cancellationToken)
+        string sql, IReadOnlyList<JsonElement> parameters, long maxBytes, Caller caller, CancellationToken cancellationToken)
     {
         long start = Stopwatch.GetTimestamp();
         bool? isCached = null;
         try
         {
-            QueryRequest request = new(sql, caller.Access) { Parameters = parameters };
+            QueryRequest request = new(sql, caller.Access) { Parameters = parameters, MaxBytes = maxBytes };
             StatementResult result = await service.Queries.ExecuteAsync(request, cancellationToken);
             isCached = false;
             return result;

@@ -100,7 +100,17 @@ internal sealed class RowCalls(TableService service, TableMetrics metrics, strin
     {
         caller.Demand(TableAction.Write, Given.Table(table));
         Given.Text(row.Id, "id");
-        await service.Changes.UpdateAsync(Given.Table(table), row, isPartial, cancellationToken);
+        TableName name = TableName.Parse(Given.Table(table));
+        try
+        {
+            await service.Changes.UpdateAsync(Given.Table(table), row, isPartial, cancellationToken);
+        }
+        catch (TableException failure) when (isPartial && HiddenColumns.CouldLeak(failure, caller.Access, name))
+        {
+            // The error may be about a value of the stored row.
+            throw HiddenColumns.Refuse(name);
+        }
+
         return new("The row was updated.", nodeId);
     }
 

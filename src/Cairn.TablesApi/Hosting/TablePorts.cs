@@ -27,7 +27,8 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
 
     public HttpEndpoint? Postgres { get; private set; }
 
-    public PostgresEndpoint PostgresEndpoint { get; } = new(calls, https, parts.Model.PostgresConnections, parts.Memory);
+    public PostgresEndpoint PostgresEndpoint { get; } = new(
+        calls, https, parts.Model.PostgresConnections, new(parts.Memory, parts.Model.PostgresConnections, parts.Model.Engine.CacheBytes));
 
     /// <exception cref="IOException">A port is taken, and the process serves nothing but tables.</exception>
     public async Task OpenAsync(RestEndpoint rest)

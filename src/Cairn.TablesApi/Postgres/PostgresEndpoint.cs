@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Cairn.Primitives.Memory;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Postgres.Sessions;
 using Cairn.TablesApi.Postgres.Wire;
@@ -19,7 +18,7 @@ namespace Cairn.TablesApi.Postgres;
 /// Invariant: handshakes are limited separately from sessions, so a request to cancel a statement gets through when all sessions are taken.
 /// Failure: whatever a client sends ends at most its own connection.
 /// </remarks>
-internal sealed class PostgresEndpoint(TableCalls calls, HttpsConnectionAdapterOptions? https, int maxSessions, MemoryBudget budget)
+internal sealed class PostgresEndpoint(TableCalls calls, HttpsConnectionAdapterOptions? https, int maxSessions, PortMemory memory)
 {
     public const int ReadAheadBytes = 64 << 10;
 
@@ -29,8 +28,6 @@ internal sealed class PostgresEndpoint(TableCalls calls, HttpsConnectionAdapterO
     private const int KeepAliveSeconds = 60;
 
     private readonly ConcurrentDictionary<int, Session> _sessions = new();
-
-    private readonly PortMemory _memory = new(budget, maxSessions);
 
     /// <summary>The connections that are signing in, oldest first. Access to the list is guarded by locking it.</summary>
     private readonly List<ConnectionContext> _handshakes = [];
@@ -127,7 +124,7 @@ internal sealed class PostgresEndpoint(TableCalls calls, HttpsConnectionAdapterO
         Socket socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, KeepAliveSeconds);
-        using SessionState state = new(channel, settings, _memory, Interlocked.Increment(ref _lastProcessId));
+        using SessionState state = new(channel, settings, memory, Interlocked.Increment(ref _lastProcessId));
         try
         {
             if (Interlocked.Increment(ref _sessionCount) > maxSessions)

@@ -44,9 +44,9 @@ internal static class RecordCodec
         foreach (JsonProperty column in row.RootElement.EnumerateObject())
         {
             bool isText = column.Value.ValueKind == JsonValueKind.String;
-            if (isText && column.NameEquals("id"))
+            if (column.NameEquals("id") && (isText || IsInteger(column.Value)))
             {
-                record.Id = column.Value.GetString();
+                record.Id = column.Value.ToString();
             }
             else if (isText && column.NameEquals("timestamp") && TimeText.TryParse(column.Value.GetString()!, out DateTimeOffset time))
             {
@@ -60,6 +60,8 @@ internal static class RecordCodec
 
         return record;
     }
+
+    private static bool IsInteger(JsonElement value) => value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out _);
 
     private static Value Render(JsonElement value) => value.ValueKind switch
     {

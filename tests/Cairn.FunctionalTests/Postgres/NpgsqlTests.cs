@@ -52,6 +52,11 @@ public sealed class NpgsqlTests(S3Server server)
         Assert.Equal([2L, 2L], await db.ReadAsync(@"SELECT octet_length(CAST(E'\\x4142' AS bytea)), octet_length($1::bytea)", @"\x4142"));
         Assert.Equal([new[] { "a\u3000" }, "( a ); "], await db.ReadAsync("SELECT $1::text[], $q1$( a ); $q1$", Untyped("{a\u3000}")));
         await db.ReadAsync(@"SELECT 'AB'::bytea = '\x4142'").FailsWithAsync("42P18");
+        await db.RunAsync("CREATE TABLE bytes (b bytea, s text)");
+        await db.RunAsync("INSERT INTO bytes VALUES ($1, $2)", @"\x4142", @"\x4142");
+        await db.RunAsync("INSERT INTO bytes (b) SELECT lower($1)", @"\x4142").FailsWithAsync("42000");
+        Assert.Equal(["AB"u8.ToArray(), @"\x4142"], await db.ReadAsync("SELECT b, s FROM bytes WHERE b = $1", @"\x4142"));
+        await db.RunAsync("DROP TABLE bytes");
         await db.ReadAsync("SELECT {'a': 'nan'::double}").FailsWithAsync("22000");
         Assert.Equal(100_000, (await db.ReadAsync("FROM range(100000)")).Count);
         await db.ReadAsync("FROM range(3) WHERE range = $1", Untyped("1.5")).FailsWithAsync("22P02");

@@ -114,6 +114,19 @@ public sealed class ProtocolTests(S3Server server)
     }
 
     [Fact]
+    public async Task The_open_results_of_all_connections_share_one_limit()
+    {
+        const string Large = "SELECT repeat('x', 1000) FROM range(10000)";
+        await using PostgresNode node = await PostgresNode.StartAsync(server, [("CAIRN_TABLES_CACHE_SIZE", "16")]);
+        using WireClient holder = await SignInAsync(node), other = await SignInAsync(node);
+        Assert.Equal("C ZT", await holder.CallAsync(Query("BEGIN")));
+        Assert.Equal("1 2 D s ZT", await holder.CallAsync(Parse(Large), Bind("p"), Execute("p", rows: 1), Sync));
+        Assert.Equal("T D C 53000 ZI", await other.CallAsync(Query($"SELECT 1; {Large}")));
+        Assert.Equal("C ZI", await holder.CallAsync(Query("COMMIT")));
+        Assert.Equal("1 2 D s ZI", await other.CallAsync(Parse(Large), Bind("p"), Execute("p", rows: 1), Sync));
+    }
+
+    [Fact]
     public async Task Damaged_messages_cause_no_internal_error_and_close_only_their_own_connection()
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);

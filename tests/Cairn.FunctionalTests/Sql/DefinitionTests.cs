@@ -51,7 +51,7 @@ public sealed class DefinitionTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("create table refused (n int references other)", "references")]
     [InlineData("create table refused (n int primary key)", "Only the column id")]
     [InlineData("create table refused (id int, n int, primary key (id, n))", "Only the column id")]
-    [InlineData("create table refused (s varchar(10))", "without a length")]
+    [InlineData("create table refused (s char(10))", "not supported")]
     [InlineData("create table refused (s text collate nocase)", "collate")]
     [InlineData("create table refused (id double)", "column id must be")]
     [InlineData("create table refused (n int, N int)", "more than once")]

@@ -78,6 +78,41 @@ public sealed class InsertTests(SqlTables tables) : IClassFixture<SqlTables>
     }
 
     [Fact]
+    public async Task A_merge_fetches_only_the_keys_of_files_without_a_match()
+    {
+        await tables.RunAsync(
+            "create table bulky with (unique_id = true) as "
+                + "select id, -id k, 1 n, string_agg(sha256(id || '.' || i)) noise from range(4000) a(id), range(50) b(i) group by id",
+            "insert into bulky values (5000, 5, 1, 'small')");
+        await using SqlTables other = new(tables.Bucket, options => options);
+        long before = tables.Bucket.CopiedBytes;
+        Assert.Equal("2", await other.ReadAsync(
+            "insert into bulky (id, n) values ($2, 2), (5001, 2) on conflict do update set n = bulky.n + $1", 10, 5000));
+        const string Merge = "merge into bulky b using (values (5), (6)) s(k) on b.k = s.k when matched then update set n = n + 1";
+        await other.RefuseAsync($"{Merge} when not matched then insert (id) values (7)", TableError.Exists);
+        Assert.Equal("1", await other.ReadAsync(Merge));
+        Assert.InRange(tables.Bucket.CopiedBytes - before, 1, 1 << 20);
+        Assert.Equal("5000,12,small 5001,2,", await tables.ReadAsync("select id, n, noise from bulky where n > 1 order by id"));
+
+        // Only the MERGE itself names a decimal, so the search for its files sees another type and finds no match.
+        Assert.Equal("1", await other.ReadAsync(
+            "merge into bulky b using (select -7 k where typeof($1) <> 'DOU' || 'BLE') s on b.k = s.k "
+                + "when matched and n = 1 then update set n = 2::decimal",
+            0.5));
+        Assert.Equal("2,3249", await tables.ReadAsync("select n, length(noise) from bulky where id = 7"));
+    }
+
+    [Fact]
+    public async Task The_length_of_a_text_column_is_accepted_and_truncates_nothing()
+    {
+        await tables.RunAsync(
+            "create table sized (id varchar(2) primary key)",
+            "alter table sized add column s character varying (1)",
+            "insert into sized values ('abc', 'def')");
+        Assert.Equal("abc,def", await tables.ReadAsync("select id, s from sized"));
+    }
+
+    [Fact]
     public async Task A_merge_applies_the_first_matching_clause_to_each_row()
     {
         await tables.RunAsync(

@@ -113,6 +113,26 @@ public sealed class TableUserTests(S3Server server)
     }
 
     [Fact]
+    public async Task Errors_name_no_column_to_a_user_who_may_only_write()
+    {
+        await using TablesWithUsers tables = await TablesWithUsers.StartAsync(server);
+        using TestUser user = await TestUser.AddWithAsync(server, tables.Statement("Allow", "PutTableData", "*"));
+        await tables.Node.QueryAsync("CREATE TABLE t (secret_a int NOT NULL, secret_b int)");
+        await tables.Node.CallAsync("POST /v1/data", "{'table': 't', 'id': 'a', 'payload': {'secret_a': 1, 'secret_b': 'text'}}");
+        await tables.Node.QueryAsync("ALTER TABLE t SET (reject_misfits = true)");
+        foreach ((string line, string body) in new[]
+        {
+            ("POST /v1/query", "{'sql': 'INSERT INTO t VALUES (NULL, 1)'}"), ("POST /v1/data", "{'table': 't', 'payload': {}}"),
+            ("POST /v1/tables/t/load", "n\n1"), ("PUT /v1/data", "{'table': 't', 'id': 'a', 'payload': {}, 'partial': true}"),
+        })
+        {
+            Assert.DoesNotContain("secret", $"{await tables.Node.ExpectAsync(400, line, body, Basic(user))}");
+        }
+
+        await tables.Node.ExpectAsync(200, "POST /v1/query", "{'sql': 'INSERT INTO t (secret_a) VALUES (1)'}", Basic(user));
+    }
+
+    [Fact]
     public async Task A_writer_neither_reads_nor_creates_tables_and_sees_no_names_in_the_metrics()
     {
         await using TablesWithUsers tables = await TablesWithUsers.StartAsync(server);
@@ -174,6 +194,15 @@ public sealed class TableUserTests(S3Server server)
             Assert.Equal((denied, 403), (denied, await StatusOfAsync(denied)));
         }
 
+        string policy = (await root.Admin.ListUsersAsync(default)).Single(each => each.Name == user.Name).Policies[0];
+        foreach ((string action, string table, int status) in
+            new[] { ("*", "sales/leads", 403), ("*TableData", "*", 403), ("*", "sales/orders", 200) })
+        {
+            await root.Admin.PutPolicyAsync(
+                policy, Encoding.UTF8.GetBytes($$"""{"Statement":[{{tables.Statement("Allow", action, table)}}]}"""), default);
+            Assert.Equal(caller is "user" or "session" ? status : 200, await StatusOfAsync(new("GET", own)));
+        }
+
         await root.Admin.DisableUserAsync(user.Name, default);
         Assert.Equal(caller is "user" or "session" ? 403 : 200, await StatusOfAsync(new("GET", own)));
     }
@@ -194,6 +223,11 @@ public sealed class TableUserTests(S3Server server)
                 audit: audit,
                 change: parts => parts with { Tables = node.Host.Routes });
             await node.ExpectAsync(status, "GET /v1/tables", null, Basic(user));
+            for (int attempt = 1; attempt <= 6; attempt++)
+            {
+                await node.ExpectAsync(attempt == 6 && proxies == "" ? 429 : 401, "GET /v1/tables", null, ("X-API-Key", "somebody:wrong"));
+            }
+
             await node.ExpectAsync(status, "GET /v1/tables", null, ("Authorization", $"Bearer {user.AccessKey}:{user.SecretKey}"));
             await node.Host.DrainAsync(TimeSpan.FromMinutes(1));
         }

@@ -41,6 +41,34 @@ public sealed class PostgresClientTests
     public async Task The_JDBC_driver_reads_metadata_and_binds_parameters() => Assert.Equal("ok\n", await RunAsync(
         "/usr/bin/java", "-cp", "/usr/share/java/postgresql.jar", RepositoryFolder.Source("Clients", "Java", "PostgresSession.java")));
 
+    [Fact]
+    public async Task Every_node_of_a_cluster_serves_the_same_tables_also_after_one_is_killed()
+    {
+        int[] ports = [.. Enumerable.Range(0, 4).Select(_ => FreePorts.Pick())];
+        TableClient[] clients = [.. ports.Select(_ => new TableClient(FreePorts.Pick()))];
+        await using ProcessCluster cluster = ProcessCluster.Prepare(4, 1, number =>
+            new Dictionary<string, string>(clients[number].NodeEnvironment)
+            {
+                ["CAIRN_TABLES_POSTGRES_ADDRESS"] = $"127.0.0.1:{ports[number]}",
+            });
+        await cluster.StartAsync();
+        await Task.WhenAll(clients.Select(client => Eventually.HoldsAsync(client.IsHealthyAsync)));
+        Array.ForEach(clients, client => client.Dispose());
+        ProcessNode first = cluster.Nodes[0];
+        ForeignProgram psql = new(InstalledPrograms.Current("psql"), first.AsideFolder, new Dictionary<string, string>
+        {
+            ["PGHOST"] = "127.0.0.1", ["PGUSER"] = first.AccessKey, ["PGPASSWORD"] = first.SecretKey,
+        });
+
+        await AskAsync(0, "CREATE TABLE t (id int PRIMARY KEY, s varchar(9)); INSERT INTO t VALUES (1, 'a'), (2, 'b')");
+        Assert.Equal("default|t|table|cairn\n", await AskAsync(1, @"\dt"));
+        await first.KillAsync();
+        await AskAsync(2, "INSERT INTO t VALUES (2, 'c') ON CONFLICT DO UPDATE SET s = excluded.s");
+        Assert.Equal("1|a\n2|c\n", await AskAsync(3, "SELECT id, s FROM t ORDER BY id"));
+
+        async Task<string> AskAsync(int node, string sql) => (await psql.CallAsync("-XAt", "-p", $"{ports[node]}", "-c", sql)).Output;
+    }
+
     private static async Task<string> RunAsync(string program, params string[] arguments)
     {
         int port = FreePorts.Pick();

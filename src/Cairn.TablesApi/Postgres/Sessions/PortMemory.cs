@@ -1,12 +1,13 @@
 using Cairn.Primitives.Memory;
+using Cairn.Tables.Engine;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Postgres.Wire;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
 
-/// <summary>The memory that all sessions share. It is separate from that of S3, so a slow client cannot delay uploads.</summary>
+/// <summary>The memory and file space that all sessions share. S3 has its own, so a slow client cannot delay uploads.</summary>
 /// <remarks>Invariant: a session never waits for a share in which it already has a lease.</remarks>
-internal sealed class PortMemory(MemoryBudget budget, int maxSessions)
+internal sealed class PortMemory(MemoryBudget budget, int maxSessions, long fileBytes)
 {
     private const int HeapFraction = 16;
 
@@ -16,13 +17,34 @@ internal sealed class PortMemory(MemoryBudget budget, int maxSessions)
     /// <summary>An estimate for a listing of a thousand tables and its JSON, because the real size is known only afterward.</summary>
     private const int ListingBytes = 8 << 20;
 
+    /// <summary>A result of up to this size is not counted, so that one client cannot make all other queries fail.</summary>
+    private const int SmallFileBytes = 64 << 10;
+
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
+    private readonly MemoryShare _files = new(fileBytes, maxWaiting: 0, TimeProvider.System);
     private readonly MemoryShare _messages = new(budget.HeapBytes / HeapFraction, maxSessions, TimeProvider.System);
     private readonly MemoryShare _results = new(budget.HeapBytes / HeapFraction, maxSessions, TimeProvider.System);
 
     /// <summary>For prepared statements and portals. Nobody waits for it, because they can live for days.</summary>
     public MemoryShare Retained { get; } = new(budget.HeapBytes / HeapFraction, maxWaiting: 0, TimeProvider.System);
+
+    /// <summary>The size at which a worker stops writing a new result.</summary>
+    public long FreeFileBytes => Math.Max(SmallFileBytes, _files.CapacityBytes - _files.UsedBytes);
+
+    public MemoryLease? ReserveFile(QueryOutput result)
+    {
+        if (result is { IsCut: false, Content.Length: <= SmallFileBytes })
+        {
+            return null;
+        }
+
+        MemoryLease? space = result.IsCut ? null : _files.TryReserve(result.Content.Length);
+        return space ?? throw new SqlStateException(
+            SqlState.InsufficientResources,
+            $"The open results of this node's connections would exceed {_files.CapacityBytes >> 20} MiB. Select fewer rows, close "
+            + "unused cursors, or raise --tables-cache-size.");
+    }
 
     public ValueTask<MemoryLease?> ReserveMessageAsync(int sizeBytes, CancellationToken cancellationToken) =>
         ReserveAsync(_messages, Copies * sizeBytes, cancellationToken);

@@ -4,7 +4,7 @@ using Cairn.TablesApi.Postgres.Wire;
 namespace Cairn.TablesApi.Postgres.Sessions;
 
 /// <summary>Sends the rows of a result from its temporary file. Between two rows, it holds only a small buffer.</summary>
-internal sealed class ResultRows(Stream lines, RowLayout layout, PortMemory memory) : IDisposable
+internal sealed class ResultRows(Stream lines, RowLayout layout, PortMemory memory, MemoryLease? space) : IDisposable
 {
     private const int MaxRowBytes = 16 << 20;
 
@@ -54,5 +54,9 @@ internal sealed class ResultRows(Stream lines, RowLayout layout, PortMemory memo
         return true;
     }
 
-    public void Dispose() => lines.Dispose();
+    public void Dispose()
+    {
+        lines.Dispose();
+        space?.Dispose();
+    }
 }

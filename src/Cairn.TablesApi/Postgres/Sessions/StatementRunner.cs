@@ -1,11 +1,14 @@
 using System.Diagnostics;
+using System.Text;
 using System.Text.Json;
 using Cairn.Primitives.Memory;
 using Cairn.Tables;
 using Cairn.Tables.Queries;
+using Cairn.Tables.Schemas;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Postgres.Catalog;
+using Cairn.TablesApi.Postgres.Types;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.TablesApi.Postgres.Sessions;
@@ -41,7 +44,8 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         StatementResult result = await ExecuteAsync(portal, cancellationToken);
         try
         {
-            return new ResultRows(result.Output!.Content, new RowLayout(result.Output.Columns, portal.Formats), session.Memory);
+            RowLayout layout = new(result.Output!.Columns, portal.Formats);
+            return new ResultRows(result.Output.Content, layout, session.Memory, session.Memory.ReserveFile(result.Output));
         }
         catch
         {
@@ -81,10 +85,10 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         try
         {
             Caller caller = await AdmitAsync(cancellationToken);
-            StatementTranslator translated = new(
-                portal.Statement.Sql,
-                portal.Statement.IsQuery ? [.. portal.Parameters.Select(item => item.HideNull())] : portal.Parameters);
-            List<JsonElement> values = [.. portal.Parameters.Select(parameter => parameter.Value)];
+            IReadOnlyList<Parameter> parameters = await DecodeByteaAsync(portal, caller, cancellationToken);
+            StatementTranslator translated =
+                new(portal.Statement.Sql, portal.Statement.IsQuery ? [.. parameters.Select(item => item.HideNull())] : parameters);
+            List<JsonElement> values = [.. parameters.Select(parameter => parameter.Value)];
             using MemoryLease? memory = translated.Relations.All(relation => relation.IsIndependent)
                 ? null
                 : await session.Memory.ReserveListingAsync(cancellationToken);
@@ -98,7 +102,7 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(session.Settings.StatementTimeout);
             hasStarted = true;
-            return await calls.Queries.ExecuteAsync(translated.Sql, values, caller, timeout.Token);
+            return await calls.Queries.ExecuteAsync(translated.Sql, values, session.Memory.FreeFileBytes, caller, timeout.Token);
         }
         catch (Exception failure)
         {
@@ -115,6 +119,23 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         {
             client.Audit(nameof(Operation.QueryData), portal.Statement.Sql, status, startedAt);
         }
+    }
+
+    /// <summary>Applies PostgreSQL's rules to each text parameter such as \x4142 that the statement uses as a binary value.</summary>
+    private async Task<IReadOnlyList<Parameter>> DecodeByteaAsync(Portal portal, Caller caller, CancellationToken cancellationToken)
+    {
+        static bool IsAmbiguous(Parameter parameter) => parameter.Type?.Category == 'S' && ByteaText.IsAmbiguous(parameter.Value);
+        if (!portal.Parameters.Any(IsAmbiguous))
+        {
+            return portal.Parameters;
+        }
+
+        PreparedStatement untyped = new(portal.Statement.Sql, [.. portal.Parameters.Select(p => IsAmbiguous(p) ? 0 : p.Type?.Oid ?? 0)]);
+        StatementDescription inferred = await calls.Queries.DescribeAsync(untyped.TranslateUnbound().Sql, caller, cancellationToken);
+        return [.. portal.Parameters.Select((parameter, index) =>
+            IsAmbiguous(parameter) && inferred.ParameterTypes.ElementAtOrDefault(index) == "BLOB"
+                ? Parameter.Read(index + 1, PostgresType.Of("BLOB"), new(Encoding.UTF8.GetBytes($"{parameter.Value}")), isBinary: false)
+                : parameter)];
     }
 
     private async Task<IEnumerable<JsonElement>> ReadCatalogAsync(

@@ -23,7 +23,7 @@ internal sealed partial record Parameter(string Sql, JsonElement Value)
     public string CastIfNumber() => Value.ToString() switch
     {
         var text when int.TryParse(text, InvariantCulture, out _) => $"CAST({Sql} AS INTEGER)",
-        var text when FindDecimalType(text) is { } type => $"CAST({Sql} AS {type})",
+        var text when SqlTypes.FindForNumber(text) is { } type => $"CAST({Sql} AS {type})",
         _ => Sql,
     };
 
@@ -66,7 +66,7 @@ internal sealed partial record Parameter(string Sql, JsonElement Value)
         string sql = type.Name switch
         {
             "bytea" => $"unhex(CAST({name} AS VARCHAR))",
-            "numeric" => $"CAST({name} AS {FindDecimalType(text ?? "0") ?? throw new FormatException()})",
+            "numeric" => $"CAST({name} AS {SqlTypes.FindForNumber(text ?? "0") ?? throw new FormatException()})",
             _ => $"CAST({name} AS {type.EngineName})",
         };
         return Create(sql, Normalize(type, text));
@@ -81,19 +81,6 @@ internal sealed partial record Parameter(string Sql, JsonElement Value)
         "date" or "time" or "timestamp" => ZoneOffset().Replace(text, "$1"),
         _ => text,
     };
-
-    /// <summary>Returns the narrowest decimal type that holds the number exactly, or null if there is none.</summary>
-    private static string? FindDecimalType(string text)
-    {
-        Match number = Number().Match(text.Trim());
-        int exponent = number.Groups["exponent"].Success ? int.Parse(number.Groups["exponent"].ValueSpan, InvariantCulture) : 0;
-        int scale = Math.Max(0, number.Groups["fraction"].Length - exponent);
-        int precision = Math.Max(1, scale + Math.Max(0, number.Groups["whole"].Length + exponent));
-        return number.Success && precision <= ColumnTypes.MaxPrecision ? $"DECIMAL({precision}, {scale})" : null;
-    }
-
-    [GeneratedRegex(@"^[-+]?(?=\.?[0-9])(?>0*)(?<whole>[0-9]*)(\.(?<fraction>[0-9]*))?([eE](?<exponent>[-+]?[0-9]{1,3}))?\z")]
-    private static partial Regex Number();
 
     [GeneratedRegex(@"(?:(:[0-9.]{2,12}) ?| )(?:Z|[-+][0-9:]{2,8})\z")]
     private static partial Regex ZoneOffset();
