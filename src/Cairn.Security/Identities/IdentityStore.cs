@@ -479,7 +479,8 @@ public sealed class IdentityStore(
             || await TablesBucketMark.IsClosedAsync(documents, cancellationToken) is { IsOk: true, Value: false };
         PolicyDocument? policy =
             isOpen || FindBucketPolicyAsync is null ? null : await FindBucketPolicyAsync(TablesBucket, cancellationToken);
-        return GrantRule.Check(new(author.Identity, author.Policies, isOpen ? null : TablesBucket, policy), before, edit.ToDirectory(), Now);
+        Grantor grantor = new(author.Identity, author.Policies, isOpen ? null : TablesBucket, policy);
+        return GrantRule.Check(grantor, before, edit.ToDirectory(), Now);
     }
 
     private Signer CreateRoot() =>

@@ -61,10 +61,12 @@ public sealed class LateDrivesTests
     public void A_store_stays_new_across_restarts_until_its_setup_ends() => Play(4, async (world, disks) =>
     {
         FormedLayout first = await FormAsync(world, disks);
-        Assert.True(await first.Register.TryChangeAsync(first.Layout, first.Layout.Demand(4), default));
+        StoreLayout layout = (await first.Register.ReadAsync(default))!;
+        Assert.True(await first.Register.TryChangeAsync(layout, layout.Demand(4), default));
         FormedLayout second = await FormAsync(world, disks);
         Assert.True(second.IsNewStore);
-        Assert.True(await second.Register.TryChangeAsync(second.Layout, second.Layout.EndSetup(), default));
+        layout = (await second.Register.ReadAsync(default))!;
+        Assert.True(await second.Register.TryChangeAsync(layout, layout.EndSetup(), default));
         Assert.False((await FormAsync(world, disks)).IsNewStore);
     });
 
