@@ -1,7 +1,7 @@
 namespace Cairn.Tables;
 
 /// <summary>Keeps the values that were used last, up to a total size. Any thread may use it.</summary>
-internal sealed class LruCache<TValue>(long capacityBytes)
+public sealed class LruCache<TValue>(long capacityBytes)
     where TValue : class
 {
     private const int EntryBytes = 256;

@@ -22,6 +22,15 @@ public static class TableLimits
 
     public const int StatementLength = 100_000;
 
+    /// <summary>Each object of a statement is authorized separately and has an entry in the file cache.</summary>
+    public const int StatementObjects = 10_000;
+
+    /// <summary>Listing this many keys takes a few seconds.</summary>
+    public const int StatementListedKeys = 250_000;
+
+    /// <summary>Each different schema in a glob is a branch of a union, which takes time to plan.</summary>
+    public const int ObjectSchemas = 100;
+
     /// <summary>Every query reads the whole log, so writers are refused when folding cannot keep up.</summary>
     public const long LogBytes = 256L << 20;
 

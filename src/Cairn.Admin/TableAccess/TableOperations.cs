@@ -23,10 +23,11 @@ public static class TableOperations
         new("ManageTables", "*", "tables/", TableActions.ManageAll, HandleAsync),
     ];
 
-    /// <summary>Admits an authenticated user who has any permission on tables. The route then checks the tables that it uses.</summary>
+    /// <summary>Admits a user who may use some table or query some object. The route then checks the tables that it uses.</summary>
     public static S3Error? Authorize(S3Call call, TableRoutes? routes)
     {
-        TableRight? right = routes?.FindRight(call.Request.Method, PathOf(call, out bool isCatalog), isCatalog);
+        string path = PathOf(call, out bool isCatalog);
+        TableRight? right = routes?.FindRight(call.Request.Method, path, isCatalog);
         call.OtherOperation = Rows[(int)(right ?? TableRight.Read)];
         if (!call.Signature.Identity.Account.IsStore)
         {
@@ -34,7 +35,8 @@ public static class TableOperations
         }
 
         if (TablePermission.All.OrderBy(permission => permission.Right != right)
-            .All(permission => call.Authorize(permission.Action, bucket: "", TableActions.SomeTable) is not null))
+            .All(permission => call.Authorize(permission.Action, bucket: "", TableActions.SomeTable) is not null)
+            && (isCatalog || right != TableRight.Read || !UserBuckets.MayUseAny(call)))
         {
             return S3Error.AccessDenied;
         }
@@ -57,7 +59,11 @@ public static class TableOperations
         call.Signature.Identity.Name,
         (permission, table) => May(call, permission, table),
         () => AdminCall.RefreshSignerAsync(call, services),
-        new TableCredentials(services, call.Options.Region, call.Signature.Signer, call.Signature.Identity.Name).VendAsync);
+        new TableCredentials(services, call.Options.Region, call.Signature.Signer, call.Signature.Identity.Name).VendAsync)
+    {
+        MayUseObjects = () => UserBuckets.MayUseAny(call),
+        OpenBucketAsync = bucket => UserBuckets.OpenAsync(call, bucket),
+    };
 
     /// <summary>Leaves the decision that the audit log records unchanged, because a listing also asks about hidden tables.</summary>
     private static bool May(S3Call call, TablePermission permission, string table)

@@ -7,6 +7,12 @@ namespace Cairn.Http.Tables;
 /// <param name="VendAsync">Issues S3 credentials in the user's name.</param>
 public sealed record TableUser(string Name, Func<TablePermission, string, bool> May, Func<Task> RefreshAsync, CredentialVendor VendAsync)
 {
+    /// <summary>Whether the user's policies might allow reading or listing some object, which is enough to send queries.</summary>
+    public required Func<bool> MayUseObjects { get; init; }
+
+    /// <summary>Loads the user's S3 permissions on the bucket with this name.</summary>
+    public required Func<string, Task<UserBucket>> OpenBucketAsync { get; init; }
+
     /// <summary>The signed SHA-256 of the body, which the reader of the body must verify. It is null if the body is not signed.</summary>
     public byte[]? BodyHash { get; init; }
 }

@@ -17,8 +17,10 @@ internal static partial class CellValues
             || ReadTime(text, false) is not null);
 
     /// <summary>Words that stand for no value in a column of numbers or dates.</summary>
-    public static bool IsNull(string text) => text.Length <= 4
-        && text.ToUpperInvariant() is "NA" or "N/A" or "#N/A" or "NULL" or "NONE" or "NAN" or "\\N" or "-" or "–" or "—";
+    public static string[] NullWords { get; } = ["NA", "N/A", "#N/A", "NULL", "NONE", "NAN", "\\N", "-", "–", "—"];
+
+    public static bool IsNull(string text) => text is { Length: <= 4 } and [not (>= '0' and <= '9'), ..]
+        && NullWords.Contains(text.ToUpperInvariant());
 
     /// <summary>Digits with a zero or a plus before them are a postal code or a telephone number.</summary>
     public static bool IsCode(string text) => Code().IsMatch(text);

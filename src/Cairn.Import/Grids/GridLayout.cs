@@ -8,38 +8,41 @@ internal sealed partial class GridLayout
     private const int SampleRows = 100;
 
     private readonly Grid _grid;
-    private readonly GridRow _header;
     private readonly long? _lastLine;
 
     public GridLayout(Grid grid, ImportOptions options, List<string> notes)
     {
         (_grid, _lastLine) = (grid, options.LastLine);
         GridRow[] sample = [.. grid.Rows.Where(row => row.Line >= (options.HeaderLine ?? 0) && row.Filled > 0).Take(SampleRows)];
-        _header = sample.Length == 0 ? throw Problem.At(options.HeaderLine ?? 1, "the file has no rows at or after this line.")
+        Header = sample.Length == 0 ? throw Problem.At(options.HeaderLine ?? 1, "the file has no rows at or after this line.")
             : options.HeaderLine == 0 ? new GridRow(0, [.. sample[0].Cells.Select((_, index) => new Cell($"c{index + 1}"))])
             : options.HeaderLine is null ? FindHeader(sample)
             : sample[0];
-        if (_header.Line > sample[0].Line)
+        if (Header.Line > sample[0].Line)
         {
-            notes.Add($"The header is on line {_header.Line}; the lines above it were skipped.");
+            notes.Add($"The header is on line {Header.Line}; the lines above it were skipped.");
         }
 
         // A table that was saved with its index has no name for it.
-        Columns = [.. _header.Cells.Index()
-            .Where(cell => !cell.Item.IsEmpty || (cell.Index == 0 && sample.Any(row => row.Line > _header.Line && !row[0].IsEmpty)))
+        Columns = [.. Header.Cells.Index()
+            .Where(cell => !cell.Item.IsEmpty || (cell.Index == 0 && sample.Any(row => row.Line > Header.Line && !row[0].IsEmpty)))
             .Select(cell => (cell.Index, cell.Item.IsEmpty ? "c1" : cell.Item.Text.Trim()))];
     }
 
     public IReadOnlyList<(int Index, string Title)> Columns { get; }
 
+    public GridRow Header { get; }
+
+    public static bool IsTotal(string firstCell) => Total().IsMatch(firstCell);
+
     /// <summary>The rows of data. Empty rows, rules and repeated headers are left out.</summary>
     public IEnumerable<GridRow> ReadRows()
     {
         (GridRow? last, bool followsGap, bool isGap) = (null, false, false);
-        foreach (GridRow row in _grid.Rows.SkipWhile(row => row.Line <= _header.Line).TakeWhile(row => !(row.Line > _lastLine)))
+        foreach (GridRow row in _grid.Rows.SkipWhile(row => row.Line <= Header.Line).TakeWhile(row => !(row.Line > _lastLine)))
         {
             if (row.Filled == 0
-                || (Columns.Count > 1 && (IsRule(row) || Columns.All(column => row[column.Index] == _header[column.Index]))))
+                || (Columns.Count > 1 && (IsRule(row) || Columns.All(column => row[column.Index] == Header[column.Index]))))
             {
                 isGap = true;
                 continue;
@@ -51,7 +54,7 @@ internal sealed partial class GridLayout
         }
 
         if (last is not null && _lastLine is null && Columns.Count > 1
-            && (Total().IsMatch(last.Cells.First(cell => !cell.IsEmpty).Text) || (followsGap && last.Filled * 2 <= Columns.Count)))
+            && (IsTotal(last.Cells.First(cell => !cell.IsEmpty).Text) || (followsGap && last.Filled * 2 <= Columns.Count)))
         {
             throw Problem.At(last.Line, $"this looks like a total or a comment. Set the option last_line to {last.Line - 1} to skip "
                 + $"it, or to {last.Line} to load it.");
@@ -106,7 +109,7 @@ internal sealed partial class GridLayout
             (int index, Cell cell) =
                 row.Cells.Index().First(cell => !cell.Item.IsEmpty && Columns.All(column => column.Index != cell.Index));
             throw Problem.At(row.Line, $"{Problem.Show(cell.Text)} is in field {index + 1}, which has no name in the header on line "
-                + $"{_header.Line}. Add a name to the header, or quote values that contain the separator.");
+                + $"{Header.Line}. Add a name to the header, or quote values that contain the separator.");
         }
     }
 }

@@ -11,17 +11,20 @@ internal static class CsvGrid
 
     public static Grid Open(TextFile file, char? given)
     {
-        // Excel's way to name the separator.
-        char? announced;
-        using (StreamReader start = file.OpenReader())
-        {
-            char[] head = new char[6];
-            announced = head.AsSpan(0, start.ReadBlock(head)) is ['s', 'e', 'p', '=', var named, '\r' or '\n'] ? named : null;
-        }
-
+        char? announced = FindAnnounced(file);
         char separator = given ?? announced ?? Choose(file);
         return new Grid(Read(file, separator).Skip(announced is null ? 0 : 1), HasFixedWidth: true,
             PrefersPoint: separator == ',' && Score(file, ',').Rows > 0);
+    }
+
+    public static char FindSeparator(TextFile file) => FindAnnounced(file) ?? Choose(file);
+
+    /// <summary>Reads the line with which Excel names the separator.</summary>
+    private static char? FindAnnounced(TextFile file)
+    {
+        using StreamReader start = file.OpenReader();
+        char[] head = new char[6];
+        return head.AsSpan(0, start.ReadBlock(head)) is ['s', 'e', 'p', '=', var named, '\r' or '\n'] ? named : null;
     }
 
     /// <summary>The separator that gives most rows the same number of fields, and then the most fields.</summary>

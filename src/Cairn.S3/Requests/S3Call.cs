@@ -117,6 +117,14 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
         }
     }
 
+    /// <summary>Returns a call for authorizing the same caller on another bucket. It has no query and no audit record.</summary>
+    public S3Call ForBucket(string bucket) => new(services with { Audit = null }, Http, RequestId)
+    {
+        Address = new(bucket, "", IsVirtualHost: false),
+        Signature = Signature,
+        IsSourceHidden = IsSourceHidden,
+    };
+
     /// <summary>As BucketRef, for any bucket that the request names.</summary>
     public BucketRef Locate(string bucket) => bucket == Bucket ? BucketRef : bucket == _otherBucket.Name ? _otherBucket : bucket;
 

@@ -3,6 +3,7 @@ using Cairn.Sql.Files;
 using Cairn.Sql.Parquet;
 using Cairn.Sql.Safety;
 using Cairn.Sql.Scans;
+using Cairn.Sql.Sources;
 using Cairn.Sql.Worker;
 using Cairn.Sql.Workers;
 using Cairn.Tables;
@@ -32,15 +33,17 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     private readonly ITableStore _store;
     private readonly ScratchFolder _folder;
     private readonly FileCache _cache;
+    private readonly ObjectViews _objects;
     private readonly IdleWorkers _workers;
     private readonly WorkerPool _readers;
     private readonly WorkerPool _writers;
 
-    public SqlEngine(SqlEngineOptions options, ITableStore store)
+    public SqlEngine(SqlEngineOptions options, ITableStore store, CsvDetector detectCsv)
     {
         (_options, _store) = (options, store);
         _folder = new ScratchFolder(options.Folder ?? Path.GetTempPath());
         _cache = new FileCache(_folder, store, options.CacheBytes, options.Budget);
+        _objects = new ObjectViews(_cache, detectCsv, options.Budget);
         _workers = new IdleWorkers(options, _folder);
         _readers = new WorkerPool(_workers, Plan(options.MemoryBytes), options.Workers, options.MemoryWait);
         _writers = new WorkerPool(_workers, Plan(Math.Max(options.MemoryBytes, TableLimits.WriterBytes)), Writers, WriteTimeout);
@@ -75,7 +78,11 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         }, cancellationToken);
 
     public Task<QueryShape> DescribeAsync(QueryJob job, CancellationToken cancellationToken) => FetchAndRunAsync(
-        job with { Scans = [.. job.Scans.Select(scan => scan with { Files = [], Log = [] })] },
+        job with
+        {
+            Scans = [.. job.Scans.Select(scan => scan with { Files = [], Log = [] })],
+            Objects = [.. job.Objects.Select(scan => scan with { Reference = scan.Reference with { MaxRows = 0 } })],
+        },
         _options.QueryTimeout,
         async (worker, empty, files, stop) =>
         {
@@ -156,9 +163,16 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     {
         long began = Stopwatch.GetTimestamp();
         using FileLease files = new(_cache, job.Statement.Columns);
-        QueryJob pruned = await FetchAsync(job, files, limit, cancellationToken);
-        return await _readers.RunAsync(
-            limit, Stopwatch.GetElapsedTime(began), (worker, stop) => work(worker, pruned, files, stop), cancellationToken);
+        try
+        {
+            QueryJob pruned = await FetchAsync(job, files, limit, cancellationToken);
+            return await _readers.RunAsync(
+                limit, Stopwatch.GetElapsedTime(began), (worker, stop) => work(worker, pruned, files, stop), cancellationToken);
+        }
+        catch (Exception failure) when (job.Objects.Count > 0 && ObjectErrors.Translate(failure, job.Objects, files) is { } translated)
+        {
+            throw translated;
+        }
     });
 
     /// <returns>The job with only those files and rows that were fetched.</returns>
@@ -177,7 +191,9 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             }
 
             await files.FetchAsync(scans, stop.Token);
-            return job with { Scans = scans };
+            List<NamedQuery> objects = await _objects.FetchAsync(
+                job, files, (sql, token) => _readers.RunAsync(limit, (worker, end) => worker.ReadTextAsync(sql, end), token), stop.Token);
+            return job with { Scans = scans, Statement = job.Statement with { Views = [.. objects, .. job.Statement.Views] } };
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {

@@ -11,14 +11,21 @@ namespace Cairn.Sql.Files;
 /// <summary>The local copy of a Parquet file. Of a large one it has only the footer and the chunks that were asked for.</summary>
 /// <remarks>
 /// Invariant: the rest is holes. A view names only columns and rows that were fetched, so no reader meets one.
+/// An object whose columns and rows are all requested is copied without reading a footer, so it can have any format.
 /// Concurrency: fetches take turns. A statement whose bytes are there does not wait for them.
 /// </remarks>
-internal sealed class CachedFile(string key, long sizeBytes, string path)
+internal sealed class CachedFile(string key, long sizeBytes, string path, SourceObject? source = null)
 {
     /// <summary>A file up to this size is fetched whole.</summary>
     public const long WholeBytes = 4 << 20;
 
     private const long FirstTailBytes = 256 << 10;
+
+    // A glob reads the footers of thousands of objects.
+    private const long ObjectTailBytes = 64 << 10;
+
+    // Any user can supply an object, and parsing a footer takes many times its size in memory.
+    private const long MaxObjectFooterBytes = 4 << 20;
 
     // Fetching a gap of this size costs less than another request.
     private const long GapBytes = 128 << 10;
@@ -33,6 +40,9 @@ internal sealed class CachedFile(string key, long sizeBytes, string path)
     private volatile bool _wasWrittenHere;
 
     public string Path => path;
+
+    /// <summary>Null for a file of a table.</summary>
+    public SourceObject? Source => source;
 
     /// <summary>It is known after the first fetch.</summary>
     /// <remarks>That of a file from this node is read when it is needed, since most files of folds are never queried.</remarks>
@@ -53,13 +63,11 @@ internal sealed class CachedFile(string key, long sizeBytes, string path)
     /// <summary>Whether a fetch has nothing to do. A cleaner of temporary files may have removed the file.</summary>
     /// <remarks>A fetch forgets the ranges before it makes the file anew, so the file is looked at first.</remarks>
     public bool Has(IReadOnlyList<Column>? columns, RowSpan? span) =>
-        File.Exists(path) && IsFooterKnown && !GetMissing(columns, span).Any();
+        File.Exists(path) && (IsFooterKnown || IsWholeObject(columns, span)) && !GetMissing(columns, span).Any();
 
     /// <summary>What a fetch would have to copy, once the footer is known.</summary>
-    public IEnumerable<ByteRange> GetMissing(IReadOnlyList<Column>? columns, RowSpan? span) => LocalBytes == sizeBytes
-        ? []
-        : (columns?.Select(Footer.Find).OfType<ParquetColumn>() ?? Footer.Columns).SelectMany(column => column.GetRanges(span))
-            .Append(new(sizeBytes - Footer.SizeBytes, Footer.SizeBytes)).Select(_fetched.FindMissing).OfType<ByteRange>();
+    public IEnumerable<ByteRange> GetMissing(IReadOnlyList<Column>? columns, RowSpan? span) =>
+        LocalBytes == sizeBytes ? [] : GetRanges(columns, span).Select(_fetched.FindMissing).OfType<ByteRange>();
 
     /// <param name="store">Has the file.</param>
     /// <param name="columns">Null: all.</param>
@@ -68,10 +76,17 @@ internal sealed class CachedFile(string key, long sizeBytes, string path)
     public async Task FetchAsync(ITableStore store, IReadOnlyList<Column>? columns, RowSpan? span, CancellationToken cancellationToken)
     {
         using AsyncLock.Holder turn = await _fetching.AcquireAsync(cancellationToken);
-        if (!IsFooterKnown || !File.Exists(path))
+        bool isAbsent = !File.Exists(path);
+        if (isAbsent)
         {
             (_wasWrittenHere, _fetched) = (false, RangeSet.Empty);
-            await FetchFooterAsync(store, (columns is null && span is null) || sizeBytes <= WholeBytes, cancellationToken);
+            File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite).Dispose();
+        }
+
+        if ((isAbsent || !IsFooterKnown) && !IsWholeObject(columns, span))
+        {
+            bool isWhole = source is null && ((columns is null && span is null) || sizeBytes <= WholeBytes);
+            await FetchFooterAsync(store, isWhole, cancellationToken);
         }
 
         // Pieces are recorded one by one, so a statement that runs out of time leaves the next one less to fetch.
@@ -91,12 +106,25 @@ internal sealed class CachedFile(string key, long sizeBytes, string path)
         await (piece.Count > 0 ? CopyAsync(store, piece, cancellationToken) : Task.CompletedTask);
     }
 
+    private bool IsWholeObject(IReadOnlyList<Column>? columns, RowSpan? span) => source is not null && columns is null && span is null;
+
+    private IEnumerable<ByteRange> GetRanges(IReadOnlyList<Column>? columns, RowSpan? span) => IsWholeObject(columns, span)
+        ? [new(0, sizeBytes)]
+        : (columns?.Select(Footer.Find).OfType<ParquetColumn>() ?? Footer.Columns).SelectMany(column => column.GetRanges(span))
+            .Append(new(sizeBytes - Footer.SizeBytes, Footer.SizeBytes));
+
     private async Task FetchFooterAsync(ITableStore store, bool isWhole, CancellationToken cancellationToken)
     {
-        long start = isWhole ? 0 : sizeBytes - FirstTailBytes;
+        long start = isWhole ? 0 : Math.Max(0, sizeBytes - (source is null ? FirstTailBytes : ObjectTailBytes));
         await CopyAsync(store, [new(start, sizeBytes - start)], cancellationToken);
         if (sizeBytes - ReadLocal(ParquetFooter.ReadLength) is var first && first < start)
         {
+            if (source is not null && sizeBytes - first > MaxObjectFooterBytes)
+            {
+                throw TableException.Invalid($"The footer of {source.Address} exceeds {MaxObjectFooterBytes >> 20} MiB. "
+                    + "Write the file with larger row groups, or load it with cairn sql import.");
+            }
+
             await CopyAsync(store, [new(first, start - first)], cancellationToken);
         }
 
@@ -112,15 +140,18 @@ internal sealed class CachedFile(string key, long sizeBytes, string path)
         }
         catch (InvalidDataException failure)
         {
-            throw new TableException(TableError.Damaged, $"The file {key} cannot be read. {failure.Message}", failure);
+            throw source is null
+                ? new TableException(TableError.Damaged, $"The file {key} cannot be read. {failure.Message}", failure)
+                : TableException.Invalid($"{source.Address} cannot be read as Parquet. {failure.Message}");
         }
     }
 
     private async Task CopyAsync(ITableStore store, List<ByteRange> ranges, CancellationToken cancellationToken)
     {
         await using FileStream local = new(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite, 0);
-        _fetched = await store.CopyRangesAsync(key, ranges, local, cancellationToken)
-            ? _fetched.With(ranges)
-            : throw new FileGoneException(key);
+        bool isCopied = source is null
+            ? await store.CopyRangesAsync(key, ranges, local, cancellationToken)
+            : await source.CopyRangesAsync(ranges, local, cancellationToken);
+        _fetched = isCopied ? _fetched.With(ranges) : throw new FileGoneException(key);
     }
 }

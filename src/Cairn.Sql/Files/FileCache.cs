@@ -6,7 +6,7 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Sql.Files;
 
-/// <summary>Local copies of the files of tables, shared by all workers. Files never change, so a copy is never stale.</summary>
+/// <summary>Local copies of table files and object versions, shared by all workers. These never change, so a copy is never stale.</summary>
 /// <remarks>Above its size it removes the files that were used longest ago, but none that a statement is using.</remarks>
 internal sealed class FileCache(ScratchFolder folder, ITableStore store, long capacityBytes, MemoryBudget memory)
 {
@@ -23,7 +23,9 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
 
     private readonly long _maxFiles = memory.ScaleCache(Math.Max(FullFileCount, capacityBytes / LeastBytes));
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, CachedFile> _files = [];
+
+    // A manifest can contain any path, and must not be able to name the copy of an object that another caller has read.
+    private readonly Dictionary<(string Key, bool IsObject), CachedFile> _files = [];
     private long _clock;
 
     /// <summary>Fetches what the scans need, and keeps it until the lease is disposed of.</summary>
@@ -50,14 +52,7 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     public Task FetchAsync(IEnumerable<FileNeed> needs, CancellationToken cancellationToken)
     {
         long leased = 0;
-        void Count(FileNeed need)
-        {
-            if (Interlocked.Add(ref leased, need.File.LocalBytes) > Math.Max(capacityBytes, LeastLeaseBytes))
-            {
-                throw new TableException(TableError.Stopped, $"The statement reads more data than fits in the {capacityBytes >> 20} MiB "
-                    + "cache of this node. Select fewer columns or days, or increase the cache size (--tables-cache-size).");
-            }
-        }
+        void Count(FileNeed need) => CheckFits(Interlocked.Add(ref leased, need.File.LocalBytes));
 
         List<FileNeed> missing = [];
         foreach (FileNeed need in needs.Distinct())
@@ -82,6 +77,16 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
             });
     }
 
+    /// <summary>Stops a statement whose local files would have this size in total.</summary>
+    public void CheckFits(long sizeBytes)
+    {
+        if (sizeBytes > Math.Max(capacityBytes, LeastLeaseBytes))
+        {
+            throw new TableException(TableError.Stopped, $"The statement reads more data than fits in the {capacityBytes >> 20} MiB "
+                + "cache of this node. Select fewer columns, days or objects, or increase the cache size (--tables-cache-size).");
+        }
+    }
+
     /// <summary>Takes in a file that a worker has written, since the next query will want it.</summary>
     public void Adopt(DataFile file, string path)
     {
@@ -91,18 +96,22 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
         cached.SetWhole();
         lock (_gate)
         {
-            _files[key] = cached;
+            _files[(key, false)] = cached;
         }
 
         Release([cached]);
     }
 
-    public CachedFile Use(DataFile file)
+    public CachedFile Use(DataFile file) => Use(file.Key, file.SizeBytes, null);
+
+    public CachedFile Use(SourceObject source) => Use(source.Identity, source.SizeBytes, source);
+
+    private CachedFile Use(string key, long sizeBytes, SourceObject? source)
     {
-        string key = file.Key;
         lock (_gate)
         {
-            CachedFile cached = _files.GetValueOrDefault(key) ?? (_files[key] = new(key, file.SizeBytes, folder.NewCachePath()));
+            (string, bool) entry = (key, source is not null);
+            CachedFile cached = _files.GetValueOrDefault(entry) ?? (_files[entry] = new(key, sizeBytes, folder.NewCachePath(), source));
             cached.Users++;
             return cached;
         }
@@ -114,7 +123,7 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
         List<string> evicted = [];
         lock (_gate)
         {
-            foreach (string key in files.Select(file => file.Key))
+            foreach ((string, bool) key in files.Select(file => (file.Key, false)))
             {
                 if (_files.GetValueOrDefault(key) is { Users: 0 } cached)
                 {
@@ -136,11 +145,16 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
             foreach (CachedFile file in used)
             {
                 (file.Users, file.LastUse) = (file.Users - 1, ++_clock);
+                if (file is { Users: 0, Source.IsEncrypted: true })
+                {
+                    _files.Remove((file.Source.Identity, true));
+                    evicted.Add(file.Path);
+                }
             }
 
             long excess = _files.Values.Sum(SizeOf) - capacityBytes;
             bool IsOverfull() => excess > 0 || _files.Count > _maxFiles;
-            foreach ((string key, CachedFile file) in !IsOverfull() ? [] : _files.Where(pair => pair.Value.Users == 0)
+            foreach ((var key, CachedFile file) in !IsOverfull() ? [] : _files.Where(pair => pair.Value.Users == 0)
                 .OrderBy(pair => pair.Value.LastUse).TakeWhile(_ => IsOverfull()))
             {
                 excess -= SizeOf(file);

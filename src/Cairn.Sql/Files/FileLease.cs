@@ -1,6 +1,7 @@
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
 
 namespace Cairn.Sql.Files;
 
@@ -8,8 +9,12 @@ namespace Cairn.Sql.Files;
 internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) : IDisposable
 {
     private readonly Dictionary<string, CachedFile> _files = [];
+    private readonly Dictionary<string, CachedFile> _objects = [];
 
     public CachedFile Take(DataFile file) => _files.GetValueOrDefault(file.Path) ?? (_files[file.Path] = cache.Use(file));
+
+    public CachedFile Take(SourceObject source) =>
+        _objects.GetValueOrDefault(source.Identity) ?? (_objects[source.Identity] = cache.Use(source));
 
     /// <summary>The columns that a view may name. If all files are small it has all, so that a message can suggest the right one.</summary>
     public IReadOnlyList<Column> ColumnsOf(TableScan scan)
@@ -47,7 +52,8 @@ internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) :
 
     public void Dispose()
     {
-        cache.Release(_files.Values);
+        cache.Release(_files.Values.Concat(_objects.Values));
         _files.Clear();
+        _objects.Clear();
     }
 }

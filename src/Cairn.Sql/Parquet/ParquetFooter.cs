@@ -25,6 +25,9 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
     /// <summary>The bytes at the end of the file that it was read from.</summary>
     public int SizeBytes { get; init; }
 
+    /// <summary>The result of <see cref="FindWideDecimal"/>.</summary>
+    public string? WideDecimal { get; init; }
+
     /// <summary>How many bytes at the end of a file are its footer and trailer.</summary>
     /// <exception cref="InvalidDataException">It is no Parquet file.</exception>
     public static int ReadLength(SafeFileHandle file, long sizeBytes)
@@ -83,10 +86,11 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
         {
             string name = Encoding.UTF8.GetString(element.FindBytes(4) ?? []);
             signature.Append(SqlText.Name(name)).AppendJoin(',', Enumerable.Range(1, 9).Select(element.FindNumber));
+            signature.Append(DescribeLogicalType(element.FindStruct(10)));
         }
 
         byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(signature.ToString()));
-        return new(groups, columns, Convert.ToHexString(hash));
+        return new(groups, columns, Convert.ToHexString(hash)) { WideDecimal = FindWideDecimal(fields) };
     }
 
     /// <summary>The descriptions of a column's parts in all row groups, by the column's name.</summary>
@@ -106,6 +110,10 @@ internal sealed record ParquetFooter(IReadOnlyList<RowSpan> Groups, IReadOnlyLis
 
     private static IEnumerable<ThriftStruct> ChunksIn(ThriftStruct group) =>
         group.GetList<ThriftStruct>(1).Select(chunk => chunk.FindStruct(3)).OfType<ThriftStruct>();
+
+    private static string DescribeLogicalType(object? part) => part is ThriftStruct type
+        ? $"({string.Join(',', type.Fields.Select(field => $"{field.Key}:{DescribeLogicalType(field.Value)}"))})"
+        : $"{part}";
 
     private static string NameOf(ThriftStruct chunk) => Encoding.UTF8.GetString(chunk.GetList<byte[]>(3).FirstOrDefault() ?? []);
 

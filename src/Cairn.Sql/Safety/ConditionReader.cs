@@ -17,10 +17,8 @@ internal static class ConditionReader
     /// <param name="table">The name that may stand before a column.</param>
     public static IReadOnlyList<ColumnCondition> Read(JsonNode? node, string table)
     {
-        IEnumerable<ColumnCondition> Compare(string left, string comparison, string right) =>
-            ReadColumn(node[left], table) is { } column && ReadConstant(node[right]) is var (kind, value)
-                ? [new(column, comparison, kind, value) { CastKind = ReadParameterCast(node[right]!) }]
-                : [];
+        ColumnCondition[] Compare(string left, string comparison, string right) =>
+            ReadComparison(node[left], comparison, node[right], table);
         ColumnCondition[] EitherWay(string comparison, string mirrored) =>
             [.. Compare("left", comparison, "right"), .. Compare("right", mirrored, "left")];
 
@@ -46,6 +44,27 @@ internal static class ConditionReader
             _ => throw TableException.Invalid(
                 "Use AT (VERSION => 123) with a snapshot ID, or AT (TIMESTAMP => '2024-01-18 10:30:00')."),
         };
+
+    /// <summary>Like <see cref="Read"/>, but includes IN. A row must meet one condition of each list, which is about one column.</summary>
+    public static IEnumerable<IReadOnlyList<ColumnCondition>> ReadAlternatives(JsonNode? node, string table)
+    {
+        switch ((string?)node?["type"])
+        {
+            case "CONJUNCTION_AND":
+                return node["children"]!.AsArray().SelectMany(child => ReadAlternatives(child, table));
+            case "COMPARE_IN":
+                JsonArray operands = node["children"]!.AsArray();
+                ColumnCondition[] values = [.. operands.Skip(1).SelectMany(value => ReadComparison(operands[0], "=", value, table))];
+                return values.Length == operands.Count - 1 ? [values] : [];
+            default:
+                return Read(node, table).Select(condition => new[] { condition });
+        }
+    }
+
+    private static ColumnCondition[] ReadComparison(JsonNode? left, string comparison, JsonNode? right, string table) =>
+        ReadColumn(left, table) is { } column && ReadConstant(right) is var (kind, value)
+            ? [new(column, comparison, kind, value) { CastKind = ReadParameterCast(right!) }]
+            : [];
 
     private static string? ReadColumn(JsonNode? node, string table) =>
         (node?["column_names"] as JsonArray)?.Select(name => $"{name}").ToArray() is [.. var before, var column]

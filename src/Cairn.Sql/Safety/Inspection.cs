@@ -31,6 +31,7 @@ internal static partial class Inspection
         SyntaxWalk walk = new(tree["statements"]![0]!);
         if (walk.HasChangedTree)
         {
+            KeepDoubles(tree);
             sql = (await ask(
                 $"SELECT json_deserialize_sql({SqlText.Text(tree.ToJsonString(new() { MaxDepth = MaxDepth }))})", cancellationToken))[0];
         }
@@ -38,8 +39,28 @@ internal static partial class Inspection
         return new Statement(sql, walk.Tables, walk.Columns, walk.IsRepeatable && explain == 0)
         {
             IsExplain = explain > 0,
+            Objects = walk.Objects,
             IsSorted = walk.IsSorted,
         };
+    }
+
+    /// <summary>DuckDB writes the constant 1e3 as 1000.0, which it would then read as a decimal.</summary>
+    private static void KeepDoubles(JsonNode? node)
+    {
+        if (node is JsonObject constant && $"{constant["class"]}" == "CONSTANT" && $"{constant["value"]!["type"]!["id"]}" == "DOUBLE")
+        {
+            JsonNode text = constant.DeepClone();
+            (text["alias"], text["value"]!["type"]!["id"], text["value"]!["value"]) = ("", "VARCHAR", $"{text["value"]!["value"]}");
+            (constant["class"], constant["type"], constant["child"], constant["try_cast"]) = ("CAST", "OPERATOR_CAST", text, false);
+            constant["cast_type"] = constant["value"]!["type"]!.DeepClone();
+            constant.Remove("value");
+            return;
+        }
+
+        foreach (JsonNode? child in (node as JsonObject)?.Select(pair => pair.Value) ?? node as JsonArray ?? [])
+        {
+            KeepDoubles(child);
+        }
     }
 
     private static JsonNode Parse(string json, string sql)

@@ -24,13 +24,16 @@ internal sealed partial class SyntaxWalk
     public IReadOnlyList<TableReference> Tables => TableReference.Combine(_tables);
 
     /// <summary>The name of a table can stand for its whole row.</summary>
-    public IReadOnlyList<string>? Columns => _readsAnyColumn || _rowNames.Overlaps(_tables.SelectMany(NamesOf)) ? null : [.. _columns];
+    public IReadOnlyList<string>? Columns =>
+        _readsAnyColumn || _rowNames.Overlaps(Aliases.Concat(_tables.Select(table => table.Name.Split('.')[^1]))) ? null : [.. _columns];
+
+    public List<ObjectReference> Objects { get; } = [];
 
     public bool IsRepeatable { get; private set; } = true;
 
     public bool IsSorted { get; private set; }
 
-    /// <summary>Tables with an AT clause, or those of information_schema, have been given other names in the tree.</summary>
+    /// <summary>Objects, tables with an AT clause, or those of information_schema, have been given other names in the tree.</summary>
     public bool HasChangedTree { get; private set; }
 
     private HashSet<string> Aliases { get; } = [];
@@ -39,8 +42,6 @@ internal sealed partial class SyntaxWalk
 
     private static IEnumerable<string> TextsOf(JsonNode node, string name) =>
         (node[name] as JsonArray ?? []).Select(item => $"{item}".ToLowerInvariant());
-
-    private IEnumerable<string> NamesOf(TableReference table) => Aliases.Append(table.Name.Split('.')[^1]);
 
     /// <param name="node">Any part of the tree.</param>
     /// <param name="scope">The names of the WITH clauses that are visible here.</param>
@@ -98,13 +99,19 @@ internal sealed partial class SyntaxWalk
             case "COLUMN_REF" when column is ["information_schema", _, _]:
                 item["column_names"]![0] = TableReference.ListingSchema;
                 break;
+            case "BASE_TABLE" or "TABLE_FUNCTION" when ObjectSyntax.TryReplace(item) is { } objects:
+                Objects.Add(objects);
+                Aliases.Add(TextOf(item, "alias").ToLowerInvariant());
+                _readsAnyColumn |= TextsOf(item, "column_name_alias").Any();
+                HasChangedTree = true;
+                break;
             case "BASE_TABLE":
                 AddTable(item, scope, conditions);
                 break;
             case "TABLE_FUNCTION" when TextOf(item["function"]!, "function_name") is var name
                 && !FunctionRules.TableFunctions.Contains(name, StringComparer.OrdinalIgnoreCase):
-                throw TableException.Invalid($"The table function {name} is not available. SQL reads tables, not files: load a file "
-                    + $"with cairn sql import. Available table functions: {string.Join(", ", FunctionRules.TableFunctions)}.");
+                throw TableException.Invalid($"The table function {name} is not available. Available table functions: "
+                    + $"read_parquet, read_csv, read_json, {string.Join(", ", FunctionRules.TableFunctions)}.");
             case "SHOW_REF" when item["query"] is null:
                 throw TableException.Invalid("This form of SHOW is not supported. Use SHOW TABLES, or query information_schema.");
         }

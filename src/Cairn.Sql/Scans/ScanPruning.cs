@@ -24,7 +24,7 @@ namespace Cairn.Sql.Scans;
 internal sealed class ScanPruning(FileCache cache, FileLease files, Func<WorkerRequest, CancellationToken, Task<WorkerAnswer>> ask)
 {
     // Each file with a span is a branch of the view, which takes time to plan. Further files are read in full.
-    private const int MaxSpans = 16;
+    public const int MaxSpans = 16;
 
     // A column that packs into less has so few values that most row groups hold each of them.
     private const int LeastKeyBytesPerRow = 2;

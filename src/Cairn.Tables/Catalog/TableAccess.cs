@@ -1,3 +1,5 @@
+using Cairn.Tables.Storage;
+
 namespace Cairn.Tables.Catalog;
 
 /// <summary>The permissions of one caller, for the duration of one request.</summary>
@@ -16,6 +18,9 @@ public sealed class TableAccess(string principal, Func<TableAction, string, stri
 
     /// <summary>The permissions of a principal can differ between requests, so an equal name does not replace a check.</summary>
     public string Principal => principal;
+
+    /// <summary>Opens a bucket with the caller's S3 permissions. It is null unless the caller is a user of the store.</summary>
+    public Func<string, Task<ICallerBucket>>? Buckets { get; init; }
 
     public bool May(TableAction action, TableName name) => allows(action, name.Namespace, name.Table);
 
@@ -37,6 +42,23 @@ public sealed class TableAccess(string principal, Func<TableAction, string, stri
         {
             throw Refuse(action, $"the namespace {space}");
         }
+    }
+
+    /// <exception cref="TableException">Forbidden: the caller is not a user of the store.</exception>
+    internal Task<ICallerBucket> OpenBucketAsync(string bucket) => Buckets?.Invoke(bucket) ?? throw new TableException(
+        TableError.Forbidden, "Only users of the store can query objects; API keys and open tables cannot. Sign in with an access key.");
+
+    internal async Task<bool> MayRepeatAsync(IEnumerable<BucketReads> reads, CancellationToken cancellationToken)
+    {
+        foreach (BucketReads read in reads)
+        {
+            if (Buckets is null || !await read.AreAllowedAsync(await Buckets(read.Bucket), cancellationToken))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private static TableException Refuse(TableAction action, string subject)

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Catalog;
 
@@ -14,6 +15,10 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
     private const string Dialect = "duckdb";
     private const string ColumnsProperty = "cairn.columns";
     private const string ReadsProperty = "cairn.reads";
+    private const string ObjectsProperty = "cairn.objects";
+
+    /// <summary>The objects that the query read when the view was created, and whose columns it therefore reveals.</summary>
+    public IReadOnlyList<BucketReads> Objects { get; init; } = [];
 
     public static ViewMetadata Decode(ReadOnlySpan<byte> json, TableName name)
     {
@@ -36,7 +41,10 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
             return new ViewMetadata(
                 query.GetProperty("sql").ToString(),
                 Property<ColumnDeclaration>(ColumnsProperty),
-                [.. Property<string>(ReadsProperty).Select(TableName.Parse)]);
+                [.. Property<string>(ReadsProperty).Select(TableName.Parse)])
+            {
+                Objects = root.GetProperty("properties").TryGetProperty(ObjectsProperty, out _) ? Property<BucketReads>(ObjectsProperty) : [],
+            };
         }
         catch (Exception failure) when (JsonText.IsMalformed(failure))
         {
@@ -75,6 +83,7 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
             {
                 [ColumnsProperty] = JsonText.EncodeText(Columns),
                 [ReadsProperty] = JsonText.EncodeText(Reads.Select(name => name.ToString())),
+                [ObjectsProperty] = JsonText.EncodeText(Objects),
             },
         });
     }

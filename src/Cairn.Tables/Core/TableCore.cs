@@ -53,7 +53,7 @@ internal sealed class TableCore
             {
                 gone = gone == failure.Message ? throw new TableException(TableError.Damaged, $"{gone} Restore it from a copy.", failure)
                     : attempt == Plans ? throw new TableException(
-                        TableError.Busy, "Concurrent changes to the table kept removing files that this request needs. Try again.", failure)
+                        TableError.Busy, "Concurrent changes kept removing or replacing files that this request needs. Try again.", failure)
                     : failure.Message;
             }
         }

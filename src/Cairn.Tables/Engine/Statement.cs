@@ -13,6 +13,9 @@ public sealed record Statement(string Sql, IReadOnlyList<TableReference> Tables,
     /// <summary>It has an ORDER BY somewhere.</summary>
     public bool IsSorted { get; init; }
 
+    /// <summary>The places where the text itself reads objects.</summary>
+    public IReadOnlyList<ObjectReference> Objects { get; init; } = [];
+
     /// <summary>The views that the text reads. Each comes after the views that it depends on.</summary>
     public IReadOnlyList<NamedQuery> Views { get; init; } = [];
 }

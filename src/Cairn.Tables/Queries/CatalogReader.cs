@@ -94,6 +94,11 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
             return null;
         }
 
+        if (!await access.MayRepeatAsync(view.Objects, cancellationToken))
+        {
+            return null;
+        }
+
         HashSet<TableName> seen = [.. view.Reads];
         for (Queue<TableName> pending = new(view.Reads); pending.TryDequeue(out TableName? source);)
         {

@@ -2,6 +2,7 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Log;
+using Cairn.Tables.Sources;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Queries;
@@ -23,6 +24,8 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
     private readonly List<(TableReference Reference, TableView Table)> _tables = [];
     private readonly List<TableReference> _listings = [];
     private readonly List<NamedQuery> _views = [];
+    private readonly List<ObjectScan> _objects = [];
+    private readonly ObjectFinder _finder = new(request.Access);
     private readonly OrderedDictionary<TableName, TableView?> _found = [];
 
     // The views that are being expanded, the outermost first.
@@ -47,10 +50,15 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
             Tables = TableReference.Combine(_tables.Select(pair => pair.Reference)),
             Views = _views,
             Columns = _columns?.ToArray(),
-            IsRepeatable = _isRepeatable && _listings.Count == 0,
+            IsRepeatable = _isRepeatable && _listings.Count == 0 && _objects.Count == 0,
         };
         TableView[] tables = [.. _tables.DistinctBy(pair => pair.Reference.View).Select(pair => pair.Table)];
-        return new ResolvedQuery(resolved, tables, [.. reads.Distinct()]) { DependsOnCaller = _listings.Count > 0 };
+        return new ResolvedQuery(resolved, tables, [.. reads.Distinct()])
+        {
+            Objects = _objects,
+            BucketReads = _finder.Reads,
+            DependsOnCaller = _listings.Count > 0 || _objects.Count > 0,
+        };
     }
 
     private async Task VisitAsync(Statement statement, CancellationToken cancellationToken)
@@ -84,6 +92,36 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
             {
                 await ExpandViewAsync(name, reference, cancellationToken);
             }
+        }
+
+        foreach (ObjectReference reference in statement.Objects)
+        {
+            AddColumns(statement.Columns);
+            if (!_objects.Any(scan => scan.Reference.View == reference.View))
+            {
+                _objects.Add(await FindObjectsAsync(reference, cancellationToken));
+            }
+        }
+    }
+
+    private async Task<ObjectScan> FindObjectsAsync(ObjectReference reference, CancellationToken cancellationToken)
+    {
+        if (_objects.Count == MaxNames)
+        {
+            throw TableException.Invalid($"A statement can read objects in at most {MaxNames} places. Use a glob or a list of addresses.");
+        }
+
+        // SQL converts an IN list of mixed kinds to a common type, which may change how its values compare.
+        ColumnCondition[][] filters = [.. reference.Filters.Select(filter => FileFilter.Bind(filter, request.Parameters).ToArray())
+            .Where(filter => filter.All(condition => condition.Kind == filter[0].Kind))];
+        try
+        {
+            return await _finder.FindAsync(reference with { Filters = filters }, cancellationToken);
+        }
+        catch (TableException failure) when (_path.Count > 0 && failure.Error == TableError.Forbidden)
+        {
+            throw new TableException(TableError.Forbidden, $"You do not have permission to read all the objects that the view {_path[0]} "
+                + "uses. Sign in as a user of the store whose policy allows it.");
         }
     }
 

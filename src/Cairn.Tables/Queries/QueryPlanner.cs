@@ -56,7 +56,7 @@ internal sealed class QueryPlanner(TableCore core)
             {
                 Conditions = conditions,
             };
-        }), parameters));
+        }), parameters) { Objects = query.Objects });
 
     private static Snapshot? FindPast(TableReference table, TableMetadata metadata) => table is { Snapshot: null, Time: null }
         ? null

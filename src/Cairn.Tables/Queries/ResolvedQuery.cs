@@ -1,6 +1,7 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Log;
+using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Queries;
 
@@ -10,6 +11,10 @@ namespace Cairn.Tables.Queries;
 /// <param name="Reads">All tables and views that the result contains information about.</param>
 internal sealed record ResolvedQuery(Statement Statement, IReadOnlyList<TableView> Tables, IReadOnlyList<TableName> Reads)
 {
-    /// <summary>The query reads information_schema, so its result differs between callers.</summary>
+    public IReadOnlyList<ObjectScan> Objects { get; init; } = [];
+
+    public IReadOnlyList<BucketReads> BucketReads { get; init; } = [];
+
+    /// <summary>The query reads information_schema or objects, so its result is never cached.</summary>
     public bool DependsOnCaller { get; init; }
 }

@@ -69,7 +69,7 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
             {
                 throw new TableException(
                     TableError.Forbidden,
-                    "The cursor belongs to another caller, or you may no longer read its tables. Run the query again.");
+                    "The cursor belongs to another caller, or you may no longer read its sources. Run the query again.");
             }
 
             int start = Math.Min(piece.Rows.Count, int.Parse(place.Groups[3].ValueSpan, CultureInfo.InvariantCulture));
@@ -90,7 +90,8 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
     {
         if (piece.Scope is { } scope)
         {
-            return scope.Principal == access.Principal && scope.IsReadableBy(access);
+            return scope.Principal == access.Principal && scope.IsReadableBy(access)
+                && await access.MayRepeatAsync(scope.Objects, cancellationToken);
         }
 
         // The piece may come from any table, even a dropped one. Only a permission for all tables covers a random name.

@@ -1,4 +1,5 @@
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Queries;
 
@@ -7,5 +8,8 @@ namespace Cairn.Tables.Queries;
 /// <param name="Tables">The tables and views that the result contains information about.</param>
 internal sealed record ResultScope(string Principal, IReadOnlyList<string> Tables)
 {
+    /// <summary>The objects that the result comes from. Such a result is never cached, so only its cursors check them.</summary>
+    public IReadOnlyList<BucketReads> Objects { get; init; } = [];
+
     public bool IsReadableBy(TableAccess access) => Tables.All(name => access.May(TableAction.Read, TableName.Parse(name)));
 }

@@ -78,7 +78,7 @@ public sealed class TableQueries
     }
 
     public Task<QueryEstimate> EstimateAsync(QueryRequest request, CancellationToken cancellationToken) =>
-        WithPlanAsync(request, job => Task.FromResult(Estimate(job?.Scans ?? [])), cancellationToken);
+        WithPlanAsync(request, job => Task.FromResult(Estimate(job?.Scans ?? [], job?.Objects ?? [])), cancellationToken);
 
     /// <summary>Finds the types of a statement's parameters and result, without running it or fetching data files.</summary>
     public async Task<StatementDescription> DescribeAsync(QueryRequest request, CancellationToken cancellationToken)
@@ -103,13 +103,14 @@ public sealed class TableQueries
     private static QueryPage ToPage(ResultPiece piece, bool isCached) =>
         new(piece.Columns, piece.Rows, piece.Next) { IsCached = isCached, Tables = piece.Scope?.Tables ?? [] };
 
-    private static QueryEstimate Estimate(IReadOnlyList<TableScan> scans)
+    private static QueryEstimate Estimate(IReadOnlyList<TableScan> scans, IReadOnlyList<ObjectScan> objects)
     {
         DataFile[] files = [.. scans.SelectMany(scan => scan.Files).Select(scan => scan.File)];
         LogHeader[] log = [.. scans.SelectMany(scan => scan.Log).Select(item => item.Header)];
+        long[] sizes = [.. objects.SelectMany(scan => scan.Objects).Select(item => item.SizeBytes)];
         return new QueryEstimate(
-            files.Length,
-            files.Sum(file => file.SizeBytes) + log.Sum(header => (long)header.SizeBytes),
+            files.Length + sizes.Length,
+            files.Sum(file => file.SizeBytes) + log.Sum(header => (long)header.SizeBytes) + sizes.Sum(),
             files.Sum(file => file.Rows) + log.Sum(header => (long)header.Rows));
     }
 
@@ -150,7 +151,7 @@ public sealed class TableQueries
         QueryJob job = await _planner.PlanAsync(query, request.Parameters, cancellationToken);
         using QueryOutput output = await _core.Parts.Engine.QueryAsync(
             job with { MaxRows = TableLimits.PagedRows, MaxBytes = _pages.MaxBytes }, cancellationToken);
-        ResultScope scope = new(request.Access.Principal, [.. query.Reads.Select(name => name.ToString())]);
+        ResultScope scope = new(request.Access.Principal, [.. query.Reads.Select(name => name.ToString())]) { Objects = query.BucketReads };
         ResultPiece page = await _pages.SplitAsync(output, request.Limit, scope, cancellationToken);
         if (query.DependsOnCaller)
         {

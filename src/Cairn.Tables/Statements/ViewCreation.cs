@@ -67,9 +67,17 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
             throw TableException.Invalid($"The view {name} would refer to itself. Select from its tables instead.");
         }
 
+        if (resolved.Objects.Count > 0 && await core.Parts.AllowFullCatalogAsync("a view of objects", cancellationToken) is { } obstacle)
+        {
+            throw TableException.Invalid(obstacle);
+        }
+
         return new ViewMetadata(
             query.Sql,
             [.. shape.Columns.Select(column => new ColumnDeclaration(column.Name, column.Type))],
-            [.. statement.Tables.Where(table => !table.IsListing).Select(table => TableName.Parse(table.Name)).Distinct()]);
+            [.. statement.Tables.Where(table => !table.IsListing).Select(table => TableName.Parse(table.Name)).Distinct()])
+        {
+            Objects = resolved.BucketReads,
+        };
     }
 }

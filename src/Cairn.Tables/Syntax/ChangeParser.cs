@@ -60,7 +60,7 @@ internal static class ChangeParser
 
     public static Command ReadMerge(SqlReader reader)
     {
-        reader.Usage = "MERGE INTO table USING {table | (query) alias} ON condition, followed by clauses of the form "
+        reader.Usage = "MERGE INTO table USING {table | 's3://...' alias | (query) alias} ON condition, followed by clauses of the form "
             + "WHEN [NOT] MATCHED [BY SOURCE] [AND condition] THEN "
             + "{UPDATE SET column = value, ... | DELETE | INSERT [(column, ...)] VALUES (value, ...) | DO NOTHING}";
         reader.Expect("into");
@@ -139,11 +139,15 @@ internal static class ChangeParser
         return new MergeClause(MergeMatch.Matched, ReadWhere(reader), ChangeKind.Update) { Columns = columns, Values = values };
     }
 
-    /// <summary>Reads a table, a table function or a subquery, and returns the name that its rows have.</summary>
+    /// <summary>Reads a table, an address, a table function or a subquery, and returns the name that its rows have.</summary>
     private static string ReadSourceAlias(SqlReader source)
     {
         string? name = null;
-        if (!source.IsAtGroup)
+        if (source.Peek() is ['\'', ..])
+        {
+            source.ReadWord();
+        }
+        else if (!source.IsAtGroup)
         {
             name = source.ReadName();
             name = source.TryRead(".") ? source.ReadName() : name;

@@ -1,6 +1,7 @@
 using Cairn.Http.Tables;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.TablesApi.Stores;
 
 namespace Cairn.TablesApi.Access;
 
@@ -17,7 +18,10 @@ internal sealed record Caller(string Name, Func<TablePermission, string, bool> M
     /// <summary>Null unless the caller is a user of the store.</summary>
     public TableUser? User { get; private init; }
 
-    public TableAccess Access { get; } = new(Name, (action, space, table) => May(PermissionOf(action, table is null), $"{space}/{table}"));
+    public TableAccess Access => field ??= new(Name, (action, space, table) => May(PermissionOf(action, table is null), $"{space}/{table}"))
+    {
+        Buckets = User is null ? null : async bucket => new CallerBucket(await User.OpenBucketAsync(bucket)),
+    };
 
     public static Caller Of(TableUser user) => new("user " + user.Name, user.May) { User = user };
 

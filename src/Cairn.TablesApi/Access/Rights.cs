@@ -29,7 +29,7 @@ internal static class Rights
         {
             missing = permissions.FirstOrDefault(permission => !caller.May(permission, TablePermission.EveryTable));
         }
-        else if (!permissions.Any(permission => caller.May(permission, TablePermission.SomeTable)))
+        else if (!permissions.Any(permission => caller.May(permission, TablePermission.SomeTable)) && !MayQuery(caller, operation))
         {
             missing = permissions[0];
         }
@@ -45,6 +45,11 @@ internal static class Rights
             });
         }
     }
+
+    /// <summary>Querying objects requires no permission on tables.</summary>
+    private static bool MayQuery(Caller caller, Operation operation) =>
+        operation is Operation.QueryData or Operation.StreamQuery or Operation.CancelQuery or Operation.ListTables
+        && caller.User?.MayUseObjects() == true;
 
     /// <summary>A caller needs either all of the permissions on all tables, or one of them on some table.</summary>
     private static (IReadOnlyList<TablePermission> Permissions, bool IsOnAll) RuleOf(Operation operation) => operation switch

@@ -2,6 +2,7 @@ using Cairn.Client.S3;
 using Cairn.Http.Hosting;
 using Cairn.Http.Tables;
 using Cairn.Import.Files;
+using Cairn.Import.Samples;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Jobs;
 using Cairn.Primitives.Memory;
@@ -64,7 +65,7 @@ public sealed class TableHost : IAsyncDisposable
                 }
                 : new S3TableStore(_client, _model.Bucket),
             metrics);
-        _engine = new SqlEngine(_model.Engine with { Budget = parts.Memory }, Store);
+        _engine = new SqlEngine(_model.Engine with { Budget = parts.Memory }, Store, CsvDetection.DetectAsync);
         TableService service = new(new TableServiceParts(Store, _engine, _model.Tables, TimeProvider.System, parts.Entropy, parts.Work)
         {
             Memory = parts.Memory,

@@ -63,14 +63,19 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
             return false;
         }
 
+        await CopyRangesAsync(key, reader, ranges, destination, cancellationToken);
+        return true;
+    }
+
+    public static async Task CopyRangesAsync(
+        string key, ObjectReader reader, IReadOnlyList<ByteRange> ranges, Stream destination, CancellationToken cancellationToken)
+    {
         foreach (ByteRange range in ranges)
         {
             destination.Position = range.Offset;
             await CopyAsync(key, reader, range, destination, cancellationToken);
             range.CheckCopied(key, destination);
         }
-
-        return true;
     }
 
     public Task<string?> PutAsync(string key, ReadOnlyMemory<byte> content, PutCondition condition, CancellationToken cancellationToken)
@@ -87,10 +92,13 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
         ObjectResult<ObjectPage> page = await FindBucketAsync(cancellationToken) is null
             ? ObjectError.NoSuchBucket
             : await store.ListAsync(new ObjectQuery { Bucket = bucket, Prefix = prefix, After = after }, cancellationToken);
-        return page.IsOk
+        return ToPage(page);
+    }
+
+    public static StorePage ToPage(ObjectResult<ObjectPage> page) =>
+        page.IsOk
             ? new StorePage([.. page.Value.Objects.Select(o => new ListedObject(o.Key, o.Size, o.LastModified))], page.Value.Next != null)
             : page.Error == ObjectError.NoSuchBucket ? new StorePage([], false) : throw Failed(page.Error);
-    }
 
     public async Task DeleteAsync(string key, CancellationToken cancellationToken)
     {
@@ -125,7 +133,7 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
         }
     }
 
-    private static TableException Failed(ObjectError error) => new(TableError.Unavailable, error switch
+    public static TableException Failed(ObjectError error) => new(TableError.Unavailable, error switch
     {
         ObjectError.QuotaExceeded => "The tables bucket has reached its quota. Raise the quota, or delete rows.",
         ObjectError.StorageFull => "The drives of the store are full. Free some space, or add drives.",

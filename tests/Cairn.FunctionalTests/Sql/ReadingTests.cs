@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Cairn.Import.Samples;
 using Cairn.Sql.Engine;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
@@ -134,7 +135,7 @@ public sealed class ReadingTests(SqlTables tables) : IClassFixture<SqlTables>
         await using SqlEngine engine = new(new() { QueryTimeout = TimeSpan.FromMilliseconds(10) }, new MemoryBucket(TimeProvider.System)
         {
             HoldsCopies = true,
-        });
+        }, CsvDetection.DetectAsync);
         DataFile file = new("s3://tables/tables/t/data/a.parquet", 1, 100);
         QueryJob job = new(new("FROM t", [], null, true), [new TableScan("t", [FixedColumns.Id], [new(file, [])], [], false)], []);
         TableException failure = await Assert.ThrowsAsync<TableException>(() => engine.QueryAsync(job, default));

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Cairn.Import.Samples;
 using Cairn.Primitives;
 using Cairn.Primitives.Scheduling;
 using Cairn.Sql.Engine;
@@ -12,6 +13,7 @@ using Cairn.Tables.Queries;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Service;
+using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
 using Cairn.Testing.Simulation.Tables;
 using Xunit;
@@ -37,7 +39,7 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
             QueryTimeout = TimeSpan.FromMinutes(2),
         };
         options = adjust(options);
-        _engine = new SqlEngine(options, bucket);
+        _engine = new SqlEngine(options, bucket, CsvDetection.DetectAsync);
         Service = new TableService(new(bucket, _engine, new() { NodeId = "test" }, TimeProvider.System, this, this)
         {
             Memory = options.Budget,
@@ -50,6 +52,12 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
     internal SqlEngine Engine => _engine;
 
     internal MemoryBucket Bucket { get; }
+
+    /// <summary>The bucket that s3:// addresses refer to.</summary>
+    internal MemoryObjects Objects { get; } = new();
+
+    private TableAccess Access =>
+        new(TableAccess.Full.Principal, static (_, _, _) => true) { Buckets = _ => Task.FromResult<ICallerBucket>(Objects) };
 
     /// <summary>Takes rows as "id timestamp payload", with ' for ".</summary>
     public Task<WriteReceipt> WriteAsync(string table, params string[] rows) => Service.Writes.WriteAsync(
@@ -110,5 +118,5 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
     void IWorkScheduler.Start(Func<Task> work) => Task.Run(work);
 
     private Task<QueryPage> QueryAsync(string sql, object?[] parameters) => Service.Queries.QueryAsync(
-        new(sql, TableAccess.Full) { Parameters = [.. parameters.Select(value => JsonSerializer.SerializeToElement(value))] }, default);
+        new(sql, Access) { Parameters = [.. parameters.Select(value => JsonSerializer.SerializeToElement(value))] }, default);
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Identities;
 using Cairn.FunctionalTests.Postgres;
@@ -15,6 +16,9 @@ namespace Cairn.FunctionalTests.Tables;
 public sealed class TableMatrixTests(S3Server server)
 {
     private const string All = "hr.salaries sales.leads sales.orders";
+
+    // Queries of an ordinary object and of a file in the tables bucket, with the status that the user must get.
+    private readonly List<(string Sql, int Status)> _objects = [];
 
     private delegate Task<(int Status, string Text)> Sender(string method, string path, string? body = null);
 
@@ -35,6 +39,11 @@ public sealed class TableMatrixTests(S3Server server)
             [("authorization", $"Bearer {key.AccessKey}:{key.Secret}"), ("x-amz-security-token", key.SessionToken ?? "")];
         Sender OnRestPort(string prefix) =>
             (method, path, body) => ReadAsync(tables.Node.SendAsync($"{method} {prefix}{path}", body, headers));
+
+        string bucket = await server.NewBucketAsync();
+        await server.Raw.PutAsync($"/{bucket}/a.csv", "n\n1\n");
+        _objects.Add(($"SELECT n FROM 's3://{bucket}/*.csv'", kind is "root" or "readwrite" ? 200 : 403));
+        _objects.Add(($"SELECT location FROM 's3:/{await tables.FindFileAsync("hr.salaries")}'", files == All ? 200 : 403));
 
         await CheckRoutesAsync(OnRestPort("/v1/"), reads, writes);
         await CheckGrpcAsync(new(tables.Node.Channel), [.. headers.Select(one => new Metadata.Entry(one.Name, one.Value))], reads, writes);
@@ -64,9 +73,10 @@ public sealed class TableMatrixTests(S3Server server)
         }
     }
 
-    private static async Task CheckRoutesAsync(Sender send, string reads, string writes)
+    private async Task CheckRoutesAsync(Sender send, string reads, string writes)
     {
         Task<(int Status, string Text)> Query(string sql) => send("POST", "query", $$"""{"sql": "{{sql}}"}""");
+        await CheckObjectsAsync(sql => send("POST", "query", JsonSerializer.Serialize(new { sql })));
         Assert.Equal(reads, FindNames((await send("GET", "tables")).Text));
         Assert.Equal(reads, await FindAllowedAsync(name => send("GET", $"tables/{name}")));
         Assert.Equal(reads, await FindAllowedAsync(name => send("GET", $"data/{name}/a")));
@@ -94,8 +104,9 @@ public sealed class TableMatrixTests(S3Server server)
         Assert.Equal(writes, await FindAllowedAsync(name => send("POST", TablesWithUsers.CatalogPath(name), Commit)));
     }
 
-    private static async Task CheckGrpcAsync(MinIODBService.MinIODBServiceClient client, Metadata key, string reads, string writes)
+    private async Task CheckGrpcAsync(MinIODBService.MinIODBServiceClient client, Metadata key, string reads, string writes)
     {
+        await CheckObjectsAsync(sql => ReadAsync(client.QueryDataAsync(new() { Sql = sql }, key)));
         DataRecord row = new() { Payload = new() };
         Assert.Equal(reads, FindNames((await ReadAsync(client.ListTablesAsync(new(), key))).Text));
         Assert.Equal(reads, await FindAllowedAsync(name => ReadAsync(client.GetTableAsync(new() { TableName = name }, key))));
@@ -103,8 +114,9 @@ public sealed class TableMatrixTests(S3Server server)
         Assert.Equal(writes, await FindAllowedAsync(name => ReadAsync(client.WriteDataAsync(new() { Table = name, Data = row }, key))));
     }
 
-    private static async Task CheckPostgresAsync(PostgresNode node, KeyProof key, string reads, string writes)
+    private async Task CheckPostgresAsync(PostgresNode node, KeyProof key, string reads, string writes)
     {
+        await CheckObjectsAsync(QueryAsync);
         Assert.Equal(reads, FindNames((await QueryAsync("SELECT string_agg(relname, ' ') FROM pg_class")).Text));
         Assert.Equal(reads, await FindAllowedAsync(name => QueryAsync($"SELECT n FROM {name}")));
         Assert.Equal(writes, await FindAllowedAsync(name => QueryAsync($"INSERT INTO {name} (id) VALUES ('b')")));
@@ -121,6 +133,15 @@ public sealed class TableMatrixTests(S3Server server)
             {
                 return (403, refusal.MessageText);
             }
+        }
+    }
+
+    private async Task CheckObjectsAsync(Func<string, Task<(int Status, string Text)>> query)
+    {
+        foreach ((string sql, int expected) in _objects)
+        {
+            (int status, string text) = await query(sql);
+            Assert.True(status == expected, $"{sql}: {status} {text}");
         }
     }
 

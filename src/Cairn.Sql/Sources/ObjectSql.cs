@@ -1,0 +1,50 @@
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Sources;
+
+/// <summary>Builds the SELECT of an object scan from one branch for each group of objects that have the same structure.</summary>
+internal sealed class ObjectSql(ObjectScan scan)
+{
+    // A SELECT needs a column even if the statement only counts rows.
+    private const string Placeholder = "NULL AS \"(see DESCRIBE)\"";
+
+    private readonly List<string> _branches = [];
+
+    /// <summary>The fields of a reader have aliases, so that none hides file_index or file_row_number, which DuckDB adds.</summary>
+    public static string Field(int index) => $"source.c{index}";
+
+    /// <summary>Returns the expression that selects, for each row, the value that belongs to the row's file.</summary>
+    public static string ValueOfFile(IEnumerable<string?> values, string type) =>
+        $"([{SqlText.List(values.Select(value => value is null ? "NULL" : SqlText.Text(value)))}]::{type}[])[source.file_index::BIGINT + 1]";
+
+    /// <param name="objects">The positions in the scan of the objects that the reader reads, in the reader's order.</param>
+    /// <param name="reader">A call of a table function.</param>
+    /// <param name="fieldCount">The number of the reader's fields.</param>
+    /// <param name="cells">The columns, and their expressions over <see cref="Field"/>.</param>
+    /// <param name="rest">The rest of the branch, such as a WHERE clause.</param>
+    public void Add(IReadOnlyList<int> objects, string reader, int fieldCount, IEnumerable<(string Name, string Sql)> cells, string rest)
+    {
+        if (_branches.Count == TableLimits.ObjectSchemas)
+        {
+            throw TableException.Invalid($"The objects have more than {TableLimits.ObjectSchemas} different schemas. Narrow the glob.");
+        }
+
+        IEnumerable<string> columns = cells.Where(cell => !scan.IsKeyColumn(cell.Name))
+            .Concat(scan.KeyColumns.Select(key => (key.Name, Sql: ValueOfFile(objects.Select(index => key.Values[index]), key.Type))))
+            .Select(cell => $"{cell.Sql} AS {SqlText.Name(cell.Name.Length == 0 ? "_" : cell.Name)}");
+        string aliases = SqlText.List(Enumerable.Range(0, fieldCount).Select(index => $"c{index}"));
+        _branches.Add($"SELECT {SqlText.List(columns.DefaultIfEmpty(Placeholder))} FROM {reader} AS source({aliases}) {rest}");
+    }
+
+    public string Build()
+    {
+        if (_branches.Count == 0)
+        {
+            throw TableException.Invalid($"{scan.Objects[0].Address} is empty, so its columns are unknown.");
+        }
+
+        string sql = string.Join(" UNION ALL BY NAME ", _branches);
+        return sql.Contains('\0') ? throw TableException.Invalid("A column name or partition value contains a NUL character.") : sql;
+    }
+}

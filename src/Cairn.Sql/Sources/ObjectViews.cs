@@ -1,0 +1,93 @@
+using System.Security.Cryptography;
+using Cairn.Primitives.Memory;
+using Cairn.Sql.Files;
+using Cairn.Tables;
+using Cairn.Tables.Engine;
+
+namespace Cairn.Sql.Sources;
+
+/// <summary>Fetches what a statement reads of objects, and defines a view over the local copies for each reference.</summary>
+internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, MemoryBudget memory)
+{
+    private const long CacheBytes = 8 << 20;
+
+    // The parsed footers of a statement stay in memory, where they take two to three times this size.
+    private const long MaxFooterBytes = 64 << 20;
+    private const int FootersPerStep = 16;
+
+    // Detecting the columns of text objects reads them, and one statement is often described before it runs.
+    private readonly LruCache<string> _selects = new(memory.ScaleCache(CacheBytes));
+
+    public async Task<List<NamedQuery>> FetchAsync(QueryJob job, FileLease lease, WorkerQuery ask, CancellationToken cancellationToken)
+    {
+        await FetchFootersAsync(job, lease, cancellationToken);
+        List<NamedQuery> views = [];
+        Dictionary<CachedFile, long> sizes = [];
+        foreach (ObjectScan scan in job.Objects)
+        {
+            CachedFile[] files = [.. scan.Objects.Select(lease.Take)];
+            string? sql = null;
+            List<FileNeed> needs = [.. files.Select(file => new FileNeed(file, null, null))];
+            if (IsParquet(scan))
+            {
+                (sql, needs) = new ParquetObjects(scan, files, job.Statement.Columns).Plan();
+            }
+
+            // A single object can be larger than the local drive, so the size is checked before anything is fetched.
+            foreach ((CachedFile file, var columns, var span) in needs)
+            {
+                sizes[file] = file.LocalBytes + RangeSet.Empty.With(file.GetMissing(columns, span)).SizeBytes;
+            }
+
+            cache.CheckFits(sizes.Values.Sum());
+            await cache.FetchAsync(needs, cancellationToken);
+            views.Add(new NamedQuery(scan.Reference.View, sql ?? await SelectTextAsync(scan, files, ask, cancellationToken)));
+        }
+
+        return views;
+    }
+
+    private static bool IsParquet(ObjectScan scan) => scan.Reference.Options.Format == ObjectFormat.Parquet;
+
+    private async Task FetchFootersAsync(QueryJob job, FileLease lease, CancellationToken cancellationToken)
+    {
+        long sizeBytes = 0, maxBytes = memory.ScaleCache(MaxFooterBytes);
+        IEnumerable<CachedFile> files = job.Objects.Where(IsParquet).SelectMany(scan => scan.Objects).Select(lease.Take).Distinct();
+        foreach (CachedFile[] step in files.Chunk(FootersPerStep))
+        {
+            await cache.FetchAsync(step.Select(file => new FileNeed(file, [], null)), cancellationToken);
+            sizeBytes += step.Sum(file => (long)file.Footer.SizeBytes);
+            if (sizeBytes > maxBytes)
+            {
+                throw new TableException(TableError.Stopped, $"The Parquet footers exceed {maxBytes >> 20} MiB. Read fewer objects.");
+            }
+        }
+    }
+
+    private async Task<string> SelectTextAsync(ObjectScan scan, CachedFile[] files, WorkerQuery ask, CancellationToken cancellationToken)
+    {
+        // A path is never reused for other content.
+        ObjectOptions options = scan.Reference.Options;
+        string key = Convert.ToHexString(SHA256.HashData(
+            JsonText.Encode<object[]>([scan.Reference.Addresses, options, scan.KeyColumns, files.Select(file => file.Path)])));
+        if (_selects.Find(key) is { } known)
+        {
+            return known;
+        }
+
+        TextObject[] objects = [.. scan.Objects.Zip(files, (source, file) => TextObject.Open(source.Address, file.Path))];
+        string sql = options.Format == ObjectFormat.Json
+            ? await new JsonObjects(scan, ask).SelectAsync(objects, cancellationToken)
+            : new CsvObjects(scan, await detectCsv(SampleAsync(), options)).Select(objects);
+        return _selects.Put(key, sql, 2L * sql.Length);
+
+        async IAsyncEnumerable<CsvSample> SampleAsync()
+        {
+            foreach (TextObject item in objects)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                yield return await item.SampleAsync(ask, cancellationToken);
+            }
+        }
+    }
+}

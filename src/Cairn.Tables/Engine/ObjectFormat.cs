@@ -1,0 +1,8 @@
+namespace Cairn.Tables.Engine;
+
+public enum ObjectFormat
+{
+    Parquet,
+    Csv,
+    Json,
+}
