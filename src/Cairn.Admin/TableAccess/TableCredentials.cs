@@ -60,7 +60,8 @@ internal sealed class TableCredentials(AdminServices services, string region, Si
         };
 
         // Cairn trusts these files. By changing the location in one of them, a writer could reach the files of another table.
-        JsonObject guard = Statement("Deny", changes, [$"{bucket}/*.metadata.json", $"{bucket}/*/_owner"]);
+        // Another catalog may still use the external files that a table was registered with.
+        JsonObject guard = Statement("Deny", changes, [$"{bucket}/*.metadata.json", $"{bucket}/*/_owner", $"{bucket}/external/*"]);
         JsonObject files = Statement("Allow", isWritable ? ["s3:GetObject", .. changes] : ["s3:GetObject"], patterns);
         return new JsonObject { ["Version"] = "2012-10-17", ["Statement"] = new JsonArray(files, listing, guard) }.ToJsonString();
     }

@@ -104,6 +104,12 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         }
 
         string select = $"({ScanSql.Select(rows, files, log, hasPositions: false)})";
+        if (target.Partition is not null)
+        {
+            await WriteFileAsync($"FROM {select}", rows.Columns, null, null, cancellationToken);
+            return select;
+        }
+
         bool isSorted = rows is { Log: [{ IsInTimeOrder: true }], Files: [], HasUniqueIds: false } && target.SortBy.Count == 0;
         await WriteDaysAsync(select, rows.Columns, day, isSorted, cancellationToken);
         return select;
@@ -221,14 +227,14 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
     private async Task WriteFileAsync(
         string select, IReadOnlyList<Column> columns, int? day, string? deletesOf, CancellationToken cancellationToken)
     {
-        string ids = SqlText.List(columns.Select(column => $"{SqlText.Name(column.Name)}: {column.Id}"));
+        string ids = FieldIds.List(columns);
         double scale = Math.Min(1, (double)worker.Limits.StatementBytes / TableLimits.WriterBytes);
         int groupRows = Math.Clamp((int)(GroupCells * scale) / columns.Count / VectorRows * VectorRows, VectorRows, GroupRows);
         // Some readers find a renamed column by this schema, and not by the field ids of Parquet.
         string schema = JsonText.EncodeText(new
         {
             Type = "struct",
-            Fields = columns.Select(column => new { column.Id, column.Name, Required = column.IsRequired, column.Type }),
+            Fields = columns.Select(column => new { column.Id, column.Name, Required = column.IsRequired, Type = column.TypeAsJson() }),
         });
         string format = $"FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE {groupRows}, FIELD_IDS {{{ids}}}, "
             + $"STRING_DICTIONARY_PAGE_SIZE_LIMIT {Math.Min(DictionaryBytes, (int)(AllDictionaryBytes * scale) / columns.Count)}, "
@@ -259,12 +265,14 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             lower[DataFile.PathFieldId] = upper[DataFile.PathFieldId] = Encoding.UTF8.GetBytes(deletesOf);
         }
 
-        string folder = DateTime.UnixEpoch.AddDays(day ?? 0).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+        string folder = day is null ? "other" : DateTime.UnixEpoch.AddDays(day.Value).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
         string name = $"{Guid.CreateVersion7()}{(deletesOf is null ? "" : "-deletes")}.parquet";
         DataFile file = new($"{target.Location}/data/{folder}/{name}", count, local.Length)
         {
             IsDeletes = deletesOf is not null,
             Day = day,
+            Partition = target.Partition,
+            Counts = ParquetBounds.Count(fields, [.. columns.Where(column => lower.ContainsKey(column.Id))]),
             ReferencedPath = deletesOf,
             LowerBounds = lower,
             UpperBounds = upper,

@@ -43,8 +43,12 @@ internal sealed class FileLease(FileCache cache, IReadOnlyList<string>? names) :
         {
             IReadOnlyList<Column>? columns = names is null && !scan.ReadsOnlyIds ? null : ColumnsOf(scan);
             needs.AddRange(scan.Files.Select(rows =>
-                new FileNeed(Take(rows.File), rows.OnlyColumns is null ? columns : rows.Restrict(scan.Columns), rows.Span)));
-            needs.AddRange(scan.Files.SelectMany(rows => rows.Deletes).Select(file => new FileNeed(Take(file), null, null)));
+            {
+                IReadOnlyList<Column>? read = rows.OnlyColumns is null ? columns : rows.Restrict(scan.Columns);
+                return new FileNeed(Take(rows.File), read is null ? null : rows.WithKeyColumns(read), rows.Span);
+            }));
+            needs.AddRange(scan.Files.SelectMany(rows => rows.Deletes).DistinctBy(file => file.Path)
+                .Select(file => new FileNeed(Take(file), null, null)));
         }
 
         return cache.FetchAsync(needs, cancellationToken);

@@ -1,3 +1,4 @@
+using Cairn.Tables.Iceberg;
 using Cairn.Tables.Schemas;
 
 namespace Cairn.Sql.Parquet;
@@ -36,5 +37,17 @@ internal static class ParquetBounds
         }
 
         return (lower, upper);
+    }
+
+    /// <summary>Counts the values and nulls of primitive columns.</summary>
+    public static ColumnCounts Count(ThriftStruct footer, IReadOnlyList<Column> columns)
+    {
+        ILookup<string, ThriftStruct> chunks = ParquetFooter.ChunksOf(footer);
+        long NullsOf(Column column) => chunks[column.Name].Sum(chunk => chunk.FindStruct(12)?.FindNumber(3) ?? 0);
+        return new ColumnCounts
+        {
+            Values = [.. columns.Select(column => ((long)column.Id, ParquetFooter.CountRows(footer)))],
+            Nulls = [.. columns.Select(column => ((long)column.Id, NullsOf(column)))],
+        };
     }
 }

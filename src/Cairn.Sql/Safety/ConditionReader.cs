@@ -36,13 +36,16 @@ internal static class ConditionReader
     }
 
     /// <summary>The snapshot or the time of an AT clause.</summary>
-    public static (long? Snapshot, DateTimeOffset? Time) ReadMoment(JsonNode clause) =>
+    public static (long? Snapshot, DateTimeOffset? Time, string? Ref) ReadMoment(JsonNode clause) =>
         ($"{clause["unit"]}".ToUpperInvariant(), ReadConstant(clause["expr"])) switch
         {
-            ("VERSION", ("number" or "text", var text)) when long.TryParse(text, CultureInfo.InvariantCulture, out long id) => (id, null),
-            ("TIMESTAMP", ("time" or "text", var text)) when TimeText.TryParse(text, out DateTimeOffset time) => (null, time),
+            ("VERSION", ("number" or "text", var text)) when long.TryParse(text, CultureInfo.InvariantCulture, out long id) =>
+                (id, null, null),
+            ("VERSION", ("text", { Length: > 0 } name)) => (null, null, name),
+            ("TIMESTAMP", ("time" or "text", var text)) when TimeText.TryParse(text, out DateTimeOffset time) => (null, time, null),
             _ => throw TableException.Invalid(
-                "Use AT (VERSION => 123) with a snapshot ID, or AT (TIMESTAMP => '2024-01-18 10:30:00')."),
+                "Use AT (VERSION => 123) with a snapshot ID, AT (VERSION => 'name') with a branch or tag, "
+                + "or AT (TIMESTAMP => '2024-01-18 10:30:00')."),
         };
 
     /// <summary>Like <see cref="Read"/>, but includes IN. A row must meet one condition of each list, which is about one column.</summary>

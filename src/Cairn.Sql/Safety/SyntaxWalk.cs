@@ -148,10 +148,10 @@ internal sealed partial class SyntaxWalk
         if (item["at_clause"] is { } moment)
         {
             // The name depends only on the moment, so it means the same in a statement and in the views that the statement reads.
-            (long? snapshot, DateTimeOffset? time) =
+            (long? snapshot, DateTimeOffset? time, string? refName) =
                 reference.IsTarget ? throw TableName.TooManyParts() : ConditionReader.ReadMoment(moment);
-            string suffix = $"@{snapshot}@{time?.UtcTicks}";
-            reference = reference with { View = reference.View + suffix, Snapshot = snapshot, Time = time };
+            string suffix = $"@{snapshot}@{time?.UtcTicks}@{Convert.ToHexString(Encoding.UTF8.GetBytes(refName ?? ""))}";
+            reference = reference with { View = reference.View + suffix, Snapshot = snapshot, Time = time, Ref = refName };
             (item["table_name"], item["alias"], item["at_clause"]) = (name.Table + suffix, alias.Length > 0 ? alias : table, null);
             HasChangedTree = true;
         }

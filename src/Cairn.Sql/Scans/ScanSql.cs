@@ -32,7 +32,7 @@ internal static class ScanSql
         int run = 0;
         List<string> parts = [.. scan.Files.Index()
             .GroupBy(rows => $"{files.Take(rows.Item.File).Footer.Signature} {rows.Item.Deletes.Count > 0} "
-                + $"{(rows.Item.Span is null ? run : -++run)} {FindConstants(rows.Item.File, columns, files)} "
+                + $"{(rows.Item.Span is null ? run : -++run)} {FindConstants(rows.Item, columns, files)} {rows.Item.EqualityFields.Count} "
                 + SqlText.List(rows.Item.OnlyColumns ?? []))
             .Select(group => $"SELECT {shown} FROM {PaddedGroup([.. group], columns, files, hasPositions)}")];
         if (log is not null && scan.HasUniqueIds && parts.Count > 0)
@@ -52,6 +52,34 @@ internal static class ScanSql
             : $"SELECT {shown} FROM (SELECT {Casts(columns, null, null)}, 0 AS {File}, 0::BIGINT AS {Position}) WHERE false";
     }
 
+    /// <summary>Reads files of one schema as "source". Aliases keep their columns from hiding file_index and file_row_number.</summary>
+    public static string Source(IReadOnlyList<DataFile> group, FileLease files)
+    {
+        string aliases = SqlText.List(files.Take(group[0]).Footer.Columns.Select((_, index) => $"c{index}"));
+        return $"{Read(group.Select(file => files.Take(file).Path))} AS source({aliases})";
+    }
+
+    /// <summary>Picks the number that belongs to the current file of "source".</summary>
+    public static string ByFile(IEnumerable<long> numbers) => $"[{string.Join(", ", numbers)}][source.file_index::BIGINT + 1]";
+
+    /// <summary>Returns the value of each column in "source".</summary>
+    public static IEnumerable<string> Project(IReadOnlyList<Column> columns, DataFile? file, ParquetFooter? footer)
+    {
+        Dictionary<ParquetColumn, int> places = new(ReferenceEqualityComparer.Instance);
+        foreach (ParquetColumn own in footer?.Columns ?? [])
+        {
+            places.Add(own, places.Count);
+        }
+
+        return columns.Select(column =>
+        {
+            ParquetColumn? own = footer?.Find(column);
+            return own is null
+                ? $"({(file is null ? "NULL" : PartitionSql.Constant(file, column))})::{SqlText.Type(column.Type)}"
+                : new ColumnProjection(column.Mapping).Project($"source.c{places[own]}", own.Field, column.Type);
+        });
+    }
+
     /// <summary>Adds NULL for the columns that are not read from these files.</summary>
     private static string PaddedGroup((int Index, ScanFile Item)[] group, IReadOnlyList<Column> columns, FileLease files, bool hasPositions)
     {
@@ -62,18 +90,16 @@ internal static class ScanSql
 
     private static string Group((int Index, ScanFile Item)[] group, IReadOnlyList<Column> columns, FileLease files, bool hasPositions)
     {
-        ParquetFooter footer = files.Take(group[0].Item.File).Footer;
-        DataFile[] deletes = [.. group.SelectMany(rows => rows.Item.Deletes).DistinctBy(file => file.Path)];
+        DataFile[] data = [.. group.Select(rows => rows.Item.File)];
+        DataFile[] deletes =
+            [.. group.SelectMany(rows => rows.Item.Deletes).Where(file => !file.IsEqualityDeletes).DistinctBy(file => file.Path)];
         string positions = hasPositions || deletes.Length > 0
-            ? $", [{SqlText.List(group.Select(rows => $"{rows.Index}"))}][source.file_index::BIGINT + 1] AS {File}, "
-                + $"source.file_row_number AS {Position}"
+            ? $", {ByFile(group.Select(rows => (long)rows.Index))} AS {File}, source.file_row_number AS {Position}"
             : "";
-
-        // The columns get aliases, so that none hides file_index or file_row_number, which DuckDB adds.
-        string aliases = SqlText.List(footer.Columns.Select((_, index) => $"c{index}"));
-        string paths = $"{Read(group.Select(rows => files.Take(rows.Item.File).Path))} AS source({aliases})";
+        EqualitySql equalities = new([.. group.Select(rows => rows.Item)], files);
         string where = group[0].Item.Span is var (first, last) ? $" WHERE source.file_row_number BETWEEN {first} AND {last}" : "";
-        string select = $"(SELECT {Casts(columns, group[0].Item.File, footer)}{positions} FROM {paths}{where})";
+        string select = $"(SELECT {Casts(columns, data[0], files.Take(data[0]).Footer)}{positions}{equalities.SelectKeys()} "
+            + $"FROM {Source(data, files)}{where}) AS data{equalities.Join()}";
         string numbers = SqlText.List(group.Select(rows => $"({SqlText.Text(rows.Item.File.Path)}, {rows.Index})"));
         return deletes.Length == 0 ? select : $"""
             {select} ANTI JOIN (
@@ -83,27 +109,12 @@ internal static class ScanSql
     }
 
     /// <summary>Only files that agree in these values can be read together.</summary>
-    private static string FindConstants(DataFile file, IReadOnlyList<Column> columns, FileLease files) => file.PartitionValues is null
+    private static string FindConstants(ScanFile rows, IReadOnlyList<Column> columns, FileLease files) => rows.File.PartitionValues is null
         ? ""
-        : SqlText.List(columns
-            .Where(column => files.Take(file).Footer.Find(column) is null)
-            .Select(column => PartitionSql.Constant(file, column)));
+        : SqlText.List(rows.WithKeyColumns(columns)
+            .Where(column => files.Take(rows.File).Footer.Find(column) is null)
+            .Select(column => PartitionSql.Constant(rows.File, column)));
 
-    private static string Casts(IReadOnlyList<Column> columns, DataFile? file, ParquetFooter? footer)
-    {
-        Dictionary<ParquetColumn, int> places = new(ReferenceEqualityComparer.Instance);
-        foreach (ParquetColumn own in footer?.Columns ?? [])
-        {
-            places.Add(own, places.Count);
-        }
-
-        return SqlText.List(columns.Select(column =>
-        {
-            ParquetColumn? own = footer?.Find(column);
-            string value = own is null
-                ? $"({(file is null ? "NULL" : PartitionSql.Constant(file, column))})::{SqlText.Type(column.Type)}"
-                : new ColumnProjection(column.Mapping).Project($"source.c{places[own]}", own.Field, column.Type);
-            return $"{value} AS {SqlText.Name(column.Name)}";
-        }));
-    }
+    private static string Casts(IReadOnlyList<Column> columns, DataFile? file, ParquetFooter? footer) =>
+        SqlText.List(Project(columns, file, footer).Zip(columns, (value, column) => $"{value} AS {SqlText.Name(column.Name)}"));
 }

@@ -36,6 +36,12 @@ internal sealed class AvroWriter
     /// <summary>A union of null and a number.</summary>
     public AvroWriter Optional(long? value) => value is { } number ? Long(1).Long(number) : Long(0);
 
+    public AvroWriter Optional(bool? value) => value is { } flag ? Long(1).Boolean(flag) : Long(0);
+
+    /// <summary>A union of null and an array. An empty array is written as null.</summary>
+    public AvroWriter OptionalItems<T>(IReadOnlyCollection<T> items, Action<T> write) =>
+        items.Count == 0 ? Long(0) : Long(1).Items(items, write);
+
     /// <summary>A union of null and bytes or text.</summary>
     public AvroWriter Optional(byte[]? value) => value is null ? Long(0) : Long(1).Bytes(value);
 

@@ -19,6 +19,12 @@ internal static partial class TableFiles
         return files;
     }
 
+    /// <summary>Lists the files that Cairn may delete. Another catalog may still use the files that a table was registered with.</summary>
+    public static async Task<List<ListedObject>> ListOwnedAsync(ITableStore store, TableState table, CancellationToken cancellationToken) =>
+        (await ListAsync(store, table, cancellationToken)).FindAll(file => !StoreKeys.IsExternal(file.Key));
+
+    public static string OwnerKeyOf(string location) => StoreKeys.KeyOf(location) + "/_owner";
+
     /// <summary>Adds a location that Trino has chosen beside the table's own. Its name is random, and never the id of a table.</summary>
     /// <returns>False for any other location.</returns>
     public static bool TryAddLocation(MetadataEdit edit, string location)
@@ -44,7 +50,7 @@ internal static partial class TableFiles
             throw TableException.Invalid(obstacle);
         }
 
-        string key = StoreKeys.KeyOf(location) + "/_owner";
+        string key = OwnerKeyOf(location);
         byte[] owner = Encoding.UTF8.GetBytes(table.Location);
         await parts.Store.PutAsync(key, owner, PutCondition.Absent, cancellationToken);
         if (await parts.Store.ReadAsync(key, cancellationToken) is not { } claim || !owner.AsSpan().SequenceEqual(claim.Content))

@@ -4,6 +4,7 @@ using Cairn.Tables.Storage;
 namespace Cairn.Tables.Catalog;
 
 /// <summary>A table's name within its namespace. Both are kept in lower case, since SQL does not tell the cases apart.</summary>
+/// <remarks>Periods separate the levels of a nested namespace. No level and no table name contains a period or a slash.</remarks>
 public sealed partial record TableName
 {
     public const string DefaultNamespace = "default";
@@ -11,27 +12,30 @@ public sealed partial record TableName
     /// <summary>The name of the database in information_schema and current_database().</summary>
     public const string CatalogName = "cairn";
 
+    private const int MaxNamespaceLength = 255;
+
     private TableName(string space, string table) => (Namespace, Table) = (space, table);
 
     public string Namespace { get; }
 
     public string Table { get; }
 
-    /// <summary>SQL needs no quotes for it. Only the catalog creates tables with other names.</summary>
+    /// <summary>It has no hyphens, and its parts begin with letters. Only the catalog creates tables with other names.</summary>
     internal bool IsPlain => IsPlainName(Namespace) && IsPlainName(Table);
 
     internal string Key => $"{StoreKeys.Names}{Namespace}/{Table}";
 
     /// <summary>Reads "table" or "namespace.table".</summary>
     public static TableName Parse(string text) =>
-        text.Split('.') is [var space, var table] ? Of(space, table) : Of(DefaultNamespace, text);
+        text.LastIndexOf('.') is >= 0 and var last ? Of(text[..last], text[(last + 1)..]) : Of(DefaultNamespace, text);
 
     public static TableName Of(string space, string table) => new(CheckNamespace(space), CheckName(table, "table"));
 
     /// <summary>Whether SQL uses the name for something of its own.</summary>
     public static bool IsSystemName(string name) => SystemName().IsMatch(name);
 
-    public static TableException TooManyParts() => TableException.Invalid("A table name can have at most two parts: namespace.table.");
+    public static TableException TooManyParts() => TableException.Invalid(
+        "A table name can have at most two parts: namespace.table. Put a nested namespace in quotes, as in \"sales.eu\".orders.");
 
     public override string ToString() => Namespace == DefaultNamespace ? Table : $"{Namespace}.{Table}";
 
@@ -42,10 +46,18 @@ public sealed partial record TableName
 
     internal static bool IsPlainName(string name) => char.IsAsciiLetter(name[0]) && !name.Contains('-', StringComparison.Ordinal);
 
-    internal static string CheckNamespace(string space) =>
-        CheckName(space, "namespace") is not ("main" or "temp" or "system" or "memory" or "information_schema" or "_cairn") and var name
-            ? name
-            : throw TableException.Invalid($"The name '{space}' is reserved in SQL. Choose another namespace.");
+    internal static string CheckNamespace(string space)
+    {
+        if (space.Length > MaxNamespaceLength)
+        {
+            throw TableException.Invalid($"A namespace can have at most {MaxNamespaceLength} characters in all its levels.");
+        }
+
+        string[] levels = [.. space.Split('.').Select(level => CheckName(level, "namespace"))];
+        return levels[0] is "main" or "temp" or "system" or "memory" or "information_schema" or "_cairn"
+            ? throw TableException.Invalid($"The name '{levels[0]}' is reserved in SQL. Choose another namespace.")
+            : string.Join('.', levels);
+    }
 
     private static string CheckName(string name, string kind) => ValidName().IsMatch(name) && !IsSystemName(name)
         ? name.ToLowerInvariant()

@@ -11,9 +11,30 @@ internal sealed partial class TableNames
         new(TableError.Exists, $"A table or view named {name} already exists. Choose another name, or drop it first.");
 
     public async Task<ViewMetadata?> FindViewAsync(TableName name, CancellationToken cancellationToken) =>
+        await FindViewFileAsync(name, cancellationToken) is { } file ? ViewMetadata.Decode(file.Content, name) : null;
+
+    /// <summary>Returns the view's Iceberg metadata, with the ETag of its name.</summary>
+    public async Task<StoredObject?> FindViewFileAsync(TableName name, CancellationToken cancellationToken) =>
         await parts.Store.ReadAsync(name.Key, cancellationToken) is { } stored && IsView(stored)
-            ? ViewMetadata.Decode(stored.Content.AsSpan(ViewPrefix.Length), name)
+            ? stored with { Content = stored.Content[ViewPrefix.Length..] }
             : null;
+
+    public ViewEdit BeginView()
+    {
+        string id = parts.NewId();
+        return ViewEdit.Begin(id, roots.AddressOf($"views/{id}"), parts.Time.GetUtcNow());
+    }
+
+    /// <summary>Replaces the metadata that was read, or drops the view if there is no new metadata.</summary>
+    /// <returns>False if another request changed the view first.</returns>
+    public async Task<bool> TryReplaceViewAsync(TableName name, StoredObject read, byte[]? metadata, CancellationToken cancellationToken)
+    {
+        byte[] content = metadata is null ? [] : [.. ViewPrefix, .. metadata];
+
+        // The read detects a put that succeeded although its response was lost.
+        return await TryTakeOverAsync(name, read, null, content, cancellationToken)
+            || (await parts.Store.ReadAsync(name.Key, cancellationToken) is { } stored && content.AsSpan().SequenceEqual(stored.Content));
+    }
 
     public async Task<bool> IsViewAsync(TableName name, CancellationToken cancellationToken) =>
         IsView(await parts.Store.ReadAsync(name.Key, cancellationToken));
@@ -23,10 +44,10 @@ internal sealed partial class TableNames
         await FindOutlineAsync(name, cancellationToken) is not null || await IsViewAsync(name, cancellationToken);
 
     /// <returns>False if the name belongs to a table, or to a view that is not to be replaced.</returns>
-    public async Task<bool> PutViewAsync(TableName name, ViewMetadata view, bool replaces, CancellationToken cancellationToken)
+    public async Task<bool> PutViewAsync(TableName name, byte[] metadata, bool replaces, CancellationToken cancellationToken)
     {
-        string id = parts.NewId();
-        byte[] content = [.. ViewPrefix, .. view.Encode(id, roots.AddressOf($"views/{id}"), parts.Time.GetUtcNow())];
+        await AllowNamespaceAsync(name.Namespace, cancellationToken);
+        byte[] content = [.. ViewPrefix, .. metadata];
         for (int attempt = 0; attempt < Tries; attempt++)
         {
             StoredObject? stored = await parts.Store.ReadAsync(name.Key, cancellationToken);

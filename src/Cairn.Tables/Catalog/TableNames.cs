@@ -54,9 +54,13 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
         IdIn(await parts.Store.ReadAsync(name.Key, cancellationToken));
 
     /// <summary>Lists the names of tables and views. After an interrupted drop or rename, a name may belong to neither.</summary>
-    public async Task<List<TableName>> ListNamesAsync(string? space, CancellationToken cancellationToken)
+    public Task<List<TableName>> ListNamesAsync(string? space, CancellationToken cancellationToken) =>
+        ListByPrefixAsync(space is null ? "" : space + "/", cancellationToken);
+
+    /// <summary>Lists the names whose form "namespace/table" begins with the prefix.</summary>
+    public async Task<List<TableName>> ListByPrefixAsync(string prefix, CancellationToken cancellationToken)
     {
-        List<ListedObject> listed = await parts.Store.ListAllAsync(StoreKeys.Names + (space is null ? "" : space + "/"), cancellationToken);
+        List<ListedObject> listed = await parts.Store.ListAllAsync(StoreKeys.Names + prefix, cancellationToken);
         return [.. listed.Where(item => item.SizeBytes > 0)
             .Select(item => TableName.Parse(item.Key[StoreKeys.Names.Length..].Replace('/', '.')))];
     }
@@ -67,6 +71,11 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
         IEnumerable<TableName> names = (await ListNamesAsync(space, cancellationToken)).Where(filter);
         return [.. (await StoreCalls.MapAsync(names, name => FindAsync(name, cancellationToken))).OfType<TableState>()];
     }
+
+    /// <summary>A node of an earlier release could list no tables if one of them were in a nested namespace.</summary>
+    public Task AllowNamespaceAsync(string space, CancellationToken cancellationToken) => space.Contains('.', StringComparison.Ordinal)
+        ? parts.RequireFullCatalogAsync("a nested namespace", cancellationToken)
+        : Task.CompletedTask;
 
     /// <summary>Makes a table from an edit that has its schema, unless the name is taken.</summary>
     /// <returns>The table that has the name now.</returns>
@@ -93,8 +102,19 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
     /// <summary>Gives a table a name: a new one, or its own again after a drop or the loss of the catalog.</summary>
     /// <returns>False if a view or another table has that name.</returns>
     /// <remarks>A rename passes the name that its caller was authorized for, and fails if the table has moved since.</remarks>
-    public async Task<bool> NameAsync(string id, TableName name, TableName? renamedFrom, CancellationToken cancellationToken)
+    public Task<bool> NameAsync(string id, TableName name, TableName? renamedFrom, CancellationToken cancellationToken) =>
+        NameIfAsync(id, name, state =>
+        {
+            if (state.IsPurged || (renamedFrom is not null && !state.IsCalled(renamedFrom)))
+            {
+                throw NotFound(renamedFrom ?? state.Name);
+            }
+        }, cancellationToken);
+
+    /// <summary>Gives a table a name, unless the check throws. The check sees the state on which the commit is based.</summary>
+    public async Task<bool> NameIfAsync(string id, TableName name, Action<TableState> check, CancellationToken cancellationToken)
     {
+        await AllowNamespaceAsync(name.Namespace, cancellationToken);
         TableName? former = null;
         bool isFree = true;
         await roots.CommitAsync(id, ChangeAsync, cancellationToken);
@@ -107,8 +127,8 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
 
         async Task<MetadataEdit?> ChangeAsync(TableState state)
         {
-            bool isGone = state.IsPurged || (renamedFrom is not null && !state.IsCalled(renamedFrom));
-            former = isGone ? throw NotFound(renamedFrom ?? state.Name) : state.Name;
+            check(state);
+            former = state.Name;
             isFree = (await ClaimAsync(name, state, cancellationToken))?.Id == id;
             return !isFree || state.IsCalled(name)
                 ? null
@@ -133,10 +153,11 @@ internal sealed partial class TableNames(TableEnvironment parts, TableRoots root
     private static TableException Contended(TableName name) =>
         new(TableError.Busy, $"Too many concurrent changes to the table name {name}. Try again.");
 
-    private Task<TableState> CreateRootAsync(TableName name, string id, MetadataEdit edit, CancellationToken cancellationToken)
+    private async Task<TableState> CreateRootAsync(TableName name, string id, MetadataEdit edit, CancellationToken cancellationToken)
     {
+        await AllowNamespaceAsync(name.Namespace, cancellationToken);
         edit.SetProperty(TableProperties.Name, $"{name}").SetProperty(TableProperties.Created, $"{edit.NowMs}");
-        return roots.CreateAsync(id, edit, cancellationToken);
+        return await roots.CreateAsync(id, edit, cancellationToken);
     }
 
     private MetadataEdit Dropping(TableState state) =>

@@ -16,6 +16,9 @@ internal static class TableProperties
     /// <summary>For each lane, the last number that is in the files.</summary>
     public const string Folded = "cairn.log.folded";
 
+    /// <summary>If "true", Cairn maintains the table of another engine. Engines may set only this one of Cairn's properties.</summary>
+    public const string Maintenance = "cairn.maintenance";
+
     public const string Dropped = "cairn.dropped-ms";
 
     /// <summary>The files of the dropped table are being deleted, so it cannot be restored.</summary>

@@ -7,18 +7,22 @@ using Cairn.Tables.Storage;
 namespace Cairn.Tables.Catalog;
 
 /// <summary>The definition of a view, stored as Iceberg view metadata of format version 1.</summary>
-/// <param name="Sql">The query in DuckDB's dialect. It is checked again whenever it is used.</param>
+/// <param name="Sql">The query. It is checked again whenever it is used.</param>
 /// <param name="Columns">The columns that the query had when the view was created, with DuckDB's names for their types.</param>
 /// <param name="Reads">The tables and views that the query names.</param>
 internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration> Columns, IReadOnlyList<TableName> Reads)
 {
-    private const string Dialect = "duckdb";
+    private const string OwnDialect = "duckdb";
     private const string ColumnsProperty = "cairn.columns";
     private const string ReadsProperty = "cairn.reads";
     private const string ObjectsProperty = "cairn.objects";
 
     /// <summary>The objects that the query read when the view was created, and whose columns it therefore reveals.</summary>
     public IReadOnlyList<BucketReads> Objects { get; init; } = [];
+
+    public string Dialect { get; private init; } = OwnDialect;
+
+    public static bool IsOwnDialect(string? dialect) => OwnDialect.Equals(dialect, StringComparison.OrdinalIgnoreCase);
 
     public static ViewMetadata Decode(ReadOnlySpan<byte> json, TableName name)
     {
@@ -35,7 +39,7 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
             JsonElement query = root.GetProperty("versions").EnumerateArray()
                 .First(version => version.GetProperty("version-id").GetInt32() == current)
                 .GetProperty("representations").EnumerateArray()
-                .First(representation => representation.GetProperty("dialect").ValueEquals(Dialect));
+                .MaxBy(representation => IsOwnDialect(representation.GetProperty("dialect").GetString()));
             T[] Property<T>(string key) =>
                 JsonText.Decode<T[]>(Encoding.UTF8.GetBytes(root.GetProperty("properties").GetProperty(key).ToString()), what);
             return new ViewMetadata(
@@ -43,6 +47,7 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
                 Property<ColumnDeclaration>(ColumnsProperty),
                 [.. Property<string>(ReadsProperty).Select(TableName.Parse)])
             {
+                Dialect = query.GetProperty("dialect").ToString(),
                 Objects = root.GetProperty("properties").TryGetProperty(ObjectsProperty, out _) ? Property<BucketReads>(ObjectsProperty) : [],
             };
         }
@@ -52,9 +57,20 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
         }
     }
 
-    public byte[] Encode(string id, string location, DateTimeOffset now)
+    /// <summary>The same text can mean something else in another dialect, so Cairn runs only its own.</summary>
+    public string RequireSql(TableName name) => IsOwnDialect(Dialect) ? Sql : throw TableException.Invalid(
+        $"The view {name} is written in the SQL dialect {Dialect}. Query it with that engine, or add a representation in {OwnDialect}.");
+
+    /// <summary>Stores what Cairn has derived from the query.</summary>
+    public void WriteProperties(ViewEdit edit)
     {
-        long nowMs = now.ToUnixTimeMilliseconds();
+        edit.Properties[ColumnsProperty] = JsonText.EncodeText(Columns);
+        edit.Properties[ReadsProperty] = JsonText.EncodeText(Reads.Select(name => name.ToString()));
+        edit.Properties[ObjectsProperty] = JsonText.EncodeText(Objects);
+    }
+
+    public byte[] Encode(ViewEdit edit)
+    {
         JsonNode[] fields = [.. Columns.Select((column, index) => new JsonObject
         {
             ["id"] = index + 1,
@@ -62,29 +78,15 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
             ["required"] = false,
             ["type"] = SqlTypes.FindForResult(column.Type) ?? "string",
         })];
-        return JsonText.Encode(new JsonObject
+        int schemaId = edit.AddSchema(new JsonObject { ["type"] = "struct", ["fields"] = new JsonArray(fields) });
+        JsonObject version = new()
         {
-            ["view-uuid"] = id,
-            ["format-version"] = 1,
-            ["location"] = location,
-            ["schemas"] = new JsonArray(new JsonObject { ["schema-id"] = 0, ["type"] = "struct", ["fields"] = new JsonArray(fields) }),
-            ["current-version-id"] = 1,
-            ["versions"] = new JsonArray(new JsonObject
-            {
-                ["version-id"] = 1,
-                ["schema-id"] = 0,
-                ["timestamp-ms"] = nowMs,
-                ["summary"] = new JsonObject { ["engine-name"] = "cairn" },
-                ["default-namespace"] = new JsonArray(TableName.DefaultNamespace),
-                ["representations"] = new JsonArray(new JsonObject { ["type"] = "sql", ["sql"] = Sql, ["dialect"] = Dialect }),
-            }),
-            ["version-log"] = new JsonArray(new JsonObject { ["timestamp-ms"] = nowMs, ["version-id"] = 1 }),
-            ["properties"] = new JsonObject
-            {
-                [ColumnsProperty] = JsonText.EncodeText(Columns),
-                [ReadsProperty] = JsonText.EncodeText(Reads.Select(name => name.ToString())),
-                [ObjectsProperty] = JsonText.EncodeText(Objects),
-            },
-        });
+            ["summary"] = new JsonObject { ["engine-name"] = "cairn" },
+            ["default-namespace"] = new JsonArray(TableName.DefaultNamespace),
+            ["representations"] = new JsonArray(new JsonObject { ["type"] = "sql", ["sql"] = Sql, ["dialect"] = Dialect }),
+        };
+        edit.SetCurrent(edit.AddVersion(version, schemaId));
+        WriteProperties(edit);
+        return edit.Finish();
     }
 }

@@ -117,7 +117,8 @@ public sealed class TableDefinitions
         long logRows = log.Sum(item => (long)item.Header.Rows);
         return new TableStatistics
         {
-            Rows = logRows + files.Live.Sum(entry => entry.File.IsDeletes ? -entry.File.Rows : entry.File.Rows),
+            Rows = logRows + files.Scans.Sum(scan => scan.File.Rows)
+                - files.Live.Where(entry => entry.File.IsPositionDeletes).Sum(entry => entry.File.Rows),
             LogRows = logRows,
             Files = files.Scans.Count,
             SizeBytes = files.Live.Sum(entry => entry.File.SizeBytes),

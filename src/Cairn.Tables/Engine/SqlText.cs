@@ -7,10 +7,13 @@ namespace Cairn.Tables.Engine;
 /// <summary>Puts names, texts and types into SQL.</summary>
 public static class SqlText
 {
+    /// <summary>Stands for a period inside one part of a qualified name, which a nested namespace has.</summary>
+    public const char InnerPeriod = '\u001F';
+
     public static string Name(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
     /// <summary>Quotes each part of a name whose parts are separated by periods.</summary>
-    public static string QualifiedName(string name) => string.Join('.', name.Split('.').Select(Name));
+    public static string QualifiedName(string name) => string.Join('.', name.Split('.').Select(Name)).Replace(InnerPeriod, '.');
 
     public static string Table(TableName name) => $"{Name(name.Namespace)}.{Name(name.Table)}";
 

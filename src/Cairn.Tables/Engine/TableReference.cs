@@ -16,12 +16,16 @@ public sealed record TableReference(
     /// <summary>The schema that takes the place of information_schema in the text to run.</summary>
     public const string ListingSchema = "@information_schema";
 
+    /// <summary>The branch or tag from AT (VERSION => 'name').</summary>
+    public string? Ref { get; init; }
+
     public bool IsTarget => View.StartsWith(TargetCatalog, StringComparison.Ordinal);
 
     /// <summary>Name is the name of a table in information_schema.</summary>
     public bool IsListing => View.StartsWith(ListingSchema, StringComparison.Ordinal);
 
-    public static TableReference Of(TableName name) => new(name.ToString(), $"{name.Namespace}.{name.Table}", null, null, []);
+    public static TableReference Of(TableName name) =>
+        new(name.ToString(), $"{name.Namespace.Replace('.', SqlText.InnerPeriod)}.{name.Table}", null, null, []);
 
     public static TableReference TargetOf(TableName name) => Of(name) with { View = $"{TargetCatalog}.{Of(name).View}" };
 

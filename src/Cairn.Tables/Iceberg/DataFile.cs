@@ -2,7 +2,7 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Iceberg;
 
-/// <summary>A Parquet file as a manifest describes it: rows, or positions of deleted rows.</summary>
+/// <summary>A Parquet file as a manifest describes it: rows, or the positions or keys of deleted rows.</summary>
 /// <param name="Path">An s3 address.</param>
 /// <param name="Rows">Rows in the file.</param>
 /// <param name="SizeBytes">The size of the file.</param>
@@ -12,6 +12,21 @@ public sealed record DataFile(string Path, long Rows, long SizeBytes)
     public const int PathFieldId = 2147483546;
 
     public bool IsDeletes { get; init; }
+
+    /// <summary>The fields by which an equality delete file identifies rows. Empty for other files.</summary>
+    public IReadOnlyList<int> EqualityIds { get; init; } = [];
+
+    public bool IsEqualityDeletes => EqualityIds.Count > 0;
+
+    public bool IsPositionDeletes => IsDeletes && !IsEqualityDeletes;
+
+    /// <summary>The data sequence number, or 0 for a file that is not committed yet.</summary>
+    public long SequenceNumber { get; init; }
+
+    /// <summary>Null if only the day is known, or if the manifest's tuple does not match its spec.</summary>
+    public Partition? Partition { get; init; }
+
+    public ColumnCounts Counts { get; init; } = ColumnCounts.None;
 
     /// <summary>The partition, in days since 1970; null in tables that are not partitioned by day.</summary>
     public int? Day { get; init; }
@@ -29,4 +44,7 @@ public sealed record DataFile(string Path, long Rows, long SizeBytes)
 
     /// <summary>The key in the bucket.</summary>
     public string Key => StoreKeys.KeyOf(Path);
+
+    internal TableException UnknownPartition() =>
+        TableException.Invalid($"The partition of the file {Path} does not match its spec. Compact the table with another engine.");
 }

@@ -5,10 +5,21 @@ internal sealed record Manifest(string Path, long SizeBytes, long SpecId, bool I
 {
     public required long LeastSequenceNumber { get; init; }
 
-    public required IReadOnlyList<long> Files { get; init; }
+    public IReadOnlyList<long> Files { get; init; } = [0, 0, 0];
 
-    public required IReadOnlyList<long> Rows { get; init; }
+    public IReadOnlyList<long> Rows { get; init; } = [0, 0, 0];
 
-    /// <summary>The range of days, for engines that skip manifests; null if it is not known.</summary>
-    public (int First, int Last)? Days { get; init; }
+    /// <summary>One summary for each partition field, or none if the ranges are not known.</summary>
+    public IReadOnlyList<PartitionSummary> Summaries { get; init; } = [];
+
+    /// <summary>Sets the counts, which are optional in format version 1 and required in version 2.</summary>
+    public Manifest WithCounts(IReadOnlyList<ManifestEntry> entries)
+    {
+        EntryStatus[] statuses = Enum.GetValues<EntryStatus>();
+        return this with
+        {
+            Files = [.. statuses.Select(status => entries.LongCount(entry => entry.Status == status))],
+            Rows = [.. statuses.Select(status => entries.Where(entry => entry.Status == status).Sum(entry => entry.File.Rows))],
+        };
+    }
 }

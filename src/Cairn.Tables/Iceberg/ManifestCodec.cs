@@ -3,13 +3,68 @@ using Cairn.Tables.Avro;
 
 namespace Cairn.Tables.Iceberg;
 
-/// <summary>Manifests of Iceberg version 2. The numbers are the field ids of its specification.</summary>
-/// <remarks>It reads the manifests of any table, and writes those of tables that are partitioned by day.</remarks>
+/// <summary>Reads manifests of Iceberg versions 1 and 2, and writes version 2. The numbers are the specification's field ids.</summary>
 internal static class ManifestCodec
 {
     public const string DayFields = """[{"name":"timestamp_day","transform":"day","source-id":2,"field-id":1000}]""";
 
-    private static readonly string Schema = """
+    private static readonly Dictionary<string, int> Ids =
+        AvroType.IdsOf(SchemaWith("""{"name":"timestamp_day","type":"int","field-id":1000}"""));
+
+    /// <summary>All entries must have the same partition spec, and be either data files or delete files.</summary>
+    public static byte[] Encode(TableMetadata table, IReadOnlyList<ManifestEntry> entries)
+    {
+        long specId = entries[0].SpecId;
+        PartitionCodec partitions = new(table, specId);
+        AvroWriter records = new();
+        void Count((long Id, long Count) pair) => records.Long(pair.Id).Long(pair.Count);
+        foreach ((EntryStatus status, long snapshotId, long number, long fileNumber, DataFile file) in entries)
+        {
+            int content = file.IsEqualityDeletes ? 2 : file.IsDeletes ? 1 : 0;
+            records.Long((int)status).Optional(snapshotId).Optional(number).Optional(fileNumber)
+                .Long(content).String(file.Path).String("PARQUET");
+            partitions.Encode(records, file.Partition?.Values ?? DayTuple(table, file));
+            records.Long(file.Rows).Long(file.SizeBytes)
+                // PyIceberg cannot show an entry whose column sizes are null.
+                .Long(1).Items(file.Counts.Sizes, Count)
+                .OptionalItems(file.Counts.Values, Count).OptionalItems(file.Counts.Nulls, Count).OptionalItems(file.Counts.NaNs, Count)
+                .Long(1).Items(file.LowerBounds, bound => records.Long(bound.Key).Bytes(bound.Value))
+                .Long(1).Items(file.UpperBounds, bound => records.Long(bound.Key).Bytes(bound.Value))
+                .OptionalItems(file.EqualityIds, id => records.Long(id))
+                .Optional(file.ReferencedPath is null ? null : Encoding.UTF8.GetBytes(file.ReferencedPath));
+        }
+
+        Dictionary<string, string> properties = new()
+        {
+            ["format-version"] = "2",
+            ["schema"] = table.SchemaJson,
+            ["schema-id"] = $"{table.SchemaId}",
+            ["partition-spec"] = table.Specs[specId].Json,
+            ["partition-spec-id"] = $"{specId}",
+            ["content"] = entries[0].File.IsDeletes ? "deletes" : "data",
+        };
+        return AvroFile.Write(SchemaWith(partitions.DescribeFields()), properties, entries.Count, records);
+    }
+
+    /// <summary>Entries that leave out their snapshot or their numbers inherit those of the manifest.</summary>
+    public static List<ManifestEntry> Decode(byte[] content, Manifest manifest, TableMetadata table)
+    {
+        PartitionCodec partitions = new(table, manifest.SpecId);
+        return AvroFile.Read(content, Ids).ConvertAll(record =>
+        {
+            long number = record.FindLong(3) ?? manifest.SequenceNumber;
+            return new ManifestEntry(
+                record.GetLong(0) is >= 0 and <= 2 and var status
+                    ? (EntryStatus)status
+                    : throw new InvalidDataException("A manifest entry has an unknown status."),
+                record.FindLong(1) ?? manifest.SnapshotId,
+                number,
+                record.FindLong(4) ?? manifest.SequenceNumber,
+                DecodeFile(record.Get<AvroRecord>(2), number, table.IsPartitionedByDay, partitions));
+        });
+    }
+
+    private static string SchemaWith(string partitionFields) => $$$"""
         {"type":"record","name":"manifest_entry","fields":[
         {"name":"status","type":"int","field-id":0},
         {"name":"snapshot_id","type":["null","long"],"default":null,"field-id":1},
@@ -19,68 +74,34 @@ internal static class ManifestCodec
         {"name":"content","type":"int","field-id":134},
         {"name":"file_path","type":"string","field-id":100},
         {"name":"file_format","type":"string","field-id":101},
-        {"name":"partition","field-id":102,"type":{"type":"record","name":"r102","fields":[
-        {"name":"timestamp_day","type":["null",{"type":"int","logicalType":"date"}],"default":null,"field-id":1000}]}},
+        {"name":"partition","field-id":102,"type":{"type":"record","name":"r102","fields":[{{{partitionFields}}}]}},
         {"name":"record_count","type":"long","field-id":103},
         {"name":"file_size_in_bytes","type":"long","field-id":104},
-        {"name":"column_sizes","default":null,"field-id":108,"type":["null",{"type":"array","logicalType":"map","items":
-        {"type":"record","name":"k117_v118","fields":[
-        {"name":"key","type":"int","field-id":117},{"name":"value","type":"long","field-id":118}]}}]},
-        {"name":"lower_bounds","default":null,"field-id":125,"type":["null",{"type":"array","logicalType":"map","items":
-        {"type":"record","name":"k126_v127","fields":[
-        {"name":"key","type":"int","field-id":126},{"name":"value","type":"bytes","field-id":127}]}}]},
-        {"name":"upper_bounds","default":null,"field-id":128,"type":["null",{"type":"array","logicalType":"map","items":
-        {"type":"record","name":"k129_v130","fields":[
-        {"name":"key","type":"int","field-id":129},{"name":"value","type":"bytes","field-id":130}]}}]},
+        {{{MapField("column_sizes", 108, 117, "long")}}},
+        {{{MapField("value_counts", 109, 119, "long")}}},
+        {{{MapField("null_value_counts", 110, 121, "long")}}},
+        {{{MapField("nan_value_counts", 137, 138, "long")}}},
+        {{{MapField("lower_bounds", 125, 126, "bytes")}}},
+        {{{MapField("upper_bounds", 128, 129, "bytes")}}},
+        {"name":"equality_ids","type":["null",{"type":"array","items":"int","element-id":136}],"default":null,"field-id":135},
         {"name":"referenced_data_file","type":["null","string"],"default":null,"field-id":143}]}}]}
         """.ReplaceLineEndings("");
 
-    private static readonly Dictionary<string, int> Ids = AvroType.IdsOf(Schema);
+    private static string MapField(string name, int id, int keyId, string type) => $$$"""
+        {"name":"{{{name}}}","default":null,"field-id":{{{id}}},"type":["null",{"type":"array","logicalType":"map","items":
+        {"type":"record","name":"k{{{keyId}}}_v{{{keyId + 1}}}","fields":[
+        {"name":"key","type":"int","field-id":{{{keyId}}}},{"name":"value","type":"{{{type}}}","field-id":{{{keyId + 1}}}}]}}]}
+        """;
 
-    public static byte[] Encode(TableMetadata table, IReadOnlyList<ManifestEntry> entries)
-    {
-        AvroWriter records = new();
-        foreach ((EntryStatus status, long snapshotId, long number, long fileNumber, DataFile file) in entries)
-        {
-            records.Long((int)status).Optional(snapshotId).Optional(number).Optional(fileNumber)
-                .Long(file.IsDeletes ? 1 : 0).String(file.Path).String("PARQUET").Optional(file.Day).Long(file.Rows).Long(file.SizeBytes)
-                // The sizes of columns are an empty map, because PyIceberg cannot show an entry that has none.
-                .Long(1).Long(0)
-                .Long(1).Items(file.LowerBounds, bound => records.Long(bound.Key).Bytes(bound.Value))
-                .Long(1).Items(file.UpperBounds, bound => records.Long(bound.Key).Bytes(bound.Value))
-                .Optional(file.ReferencedPath is null ? null : Encoding.UTF8.GetBytes(file.ReferencedPath));
-        }
+    private static object?[] DayTuple(TableMetadata table, DataFile file) =>
+        table.IsPartitionedByDay ? [(long?)file.Day] : throw file.UnknownPartition();
 
-        Dictionary<string, string> properties = new()
-        {
-            ["format-version"] = "2",
-            ["schema"] = table.SchemaJson,
-            ["schema-id"] = $"{table.SchemaId}",
-            ["partition-spec"] = DayFields,
-            ["partition-spec-id"] = "0",
-            ["content"] = entries[0].File.IsDeletes ? "deletes" : "data",
-        };
-        return AvroFile.Write(Schema, properties, entries.Count, records);
-    }
-
-    /// <summary>Entries that leave out their snapshot or their numbers inherit those of the manifest.</summary>
-    public static List<ManifestEntry> Decode(
-        byte[] content, Manifest manifest, bool isPartitionedByDay, IReadOnlyList<IdentityPartition> identities) =>
-        [.. AvroFile.Read(content, Ids).Select(record => new ManifestEntry(
-            record.GetLong(0) is >= 0 and <= 2 and var status
-                ? (EntryStatus)status
-                : throw new InvalidDataException("A manifest entry has an unknown status."),
-            record.FindLong(1) ?? manifest.SnapshotId,
-            record.FindLong(3) ?? manifest.SequenceNumber,
-            record.FindLong(4) ?? manifest.SequenceNumber,
-            DecodeFile(record.Get<AvroRecord>(2), isPartitionedByDay, identities)))];
-
-    private static DataFile DecodeFile(AvroRecord record, bool isPartitionedByDay, IReadOnlyList<IdentityPartition> identities)
+    private static DataFile DecodeFile(AvroRecord record, long sequenceNumber, bool isPartitionedByDay, PartitionCodec partitions)
     {
         long content = record.FindLong(134) ?? 0;
-        if (content is not (0 or 1) || !record.Get<string>(101).Equals("PARQUET", StringComparison.OrdinalIgnoreCase))
+        if (content is not (0 or 1 or 2) || !record.Get<string>(101).Equals("PARQUET", StringComparison.OrdinalIgnoreCase))
         {
-            throw new InvalidDataException("Only Parquet data files and position delete files are supported. Equality deletes are not.");
+            throw new InvalidDataException("Only data files and delete files in the Parquet format are supported.");
         }
 
         Dictionary<int, byte[]> lower = DecodeBounds(record, 125), upper = DecodeBounds(record, 128);
@@ -88,31 +109,36 @@ internal static class ManifestCodec
             && least.AsSpan().SequenceEqual(upper.GetValueOrDefault(DataFile.PathFieldId))
                 ? Encoding.UTF8.GetString(least)
                 : null;
-        long? day = isPartitionedByDay ? record.Find<AvroRecord>(102)?.FindLong(MetadataEdit.FirstPartitionFieldId) : null;
+        AvroRecord? tuple = record.Find<AvroRecord>(102);
+        long? day = isPartitionedByDay ? tuple?.FindLong(MetadataEdit.FirstPartitionFieldId) : null;
         return new DataFile(record.Get<string>(100), record.GetLong(103), record.GetLong(104))
         {
-            IsDeletes = content == 1,
+            IsDeletes = content != 0,
+            EqualityIds = content == 2 ? DecodeEqualityIds(record) : [],
+            SequenceNumber = sequenceNumber,
             Day = day is null ? null : int.CreateSaturating(day.Value),
-            PartitionValues = identities.Count == 0 ? null : DecodePartition(record.Find<AvroRecord>(102), identities),
+            Partition = partitions.Decode(tuple),
+            PartitionValues = partitions.DecodeIdentities(tuple),
             ReferencedPath = record.Find<string>(143) ?? onlyPath,
             LowerBounds = lower,
             UpperBounds = upper,
+            Counts = new ColumnCounts
+            {
+                Sizes = DecodeCounts(record, 108, 117),
+                Values = DecodeCounts(record, 109, 119),
+                Nulls = DecodeCounts(record, 110, 121),
+                NaNs = DecodeCounts(record, 137, 138),
+            },
         };
     }
 
-    private static Dictionary<int, object> DecodePartition(AvroRecord? partition, IReadOnlyList<IdentityPartition> identities)
-    {
-        Dictionary<int, object> values = [];
-        foreach (IdentityPartition identity in identities)
-        {
-            if (partition?.Fields.GetValueOrDefault(identity.FieldId) is { } value)
-            {
-                values[identity.ColumnId] = value;
-            }
-        }
+    private static int[] DecodeEqualityIds(AvroRecord file) => file.Find<List<object?>>(135) is [_, ..] ids && ids.All(id => id is long)
+        ? [.. ids.Select(id => int.CreateSaturating((long)id!)).Distinct()]
+        : throw new InvalidDataException("An equality delete file has no equality_ids.");
 
-        return values;
-    }
+    private static (long, long)[] DecodeCounts(AvroRecord file, int id, int keyId) =>
+        [.. file.GetRecords(id).Where(pair => pair.FindLong(keyId) is not null && pair.FindLong(keyId + 1) is not null)
+            .Select(pair => (pair.GetLong(keyId), pair.GetLong(keyId + 1)))];
 
     private static Dictionary<int, byte[]> DecodeBounds(AvroRecord file, int id)
     {

@@ -39,15 +39,11 @@ internal static class ManifestListCodec
             records.String(manifest.Path).Long(manifest.SizeBytes).Long(manifest.SpecId).Long(manifest.IsDeletes ? 1 : 0)
                 .Long(manifest.SequenceNumber).Long(manifest.LeastSequenceNumber).Long(manifest.SnapshotId)
                 .Long(manifest.Files[1]).Long(manifest.Files[0]).Long(manifest.Files[2])
-                .Long(manifest.Rows[1]).Long(manifest.Rows[0]).Long(manifest.Rows[2]);
-            if (manifest.Days is var (first, last))
-            {
-                records.Long(1).Long(1).Boolean(false).Long(1).Boolean(false)
-                    .Optional(BitConverter.GetBytes(first)).Optional(BitConverter.GetBytes(last));
-            }
-
-            // Either the end of the summaries, or the null in their place. Then the null for key_metadata.
-            records.Long(0).Long(0);
+                .Long(manifest.Rows[1]).Long(manifest.Rows[0]).Long(manifest.Rows[2])
+                .OptionalItems(manifest.Summaries, range =>
+                    records.Boolean(range.HasNull).Optional(range.HasNaN).Optional(range.Lower).Optional(range.Upper))
+                // This is the null for key_metadata.
+                .Long(0);
         }
 
         Dictionary<string, string> properties = new()
@@ -66,9 +62,10 @@ internal static class ManifestListCodec
         LeastSequenceNumber = record.FindLong(516) ?? 0,
         Files = [record.FindLong(505) ?? 0, record.FindLong(504) ?? 0, record.FindLong(506) ?? 0],
         Rows = [record.FindLong(513) ?? 0, record.FindLong(512) ?? 0, record.FindLong(514) ?? 0],
-        Days = record.GetRecords(507).ToArray() is [var days] && days.Fields.GetValueOrDefault(509) is false
-            && days.Find<byte[]>(510) is { Length: sizeof(int) } first && days.Find<byte[]>(511) is { Length: sizeof(int) } last
-                ? (BitConverter.ToInt32(first), BitConverter.ToInt32(last))
-                : null,
+        Summaries = [.. record.GetRecords(507).Select(range => new PartitionSummary(
+            range.Fields.GetValueOrDefault(509) is not false,
+            range.Fields.GetValueOrDefault(518) as bool?,
+            range.Find<byte[]>(510),
+            range.Find<byte[]>(511)))],
     })];
 }

@@ -41,6 +41,8 @@ internal sealed class MetadataEdit
 
     public long NowMs => _nowMs;
 
+    public bool IsVersion1 => (int)_root["format-version"]! == 1;
+
     /// <summary>A top-level field, for updates that only set a number or add to a list.</summary>
     public JsonNode? this[string name]
     {
@@ -69,7 +71,7 @@ internal sealed class MetadataEdit
     /// <summary>Makes these the current columns. Those that stay keep what other engines have added to them, such as comments.</summary>
     public MetadataEdit SetColumns(IReadOnlyList<Column> columns)
     {
-        JsonNode? current = GetList("schemas").FirstOrDefault(schema => (int)schema!["schema-id"]! == (int)_root["current-schema-id"]!);
+        JsonNode? current = FindCurrent("schemas", "schema-id", "current-schema-id");
         Dictionary<int, JsonNode?> known = current?["fields"]!.AsArray().ToDictionary(field => (int)field!["id"]!) ?? [];
         JsonArray fields = [];
         foreach (Column column in columns)
@@ -77,7 +79,7 @@ internal sealed class MetadataEdit
             JsonNode field = known.GetValueOrDefault(column.Id)?.DeepClone() ?? new JsonObject { ["id"] = column.Id };
             field["name"] = column.Name;
             field["required"] = column.IsRequired;
-            field["type"] = column.Type.StartsWith('{') ? JsonNode.Parse(column.Type) : column.Type;
+            field["type"] = column.TypeAsJson();
             fields.Add(field);
         }
 
@@ -109,9 +111,9 @@ internal sealed class MetadataEdit
     public void AddSnapshot(JsonObject snapshot)
     {
         long number = (long?)snapshot["sequence-number"] ?? 0;
-        if (number <= (long)_root["last-sequence-number"]!)
+        if (IsVersion1 ? number != 0 : number <= (long)_root["last-sequence-number"]!)
         {
-            throw new TableException(TableError.Conflict, "The snapshot's sequence number is already used. Reload the table and retry.");
+            throw new TableException(TableError.Conflict, "The snapshot's sequence number does not fit. Reload the table and retry.");
         }
 
         GetList("snapshots").Add(snapshot);
@@ -178,6 +180,15 @@ internal sealed class MetadataEdit
             earlier.RemoveRange(0, Math.Max(0, earlier.Count - EarlierFilesKept));
         }
 
+        _root.Remove("schema");
+        _root.Remove("partition-spec");
+        if (IsVersion1)
+        {
+            // Version 1 requires these copies.
+            _root["schema"] = FindCurrent("schemas", "schema-id", "current-schema-id")?.DeepClone();
+            _root["partition-spec"] = FindCurrent("partition-specs", "spec-id", "default-spec-id")?["fields"]?.DeepClone();
+        }
+
         _root["last-updated-ms"] = _nowMs;
         return Preview();
     }
@@ -193,6 +204,9 @@ internal sealed class MetadataEdit
             .DefaultIfEmpty().Max(),
         _ => 0,
     };
+
+    private JsonNode? FindCurrent(string listName, string idName, string currentName) =>
+        GetList(listName).FirstOrDefault(entry => (int)entry![idName]! == (int)_root[currentName]!);
 
     /// <returns>The id of the new entry, or of an equal one that is there.</returns>
     private int AddNumbered(string listName, string idName, JsonObject entry)

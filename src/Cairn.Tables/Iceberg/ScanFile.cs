@@ -11,6 +11,13 @@ public sealed record ScanFile(DataFile File, IReadOnlyList<DataFile> Deletes)
     /// <summary>Only the columns with these names are read, and the others appear as NULL. Null means all columns.</summary>
     public IReadOnlyList<string>? OnlyColumns { get; init; }
 
+    /// <summary>The fields that the table's equality deletes compare, including dropped ones. Empty if none applies to the file.</summary>
+    public IReadOnlyList<SchemaField> EqualityFields { get; init; } = [];
+
+    /// <summary>Adds the columns that must be read to apply the deletes.</summary>
+    public IReadOnlyList<Column> WithKeyColumns(IReadOnlyList<Column> columns) =>
+        EqualityFields.Count == 0 ? columns : [.. columns.Union(EqualityFields.Select(key => key.Column))];
+
     public IReadOnlyList<Column> Restrict(IReadOnlyList<Column> columns) =>
         OnlyColumns is null ? columns : [.. columns.Where(column => OnlyColumns.Contains(column.Name))];
 }

@@ -3,19 +3,17 @@ namespace Cairn.Tables.Iceberg;
 /// <summary>The files of one snapshot.</summary>
 internal sealed class SnapshotFiles
 {
-    public SnapshotFiles(IReadOnlyList<(Manifest Manifest, IReadOnlyList<ManifestEntry> Entries)> manifests)
+    public SnapshotFiles(
+        IReadOnlyList<(Manifest Manifest, IReadOnlyList<ManifestEntry> Entries)> manifests, Func<int, SchemaField?> findField)
     {
         Manifests = manifests;
         Live = [.. manifests.SelectMany(manifest => manifest.Entries).Where(entry => entry.Status != EntryStatus.Deleted)];
-        ILookup<string?, ManifestEntry> deletes = Live.Where(entry => entry.File.IsDeletes).ToLookup(entry => entry.File.ReferencedPath);
-        Scans = [.. Live.Where(entry => !entry.File.IsDeletes).OrderBy(entry => entry.SequenceNumber).Select(rows => new ScanFile(
-            rows.File,
-            [.. deletes[rows.File.Path].Concat(deletes[null].Where(delete => delete.File.Day == rows.File.Day))
-                .Where(delete => delete.SequenceNumber >= rows.SequenceNumber)
-                .Select(delete => delete.File)]))];
+        DataFile[] files = [.. Live.Select(entry => entry.File)];
+        DeleteIndex deletes = new(files, findField);
+        Scans = [.. files.Where(file => !file.IsDeletes).OrderBy(file => file.SequenceNumber).Select(deletes.Attach)];
     }
 
-    public static SnapshotFiles None { get; } = new([]);
+    public static SnapshotFiles None { get; } = new([], static _ => null);
 
     public IReadOnlyList<(Manifest Manifest, IReadOnlyList<ManifestEntry> Entries)> Manifests { get; }
 

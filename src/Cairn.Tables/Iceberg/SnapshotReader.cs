@@ -10,6 +10,7 @@ internal sealed class SnapshotReader(ITableStore store, MemoryBudget memory)
     private const long CacheBytes = 64 << 20;
     private const long NewestCacheBytes = 8 << 20;
     private const int BoundBytes = 160;
+    private const int CountBytes = 48;
 
     private readonly LruCache<IReadOnlyList<ManifestEntry>> _manifests = new(memory.ScaleCache(CacheBytes));
     private readonly LruCache<SnapshotFiles> _snapshots = new(memory.ScaleCache(CacheBytes));
@@ -25,7 +26,7 @@ internal sealed class SnapshotReader(ITableStore store, MemoryBudget memory)
             return SnapshotFiles.None;
         }
 
-        string key = KeyOf(table, snapshot.ManifestList);
+        string key = CacheKeyOf(table, snapshot.ManifestList);
         if (_snapshots.Find(key) is { } known)
         {
             return known;
@@ -33,13 +34,13 @@ internal sealed class SnapshotReader(ITableStore store, MemoryBudget memory)
 
         SnapshotFiles files = new(await StoreCalls.MapAsync(
             await ReadListAsync(table, snapshot, cancellationToken),
-            async manifest => (manifest, await ReadEntriesAsync(table, manifest, cancellationToken))));
+            async manifest => (manifest, await ReadEntriesAsync(table, manifest, cancellationToken))), table.FindField);
         if (snapshot == table.Current)
         {
             ForgetFormer(table, key, files);
         }
 
-        return _snapshots.Put(key, files, SizeOf(files.Live));
+        return _snapshots.Put(key, files, SizeOf(files.Live) + files.Scans.Sum(scan => (long)scan.Deletes.Count * IntPtr.Size));
     }
 
     public Task<List<Manifest>> ReadListAsync(TableMetadata table, Snapshot snapshot, CancellationToken cancellationToken) =>
@@ -48,26 +49,33 @@ internal sealed class SnapshotReader(ITableStore store, MemoryBudget memory)
     public async Task<IReadOnlyList<ManifestEntry>> ReadEntriesAsync(
         TableMetadata table, Manifest manifest, CancellationToken cancellationToken)
     {
-        string key = KeyOf(table, manifest.Path);
+        string key = CacheKeyOf(table, manifest);
         if (_manifests.Find(key) is { } known)
         {
             return known;
         }
 
-        IdentityPartition[] identities = [.. table.IdentityPartitions[manifest.SpecId]];
-        List<ManifestEntry> entries = await DecodeAsync(
-            key, content => ManifestCodec.Decode(content, manifest, table.IsPartitionedByDay, identities), cancellationToken);
+        List<ManifestEntry> entries =
+            await DecodeAsync(KeyOf(table, manifest.Path), content => ManifestCodec.Decode(content, manifest, table), cancellationToken);
         entries.ForEach(entry => KeyOf(table, entry.File.Path));
         return _manifests.Put(key, entries, SizeOf(entries));
     }
 
     private static long SizeOf(IReadOnlyList<ManifestEntry> entries) =>
-        entries.Sum(entry => (entry.File.LowerBounds.Count + 4L) * BoundBytes);
+        entries.Sum(entry => ((entry.File.LowerBounds.Count + 5L) * BoundBytes)
+            + ((long)Math.Max(entry.File.Counts.Sizes.Count, entry.File.Counts.Values.Count) * CountBytes));
+
+    /// <summary>Paths are checked for one table, and the same external files can be registered again as another table.</summary>
+    private static string CacheKeyOf(TableMetadata table, string path) => $"{table.Location} {path}";
+
+    /// <summary>An engine that retries a commit reuses its manifests, whose entries then inherit another sequence number.</summary>
+    private static string CacheKeyOf(TableMetadata table, Manifest manifest) =>
+        CacheKeyOf(table, $"{manifest.Path} {manifest.SequenceNumber} {manifest.SpecId}");
 
     private static string KeyOf(TableMetadata table, string path)
     {
         string key = StoreKeys.KeyOf(path);
-        bool IsBelow(string location) => key.StartsWith(StoreKeys.KeyOf(location) + "/", StringComparison.Ordinal);
+        bool IsBelow(string location) => StoreKeys.IsBelow(key, location);
         return (IsBelow(table.Location) || table.MoreLocations.Any(IsBelow)) && !key.Split('/').Contains("..")
             ? key
             : throw new TableException(TableError.Damaged, $"The file {path} is outside the table's location {table.Location}.");
@@ -86,9 +94,10 @@ internal sealed class SnapshotReader(ITableStore store, MemoryBudget memory)
         if (former is not null && _snapshots.Find(former.Item2) is { } old)
         {
             _snapshots.Remove(former.Item2);
-            foreach (string path in old.Manifests.Select(one => one.Manifest.Path).Except(files.Manifests.Select(one => one.Manifest.Path)))
+            IEnumerable<string> KeysOf(SnapshotFiles snapshot) => snapshot.Manifests.Select(one => CacheKeyOf(table, one.Manifest));
+            foreach (string unused in KeysOf(old).Except(KeysOf(files)))
             {
-                _manifests.Remove(StoreKeys.KeyOf(path));
+                _manifests.Remove(unused);
             }
         }
     }

@@ -33,12 +33,13 @@ internal sealed class SnapshotWriter(TableEnvironment parts)
             }
             else if (live.Length > 0)
             {
-                kept.Add(manifest);
+                kept.Add(manifest.SequenceNumber == 0 ? manifest.WithCounts(all) : manifest);
             }
         }
 
         List<Manifest> written = await StoreCalls.MapAsync(
-            entries.GroupBy(entry => entry.File.IsDeletes), kind => WriteManifestAsync(table, [.. kind], id, cancellationToken));
+            entries.GroupBy(entry => (entry.File.IsDeletes, entry.SpecId)),
+            kind => WriteManifestAsync(table, [.. kind], id, cancellationToken));
         string list = $"{table.Location}/metadata/snap-{id}-{parts.NewId()}.avro";
         byte[] content = ManifestListCodec.Encode([.. written, .. kept], id, number);
         await parts.PutPatientlyAsync(StoreKeys.KeyOf(list), content, PutCondition.None, cancellationToken);
@@ -72,13 +73,14 @@ internal sealed class SnapshotWriter(TableEnvironment parts)
     private static JsonObject Summarize(FileChange change, ILookup<bool, DataFile> byRemoval)
     {
         DataFile[] all = [.. byRemoval[false], .. change.Added];
-        JsonObject summary = new() { ["operation"] = change.Operation, ["total-equality-deletes"] = "0" };
+        JsonObject summary = new() { ["operation"] = change.Operation };
         void Count(string prefix, string otherPrefix, IEnumerable<DataFile> files)
         {
             summary[$"{prefix}-data-files"] = $"{files.Count(file => !file.IsDeletes)}";
             summary[$"{prefix}-records"] = $"{files.Where(file => !file.IsDeletes).Sum(file => file.Rows)}";
             summary[$"{otherPrefix}-delete-files"] = $"{files.Count(file => file.IsDeletes)}";
-            summary[$"{otherPrefix}-position-deletes"] = $"{files.Where(file => file.IsDeletes).Sum(file => file.Rows)}";
+            summary[$"{otherPrefix}-position-deletes"] = $"{files.Where(file => file.IsPositionDeletes).Sum(file => file.Rows)}";
+            summary[$"{otherPrefix}-equality-deletes"] = $"{files.Where(file => file.IsEqualityDeletes).Sum(file => file.Rows)}";
             summary[$"{otherPrefix}-files-size"] = $"{files.Sum(file => file.SizeBytes)}";
         }
 
@@ -95,15 +97,13 @@ internal sealed class SnapshotWriter(TableEnvironment parts)
         byte[] content = ManifestCodec.Encode(table, entries);
         await parts.PutPatientlyAsync(StoreKeys.KeyOf(path), content, PutCondition.None, cancellationToken);
         long number = table.LastSequenceNumber + 1;
-        EntryStatus[] statuses = Enum.GetValues<EntryStatus>();
-        return new Manifest(path, content.Length, 0, entries[0].File.IsDeletes, number, snapshotId)
+        int[] days = [.. entries.Select(entry => entry.File.Day).OfType<int>()];
+        return new Manifest(path, content.Length, entries[0].SpecId, entries[0].File.IsDeletes, number, snapshotId)
         {
             LeastSequenceNumber = entries.Min(entry => entry.Status == EntryStatus.Deleted ? number : entry.SequenceNumber),
-            Files = [.. statuses.Select(status => entries.LongCount(entry => entry.Status == status))],
-            Rows = [.. statuses.Select(status => entries.Where(entry => entry.Status == status).Sum(entry => entry.File.Rows))],
-            Days = entries.All(entry => entry.File.Day is not null)
-                ? (entries.Min(entry => entry.File.Day!.Value), entries.Max(entry => entry.File.Day!.Value))
-                : null,
-        };
+            Summaries = days.Length == entries.Length
+                ? [new PartitionSummary(false, false, BitConverter.GetBytes(days.Min()), BitConverter.GetBytes(days.Max()))]
+                : [],
+        }.WithCounts(entries);
     }
 }

@@ -4,7 +4,7 @@ using Cairn.Tables.Schemas;
 
 namespace Cairn.Tables.Iceberg;
 
-/// <summary>An Iceberg metadata file of format version 2. It never changes; MetadataEdit makes the next one.</summary>
+/// <summary>An Iceberg metadata file of format version 1 or 2. It never changes; MetadataEdit makes the next one.</summary>
 internal sealed class TableMetadata
 {
     public const string MoreLocationsProperty = "cairn.more-locations";
@@ -15,11 +15,13 @@ internal sealed class TableMetadata
         using JsonDocument document = JsonDocument.Parse(json);
         JsonElement root = document.RootElement;
         Json = json;
+        FormatVersion = root.GetProperty("format-version").GetInt32();
         Location = Text(root, "location");
         LastSequenceNumber = root.GetProperty("last-sequence-number").GetInt64();
         LastColumnId = root.GetProperty("last-column-id").GetInt32();
         SchemaId = root.GetProperty("current-schema-id").GetInt32();
         Properties = Texts(root, "properties");
+        MoreLocations = Properties.GetValueOrDefault(MoreLocationsProperty)?.Split(' ') ?? [];
         NameMapping? mapping = FindMapping(Properties);
         Schemas = Items(root, "schemas")
             .ToDictionary(schema => schema.GetProperty("schema-id").GetInt32(), schema => ReadColumns(schema, mapping));
@@ -32,17 +34,17 @@ internal sealed class TableMetadata
             Number(named.Value, "min-snapshots-to-keep"),
             Number(named.Value, "max-snapshot-age-ms"),
             Number(named.Value, "max-ref-age-ms")));
+        Branches = root.GetProperty("refs").EnumerateObject()
+            .Where(named => AnyText(named.Value, "type") == "branch").Select(named => named.Name).ToHashSet();
+        StatisticsFiles = [.. root.EnumerateObject().Where(list => list.Name is "statistics" or "partition-statistics")
+            .SelectMany(list => list.Value.EnumerateArray()).Select(file => AnyText(file, "statistics-path"))];
         Dictionary<long, Snapshot> byId = Snapshots.ToDictionary(snapshot => snapshot.Id);
         Current = Refs.TryGetValue(MainBranch, out long current) ? byId[current] : null;
         History = [.. Items(root, "snapshot-log")
             .Select(entry => (entry.GetProperty("timestamp-ms").GetInt64(), entry.GetProperty("snapshot-id").GetInt64()))];
         EarlierFiles = [.. Items(root, "metadata-log").Select(entry => Text(entry, "metadata-file"))];
         JsonElement[] specs = [.. Items(root, "partition-specs")];
-        IdentityPartitions = specs
-            .SelectMany(spec => Items(spec, "fields"), (spec, one) => (Spec: Number(spec, "spec-id"), Field: one))
-            .Where(pair => pair.Field.TryGetProperty("transform", out JsonElement kind) && kind.ToString() == "identity")
-            .ToLookup(pair => pair.Spec, pair => new IdentityPartition(
-                int.CreateSaturating(Number(pair.Field, "field-id") ?? -1), int.CreateSaturating(Number(pair.Field, "source-id") ?? -1)));
+        Specs = specs.ToDictionary(spec => spec.GetProperty("spec-id").GetInt64(), ReadSpec);
         IsPartitionedByDay = specs is [var only] && only.GetProperty("spec-id").GetInt32() == 0
             && Items(only, "fields").ToArray() is [var field] && Text(field, "transform") == "day"
             && field.GetProperty("source-id").GetInt32() == FixedColumns.Timestamp.Id;
@@ -52,10 +54,12 @@ internal sealed class TableMetadata
 
     public byte[] Json { get; }
 
+    public int FormatVersion { get; }
+
     public string Location { get; }
 
     /// <summary>Further locations with files of the table. Trino writes each replacement of a table to a new one.</summary>
-    public IReadOnlyList<string> MoreLocations => Properties.GetValueOrDefault(MoreLocationsProperty)?.Split(' ') ?? [];
+    public IReadOnlyList<string> MoreLocations { get; }
 
     public long LastSequenceNumber { get; }
 
@@ -82,8 +86,11 @@ internal sealed class TableMetadata
     /// <summary>By the names of branches and tags.</summary>
     public IReadOnlyDictionary<string, RefRetention> Retentions { get; }
 
-    /// <summary>By the ids of partition specs.</summary>
-    public ILookup<long?, IdentityPartition> IdentityPartitions { get; }
+    public IReadOnlySet<string> Branches { get; }
+
+    public IReadOnlyDictionary<long, PartitionSpec> Specs { get; }
+
+    public IReadOnlyList<string> StatisticsFiles { get; }
 
     /// <summary>When each snapshot became the current one.</summary>
     public IReadOnlyList<(long TimeMs, long SnapshotId)> History { get; }
@@ -92,6 +99,11 @@ internal sealed class TableMetadata
 
     /// <summary>The day of the timestamp is the only partitioning that the table ever had.</summary>
     public bool IsPartitionedByDay { get; }
+
+    /// <summary>Finds a field in the current schema, or else in the newest schema that has it.</summary>
+    public SchemaField? FindField(int id) => Columns.Concat(Schemas.OrderByDescending(schema => schema.Key).SelectMany(pair => pair.Value))
+        .SelectMany(SchemaField.ListIn)
+        .FirstOrDefault(field => field.Id == id);
 
     public Snapshot? FindSnapshot(long id) => Snapshots.FirstOrDefault(snapshot => snapshot.Id == id);
 
@@ -104,10 +116,17 @@ internal sealed class TableMetadata
             : Snapshots.LastOrDefault(snapshot => snapshot.TimeMs <= timeMs);
     }
 
+    private static PartitionSpec ReadSpec(JsonElement spec) => new(
+        [.. Items(spec, "fields").Select(field => new PartitionField(
+            int.CreateSaturating(Number(field, "field-id") ?? -1),
+            int.CreateSaturating(Number(field, "source-id") ?? -1),
+            AnyText(field, "name"),
+            AnyText(field, "transform")))],
+        spec.GetProperty("fields").GetRawText());
+
     private static Snapshot ReadSnapshot(JsonElement snapshot)
     {
-        JsonElement summary = snapshot.GetProperty("summary");
-        string Summary(string name) => summary.TryGetProperty(name, out JsonElement value) ? value.ToString() : "";
+        string Summary(string name) => snapshot.TryGetProperty("summary", out JsonElement summary) ? AnyText(summary, name) : "";
         long Total(string name) => long.TryParse(Summary(name), CultureInfo.InvariantCulture, out long total) ? total : 0;
         return new Snapshot(
             snapshot.GetProperty("snapshot-id").GetInt64(),
@@ -145,6 +164,9 @@ internal sealed class TableMetadata
 
     private static string Text(JsonElement parent, string name) =>
         parent.GetProperty(name).GetString() ?? throw new JsonException($"{name} is null.");
+
+    private static string AnyText(JsonElement parent, string name) =>
+        parent.TryGetProperty(name, out JsonElement value) ? value.ToString() : "";
 
     private static long? Number(JsonElement parent, string name) =>
         parent.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out long number)

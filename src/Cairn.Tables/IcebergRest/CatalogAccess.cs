@@ -21,8 +21,31 @@ internal static class CatalogAccess
         }
     }
 
+    /// <summary>Maintenance removes snapshots, so switching it needs the same permission as removing them.</summary>
+    public static void DemandMaintenanceChange(TableAccess access, TableState before, TableMetadata after)
+    {
+        const string Switch = TableProperties.Maintenance;
+        if (before.Metadata.Properties.GetValueOrDefault(Switch) != after.Properties.GetValueOrDefault(Switch))
+        {
+            access.Demand(TableAction.Alter, before.Name);
+        }
+    }
+
+    public static (TableName From, TableName To) DemandRename(TableAccess access, JsonObject body)
+    {
+        static TableName NameOf(JsonNode identifier) => TableName.Of(identifier.Namespace(), identifier.Text("name"));
+        (TableName from, TableName to) = (NameOf(body.Field("source")), NameOf(body.Field("destination")));
+
+        // Permissions follow names, so without Read a caller could move a table to a name that they may read.
+        access.Demand(TableAction.Read, from);
+        access.Demand(TableAction.Drop, from);
+        access.Demand(TableAction.Create, to);
+        return (from, to);
+    }
+
     /// <summary>Returns client settings with credentials for the table's files, or no settings.</summary>
-    public static async Task<JsonObject> VendAsync(CatalogRequest request, TableName name, TableMetadata table)
+    public static async Task<JsonObject> VendAsync(
+        CatalogRequest request, TableName name, TableMetadata table, Func<Task<IReadOnlyList<string>>> chooseLocations)
     {
         JsonObject settings = [];
         if (request.VendAsync is { } vend && request.Access.May(TableAction.Read, name))
@@ -32,7 +55,7 @@ internal static class CatalogAccess
                 ? [TableAction.Read, TableAction.Write, TableAction.Alter]
                 : [TableAction.Read, TableAction.Write];
             TableAction[] actions = writing.All(action => request.Access.May(action, name)) ? writing : [TableAction.Read];
-            foreach ((string setting, string value) in await vend([table.Location, .. table.MoreLocations], name, actions))
+            foreach ((string setting, string value) in await vend(await chooseLocations(), name, actions))
             {
                 settings[setting] = value;
             }

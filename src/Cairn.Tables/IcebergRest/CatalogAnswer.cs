@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Cairn.Tables.Catalog;
 
 namespace Cairn.Tables.IcebergRest;
 
@@ -10,6 +11,9 @@ public sealed record CatalogAnswer(int Status, byte[] Body)
 
     public static CatalogAnswer Error(int status, string type, string message) =>
         new(status, JsonText.Encode(new { Error = new { Message = message, Type = type, Code = status } }));
+
+    internal static CatalogAnswer Listing(IEnumerable<TableName> names) => new(
+        200, JsonText.Encode(new { Identifiers = names.Select(name => new { Namespace = name.Namespace.Split('.'), Name = name.Table }) }));
 
     internal static CatalogAnswer Of(JsonNode body) => new(200, Encoding.UTF8.GetBytes(body.ToJsonString()));
 }

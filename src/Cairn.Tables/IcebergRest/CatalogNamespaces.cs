@@ -5,23 +5,20 @@ using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.IcebergRest;
 
-/// <summary>Serves the catalog's requests about namespaces, which have one level.</summary>
+/// <summary>Serves the catalog's requests about namespaces.</summary>
 internal sealed class CatalogNamespaces(TableCore core)
 {
     public async Task<CatalogAnswer> ListAsync(string? parent, TableAccess access, CancellationToken cancellationToken)
     {
-        IEnumerable<string> names = [];
-        if (string.IsNullOrEmpty(parent))
-        {
-            names = await core.Namespaces.ListAsync(access, cancellationToken);
-        }
-        else
+        parent = string.IsNullOrEmpty(parent) ? "" : TableName.CheckNamespace(RequestFields.JoinLevels(parent));
+        if (parent.Length > 0)
         {
             await LoadAsync(parent, access, cancellationToken);
         }
 
-        JsonNode[] all = [.. names.Select(name => new JsonArray(name))];
-        return CatalogAnswer.Of(new JsonObject { ["namespaces"] = new JsonArray(all) });
+        IEnumerable<string> children =
+            (await core.Namespaces.ListAsync(parent, access, cancellationToken)).Where(name => TableNamespaces.ParentOf(name) == parent);
+        return new CatalogAnswer(200, JsonText.Encode(new { Namespaces = children.Select(name => name.Split('.')) }));
     }
 
     public async Task<CatalogAnswer> CreateAsync(JsonObject body, TableAccess access, CancellationToken cancellationToken)
@@ -35,12 +32,12 @@ internal sealed class CatalogNamespaces(TableCore core)
             : throw TableNamespaces.Taken(name);
     }
 
-    /// <summary>A caller sees a namespace if they may read it or one of its tables.</summary>
+    /// <summary>A caller sees a namespace if they may read it or anything in it.</summary>
     public async Task<CatalogAnswer> LoadAsync(string name, TableAccess access, CancellationToken cancellationToken)
     {
         name = TableName.CheckNamespace(name);
         if (!access.MayOnNamespace(TableAction.Read, name)
-            && !(await core.Names.ListNamesAsync(name, cancellationToken)).Any(table => access.May(TableAction.Read, table)))
+            && !(await core.Namespaces.ListAsync(name, access, cancellationToken)).Contains(name))
         {
             access.DemandOnNamespace(TableAction.Read, name);
         }
@@ -84,6 +81,6 @@ internal sealed class CatalogNamespaces(TableCore core)
     private CatalogAnswer Describe(string name, Dictionary<string, string> properties)
     {
         properties.TryAdd("location", core.Roots.AddressOf(StoreKeys.Tables.TrimEnd('/')));
-        return new(200, JsonText.Encode(new { Namespace = new[] { name }, Properties = properties }));
+        return new(200, JsonText.Encode(new { Namespace = name.Split('.'), Properties = properties }));
     }
 }

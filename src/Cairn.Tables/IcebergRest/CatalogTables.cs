@@ -4,7 +4,6 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Folding;
 using Cairn.Tables.Iceberg;
-using Cairn.Tables.Log;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.IcebergRest;
@@ -12,28 +11,32 @@ namespace Cairn.Tables.IcebergRest;
 /// <summary>The catalog's operations on tables. A commit is refused unless Cairn can read its result.</summary>
 internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamespaces namespaces)
 {
+    private readonly CommitValidation _validation = new(core);
+
     public async Task<CatalogAnswer> ListAsync(string space, TableAccess access, CancellationToken cancellationToken)
     {
         await namespaces.LoadAsync(space, access, cancellationToken);
         List<TableState> tables =
             await core.Names.ListAsync(TableName.CheckNamespace(space), name => access.May(TableAction.Read, name), cancellationToken);
-        return new CatalogAnswer(200, JsonText.Encode(
-            new { Identifiers = tables.Select(table => new { Namespace = new[] { table.Name.Namespace }, Name = table.Name.Table }) }));
+        return CatalogAnswer.Listing(tables.Select(table => table.Name));
     }
 
     public async Task<CatalogAnswer> LoadAsync(TableName name, CatalogRequest request, CancellationToken cancellationToken)
     {
         request.Access.Demand(TableAction.Read, name);
         TableState table = await core.Names.ReadAsync(name, cancellationToken);
-        return Describe(table, await CatalogAccess.VendAsync(request, name, table.Metadata));
+        return Describe(table, await VendAsync(request, name, table.Metadata, cancellationToken));
     }
 
     public async Task<CatalogAnswer> LoadCredentialsAsync(TableName name, CatalogRequest request, CancellationToken cancellationToken)
     {
         request.Access.Demand(TableAction.Read, name);
         TableMetadata metadata = (await core.Names.ReadAsync(name, cancellationToken)).Metadata;
-        JsonObject credentials = await CatalogAccess.VendAsync(request, name, metadata);
-        JsonArray entries = credentials.Count == 0 ? [] : new(new JsonObject { ["prefix"] = metadata.Location, ["config"] = credentials });
+        JsonObject credentials = await VendAsync(request, name, metadata, cancellationToken);
+
+        // Clients choose credentials by this prefix, so it must cover all locations. It grants nothing.
+        string prefix = metadata.MoreLocations.Count == 0 ? metadata.Location : core.Roots.AddressOf("");
+        JsonArray entries = credentials.Count == 0 ? [] : new(new JsonObject { ["prefix"] = prefix, ["config"] = credentials });
         return CatalogAnswer.Of(new JsonObject { ["storage-credentials"] = entries });
     }
 
@@ -48,8 +51,9 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
         edit["current-schema-id"] = edit.AddSchema(body.Copy("schema"));
         edit.AddPartitionSpec(body["partition-spec"] is null ? [] : body.Copy("partition-spec"));
         edit["default-sort-order-id"] = edit.AddSortOrder(body["write-order"] is null ? [] : body.Copy("write-order"));
+        edit["format-version"] = body.Pairs("properties").Contains(("format-version", "1")) ? 1 : 2;
         CatalogUpdates.SetProperties(edit, body.Pairs("properties")!);
-        JsonObject credentials = await CatalogAccess.VendAsync(request, name, edit.Preview());
+        JsonObject credentials = await VendAsync(request, name, edit.Preview(), cancellationToken);
         if ((bool?)body["stage-create"] != true)
         {
             return Describe(await CreateAsync(name, id, edit, cancellationToken), credentials);
@@ -58,9 +62,29 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
         // The engine now writes its files, and in a new store only a write of ours creates their bucket.
         await core.Store.PutAsync(StoreKeys.Results + id, ReadOnlyMemory<byte>.Empty, PutCondition.None, cancellationToken);
         await core.Store.DeleteAsync(StoreKeys.Results + id, cancellationToken);
-        return await core.Names.FindAsync(name, cancellationToken) is null
+        return !await core.Names.IsTakenAsync(name, cancellationToken)
             ? Describe(null, edit.Finish(null), credentials)
             : throw Exists(name);
+    }
+
+    public async Task<CatalogAnswer> RegisterAsync(
+        string space, JsonObject body, CatalogRequest request, CancellationToken cancellationToken)
+    {
+        TableName name = TableName.Of(space, body.Text("name"));
+        foreach (TableAction action in (TableAction[])[TableAction.Create, TableAction.Write, TableAction.Read])
+        {
+            request.Access.Demand(action, name);
+        }
+
+        if ((bool?)body["overwrite"] == true)
+        {
+            throw TableException.Invalid("Registering with overwrite is not supported. Drop the table first.");
+        }
+
+        await namespaces.ReadAsync(space, cancellationToken);
+        await namespaces.AllowNameAsync(name.Table, cancellationToken);
+        await new TableRegistration(core, request.Access).RunAsync(name, body.Text("metadata-location"), cancellationToken);
+        return await LoadAsync(name, request, cancellationToken);
     }
 
     public async Task<CatalogAnswer> CommitAsync(TableName name, JsonObject body, TableAccess access, CancellationToken cancellationToken)
@@ -94,7 +118,14 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
             MetadataEdit edit = state.IsCalled(name) ? core.Roots.Edit(state) : throw TableNames.NotFound(name);
             CatalogUpdates.Require(edit, body);
             CatalogUpdates.Apply(edit, body, isNew: false);
-            await ValidateAsync(state, edit.Preview(), cancellationToken);
+            TableMetadata after = edit.Preview();
+            CatalogAccess.DemandMaintenanceChange(access, state, after);
+            foreach (string location in after.MoreLocations.Except(state.Metadata.MoreLocations))
+            {
+                await TableFiles.ClaimAsync(core.Parts, after, location, cancellationToken);
+            }
+
+            await _validation.RunAsync(state, after, cancellationToken);
             return edit;
         }
     }
@@ -113,26 +144,12 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
 
     public async Task<CatalogAnswer> RenameAsync(JsonObject body, TableAccess access, CancellationToken cancellationToken)
     {
-        static TableName NameOf(JsonNode identifier) => TableName.Of(identifier.Namespace(), identifier.Text("name"));
-        (TableName from, TableName to) = (NameOf(body.Field("source")), NameOf(body.Field("destination")));
-
-        // Permissions follow names, so without Read a caller could move a table to a name that they may read.
-        access.Demand(TableAction.Read, from);
-        access.Demand(TableAction.Drop, from);
-        access.Demand(TableAction.Create, to);
+        (TableName from, TableName to) = CatalogAccess.DemandRename(access, body);
         TableState table = await core.Names.ReadAsync(from, cancellationToken);
         await namespaces.ReadAsync(to.Namespace, cancellationToken);
         await namespaces.AllowNameAsync(to.Table, cancellationToken);
         return await core.Names.NameAsync(table.Id, to, renamedFrom: from, cancellationToken) ? CatalogAnswer.Empty : throw Exists(to);
     }
-
-    private static IEnumerable<(int Id, string Name)> NestedFields(JsonNode? type, string parent) => type is not JsonObject nested ? [] :
-    [
-        .. nested.Items("fields").SelectMany(field =>
-            NestedFields(field["type"], $"{field["id"]}").Prepend(((int)field.Field("id"), $"{parent}.{field.Text("name")}"))),
-        .. NestedFields(nested["element"], parent), .. NestedFields(nested["key"], $"{parent} key"),
-            .. NestedFields(nested["value"], parent),
-    ];
 
     private static TableException Exists(TableName name) => new(TableError.Exists, $"The table {name} already exists.");
 
@@ -146,75 +163,17 @@ internal sealed class CatalogTables(TableCore core, Folder folder, CatalogNamesp
     private CatalogAnswer Describe(TableState state, JsonObject? config = null) =>
         Describe(core.Roots.AddressOf(state.Root.Metadata), state.Metadata, config ?? []);
 
+    private Task<JsonObject> VendAsync(CatalogRequest request, TableName name, TableMetadata table, CancellationToken cancellationToken) =>
+        CatalogAccess.VendAsync(request, name, table, () => VendedLocations.ChooseAsync(table, core.Snapshots, cancellationToken));
+
     private async Task<TableState> CreateAsync(TableName name, string id, MetadataEdit edit, CancellationToken cancellationToken)
     {
-        await ValidateAsync(null, edit.Preview(), cancellationToken);
+        await _validation.RunAsync(null, edit.Preview(), cancellationToken);
         await namespaces.AllowNameAsync(name.Namespace, cancellationToken);
         await namespaces.AllowNameAsync(name.Table, cancellationToken);
         return await core.Names.FindAsync(name, cancellationToken) is null
             && await core.Names.CreateAsync(name, id, edit, cancellationToken) is var holder && holder.Id == id
                 ? holder
                 : throw Exists(name);
-    }
-
-    private async Task ValidateAsync(TableState? before, TableMetadata after, CancellationToken cancellationToken)
-    {
-        if (after.Columns.Count is 0 or > TableLimits.Columns + 1
-            || after.Columns.DistinctBy(column => column.Name, StringComparer.OrdinalIgnoreCase).Count() < after.Columns.Count)
-        {
-            throw TableException.Invalid($"A table must have 1 to {TableLimits.Columns} columns with unique names, ignoring case.");
-        }
-
-        if (before is { IsManaged: true } && !(after.IsPartitionedByDay
-            && after.Columns.Where(column => column.IsRequired).ToHashSet()
-                .SetEquals(before.Metadata.Columns.Where(column => column.IsRequired))
-            && after.Columns.Except(before.Metadata.Columns).All(SchemaPlan.CanBeWritten)))
-        {
-            throw TableException.Invalid(
-                "Cairn writes to this table, so the table must keep the columns id and timestamp, keep its NOT NULL columns, and stay "
-                + "partitioned by day. All other columns must be optional, have lowercase names and use types that Cairn can write.");
-        }
-
-        if (before is { IsManaged: true } && before.Metadata.Schemas.Keys.Except(after.Schemas.Keys).Any())
-        {
-            throw TableException.Invalid(
-                "Schemas cannot be removed from this table. Cairn writes to the table and needs the earlier schemas for rows that are not "
-                + "flushed yet.");
-        }
-
-        // A node of an earlier release matches the fields of a structure by name, and would read old files wrongly.
-        (int Id, string Name)[] nested =
-            [.. after.Schemas.Values.SelectMany(columns => columns).Where(column => column.Type.StartsWith('{'))
-            .SelectMany(column => NestedFields(JsonNode.Parse(column.Type), $"{column.Id}")).Distinct()];
-        if (nested.DistinctBy(field => field.Id).DistinctBy(field => field.Name).Count() < nested.Length
-            && await core.Parts.AllowWiderTablesAsync("a nested field that was renamed", cancellationToken) is { } obstacle)
-        {
-            throw TableException.Invalid(obstacle);
-        }
-
-        foreach (string location in after.MoreLocations.Except(before?.Metadata.MoreLocations ?? []))
-        {
-            await TableFiles.ClaimAsync(core.Parts, after, location, cancellationToken);
-        }
-
-        try
-        {
-            foreach (Snapshot snapshot in after.Snapshots.Where(snapshot => before?.Metadata.FindSnapshot(snapshot.Id) is null))
-            {
-                SnapshotFiles files = await core.Snapshots.ReadAsync(after, snapshot, cancellationToken);
-                if (before is { Settings.HasUniqueIds: true } && snapshot.Operation != "replace"
-                    && files.Live.Any(entry => entry is { Status: EntryStatus.Added, File.IsDeletes: false }
-                        && entry.SnapshotId == snapshot.Id))
-                {
-                    throw TableException.Invalid(
-                        "Other engines cannot add rows to a table with unique_id, because they could create duplicate IDs. Write "
-                        + "rows through Cairn's API. Other engines can read the table, compact it and write position deletes.");
-                }
-            }
-        }
-        catch (Exception failure) when (failure is FileGoneException or TableException { Error: TableError.Damaged })
-        {
-            throw TableException.Invalid(failure.Message);
-        }
     }
 }

@@ -80,6 +80,10 @@ internal static class CatalogUpdates
                     break;
                 case "set-location" when !isNew && TableFiles.TryAddLocation(edit, update.Text("location").TrimEnd('/')):
                     break;
+                case "upgrade-format-version" when (int)update.Field("format-version") is var version
+                    && (version == 2 || (version == 1 && (isNew || edit.IsVersion1))):
+                    edit["format-version"] = version;
+                    break;
                 case "assign-uuid" when isNew:
                     edit["table-uuid"] = Guid.Parse(update.Text("uuid")).ToString();
                     break;
@@ -92,7 +96,7 @@ internal static class CatalogUpdates
 
     public static void SetProperties(MetadataEdit edit, IEnumerable<(string Name, string? Value)> properties)
     {
-        foreach ((string name, string? value) in properties.Where(property => property is not ("format-version", "2")))
+        foreach ((string name, string? value) in properties.Where(property => property != ("format-version", $"{edit["format-version"]}")))
         {
             // An engine that replaces a table sends all its properties again.
             if (value is not null && (string?)edit["properties"]![name] == value)
@@ -100,12 +104,15 @@ internal static class CatalogUpdates
                 continue;
             }
 
-            edit.SetProperty(
-                name == "format-version" ? throw TableException.Invalid("This catalog supports only format version 2.")
-                : name.StartsWith(TableProperties.Prefix, StringComparison.Ordinal)
-                    ? throw TableException.Invalid($"Properties that begin with {TableProperties.Prefix} are reserved for Cairn.")
-                : name,
-                value);
+            string? problem = name switch
+            {
+                "format-version" => "This catalog supports format versions 1 and 2. To change the version, use upgrade-format-version.",
+                TableProperties.Maintenance => value is null or "true" or "false" ? null : $"{name} must be true or false.",
+                _ when name.StartsWith(TableProperties.Prefix, StringComparison.Ordinal) =>
+                    $"Properties that begin with {TableProperties.Prefix} are reserved for Cairn.",
+                _ => null,
+            };
+            edit.SetProperty(name, problem is null ? value : throw TableException.Invalid(problem));
         }
     }
 
@@ -121,9 +128,9 @@ internal static class CatalogUpdates
     }
 
     /// <summary>A time that is no date could not be shown, and no fold could follow a sequence number at the end of its range.</summary>
-    private static JsonObject CheckSnapshot(JsonObject snapshot) =>
+    public static JsonObject CheckSnapshot(JsonObject snapshot) =>
         (long)snapshot.Field("timestamp-ms") is >= 0 and var timeMs && timeMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()
-        && (long)snapshot.Field("sequence-number") < long.MaxValue / 2
+        && ((long?)snapshot["sequence-number"] ?? 0) < long.MaxValue / 2
             ? snapshot
             : throw TableException.Invalid("A snapshot needs a timestamp in milliseconds since 1970 and the table's next sequence number.");
 
@@ -162,12 +169,12 @@ internal static class CatalogUpdates
                 }
 
                 break;
-            case "upgrade-format-version" when (int)update.Field("format-version") == 2:
             case "assign-uuid" when update.Text("uuid") == (string?)edit["table-uuid"]:
             case "set-location" when update.Text("location").TrimEnd('/') == (string?)edit["location"]:
                 break;
             default:
-                throw TableException.Invalid($"This {action} is not supported. A table's ID, location and format version (2) are fixed.");
+                throw TableException.Invalid(
+                    $"This {action} is not supported. A table's ID and location are fixed, and its format version can only rise to 2.");
         }
     }
 }

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Folding;
+using Cairn.Tables.Queries;
 
 namespace Cairn.Tables.IcebergRest;
 
@@ -11,6 +12,7 @@ namespace Cairn.Tables.IcebergRest;
 public sealed class IcebergCatalog
 {
     private const string Namespace = "/v1/{prefix}/namespaces/{namespace}";
+    private const string View = Namespace + "/views/{view}";
 
     private static readonly string[] Endpoints =
     [
@@ -18,13 +20,18 @@ public sealed class IcebergCatalog
         $"POST {Namespace}/properties", $"GET {Namespace}/tables", $"POST {Namespace}/tables", $"GET {Namespace}/tables/{{table}}",
         $"HEAD {Namespace}/tables/{{table}}", $"POST {Namespace}/tables/{{table}}", $"DELETE {Namespace}/tables/{{table}}",
         $"POST {Namespace}/tables/{{table}}/metrics", $"GET {Namespace}/tables/{{table}}/credentials", "POST /v1/{prefix}/tables/rename",
+        $"POST {Namespace}/register", $"GET {Namespace}/views", $"POST {Namespace}/views", $"GET {View}", $"HEAD {View}", $"POST {View}",
+        $"DELETE {View}", "POST /v1/{prefix}/views/rename",
     ];
 
+    private readonly TableCore _core;
+    private readonly QueryPlanner _planner;
     private readonly CatalogNamespaces _namespaces;
     private readonly CatalogTables _tables;
 
-    internal IcebergCatalog(TableCore core, Folder folder)
+    internal IcebergCatalog(TableCore core, Folder folder, QueryPlanner planner)
     {
+        (_core, _planner) = (core, planner);
         _namespaces = new CatalogNamespaces(core);
         _tables = new CatalogTables(core, folder, _namespaces);
     }
@@ -44,6 +51,7 @@ public sealed class IcebergCatalog
                 TableError.Invalid => (400, "BadRequestException"),
                 TableError.Forbidden => (403, "ForbiddenException"),
                 TableError.NotFound when request.Path is [_, _, "tables", _, ..] or ["tables", ..] => (404, "NoSuchTableException"),
+                TableError.NotFound when request.Path is [_, _, "views", _] or ["views", ..] => (404, "NoSuchViewException"),
                 TableError.NotFound => (404, "NoSuchNamespaceException"),
                 TableError.Exists => (409, "AlreadyExistsException"),
                 TableError.Conflict when request.Path is ["namespaces", _] => (409, "NamespaceNotEmptyException"),
@@ -87,7 +95,9 @@ public sealed class IcebergCatalog
             return space;
         }
 
-        return (request.Method == "HEAD" ? "GET" : request.Method, request.Path) switch
+        CatalogViews views = new(_core, _planner, _namespaces, access);
+        string[] path = [.. request.Path.Select((step, index) => index == 1 ? RequestFields.JoinLevels(step) : step)];
+        return (request.Method == "HEAD" ? "GET" : request.Method, path) switch
         {
             ("GET", ["config"]) => Task.FromResult(CatalogAnswer.Of(new JsonObject
             {
@@ -114,6 +124,16 @@ public sealed class IcebergCatalog
                 _tables.DropAsync(Find(() => TableName.Of(space, table)), request, cancellationToken),
             ("POST", ["namespaces", _, "tables", _, "metrics"]) => Task.FromResult(CatalogAnswer.Empty),
             ("POST", ["tables", "rename"]) => _tables.RenameAsync(Body(), access, cancellationToken),
+            ("POST", ["namespaces", var space, "register"]) => _tables.RegisterAsync(space, Body(), request, cancellationToken),
+            ("GET", ["namespaces", var space, "views"]) => views.ListAsync(space, cancellationToken),
+            ("POST", ["namespaces", var space, "views"]) => views.CreateAsync(space, Body(), cancellationToken),
+            ("GET", ["namespaces", var space, "views", var view]) =>
+                views.LoadAsync(Find(() => TableName.Of(space, view)), cancellationToken),
+            ("POST", ["namespaces", var space, "views", var view]) =>
+                views.CommitAsync(TableName.Of(space, view), Body(), cancellationToken),
+            ("DELETE", ["namespaces", var space, "views", var view]) =>
+                views.DropAsync(Find(() => TableName.Of(space, view)), cancellationToken),
+            ("POST", ["views", "rename"]) => views.RenameAsync(Body(), cancellationToken),
             _ => Task.FromResult(CatalogAnswer.Error(
                 501, "UnsupportedOperationException", "NotImplemented: this catalog supports only the endpoints listed by GET v1/config.")),
         };

@@ -20,7 +20,9 @@ internal static class RequestFields
     public static IEnumerable<(string Name, string Value)> Pairs(this JsonNode parent, string name) =>
         (parent[name]?.AsObject() ?? []).Select(pair => (pair.Key, pair.Value?.ToString() ?? ""));
 
-    public static string Namespace(this JsonNode parent) => parent.Items("namespace").ToArray() is [var only]
-        ? TableName.CheckNamespace((string)only!)
-        : throw TableException.Invalid("A namespace must have exactly one level.");
+    public static string Namespace(this JsonNode parent) =>
+        TableName.CheckNamespace(string.Join('.', parent.Items("namespace").Select(level => (string)level!)));
+
+    /// <summary>Reads a namespace in a URL, where a unit separator divides the levels. Some clients encode that character twice.</summary>
+    public static string JoinLevels(string text) => text.Replace('\u001F', '.').Replace("%1F", ".", StringComparison.OrdinalIgnoreCase);
 }

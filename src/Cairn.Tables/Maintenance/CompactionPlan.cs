@@ -1,9 +1,10 @@
+using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Maintenance;
 
-/// <summary>Chooses files to rewrite as one: many small files of a day, or a file of which many rows are deleted.</summary>
+/// <summary>Chooses files to rewrite as one: many small files of a partition, or a file of which many rows are deleted.</summary>
 internal static class CompactionPlan
 {
     private const long SmallBytes = 64 << 20;
@@ -14,13 +15,24 @@ internal static class CompactionPlan
     // Deleting one row in a hundred doubles the processor time of a scan.
     private const int RowsPerDelete = 100;
 
+    /// <summary>Says why Cairn does not compact a table, or returns null if it does.</summary>
+    public static string? FindObstacle(TableState table) => table switch
+    {
+        { IsManaged: true } => null,
+        { IsMaintained: false } => $"Another engine created the table {table.Name}. Run ALTER TABLE ... ENABLE MAINTENANCE first.",
+        { Metadata.FormatVersion: 1 } => $"The table {table.Name} has format version 1. Upgrade it to version 2 with its engine first.",
+        _ when table.Metadata.Columns.Any(column => column.Type.Contains("fixed[", StringComparison.Ordinal)) =>
+            $"Cairn cannot write the type fixed. Compact the table {table.Name} with another engine.",
+        _ => null,
+    };
+
     public static IEnumerable<IReadOnlyList<ScanFile>> Choose(IReadOnlyList<ScanFile> files, int today, TableEnvironment parts)
     {
         (long smallBytes, long targetBytes) = (parts.ScaleJob(SmallBytes), parts.ScaleJob(TargetBytes));
         HashSet<ScanFile> merged = [];
         // While a day is open, only files of about the same size are merged, so that no row is rewritten more than a few times.
         foreach (IEnumerable<ScanFile> similar in files.Where(scan => scan.File.SizeBytes < smallBytes).GroupBy(scan =>
-            (scan.File.Day, scan.File.Day < today ? 0 : (int)Math.Log(Math.Max(1, scan.File.SizeBytes >> 17), LeastFiles))))
+            (scan.File.Partition, scan.File.Day < today ? 0 : (int)Math.Log(Math.Max(1, scan.File.SizeBytes >> 17), LeastFiles))))
         {
             long size = 0;
             ScanFile[] group = [.. similar.Take(MostFiles).TakeWhile(scan => (size += scan.File.SizeBytes) <= targetBytes)];

@@ -21,8 +21,9 @@ internal sealed class OrphanSweep(TableCore core)
     private readonly LruCache<Tuple<long, HashSet<string>>> _last = new(core.Parts.Memory.ScaleCache(CacheBytes));
 
     /// <returns>The number of files that were deleted.</returns>
-    public async Task<int> RunIfDueAsync(string id, CancellationToken cancellationToken)
+    public async Task<int> RunIfDueAsync(TableState table, CancellationToken cancellationToken)
     {
+        string id = table.Id;
         (long began, HashSet<string> suspects) = _last.Find(id)
             ?? _last.Put(id, Tuple.Create(core.Time.GetTimestamp(), new HashSet<string>()), 0);
         if (core.Time.GetElapsedTime(began) < Interval)
@@ -30,8 +31,8 @@ internal sealed class OrphanSweep(TableCore core)
             return 0;
         }
 
-        List<ListedObject> listed = await core.Store.ListAllAsync(StoreKeys.FolderOf(id), cancellationToken);
-        if (await core.Roots.ReadAsync(id, cancellationToken) is not { } state)
+        List<ListedObject> listed = await TableFiles.ListOwnedAsync(core.Store, table, cancellationToken);
+        if (await core.Roots.ReadAsync(id, cancellationToken) is not { CollectsGarbage: true } state)
         {
             return 0;
         }
@@ -54,7 +55,8 @@ internal sealed class OrphanSweep(TableCore core)
 
     private async Task<HashSet<string>> ListNamedAsync(TableState state, CancellationToken cancellationToken)
     {
-        HashSet<string> named = [state.Root.Metadata, .. state.Metadata.EarlierFiles.Select(StoreKeys.KeyOf)];
+        HashSet<string> named =
+            [state.Root.Metadata, .. state.Metadata.EarlierFiles.Concat(state.Metadata.StatisticsFiles).Select(StoreKeys.KeyOf)];
         foreach (Snapshot snapshot in state.Metadata.Snapshots)
         {
             named.Add(StoreKeys.KeyOf(snapshot.ManifestList));

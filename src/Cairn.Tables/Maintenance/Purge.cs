@@ -15,7 +15,7 @@ internal static class Purge
         string[] keys =
         [
             .. (await store.ListAllAsync(StoreKeys.LogOf(table.Id), cancellationToken)).Select(item => item.Key),
-            .. (await TableFiles.ListAsync(store, table, cancellationToken)).Select(item => item.Key),
+            .. (await TableFiles.ListOwnedAsync(store, table, cancellationToken)).Select(item => item.Key),
         ];
         await store.DeleteAllAsync(keys.Where(key => key != table.Root.Metadata), cancellationToken);
         await store.DeleteAsync(StoreKeys.Roots + table.Id, cancellationToken);

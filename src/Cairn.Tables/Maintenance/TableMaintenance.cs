@@ -52,16 +52,27 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
     /// <returns>The number of files that were replaced.</returns>
     public async Task<int> CompactAsync(TableState state, CancellationToken cancellationToken)
     {
+        if (CompactionPlan.FindObstacle(state) is { } obstacle)
+        {
+            throw TableException.Invalid(obstacle);
+        }
+
         (long room, int replaced) = (BytesPerRound, 0);
         SnapshotFiles files = await core.ReadFilesAsync(state, cancellationToken);
+        if (!state.IsManaged && files.Live.FirstOrDefault(entry => entry.File.Partition is null) is { } unplaced)
+        {
+            throw unplaced.File.UnknownPartition();
+        }
+
+        MetadataEdit? Begin(TableState newest) => newest.IsMaintained ? core.Roots.Edit(newest) : null;
         foreach (IReadOnlyList<ScanFile> group in CompactionPlan.Choose(files.Scans, TimeText.ToDay(core.Time.GetUtcNow()), core.Parts)
             .TakeWhile(_ => room > 0))
         {
             room -= group.Sum(scan => scan.File.SizeBytes);
+            FileTarget target = state.Target with { Partition = state.IsManaged ? null : group[0].File.Partition };
             IReadOnlyList<DataFile> written = await core.Parts.Engine.WriteAsync(
-                new WriteJob(new TableScan(state.Id, state.Metadata.Columns, group, [], false), state.Target, []), cancellationToken);
-            if (await core.CommitFilesAsync(
-                state, new FileChange("replace", written, group), core.Roots.Edit, cancellationToken) is not null)
+                new WriteJob(new TableScan(state.Id, state.Metadata.Columns, group, [], false), target, []), cancellationToken);
+            if (await core.CommitFilesAsync(state, new FileChange("replace", written, group), Begin, cancellationToken) is not null)
             {
                 replaced += group.Count;
                 core.Events.OnNoted($"Compacted {group.Count} files of the table {state.Name} into {written.Count}.");
@@ -74,18 +85,16 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
     private async Task KeepAsync(TableState state, IReadOnlySet<string> backupTags, CancellationToken cancellationToken)
     {
         await core.Roots.EditAsync(state.Id, newest => Expire(newest, backupTags), cancellationToken);
-        if (!state.IsManaged)
-        {
-            return;
-        }
-
         state = await RetainAsync(state, cancellationToken) ?? state;
-        if (await _orphans.RunIfDueAsync(state.Id, cancellationToken) is > 0 and var deleted)
+        if (state.CollectsGarbage && await _orphans.RunIfDueAsync(state, cancellationToken) is > 0 and var deleted)
         {
             core.Events.OnNoted($"Deleted {deleted} files that the table {state.Name} no longer needs.");
         }
 
-        await CompactAsync(state, cancellationToken);
+        if (CompactionPlan.FindObstacle(state) is null)
+        {
+            await CompactAsync(state, cancellationToken);
+        }
     }
 
     /// <summary>Drops the days that lie wholly before the time of retention.</summary>
@@ -108,20 +117,16 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
         return retained;
     }
 
-    /// <summary>Removes the tags of backups that are gone. Snapshots of other engines' tables are theirs to expire.</summary>
+    /// <summary>Removes the tags of backups that are gone, and the branches, tags and snapshots that are too old.</summary>
     private MetadataEdit? Expire(TableState state, IReadOnlySet<string> backupTags)
     {
         DateTimeOffset now = core.Time.GetUtcNow();
         string[] stale =
         [
             .. state.Metadata.Refs.Keys.Where(tag => BackupName.IsSettledTag(tag, now) && !backupTags.Contains(tag)),
-            .. state.IsManaged ? ExpiryPlan.ChooseRefs(state.Metadata, now) : [],
+            .. state.CollectsGarbage ? ExpiryPlan.ChooseRefs(state, now) : [],
         ];
-        HashSet<long> expired = !state.IsManaged ? []
-            : ExpiryPlan.Choose(
-                state.Metadata.Snapshots,
-                state.Metadata.Refs.Keys.Except(stale).SelectMany(name => ExpiryPlan.FindKept(state.Metadata, name, now)),
-                now);
+        HashSet<long> expired = state.CollectsGarbage ? ExpiryPlan.Choose(state, state.Metadata.Refs.Keys.Except(stale), now) : [];
         if (stale.Length + expired.Count == 0)
         {
             return null;

@@ -43,7 +43,7 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
     private static long SizeOf(Relation relation) => ItemBytes + (relation.ViewSql?.Length ?? 0)
         + relation.Columns.Sum(column => (long)ItemBytes + column.Name.Length + column.Type.Length);
 
-    private static RelationColumn Describe(Column column)
+    public static RelationColumn Describe(Column column)
     {
         try
         {
@@ -89,14 +89,20 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
 
     private async Task<Relation?> FindViewAsync(TableName name, CancellationToken cancellationToken)
     {
-        if (await core.Names.FindViewAsync(name, cancellationToken) is not { } view)
+        if (await core.Names.FindViewAsync(name, cancellationToken) is not { } view || !await MaySeeAsync(view, cancellationToken))
         {
             return null;
         }
 
+        return new Relation(name, [.. view.Columns.Select(column => new RelationColumn(column.Name, column.Type, false))], view.Sql);
+    }
+
+    /// <summary>Whether the caller may read everything that a view uses.</summary>
+    public async Task<bool> MaySeeAsync(ViewMetadata view, CancellationToken cancellationToken)
+    {
         if (!await access.MayRepeatAsync(view.Objects, cancellationToken))
         {
-            return null;
+            return false;
         }
 
         HashSet<TableName> seen = [.. view.Reads];
@@ -104,7 +110,7 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
         {
             if (!access.May(TableAction.Read, source))
             {
-                return null;
+                return false;
             }
 
             foreach (TableName below in (await core.Names.FindViewAsync(source, cancellationToken))?.Reads.Where(seen.Add) ?? [])
@@ -113,6 +119,6 @@ internal sealed class CatalogReader(TableCore core, TableAccess access)
             }
         }
 
-        return new Relation(name, [.. view.Columns.Select(column => new RelationColumn(column.Name, column.Type, false))], view.Sql);
+        return true;
     }
 }

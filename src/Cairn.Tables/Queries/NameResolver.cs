@@ -158,12 +158,12 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
         }
 
         ViewMetadata view = await core.Names.FindViewAsync(name, cancellationToken) ?? throw TableNames.NotFound(name);
-        if (reference is not { Snapshot: null, Time: null })
+        if (reference is not { Snapshot: null, Time: null, Ref: null })
         {
             throw TableException.Invalid($"AT applies only to tables, and {name} is a view. Put the AT clause into the view's query.");
         }
 
-        Statement body = await planner.InspectAsync(view.Sql, cancellationToken);
+        Statement body = await planner.InspectAsync(view.RequireSql(name), cancellationToken);
         _path.Add(name);
         await VisitAsync(body, cancellationToken);
         _path.Remove(name);

@@ -45,7 +45,10 @@ internal sealed class QueryPlanner(TableCore core)
             TableMetadata metadata = view.State.Metadata;
             Snapshot? past = FindPast(table, metadata);
             List<LogObject> log = past is null ? await core.Log.LoadAsync(view.Unfolded, cancellationToken) : [];
-            IReadOnlyList<Column> columns = past?.SchemaId is { } schema && metadata.Schemas.TryGetValue(schema, out var former)
+
+            // A branch has the table's current schema. A tag has the schema of its snapshot.
+            int? pastSchema = table.Ref is not null && metadata.Branches.Contains(table.Ref) ? null : past?.SchemaId;
+            IReadOnlyList<Column> columns = pastSchema is { } schema && metadata.Schemas.TryGetValue(schema, out var former)
                 ? former
                 : SchemaPlan.Extend(metadata, [.. log.OrderBy(item => item.Written)]);
             SnapshotFiles files = await core.Snapshots.ReadAsync(metadata, past ?? metadata.Current, cancellationToken);
@@ -58,9 +61,21 @@ internal sealed class QueryPlanner(TableCore core)
             };
         }), parameters) { Objects = query.Objects });
 
-    private static Snapshot? FindPast(TableReference table, TableMetadata metadata) => table is { Snapshot: null, Time: null }
-        ? null
-        : (table.Snapshot is { } id ? metadata.FindSnapshot(id) : metadata.FindSnapshot(table.Time!.Value))
+    private static Snapshot? FindPast(TableReference table, TableMetadata metadata)
+    {
+        if (table.Ref is { } name && name != TableMetadata.MainBranch)
+        {
+            return (metadata.Refs.TryGetValue(name, out long head) ? metadata.FindSnapshot(head) : null)
+                ?? throw TableException.Invalid($"The table {table.Name} has no branch or tag '{name}'. These names are case-sensitive.");
+        }
+
+        if (table is { Snapshot: null, Time: null })
+        {
+            return null;
+        }
+
+        return (table.Snapshot is { } id ? metadata.FindSnapshot(id) : metadata.FindSnapshot(table.Time!.Value))
             ?? throw TableException.Invalid(
                 $"The table {table.Name} has no such snapshot. List its snapshots with GET /api/v1/tables/{table.Name}.");
+    }
 }

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace Cairn.Tables.Schemas;
 
 /// <param name="Id">Iceberg's field id, by which files name the column.</param>
@@ -8,6 +10,8 @@ public sealed record Column(int Id, string Name, string Type, bool IsRequired = 
 {
     /// <summary>The name mapping of its table; null if there is none. It takes no part in comparisons.</summary>
     public NameMapping? Mapping { get; init; }
+
+    public JsonNode? TypeAsJson() => Type.StartsWith('{') ? JsonNode.Parse(Type) : Type;
 
     public bool Equals(Column? other) =>
         other is not null && (Id, Name, Type, IsRequired) == (other.Id, other.Name, other.Type, other.IsRequired);

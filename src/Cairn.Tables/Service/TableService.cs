@@ -48,10 +48,10 @@ public sealed class TableService : IAsyncDisposable
         Writes = new TableWrites(_core, _watch, ids);
         Loads = new TableLoads(_core, _folder, ids);
         Changes = new TableChanges(_core, planner, _folder, ids);
-        Queries = new TableQueries(_core, planner, new CommandRunner(_core, planner, Changes, Definitions));
+        Queries = new TableQueries(_core, planner, new CommandRunner(_core, planner, Changes, Definitions, new(_core, _folder)));
         Backups = new TableBackups(_core, _folder);
         Restores = new TableRestores(_core, _folder, Backups);
-        Iceberg = new IcebergCatalog(_core, _folder);
+        Iceberg = new IcebergCatalog(_core, _folder, planner);
         _maintenance = new TableMaintenance(_core, _nodes, Backups);
         _background = new BackgroundWork(parts.Work, failure => Events.OnFailed("Background work", failure));
     }
@@ -108,8 +108,7 @@ public sealed class TableService : IAsyncDisposable
     /// <summary>Immediately compacts the files that maintenance would compact next.</summary>
     /// <returns>The number of files that were replaced.</returns>
     public Task<int> CompactAsync(string table, CancellationToken cancellationToken) => TableCore.PlanAsync(async () =>
-        await _maintenance.CompactAsync(
-            (await _core.Names.ReadAsync(TableName.Parse(table), cancellationToken)).RequireManaged(), cancellationToken));
+        await _maintenance.CompactAsync(await _core.Names.ReadAsync(TableName.Parse(table), cancellationToken), cancellationToken));
 
     /// <summary>Stops the background jobs. Rows that are still in the log stay there, and any node can flush them.</summary>
     public async ValueTask DisposeAsync()

@@ -9,7 +9,8 @@ using Cairn.Tables.Syntax;
 namespace Cairn.Tables.Statements;
 
 /// <summary>Authorizes and runs the statements that change rows or definitions. Each takes effect with one write to the store.</summary>
-internal sealed class CommandRunner(TableCore core, QueryPlanner planner, TableChanges changes, TableDefinitions definitions)
+internal sealed class CommandRunner(
+    TableCore core, QueryPlanner planner, TableChanges changes, TableDefinitions definitions, HistoryCommands history)
 {
     /// <returns>The number of rows that were written or deleted, if the statement changes rows.</returns>
     public Task<long?> RunAsync(Command command, QueryRequest request, CancellationToken cancellationToken) =>
@@ -74,6 +75,7 @@ internal sealed class CommandRunner(TableCore core, QueryPlanner planner, TableC
             Command.CreateTable { Query: null } create => [(TableAction.Create, create.Name)],
             Command.CreateTable create => [(TableAction.Create, create.Name), (TableAction.Write, create.Name)],
             Command.AlterColumns alter => [(TableAction.Alter, alter.Name)],
+            Command.AlterHistory alter => [(TableAction.Alter, alter.Name)],
             Command.AlterSettings alter => [(TableAction.Alter, alter.Name)],
 
             // Without Read, a caller could move a table to a name that it may read.
@@ -103,6 +105,7 @@ internal sealed class CommandRunner(TableCore core, QueryPlanner planner, TableC
     private Task DefineAsync(Command command, TableAccess access, CancellationToken cancellationToken) => command switch
     {
         Command.AlterColumns alter => definitions.AlterAsync(alter.Name.ToString(), alter.Changes, cancellationToken),
+        Command.AlterHistory alter => history.RunAsync(alter, cancellationToken),
         Command.AlterSettings alter => ConfigureAsync(alter, cancellationToken),
         Command.RenameTable rename => RenameAsync(rename, cancellationToken),
         Command.DropTable drop => DropAsync(drop, cancellationToken),

@@ -24,7 +24,8 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
             throw TableException.Invalid(obstacle);
         }
 
-        if (!await core.Names.PutViewAsync(name, view, create.Replaces, cancellationToken) && !create.IfNotExists)
+        byte[] metadata = view.Encode(core.Names.BeginView());
+        if (!await core.Names.PutViewAsync(name, metadata, create.Replaces, cancellationToken) && !create.IfNotExists)
         {
             throw TableNames.Taken(name);
         }
@@ -45,7 +46,7 @@ internal sealed class ViewCreation(TableCore core, QueryPlanner planner)
         };
     }
 
-    private async Task<ViewMetadata> DefineAsync(TableName name, QueryRequest query, CancellationToken cancellationToken)
+    public async Task<ViewMetadata> DefineAsync(TableName name, QueryRequest query, CancellationToken cancellationToken)
     {
         Statement statement = await planner.InspectAsync(query.Sql, cancellationToken);
         QueryShape shape = await planner.DescribeAsync(query, cancellationToken);

@@ -13,9 +13,16 @@ public static class StoreKeys
     public const string Nodes = "_cairn/nodes/";
     public const string Tables = "tables/";
 
+    /// <summary>Holds the files of registered tables. Cairn reads these files, and never changes or deletes them.</summary>
+    public const string External = "external/";
+
     public static string FolderOf(string tableId) => $"{Tables}{tableId}/";
 
     public static string LogOf(string tableId) => $"{Log}{tableId}/";
+
+    public static bool IsExternal(string key) => key.StartsWith(External, StringComparison.Ordinal);
+
+    public static bool IsBelow(string key, string location) => key.StartsWith(KeyOf(location) + "/", StringComparison.Ordinal);
 
     /// <summary>The key of an address such as s3://bucket/key.</summary>
     public static string KeyOf(string path)

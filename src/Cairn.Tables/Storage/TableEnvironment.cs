@@ -35,6 +35,15 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
         await Memory.LargeRequests.TryReserveAsync(bytes, MemoryWait, cancellationToken) ?? throw new TableException(
             TableError.Unavailable, "The node has too little free memory for this request. Nothing was changed; try again in a moment.");
 
+    /// <exception cref="TableException">Invalid: a node does not know the feature yet.</exception>
+    internal async Task RequireFullCatalogAsync(string feature, CancellationToken cancellationToken)
+    {
+        if (await AllowFullCatalogAsync(feature, cancellationToken) is { } obstacle)
+        {
+            throw TableException.Invalid(obstacle);
+        }
+    }
+
     /// <summary>The size of a job whose rows pass through both the heap and a worker.</summary>
     /// <param name="full">Its bytes or cells when memory is plentiful.</param>
     internal long ScaleJob(long full) => Math.Min(Memory.ScaleCache(full), (long)(full * ((double)WriterBytes / TableLimits.WriterBytes)));

@@ -40,6 +40,16 @@ internal abstract record Command
 
     public sealed record AlterSettings(TableName Name, Func<TableSettings, TableSettings> Apply) : Command;
 
+    /// <summary>An ALTER TABLE that also works on the tables of other engines.</summary>
+    public abstract record AlterHistory(TableName Name) : Command;
+
+    /// <summary>Kind is "branch" or "tag". Snapshot is null for the current one.</summary>
+    public sealed record CreateRef(TableName Name, string Kind, string Ref, long? Snapshot) : AlterHistory(Name);
+
+    public sealed record DropRef(TableName Name, string Kind, string Ref) : AlterHistory(Name);
+
+    public sealed record SetMaintenance(TableName Name, bool IsEnabled) : AlterHistory(Name);
+
     public sealed record RenameTable(TableName Name, TableName NewName) : Command;
 
     public sealed record DropTable(TableName Name, bool IfExists) : Command;

@@ -40,7 +40,8 @@ internal static class DefinitionParser
     public static Command ReadAlter(SqlReader reader)
     {
         reader.Usage = "ALTER TABLE table {ADD COLUMN name type | DROP COLUMN name | RENAME COLUMN name TO name | "
-            + "ALTER COLUMN name {TYPE type | DROP NOT NULL} | RENAME TO name | SET SCHEMA name | SET (option = value, ...)}";
+            + "ALTER COLUMN name {TYPE type | DROP NOT NULL} | RENAME TO name | SET SCHEMA name | SET (option = value, ...) | "
+            + "CREATE {BRANCH | TAG} name [AS OF VERSION id] | DROP {BRANCH | TAG} name | {ENABLE | DISABLE} MAINTENANCE}";
         reader.Expect("table");
         TableName name = reader.IsAt("if exists") ? throw reader.Unexpected() : reader.ReadTableName();
         if (reader.TryRead("rename to"))
@@ -51,6 +52,11 @@ internal static class DefinitionParser
         if (reader.TryRead("set schema"))
         {
             return new Command.RenameTable(name, TableName.Of(reader.ReadName(), name.Table));
+        }
+
+        if (HistoryParser.TryRead(reader, name) is { } history)
+        {
+            return history;
         }
 
         return reader.TryRead("set")

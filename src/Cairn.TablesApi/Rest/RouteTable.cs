@@ -100,6 +100,8 @@ internal static class RouteTable
         CatalogRoutes.Forward("POST", "namespaces/{namespace}/tables/{table}/metrics", Operation.ReadCatalog),
         CatalogRoutes.Forward("POST", "namespaces/{namespace}/tables/{table}", Operation.CommitToCatalog),
         CatalogRoutes.Forward("POST", "namespaces/{namespace}/tables", Operation.CreateTable),
+        CatalogRoutes.Forward("POST", "namespaces/{namespace}/views", Operation.CreateTable),
+        CatalogRoutes.Forward("POST", "namespaces/{namespace}/views/{view}", Operation.AlterTable),
         CatalogRoutes.Forward("POST", "{path}", Operation.ChangeCatalog),
         CatalogRoutes.Forward("DELETE", "{path}", Operation.ChangeCatalog),
     ];

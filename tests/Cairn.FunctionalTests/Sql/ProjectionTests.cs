@@ -93,7 +93,7 @@ public sealed class ProjectionTests(SqlTables tables) : IClassFixture<SqlTables>
         Assert.Contains("amount is a decimal of more than 38 digits", refusal.Message);
     }
 
-    private static byte[] Write(string select, string options)
+    internal static byte[] Write(string select, string options)
     {
         string path = Path.GetTempFileName();
         using (DuckDBConnection connection = new("DataSource=:memory:"))

@@ -53,6 +53,9 @@ public sealed class SqlTables : IAsyncDisposable, IEntropy, IWorkScheduler
 
     internal MemoryBucket Bucket { get; }
 
+    internal OtherEngine Other => new(
+        new(Bucket, new() { NodeId = "other" }, TimeProvider.System, this, this), request => Service.Iceberg.AnswerAsync(request, default));
+
     /// <summary>The bucket that s3:// addresses refer to.</summary>
     internal MemoryObjects Objects { get; } = new();
 

@@ -25,12 +25,16 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
     private readonly MemoryBucket _bucket = new(TimeProvider.System);
     private readonly TableService _service;
     private JsonNode? _last;
+    private string? _obstacle;
 
     public IcebergCatalogTests()
     {
         SystemEntropy entropy = new();
         _service = new(
-            new(_bucket, new ModelEngine(_bucket, entropy), new() { NodeId = "n" }, TimeProvider.System, entropy, new PoolWork()));
+            new(_bucket, new ModelEngine(_bucket, entropy), new() { NodeId = "n" }, TimeProvider.System, entropy, new PoolWork())
+            {
+                AllowFullCatalogAsync = (_, _) => new(_obstacle),
+            });
     }
 
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
@@ -45,7 +49,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
         await ExpectAsync("404 NoSuchNamespaceException", "POST", "namespaces/a/tables", Create);
         await ExpectAsync("200", "POST", "namespaces", "{'namespace':['a'],'properties':{'x':'1','y':'2'}}");
         await ExpectAsync("409 AlreadyExistsException", "POST", "namespaces", "{'namespace':['a']}");
-        await ExpectAsync(Refused, "POST", "namespaces", "{'namespace':['a','b']}");
+        await ExpectAsync(Refused, "POST", "namespaces", "{'namespace':['a','b/c']}");
         Assert.Equal("{'namespaces':[['a'],['default']]}", await ExpectAsync("200", "GET", "namespaces"));
         Assert.Equal("{'namespaces':[]}", await ExpectAsync("200", "GET", "namespaces?parent=a"));
         Assert.Equal(
@@ -80,7 +84,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
         Assert.Equal(location, Location);
         await ExpectAsync("204", "DELETE", Tables + "/u");
         await ExpectAsync("404 NoSuchTableException", "HEAD", Tables + "/u");
-        await ExpectAsync("501 UnsupportedOperationException", "POST", "namespaces/default/views", "{}");
+        await ExpectAsync("501 UnsupportedOperationException", "POST", "transactions/commit", "{}");
     }
 
     [Theory]
@@ -127,7 +131,7 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
 
         TableMetadata before = new(Encoding.UTF8.GetBytes(_last!["metadata"]!.ToJsonString()));
         TableMetadata after = new MetadataEdit(before, DateTimeOffset.UtcNow).SetRef("main", 3).Preview();
-        Assert.Equal([3, 2], ExpiryPlan.FindKept(after, "main", DateTimeOffset.UtcNow).Distinct());
+        Assert.Equal([3, 2], ExpiryPlan.FindKept(after, "main", after.Retentions["main"], DateTimeOffset.UtcNow).Distinct());
     }
 
     [Fact]
@@ -223,6 +227,9 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
     [Theory]
     [InlineData("namespaces", "{'namespace':['a'],'properties':{'x':'1'}}")]
     [InlineData("namespaces/default/properties", "{'updates':{'z':'3'},'removals':['x']}")]
+    [InlineData("namespaces/default/register", "{'name':'u','metadata-location':'s3://tables/external/a/b/metadata/c','overwrite':false}")]
+    [InlineData("namespaces/default/views", "{'name':'v','schema':" + Schema + ",'location':'x','properties':{'x':'1'},'view-version':{"
+        + "'timestamp-ms':1,'summary':{},'default-namespace':['a'],'representations':[{'type':'sql','sql':'x','dialect':'spark'}]}}")]
     [InlineData("tables/rename", "{'source':{'namespace':['default'],'name':'t'},'destination':{'namespace':['default'],'name':'u'}}")]
     [InlineData(Tables, "{'name':'u','schema':" + Schema + ",'properties':{'x':'1'},'stage-create':false,'write-order':{'fields':[]},"
         + "'partition-spec':{'fields':[{'source-id':1,'name':'n','transform':'identity'}]}}")]
@@ -256,6 +263,41 @@ public sealed class IcebergCatalogTests : IAsyncDisposable
                 await Record.ExceptionAsync(() => copy._service.Definitions.ListAsync(null, TableAccess.Full, Cancellation));
             Assert.True(failure is null, $"{variant}: {failure}");
         }
+    }
+
+    [Fact]
+    public async Task A_registered_file_with_any_value_replaced_is_refused_or_readable()
+    {
+        const string External = "s3://tables/external/default/t";
+        const string File = External + "/metadata/1.metadata.json";
+        string snapshot = JsonNode.Parse($"[{await WriteSnapshotAsync(External, 1)}]".Replace('\'', '"'))![0]!["snapshot"]!.ToJsonString();
+        string metadata = $"{{'format-version':2,'location':'{External}','schemas':[{Schema[..^1]},'schema-id':0}}],'current-schema-id':0,"
+            + "'partition-specs':[{'spec-id':0,'fields':[{'source-id':1,'name':'n','transform':'identity'}]}],'properties':{'x':'1'},"
+            + "'refs':{'a':{'type':'tag','snapshot-id':1}},'snapshot-log':[{'timestamp-ms':1,'snapshot-id':1}],"
+            + $"'current-snapshot-id':1,'snapshots':[{snapshot}]}}";
+        HashSet<int> statuses = [];
+        foreach (string variant in Variants(JsonNode.Parse(metadata.Replace('\'', '"'))))
+        {
+            byte[] content = Encoding.UTF8.GetBytes(variant.Replace('\'', '"'));
+            await _bucket.PutAsync(StoreKeys.KeyOf(File), content, PutCondition.None, Cancellation);
+            statuses.Add((await SendAsync("POST", "namespaces/default/register", $"{{'name':'t','metadata-location':'{File}'}}")).Status);
+            await _service.Definitions.ListAsync(null, TableAccess.Full, Cancellation);
+            await SendAsync("DELETE", T, "");
+        }
+
+        Assert.Equal([200, 400], statuses.Order());
+    }
+
+    [Theory]
+    [InlineData("namespaces", "{'namespace':['a','b']}")]
+    [InlineData(Tables, "{'name':'t','schema':" + Schema + ",'properties':{'format-version':'1'}}")]
+    [InlineData("namespaces/default/views", "{'name':'v','schema':" + Schema
+        + ",'view-version':{'default-namespace':[],'representations':[{'type':'sql','sql':'x','dialect':'spark'}]}}")]
+    public async Task Nothing_that_an_older_node_would_misread_is_stored(string path, string body)
+    {
+        _obstacle = "Upgrade all nodes.";
+        Assert.Contains(_obstacle, await ExpectAsync(Refused, "POST", path, body));
+        Assert.Empty(_bucket.Keys(""));
     }
 
     /// <summary>The document with one of its values replaced, for each value and each kind of replacement.</summary>

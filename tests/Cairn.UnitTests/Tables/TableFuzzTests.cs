@@ -23,6 +23,7 @@ public sealed class TableFuzzTests
     private static readonly string[] JsonWords =
         "\" \\ \\ud800 \\u0000 \n { } [ ] , : - . e99 e-400 99999999999999999999 null \u00e9".Split(' ');
 
+    private static readonly TableMetadata AnyTable = new(StoredSample.Read(".metadata.json"));
     private static readonly Manifest AnyManifest = ManifestListCodec.Decode(StoredSample.Read("/snap-"))[0];
 
     [Theory]
@@ -158,7 +159,7 @@ public sealed class TableFuzzTests
     private static Func<Exception, bool> Is(TableError error) => failure => (failure as TableException)?.Error == error;
 
     private static object DecodeAvro(string kind, byte[] content) =>
-        kind == "/snap-" ? ManifestListCodec.Decode(content) : ManifestCodec.Decode(content, AnyManifest, true, []);
+        kind == "/snap-" ? ManifestListCodec.Decode(content) : ManifestCodec.Decode(content, AnyManifest, AnyTable);
 
     private static (string Schema, int Count, byte[] Records) OpenAvro(string kind)
     {

@@ -13,12 +13,13 @@ from pathlib import Path
 
 import pyarrow as pa
 from explore import Outcome, explore, read_seeds
+from iceberg_catalog import CHECKS, Peers
 from iceberg_values import NAMES, choose_fields, choose_type, choose_value, normalize
-from pyiceberg.catalog import Catalog, load_catalog
+from pyiceberg.catalog import load_catalog
 from pyiceberg.schema import Schema
 from pyiceberg.table import Table
 from pyiceberg.types import IcebergType, IntegerType, ListType, LongType, MapType, NestedField, StructType
-from servers import REGION, ROOT_PASSWORD, ROOT_USER, Document, Workspace, fetch, find_port
+from servers import REGION, ROOT_PASSWORD, ROOT_USER, Workspace, fetch, find_port
 from trino import Trino, start_trino
 
 # Numbers the rows, and never changes.
@@ -69,11 +70,9 @@ def sort_rows(rows: Sequence[object], schema: Schema) -> list[object]:
     return sorted((normalize(row, schema.as_struct()) for row in rows), key=lambda row: str(row).partition(")")[0])
 
 
-class Engines:
-    def __init__(self, catalog: Catalog, trino: Trino, tables_url: str, api_key: str) -> None:
-        self.catalog, self.trino, self.tables_url, self.api_key = catalog, trino, tables_url, api_key
-        self.tables = 0
-        self.rows = 0
+class Engines(Peers):
+    tables = 0
+    rows = 0
 
     def run(self, histories: list[list[Step]]) -> list[Outcome]:
         return [self.run_one(history) for history in histories]
@@ -87,6 +86,8 @@ class Engines:
         for step in history:
             self.apply(table, step)
         outcome = self.compare(table.refresh(), name)
+        if outcome == Outcome():
+            outcome = self.compare_compacted(table, name)
         self.catalog.drop_table(f"default.{name}")
         return outcome
 
@@ -111,6 +112,12 @@ class Engines:
         elif step.kind != "create":
             change_schema(table, step.kind, chance)
         table.refresh()
+
+    def compare_compacted(self, table: Table, name: str) -> Outcome:
+        select = f"FROM {name} ORDER BY {ROW}"
+        before = self.query(select)
+        self.compact(name)
+        return self.compare(table.refresh(), name) if self.query(select) == before else Outcome("Compaction changed the rows.")
 
     def compare(self, table: Table, name: str) -> Outcome:
         """Where the two engines differ from each other, Cairn has to agree with one of them."""
@@ -138,12 +145,9 @@ def check_creation(trino: Trino) -> None:
 def check_changes_beside_flushes(engines: Engines) -> None:
     """Trino deletes and updates rows of a table to which Cairn commits new rows all the time."""
 
-    def post(path: str, document: Document) -> bytes:
-        return fetch(f"{engines.tables_url}/v1/{path}", json.dumps(document).encode(), {"X-API-Key": engines.api_key})
-
     def write(number: int) -> None:
-        post("data", {"table": "busy", "payload": {"n": number}})
-        post("tables/busy/fold", {})
+        engines.post("data", {"table": "busy", "payload": {"n": number}})
+        engines.post("tables/busy/fold", {})
 
     def keep_writing() -> None:
         while not done.wait(1):
@@ -160,8 +164,7 @@ def check_changes_beside_flushes(engines: Engines) -> None:
         finally:
             done.set()
         writer.result()
-    lines = post("query", {"sql": "SELECT n FROM busy WHERE n <> 0 ORDER BY n", "format": "jsonl"}).splitlines()
-    assert [json.loads(line)["n"] for line in lines] == [-3, 4], lines
+    assert engines.query("SELECT n FROM busy WHERE n <> 0 ORDER BY n") == [{"n": -3}, {"n": 4}]
 
 
 def main() -> None:
@@ -176,6 +179,8 @@ def main() -> None:
             check_creation(trino)
             engines = Engines(catalog, trino, tables_url, api_key)
             check_changes_beside_flushes(engines)
+            for check in CHECKS:
+                check(engines)
             explore(seeds, generate, engines.run, batch_size=10)
 
 

@@ -36,7 +36,7 @@ internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEng
             job.Target, (await ReadAsync(job.Rows with { Files = job.Replaced, Log = [] })).Where(row => ids.Contains(IdOf(row.Values))));
         foreach (var day in rows.GroupBy(row => TimeText.ToDay(TimeText.FromMicroseconds((long)row["timestamp"]!)!.Value)))
         {
-            files.Add(await PutAsync(job.Target, [.. day]) with { Day = day.Key });
+            files.Add(await PutAsync(job.Target, [.. day]) with { Day = day.Key, Partition = job.Target.Partition });
         }
 
         return files;

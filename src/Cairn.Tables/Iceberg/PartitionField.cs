@@ -1,0 +1,3 @@
+namespace Cairn.Tables.Iceberg;
+
+internal sealed record PartitionField(int Id, int SourceId, string Name, string Transform);
