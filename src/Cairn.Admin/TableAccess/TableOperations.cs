@@ -2,6 +2,7 @@ using Cairn.Admin.Calls;
 using Cairn.Client.Admin;
 using Cairn.Http.Errors;
 using Cairn.Http.Tables;
+using Cairn.S3.Listings;
 using Cairn.S3.Requests;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Actions;
@@ -63,6 +64,7 @@ public static class TableOperations
     {
         MayUseObjects = () => UserBuckets.MayUseAny(call),
         OpenBucketAsync = bucket => UserBuckets.OpenAsync(call, bucket),
+        FindInventoryAsync = (bucket, prefix, token) => InventoryPermissions.FindAsync(call, bucket, prefix, token),
     };
 
     /// <summary>Leaves the decision that the audit log records unchanged, because a listing also asks about hidden tables.</summary>

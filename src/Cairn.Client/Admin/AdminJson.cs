@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Cairn.Client.S3;
 
 namespace Cairn.Client.Admin;
 
@@ -8,6 +9,7 @@ namespace Cairn.Client.Admin;
     JsonSerializerDefaults.Web, WriteIndented = true, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(AdminError))]
 [JsonSerializable(typeof(BackupReport))]
+[JsonSerializable(typeof(S3MetadataStatus))]
 [JsonSerializable(typeof(BucketsReport))]
 [JsonSerializable(typeof(CapacityReport))]
 [JsonSerializable(typeof(ChangeReport))]

@@ -233,6 +233,12 @@ public sealed record S3Error(string Code, int Status, string Message)
         400,
         "The email address you provided does not match any account on record. Specify accounts by their canonical ID.");
 
+    public static readonly S3Error MetadataConfigurationNotFound = new(
+        "MetadataConfigurationNotFound", 404, "The bucket has no metadata configuration.");
+
+    public static readonly S3Error MetadataConfigurationAlreadyExists = new(
+        "MetadataConfigurationAlreadyExists", 409, "The bucket already has a metadata configuration. Update or delete it.");
+
     public static readonly S3Error NoSuchTagSet = new("NoSuchTagSet", 404, "The TagSet does not exist");
 
     // Objects and uploads.

@@ -1,3 +1,5 @@
+using Cairn.Primitives.Inventory;
+
 namespace Cairn.Http.Tables;
 
 /// <summary>An authenticated user of the store, for the duration of one request to the tables.</summary>
@@ -12,6 +14,9 @@ public sealed record TableUser(string Name, Func<TablePermission, string, bool> 
 
     /// <summary>Loads the user's S3 permissions on the bucket with this name.</summary>
     public required Func<string, Task<UserBucket>> OpenBucketAsync { get; init; }
+
+    /// <summary>Finds what the user may see of the inventory and the journal, given a bucket and a prefix.</summary>
+    public required Func<string, string, CancellationToken, Task<InventoryAccess>> FindInventoryAsync { get; init; }
 
     /// <summary>The signed SHA-256 of the body, which the reader of the body must verify. It is null if the body is not signed.</summary>
     public byte[]? BodyHash { get; init; }

@@ -20,8 +20,23 @@ internal static class DocumentShapes
     private const string OtherTargets =
         "Events can be sent only to targets that are configured on this store. Specify the target's ARN in a QueueConfiguration.";
 
+    private static readonly DocumentShape TableEncryption = Refused(
+        "EncryptionConfiguration", "Metadata tables use the default encryption of the tables bucket. Configure the encryption there.");
+
+    private static readonly DocumentShape JournalTable =
+        Of("JournalTableConfiguration", Of("RecordExpiration", Text("Expiration"), Text("Days")), TableEncryption);
+
+    private static readonly DocumentShape InventoryTable = Of("InventoryTableConfiguration", Text("ConfigurationState"), TableEncryption);
+
     public static readonly FrozenDictionary<string, DocumentShape> ByRoot = new[]
     {
+        JournalTable,
+        InventoryTable,
+        Of(
+            "MetadataConfiguration",
+            JournalTable,
+            InventoryTable,
+            Refused("AnnotationTableConfiguration", "Annotation tables are not implemented.")),
         Of(
             "AccessControlPolicy",
             Of("Owner", Text("ID"), Text("DisplayName")),

@@ -10,6 +10,7 @@ using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Events;
+using Cairn.Objects.Inventory;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Locks;
@@ -76,6 +77,7 @@ public sealed class ObjectStore : IAsyncDisposable
         Usage = new UsageCatalog(engine, Documents, Changes, _catalog);
         QuotaGuard quotas = new(engine, Usage);
         Events = new EventCatalog(engine, Documents, Changes, _catalog, _settings);
+        Inventories = new InventoryCatalog(engine, Changes, _catalog, _requirement);
         _bucketRemoval = new BucketRemoval(
             registers, _catalog, _settings, new BucketGates(engine), new VacancyCheck(engine), uploadRemover);
         _buckets = new BucketWrites(_catalog, _bucketRemoval);
@@ -155,6 +157,9 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>Notifies event targets and listeners of new and deleted objects.</summary>
     public EventCatalog Events { get; }
+
+    /// <summary>The buckets that keep an inventory table and a journal table.</summary>
+    public InventoryCatalog Inventories { get; }
 
     /// <summary>Followers that copy objects to other S3 servers.</summary>
     public TargetFollowers Targets => field ??= new(Changes, _requirement);

@@ -246,19 +246,32 @@ internal static class BucketOperations
             "POST",
             Level,
             "metadataConfiguration",
-            "s3:CreateBucketMetadataTableConfiguration"),
+            "s3:CreateBucketMetadataTableConfiguration")
+        {
+            Missing = "annotation tables, encryption per table, access for other engines",
+            Heeds = KnownInputs.Body,
+            Handler = MetadataConfiguration.CreateAsync,
+        },
         new(
             "GetBucketMetadataConfiguration",
             "GET",
             Level,
             "metadataConfiguration",
-            "s3:GetBucketMetadataTableConfiguration"),
+            "s3:GetBucketMetadataTableConfiguration")
+        {
+            Missing = "ARNs",
+            Handler = MetadataConfiguration.GetAsync,
+        },
         new(
             "DeleteBucketMetadataConfiguration",
             "DELETE",
             Level,
             "metadataConfiguration",
-            "s3:DeleteBucketMetadataTableConfiguration"),
+            "s3:DeleteBucketMetadataTableConfiguration")
+        {
+            Missing = "keeping the tables",
+            Handler = MetadataConfiguration.DeleteAsync,
+        },
         new(
             "CreateBucketMetadataTableConfiguration",
             "POST",
@@ -288,13 +301,22 @@ internal static class BucketOperations
             "PUT",
             Level,
             "metadataInventoryTable",
-            "s3:UpdateBucketMetadataInventoryTableConfiguration"),
+            "s3:UpdateBucketMetadataInventoryTableConfiguration")
+        {
+            Missing = "encryption per table",
+            Heeds = KnownInputs.Body,
+            Handler = MetadataConfiguration.UpdateInventoryAsync,
+        },
         new(
             "UpdateBucketMetadataJournalTableConfiguration",
             "PUT",
             Level,
             "metadataJournalTable",
-            "s3:UpdateBucketMetadataJournalTableConfiguration"),
+            "s3:UpdateBucketMetadataJournalTableConfiguration")
+        {
+            Heeds = KnownInputs.Body,
+            Handler = MetadataConfiguration.UpdateJournalAsync,
+        },
         new("GetBucketNotificationConfiguration", "GET", Level, "notification", "s3:GetBucketNotification")
         {
             Handler = BucketSetting.Notification.GetAsync,

@@ -103,7 +103,7 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
             log = Rows;
         }
 
-        string select = $"({ScanSql.Select(rows, files, log, hasPositions: false)})";
+        string select = rows.SelectWritten($"({ScanSql.Select(rows, files, log, hasPositions: false)})");
         if (target.Partition is not null)
         {
             await WriteFileAsync($"FROM {select}", rows.Columns, null, null, cancellationToken);

@@ -41,6 +41,7 @@ internal static partial class Inspection
             IsExplain = explain > 0,
             Objects = walk.Objects,
             IsSorted = walk.IsSorted,
+            Inventories = walk.Inventories,
         };
     }
 

@@ -29,6 +29,8 @@ internal sealed partial class SyntaxWalk
 
     public List<ObjectReference> Objects { get; } = [];
 
+    public List<InventoryReference> Inventories { get; } = [];
+
     public bool IsRepeatable { get; private set; } = true;
 
     public bool IsSorted { get; private set; }
@@ -101,9 +103,11 @@ internal sealed partial class SyntaxWalk
                 break;
             case "BASE_TABLE" or "TABLE_FUNCTION" when ObjectSyntax.TryReplace(item) is { } objects:
                 Objects.Add(objects);
-                Aliases.Add(TextOf(item, "alias").ToLowerInvariant());
-                _readsAnyColumn |= TextsOf(item, "column_name_alias").Any();
-                HasChangedTree = true;
+                NoteReplaced(item);
+                break;
+            case "TABLE_FUNCTION" when InventoryCall.TryReplace(item) is { } inventory:
+                Inventories.Add(inventory);
+                NoteReplaced(item);
                 break;
             case "BASE_TABLE":
                 AddTable(item, scope, conditions);
@@ -111,10 +115,18 @@ internal sealed partial class SyntaxWalk
             case "TABLE_FUNCTION" when TextOf(item["function"]!, "function_name") is var name
                 && !FunctionRules.TableFunctions.Contains(name, StringComparer.OrdinalIgnoreCase):
                 throw TableException.Invalid($"The table function {name} is not available. Available table functions: "
-                    + $"read_parquet, read_csv, read_json, {string.Join(", ", FunctionRules.TableFunctions)}.");
+                    + "read_parquet, read_csv, read_json, bucket_inventory, bucket_journal, "
+                    + $"{string.Join(", ", FunctionRules.TableFunctions)}.");
             case "SHOW_REF" when item["query"] is null:
                 throw TableException.Invalid("This form of SHOW is not supported. Use SHOW TABLES, or query information_schema.");
         }
+    }
+
+    private void NoteReplaced(JsonObject item)
+    {
+        Aliases.Add(TextOf(item, "alias").ToLowerInvariant());
+        _readsAnyColumn |= TextsOf(item, "column_name_alias").Any();
+        HasChangedTree = true;
     }
 
     private void AddTable(JsonObject item, string[] scope, IReadOnlyList<ColumnCondition> conditions)

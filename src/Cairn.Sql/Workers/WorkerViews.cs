@@ -23,6 +23,7 @@ internal sealed class WorkerViews(WorkerProcess worker)
     private const int MaxHidden = 32;
 
     private readonly HashSet<string> _schemas = [];
+    private readonly List<string> _materialized = [];
     private readonly Dictionary<string, string?> _views = [];
     private readonly OrderedDictionary<string, (string Shape, Dictionary<string, int> Objects)?> _logs = [];
 
@@ -46,7 +47,8 @@ internal sealed class WorkerViews(WorkerProcess worker)
         {
             // DuckDB looks up the unqualified names of a view in the view's own schema first.
             string body = $"{TableName.DefaultNamespace}.{query.View.Replace('.', '/')}";
-            await DefineAsync(body, query.Sql, cancellationToken);
+            string select = query.IsMaterialized ? await MaterializeAsync(query.Sql, cancellationToken) : query.Sql;
+            await DefineAsync(body, select, cancellationToken);
             await DefineAsync(query.View, $"FROM {SqlText.QualifiedName(body)}", cancellationToken);
         }
 
@@ -76,11 +78,20 @@ internal sealed class WorkerViews(WorkerProcess worker)
         _views[view] = select;
     }
 
+    /// <returns>The SELECT that reads the stored rows.</returns>
+    private async Task<string> MaterializeAsync(string select, CancellationToken cancellationToken)
+    {
+        string table = $"{WorkerProgram.OwnSchema}.visible_rows_{_materialized.Count}";
+        _materialized.Add(table);
+        await worker.RunAsync($"CREATE OR REPLACE TABLE {table} AS {select}", cancellationToken);
+        return $"FROM {table}";
+    }
+
     private async Task DropAllExceptAsync(string[] kept, CancellationToken cancellationToken)
     {
         string[] views = [.. _views.Keys.Except(kept)];
         string[] schemas = [.. _schemas.Except(kept.Select(SchemaOf).Append(TableName.DefaultNamespace))];
-        if (views.Length + schemas.Length == 0)
+        if (views.Length + schemas.Length + _materialized.Count == 0)
         {
             return;
         }
@@ -88,9 +99,11 @@ internal sealed class WorkerViews(WorkerProcess worker)
         Described = null;
         Array.ForEach(views, view => _views[view] = null);
         IEnumerable<string> drops = views.Select(view => $"DROP VIEW IF EXISTS {SqlText.QualifiedName(view)}")
+            .Concat(_materialized.Select(table => $"DROP TABLE IF EXISTS {table}"))
             .Concat(schemas.Select(schema => $"DROP SCHEMA IF EXISTS {SqlText.QualifiedName(schema)}"));
         await worker.RunAsync(string.Join("; ", drops), cancellationToken);
         Array.ForEach(views, view => _views.Remove(view));
+        _materialized.Clear();
         _schemas.ExceptWith(schemas);
     }
 

@@ -1,3 +1,4 @@
+using Cairn.Primitives.Inventory;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Catalog;
@@ -21,6 +22,9 @@ public sealed class TableAccess(string principal, Func<TableAction, string, stri
 
     /// <summary>Opens a bucket with the caller's S3 permissions. It is null unless the caller is a user of the store.</summary>
     public Func<string, Task<ICallerBucket>>? Buckets { get; init; }
+
+    /// <summary>Finds what the caller may see of an inventory, given a bucket and a prefix. It is null whenever Buckets is.</summary>
+    public Func<string, string, CancellationToken, Task<InventoryAccess>>? Inventories { get; init; }
 
     public bool May(TableAction action, TableName name) => allows(action, name.Namespace, name.Table);
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
+using Cairn.Tables.Inventory;
 using Cairn.Tables.Log;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
@@ -18,6 +19,7 @@ internal sealed class TableCore
         Roots = new TableRoots(parts);
         Names = new TableNames(parts, Roots);
         Namespaces = new TableNamespaces(parts, Names);
+        Inventories = new InventoryFiles(parts);
         Log = new LogReader(parts.Store, Names, Roots, parts.Memory);
         Snapshots = new SnapshotReader(parts.Store, parts.Memory);
     }
@@ -33,6 +35,8 @@ internal sealed class TableCore
     public TableNames Names { get; }
 
     public TableNamespaces Namespaces { get; }
+
+    public InventoryFiles Inventories { get; }
 
     public LogReader Log { get; }
 

@@ -10,6 +10,9 @@ public sealed record Statement(string Sql, IReadOnlyList<TableReference> Tables,
     /// <summary>The caller wants the plan, and not the rows.</summary>
     public bool IsExplain { get; init; }
 
+    /// <summary>The inventories and journals that the text reads.</summary>
+    public IReadOnlyList<InventoryReference> Inventories { get; init; } = [];
+
     /// <summary>It has an ORDER BY somewhere.</summary>
     public bool IsSorted { get; init; }
 

@@ -18,4 +18,10 @@ public sealed record TableScan(
 
     /// <summary>The statement reads only the column id of this table, regardless of what it reads of other tables.</summary>
     public bool ReadsOnlyIds { get; init; }
+
+    /// <summary>The caller may not see all of its rows, so it must not learn their number or size.</summary>
+    public bool HasHiddenRows { get; init; }
+
+    /// <summary>For a write: turns the SQL for its rows into the SQL for those that are written. Both are in parentheses.</summary>
+    public Func<string, string> SelectWritten { get; init; } = static rows => rows;
 }

@@ -1,6 +1,7 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Inventory;
 using Cairn.Tables.Log;
 using Cairn.Tables.Sources;
 using Cairn.Tables.Storage;
@@ -23,6 +24,7 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
 
     private readonly List<(TableReference Reference, TableView Table)> _tables = [];
     private readonly List<TableReference> _listings = [];
+    private readonly List<InventoryReference> _inventories = [];
     private readonly List<NamedQuery> _views = [];
     private readonly List<ObjectScan> _objects = [];
     private readonly ObjectFinder _finder = new(request.Access);
@@ -45,19 +47,23 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
             reads.AddRange(shown);
         }
 
+        bool dependsOnCaller = _listings.Count + _objects.Count + _inventories.Count > 0;
         Statement resolved = statement with
         {
             Tables = TableReference.Combine(_tables.Select(pair => pair.Reference)),
             Views = _views,
             Columns = _columns?.ToArray(),
-            IsRepeatable = _isRepeatable && _listings.Count == 0 && _objects.Count == 0,
+            IsRepeatable = _isRepeatable && !dependsOnCaller,
+            Inventories = [.. _inventories.Distinct()],
         };
         TableView[] tables = [.. _tables.DistinctBy(pair => pair.Reference.View).Select(pair => pair.Table)];
         return new ResolvedQuery(resolved, tables, [.. reads.Distinct()])
         {
             Objects = _objects,
             BucketReads = _finder.Reads,
-            DependsOnCaller = _listings.Count > 0 || _objects.Count > 0,
+            DependsOnCaller = dependsOnCaller,
+            Inventories = await InventoryPlan.ResolveAsync(
+                core.Inventories, resolved, request.Access, core.Time.GetUtcNow(), cancellationToken),
         };
     }
 
@@ -92,6 +98,12 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
             {
                 await ExpandViewAsync(name, reference, cancellationToken);
             }
+        }
+
+        if (statement.Inventories.Count > 0)
+        {
+            _inventories.AddRange(statement.Inventories);
+            AddColumns(statement.Columns);
         }
 
         foreach (ObjectReference reference in statement.Objects)

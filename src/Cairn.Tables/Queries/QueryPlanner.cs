@@ -38,8 +38,9 @@ internal sealed class QueryPlanner(TableCore core)
         await PlanAsync(await ResolveAsync(query, cancellationToken), query.Parameters, cancellationToken);
 
     public async Task<QueryJob> PlanAsync(
-        ResolvedQuery query, IReadOnlyList<JsonElement> parameters, CancellationToken cancellationToken) =>
-        ExactNumbers.Bind(new(query.Statement, await StoreCalls.MapAsync(query.Statement.Tables.Zip(query.Tables), async pair =>
+        ResolvedQuery query, IReadOnlyList<JsonElement> parameters, CancellationToken cancellationToken)
+    {
+        List<TableScan> scans = await StoreCalls.MapAsync(query.Statement.Tables.Zip(query.Tables), async pair =>
         {
             (TableReference table, TableView view) = pair;
             TableMetadata metadata = view.State.Metadata;
@@ -59,7 +60,9 @@ internal sealed class QueryPlanner(TableCore core)
             {
                 Conditions = conditions,
             };
-        }), parameters) { Objects = query.Objects });
+        });
+        return ExactNumbers.Bind(query.Inventories.AddTo(new QueryJob(query.Statement, scans, parameters) { Objects = query.Objects }));
+    }
 
     private static Snapshot? FindPast(TableReference table, TableMetadata metadata)
     {

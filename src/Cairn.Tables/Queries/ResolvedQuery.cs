@@ -1,5 +1,6 @@
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Inventory;
 using Cairn.Tables.Log;
 using Cairn.Tables.Storage;
 
@@ -15,6 +16,8 @@ internal sealed record ResolvedQuery(Statement Statement, IReadOnlyList<TableVie
 
     public IReadOnlyList<BucketReads> BucketReads { get; init; } = [];
 
-    /// <summary>The query reads information_schema or objects, so its result is never cached.</summary>
+    public InventoryPlan Inventories { get; init; } = new();
+
+    /// <summary>The query reads information_schema, objects or an inventory, so its result is never cached.</summary>
     public bool DependsOnCaller { get; init; }
 }

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Cairn.Primitives.Memory;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Engine;
+using Cairn.Tables.Inventory;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Queries;
@@ -91,7 +92,8 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
         if (piece.Scope is { } scope)
         {
             return scope.Principal == access.Principal && scope.IsReadableBy(access)
-                && await access.MayRepeatAsync(scope.Objects, cancellationToken);
+                && await access.MayRepeatAsync(scope.Objects, cancellationToken)
+                && await InventoryRead.AreValidAsync(scope.Inventories, access, cancellationToken);
         }
 
         // The piece may come from any table, even a dropped one. Only a permission for all tables covers a random name.

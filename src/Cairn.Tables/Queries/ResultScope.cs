@@ -1,4 +1,5 @@
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Inventory;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Queries;
@@ -10,6 +11,9 @@ internal sealed record ResultScope(string Principal, IReadOnlyList<string> Table
 {
     /// <summary>The objects that the result comes from. Such a result is never cached, so only its cursors check them.</summary>
     public IReadOnlyList<BucketReads> Objects { get; init; } = [];
+
+    /// <summary>The same for inventories and journals.</summary>
+    public IReadOnlyList<InventoryRead> Inventories { get; init; } = [];
 
     public bool IsReadableBy(TableAccess access) => Tables.All(name => access.May(TableAction.Read, TableName.Parse(name)));
 }

@@ -7,6 +7,7 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Definitions;
 using Cairn.Tables.Folding;
 using Cairn.Tables.IcebergRest;
+using Cairn.Tables.Inventory;
 using Cairn.Tables.Log;
 using Cairn.Tables.Maintenance;
 using Cairn.Tables.Nodes;
@@ -75,6 +76,11 @@ public sealed class TableService : IAsyncDisposable
     public TableEvents Events => _core.Events;
 
     public LogBacklog Backlog => _watch.Backlog;
+
+    public InventoryFiles Inventories => _core.Inventories;
+
+    /// <summary>Creates a writer for the inventory and the journal of one bucket. Its merges end with this service.</summary>
+    public InventoryWriter CreateInventoryWriter(string id) => new(_core.Parts, _core.Parts.Engine, Inventories, _background, id);
 
     /// <summary>Starts the background jobs. They write nothing until a table exists.</summary>
     public void Start()

@@ -105,6 +105,7 @@ public sealed class TableQueries
 
     private static QueryEstimate Estimate(IReadOnlyList<TableScan> scans, IReadOnlyList<ObjectScan> objects)
     {
+        scans = [.. scans.Where(scan => !scan.HasHiddenRows)];
         DataFile[] files = [.. scans.SelectMany(scan => scan.Files).Select(scan => scan.File)];
         LogHeader[] log = [.. scans.SelectMany(scan => scan.Log).Select(item => item.Header)];
         long[] sizes = [.. objects.SelectMany(scan => scan.Objects).Select(item => item.SizeBytes)];
@@ -151,7 +152,11 @@ public sealed class TableQueries
         QueryJob job = await _planner.PlanAsync(query, request.Parameters, cancellationToken);
         using QueryOutput output = await _core.Parts.Engine.QueryAsync(
             job with { MaxRows = TableLimits.PagedRows, MaxBytes = _pages.MaxBytes }, cancellationToken);
-        ResultScope scope = new(request.Access.Principal, [.. query.Reads.Select(name => name.ToString())]) { Objects = query.BucketReads };
+        ResultScope scope = new(request.Access.Principal, [.. query.Reads.Select(name => name.ToString())])
+        {
+            Objects = query.BucketReads,
+            Inventories = query.Inventories.Reads,
+        };
         ResultPiece page = await _pages.SplitAsync(output, request.Limit, scope, cancellationToken);
         if (query.DependsOnCaller)
         {

@@ -21,6 +21,7 @@ internal sealed record Caller(string Name, Func<TablePermission, string, bool> M
     public TableAccess Access => field ??= new(Name, (action, space, table) => May(PermissionOf(action, table is null), $"{space}/{table}"))
     {
         Buckets = User is null ? null : async bucket => new CallerBucket(await User.OpenBucketAsync(bucket)),
+        Inventories = User?.FindInventoryAsync,
     };
 
     public static Caller Of(TableUser user) => new("user " + user.Name, user.May) { User = user };

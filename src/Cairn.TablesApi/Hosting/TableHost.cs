@@ -3,6 +3,7 @@ using Cairn.Http.Hosting;
 using Cairn.Http.Tables;
 using Cairn.Import.Files;
 using Cairn.Import.Samples;
+using Cairn.Objects.Inventory;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Jobs;
 using Cairn.Primitives.Memory;
@@ -14,6 +15,7 @@ using Cairn.Tables.Storage;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Configuration;
+using Cairn.TablesApi.Inventory;
 using Cairn.TablesApi.Metrics;
 using Cairn.TablesApi.Rest;
 using Cairn.TablesApi.Stores;
@@ -35,6 +37,7 @@ public sealed class TableHost : IAsyncDisposable
 
     private readonly ServiceModel _model;
     private readonly S3Client? _client;
+    private readonly InventoryCatalog? _inventories;
     private readonly SqlEngine _engine;
     private readonly TableCalls _calls;
     private readonly RestEndpoint _rest;
@@ -54,6 +57,7 @@ public sealed class TableHost : IAsyncDisposable
         _model = parts.Model with { Tables = Name(parts) };
         _secret = _model.SecretOf(parts.RootPassword!);
         _client = _model.Store is null ? null : new S3Client(_model.Store);
+        _inventories = _client is null ? parts.Store!.Inventories : null;
         TableMetrics metrics = new();
         Store = new WatchedStore(
             _client is null
@@ -113,6 +117,8 @@ public sealed class TableHost : IAsyncDisposable
     public IEnumerable<string> RestAddresses => Ports.Rest?.Addresses ?? [];
 
     internal TablePorts Ports { get; }
+
+    internal TableService Service => _calls.Service;
 
     internal ITableStore Store { get; }
 
@@ -224,6 +230,7 @@ public sealed class TableHost : IAsyncDisposable
         }
 
         _calls.Service.Start(); // (3)
+        _inventories?.Tables = new InventoryTables(_calls.Service);
         _calls.Health.NoteStarted();
         return true;
     }

@@ -5,11 +5,11 @@ using System.Text.Json.Nodes;
 namespace Cairn.SystemTests.Tables;
 
 /// <summary>The REST API of tables at one node.</summary>
-internal sealed class TableClient(int port) : IDisposable
+internal sealed class TableClient(int port, string key = TableClient.Key) : IDisposable
 {
     public const string Key = "key-of-system-tests";
 
-    private readonly HttpClient _http = new() { DefaultRequestHeaders = { { "X-API-Key", Key } } };
+    private readonly HttpClient _http = new() { DefaultRequestHeaders = { { "X-API-Key", key } } };
 
     public string Address => $"http://127.0.0.1:{port}";
 

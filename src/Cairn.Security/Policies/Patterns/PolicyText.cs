@@ -115,6 +115,29 @@ internal sealed class PolicyText
         ? new([.. parts.Select(part => part with { Text = part.Text?.ToLowerInvariant() })])
         : this;
 
+    /// <summary>Returns the text before the first wildcard, or before the first variable that has no value.</summary>
+    public (string Start, PatternShape Shape) Split(in AccessRequest request)
+    {
+        string start = "";
+        for (int index = 0; index < _parts.Length; index++)
+        {
+            if (_parts[index].IsWildcard)
+            {
+                bool isPrefix = _parts.Skip(index).All(part => part.Kind == PatternPartKind.AnyText);
+                return (start, isPrefix ? PatternShape.Prefix : PatternShape.Irregular);
+            }
+
+            if (GetText(_parts[index], request) is not { } text)
+            {
+                return (start, PatternShape.Prefix);
+            }
+
+            start += text;
+        }
+
+        return (start, PatternShape.Exact);
+    }
+
     private static void AddLiteral(List<PatternPart> parts, string text)
     {
         if (text.Length == 0)

@@ -24,12 +24,14 @@ public sealed class OperationTableTests
     [Fact]
     public void Operations_that_are_built_are_these() => Assert.Equal(
         [
-            "AbortMultipartUpload", "CompleteMultipartUpload", "CopyObject", "CreateBucket", "CreateMultipartUpload",
-            "DeleteBucket", "DeleteBucketCors", "DeleteBucketEncryption", "DeleteBucketLifecycle", "DeleteBucketOwnershipControls",
+            "AbortMultipartUpload", "CompleteMultipartUpload", "CopyObject", "CreateBucket", "CreateBucketMetadataConfiguration",
+            "CreateMultipartUpload",
+            "DeleteBucket", "DeleteBucketCors", "DeleteBucketEncryption", "DeleteBucketLifecycle",
+            "DeleteBucketMetadataConfiguration", "DeleteBucketOwnershipControls",
             "DeleteBucketPolicy", "DeleteBucketReplication", "DeleteBucketTagging", "DeleteBucketWebsite",
             "DeleteObject", "DeleteObjectTagging", "DeleteObjects", "DeletePublicAccessBlock", "GetBucketAcl",
             "GetBucketCors", "GetBucketEncryption", "GetBucketLifecycleConfiguration",
-            "GetBucketLocation", "GetBucketNotificationConfiguration",
+            "GetBucketLocation", "GetBucketMetadataConfiguration", "GetBucketNotificationConfiguration",
             "GetBucketOwnershipControls", "GetBucketPolicy", "GetBucketPolicyStatus", "GetBucketReplication",
             "GetBucketTagging", "GetBucketVersioning", "GetBucketWebsite", "GetObject", "GetObjectAcl", "GetObjectAttributes",
             "GetObjectLegalHold", "GetObjectLockConfiguration", "GetObjectRetention",
@@ -40,7 +42,8 @@ public sealed class OperationTableTests
             "PutBucketReplication", "PutBucketTagging", "PutBucketVersioning", "PutBucketWebsite",
             "PutObject", "PutObjectAcl", "PutObjectLegalHold",
             "PutObjectLockConfiguration", "PutObjectRetention", "PutObjectTagging",
-            "PutPublicAccessBlock", "UploadPart", "UploadPartCopy",
+            "PutPublicAccessBlock", "UpdateBucketMetadataInventoryTableConfiguration", "UpdateBucketMetadataJournalTableConfiguration",
+            "UploadPart", "UploadPartCopy",
         ],
         OperationTable.Rows.Where(row => row.Handler is not null).Select(row => row.Name).Order(StringComparer.Ordinal));
 

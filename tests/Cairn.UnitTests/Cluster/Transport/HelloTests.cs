@@ -81,7 +81,7 @@ public sealed class HelloTests
     [Theory]
     [InlineData(1, 1, true)]
     [InlineData(2, 3, true)]
-    [InlineData(19, 20, false)]
+    [InlineData(20, 21, false)]
     public void Release_that_is_too_new_is_refused_with_a_sentence_that_says_what_to_do(
         byte oldest, byte newest, bool isConnected)
     {
@@ -106,7 +106,7 @@ public sealed class HelloTests
             if (!isConnected)
             {
                 Assert.Equal(
-                    "Node scenario supports cluster protocol versions 1 to 18, but node newcomer supports versions 19 to 20. "
+                    "Node scenario supports cluster protocol versions 1 to 19, but node newcomer supports versions 20 to 21. "
                     + "Update scenario to a newer release; nodes may be at most one version apart.",
                     link.Problem);
             }

@@ -5,6 +5,8 @@ namespace Cairn.Security.Policies.Conditions.Operands;
 /// <summary>Text, with or without wildcards; case counts.</summary>
 internal sealed class TextOperand(PolicyText text) : ConditionOperand
 {
+    public PolicyText Text => text;
+
     public override bool IsFixed => text.IsFixed;
 
     public static ConditionOperand? ParseEqual(string text, PolicyTextSyntax variables, out string? problem) =>

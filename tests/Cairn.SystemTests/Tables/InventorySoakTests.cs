@@ -1,0 +1,192 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Net;
+using Cairn.Client.S3;
+using Cairn.SystemTests.Harness;
+
+namespace Cairn.SystemTests.Tables;
+
+/// <summary>Writes at random to three nodes, and kills the node that feeds the inventory. CAIRN_INVENTORY_WRITES sets the count.</summary>
+/// <remarks>
+/// The lag runs from the acknowledgment of a probe's PUT to the start of the first query that shows the probe. It is judged while the
+/// set of nodes is stable, and only reported for the probes that a kill or a restart overlaps.
+/// Not checked here: the values of tags, which a listing does not show.
+/// </remarks>
+[Collection(AloneGroup.Name)]
+[Trait("suite", "soak")]
+public sealed class InventorySoakTests
+{
+    private const string Bucket = "soak";
+    private const int Writers = 32;
+
+    private static readonly TimeSpan MaxLag = TimeSpan.FromSeconds(10);
+    private static readonly byte[] Content = new byte[64];
+    private static readonly byte[] Tags = [.. "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>"u8];
+
+    private readonly int _total =
+        int.Parse(Environment.GetEnvironmentVariable("CAIRN_INVENTORY_WRITES") ?? "20000", CultureInfo.InvariantCulture);
+
+    private int _sent;
+    private int _failed;
+
+    // This is odd while a node is being killed or started.
+    private volatile int _phase;
+    private volatile S3Client[] _targets = [];
+
+    private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task The_inventory_equals_the_listing_after_random_writes_and_a_killed_node()
+    {
+        int[] ports = [FreePorts.Pick(), FreePorts.Pick(), FreePorts.Pick()];
+        await using ProcessCluster cluster = ProcessCluster.Prepare(3, 1, number =>
+        {
+            using TableClient client = new(ports[number]);
+            return client.NodeEnvironment;
+        });
+        await cluster.StartAsync();
+        ProcessNode[] nodes = [.. cluster.Nodes.OrderBy(node => $"{node.Port}", StringComparer.Ordinal)];
+        using S3Client first = Connect(nodes[0]), second = Connect(nodes[1]), s3 = Connect(nodes[2]);
+        using TableClient tables = new(ports[cluster.Nodes.ToList().IndexOf(nodes[2])], $"{nodes[2].AccessKey}:{nodes[2].SecretKey}");
+        await Eventually.HoldsAsync(tables.IsHealthyAsync);
+        await s3.CreateBucketAsync(Bucket, Cancellation);
+        _targets = [first, second, s3];
+        var clock = Stopwatch.StartNew();
+        Task load = Task.WhenAll(Enumerable.Range(0, Writers).Select(WriteAsync));
+
+        await ReachAsync(load, percent: 2);
+        await s3.CreateMetadataTablesAsync(Bucket, hasInventory: true, journalDays: 7, Cancellation);
+        await Eventually.HoldsAsync(async () => await s3.FindMetadataStatusAsync(Bucket, Cancellation) is { Inventory: "ACTIVE" });
+        Task<List<(TimeSpan Lag, TimeSpan Query, bool IsStable)>> probing = ProbeAsync(s3, tables, load);
+        await ReachAsync(load, percent: 45);
+        _phase++;
+        await nodes[0].KillAsync();
+        (_targets, _phase) = ([second, s3], _phase + 1);
+        await ReachAsync(load, percent: _total > 100_000 ? 50 : 70);
+        _phase++;
+        await nodes[0].StartAsync();
+        (_targets, _phase) = ([first, second, s3], _phase + 1);
+        await ReachAsync(load, percent: 80);
+        await s3.PutBucketSettingAsync(
+            Bucket, "versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8.ToArray(), Cancellation);
+        await load;
+        Measured.Write($"Inventory: {_total} writes in {clock.Elapsed.TotalSeconds:0} s, of which {_failed} failed.");
+
+        var probes = await probing;
+        Report("lag with stable nodes", probes.Where(probe => probe.IsStable).Select(probe => probe.Lag));
+        Report("lag during the kill and the restart", probes.Where(probe => !probe.IsStable).Select(probe => probe.Lag));
+        Report("duration of a query", probes.Select(probe => probe.Query));
+        await CompareAsync(s3, tables);
+        Assert.InRange(_failed, 0, _total / 20);
+        Assert.InRange(probes.Where(probe => probe.IsStable).Max(probe => probe.Lag), TimeSpan.Zero, MaxLag);
+    }
+
+    private static S3Client Connect(ProcessNode node) => new(TestEndpoint.Of(node).ToOptions());
+
+    private static void Report(string subject, IEnumerable<TimeSpan> times)
+    {
+        if (times.Select(time => time.TotalSeconds).Order().ToArray() is [.., var max] seconds)
+        {
+            Measured.Write($"Inventory: {subject}: median {seconds[seconds.Length / 2]:0.0} s, max {max:0.0} s ({seconds.Length} probes).");
+        }
+    }
+
+    private static async Task CompareAsync(S3Client s3, TableClient tables)
+    {
+        // The listing comes first, because it settles the writes that the killed node left undecided.
+        List<string> listed = [];
+        string? lastKey = null;
+        await foreach (S3ListedVersion version in s3.ListVersionsAsync(Bucket, "", 1000, Cancellation))
+        {
+            string content = version.IsDeleteMarker ? "," : $"{version.Size},{version.ETag.Trim('"')}";
+            listed.Add($"{version.Key},{version.Id},{content},{(version.Key == lastKey ? "false" : "true")}");
+            lastKey = version.Key;
+        }
+
+        const string Select = $"SELECT key, coalesce(version_id, 'null'), size, e_tag, is_latest FROM bucket_inventory('{Bucket}')";
+        await Eventually.HoldsAsync(async () =>
+        {
+            string[] rows = await tables.QueryAsync(Select);
+            string[] missing = [.. listed.Except(rows)];
+            Measured.Write(
+                $"Inventory: {rows.Length} rows for {listed.Count} versions, {missing.Length} missing. {missing.FirstOrDefault()}");
+            return rows.Length == listed.Count && missing.Length == 0;
+        });
+        const string Counts = "count(*), count(DISTINCT sequence_number), count(key), count_if(is_merged)";
+        string[] journal = (await tables.QueryAsync($"SELECT {Counts} FROM bucket_journal('{Bucket}')"))[0].Split(',');
+        Measured.Write($"Inventory: {journal[0]} journal records, of which {journal[3]} are merged.");
+        Assert.Equal((journal[0], journal[0]), (journal[1], journal[2]));
+    }
+
+    private async Task ReachAsync(Task load, int percent)
+    {
+        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(100));
+        while (!load.IsCompleted && Volatile.Read(ref _sent) < (long)_total * percent / 100)
+        {
+            await timer.WaitForNextTickAsync(Cancellation);
+        }
+    }
+
+    private async Task WriteAsync(int seed)
+    {
+        Random random = new(seed);
+        string written = "none";
+        while (Interlocked.Increment(ref _sent) <= _total)
+        {
+            string key = $"k/{random.Next(_total / 2)}";
+            S3Request request = random.Next(20) switch
+            {
+                0 => new S3Request(HttpMethod.Put, Bucket, written) { Body = Tags }.With("tagging", ""),
+                1 => new S3Request(HttpMethod.Delete, Bucket, key).With("versionId", "null"),
+                2 or 3 => new S3Request(HttpMethod.Delete, Bucket, key),
+                _ => new S3Request(HttpMethod.Put, Bucket, written = key) { Body = Content.AsMemory(random.Next(Content.Length)) },
+            };
+            S3Client[] targets = _targets;
+            if (!await TrySendAsync(targets[random.Next(targets.Length)], request))
+            {
+                Interlocked.Increment(ref _failed);
+            }
+        }
+    }
+
+    private static async Task<bool> TrySendAsync(S3Client s3, S3Request request)
+    {
+        try
+        {
+            using HttpResponseMessage response = await s3.SendRequestAsync(request, Cancellation);
+            return true;
+        }
+        catch (Exception failure) when (failure is HttpRequestException or IOException or S3Exception)
+        {
+            // The object of a tagging request may have been deleted.
+            return failure is S3Exception { Status: HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed };
+        }
+    }
+
+    private async Task<List<(TimeSpan Lag, TimeSpan Query, bool IsStable)>> ProbeAsync(S3Client s3, TableClient tables, Task load)
+    {
+        List<(TimeSpan, TimeSpan, bool)> probes = [];
+        using PeriodicTimer timer = new(TimeSpan.FromSeconds(1));
+
+        // The first query starts a worker. The keys of probes sort last and ascend, so a query skips the older files.
+        string Select(string key) => $"SELECT key FROM bucket_inventory('{Bucket}') WHERE key = '{key}'";
+        await tables.TryQueryAsync(Select(""));
+        while (!load.IsCompleted)
+        {
+            (int phase, string key) = (_phase, $"p{probes.Count:D6}");
+            await Eventually.HoldsAsync(() => TrySendAsync(s3, new S3Request(HttpMethod.Put, Bucket, key)));
+            var clock = Stopwatch.StartNew();
+            TimeSpan lag;
+            do
+            {
+                await timer.WaitForNextTickAsync(Cancellation);
+                lag = clock.Elapsed;
+                Assert.True(lag < TimeSpan.FromMinutes(5), $"The probe {key} never appeared.");
+            }
+            while (await tables.TryQueryAsync(Select(key)) is not [_, ..]);
+            probes.Add((lag, clock.Elapsed - lag, phase == _phase && phase % 2 == 0));
+        }
+
+        return probes;
+    }
+}
