@@ -10,7 +10,7 @@ export type Column = ResultPage['columns'][number];
 /** An upper bound on what a statement reads. */
 export type Estimate = Extract<Responses['QueryData'], { dry_run: boolean }>;
 /** The columns and first rows that a file would give a new table. */
-export type Preview = { columns: Column[]; rows: (string | null)[][]; warnings: string[]; records_count: number };
+export type Preview = Responses['LoadFile2'];
 /** The query parameters of a load. The server detects whatever they omit. */
 export type ImportOptions = Record<string, string | undefined>;
 

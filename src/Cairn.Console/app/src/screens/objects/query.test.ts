@@ -5,11 +5,10 @@ it.each([
   ['logs/a.parquet', '', "'s3://b/logs/a.parquet'"],
   ['A.CSV.gz', 'application/json', "'s3://b/A.CSV.gz'"],
   ["it's; -- 100%.jsonl", '', "'s3://b/it''s; -- 100%.jsonl'"],
-  ['report [1].tsv', '', "read_csv('s3://b/report [1].tsv', glob = false)"],
-  ['*.json', '', "read_json('s3://b/*.json', glob = false)"],
-  ['why?.parquet', '', "read_parquet('s3://b/why?.parquet', glob = false)"],
-  ["a\\'\r.csv", '', String.raw`read_csv(E's3://b/a\\''\r.csv', glob = false)`],
-  ['export', 'text/csv; charset=utf-8', "read_csv('s3://b/export', glob = false)"],
+  ['report [1].tsv', '', "'s3://b/report [[]1].tsv'"],
+  ['**/why?.json', '', "'s3://b/[*][*]/why[?].json'"],
+  ["a\\'\r.csv", '', String.raw`E's3://b/a\\''\r.csv'`],
+  ['export', 'text/csv; charset=utf-8', "read_csv('s3://b/export')"],
 ])('names only the object %j', (key, type, source) => {
   expect(statementFor('b', key, type)).toBe(`SELECT *\nFROM ${source}\nLIMIT 100`);
 });

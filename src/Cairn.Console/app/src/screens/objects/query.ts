@@ -12,7 +12,7 @@ export function statementFor(bucket: string, key: string, contentType = ''): str
   const format = byName ?? Formats.find(format => format.type.test(contentType));
   if (format === undefined) return null;
 
-  const url = literal(`s3://${bucket}/${key}`);
-  const isPlain = byName !== undefined && !/[*?[\r]/.test(key);
-  return `SELECT *\nFROM ${isPlain ? url : `${format.reader}(${url}, glob = false)`}\nLIMIT 100`;
+  // Brackets make a wildcard stand for itself.
+  const url = literal(`s3://${bucket}/${key.replace(/[*?[]/g, '[$&]')}`);
+  return `SELECT *\nFROM ${byName === undefined ? `${format.reader}(${url})` : url}\nLIMIT 100`;
 }

@@ -2,7 +2,8 @@ import { useQuery } from '@tanstack/react-query';
 import { ApiError } from '../../api/request';
 import { tables } from '../../api/tables';
 import { Page } from '../../frame/Page';
-import { Empty, Loaded } from '../../parts/Answers';
+import { Empty, Failure, Loaded } from '../../parts/Answers';
+import { isDenied } from '../buckets/bucket';
 import { Workbench } from './Workbench';
 
 export default function Tables() {
@@ -21,6 +22,8 @@ export default function Tables() {
           Start every node with <code>--tables on</code> or <code>CAIRN_TABLES=on</code>. Tables that{' '}
           <code>cairn tables</code> serves are not shown here.
         </Empty>
+      ) : isDenied(list.error) ? (
+        <Failure error={list.error} needs="s3tables:GetTableData" />
       ) : (
         <Loaded query={list}>{all => <Workbench tables={all} />}</Loaded>
       )}
