@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.Tables;
 using Cairn.Tables.Catalog;
+using Cairn.Tables.Core;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.IcebergRest;
 using Cairn.Tables.Storage;
@@ -51,6 +52,20 @@ public sealed class ForeignTableTests
             Assert.Empty(_bucket.Keys(StoreKeys.Tables));
             Assert.Equal(external, _bucket.Keys(StoreKeys.External));
         });
+
+    [Fact]
+    public void A_compaction_gives_up_if_an_equality_delete_was_committed_after_its_plan() => Run(async (engine, _) =>
+    {
+        string location = $"{(await engine.CreateAsync("t"))["metadata"]!["location"]}";
+        Task<DataFile> PutAsync(string name) => engine.PutModelFileAsync($"{location}/data/{name}.parquet");
+        await engine.CommitAsync("t", await PutAsync("old"));
+        TableCore core = new(new(_bucket, null!, engine.Parts.Options, _world.Root.Time, _world.Root.Entropy, _world.Root.Work));
+        TableState planned = await core.Names.ReadAsync(TableName.Parse("t"), default);
+        FileChange change = new("replace", [await PutAsync("new")], (await core.ReadFilesAsync(planned, default)).Scans);
+
+        await engine.CommitAsync("t", await PutAsync("deletes") with { IsDeletes = true, EqualityIds = [1] });
+        Assert.Null(await core.CommitFilesAsync(planned, change, core.Roots.Edit, default));
+    });
 
     [Fact]
     public void A_writer_cannot_switch_maintenance_on() => Run(async (engine, _) =>

@@ -18,6 +18,7 @@ from pyiceberg.table.update import AddSnapshotUpdate, SetSnapshotRefUpdate
 from pyiceberg.typedef import Record
 from servers import Document, fetch
 from trino import Trino
+from vended import assert_denied
 
 NUMBERS = pa.schema({"n": pa.int64()})
 
@@ -133,6 +134,7 @@ def check_version_1(peers: Peers) -> None:
     with draft.io.new_output(f"{location}/metadata/v1.metadata.json").create() as output:
         output.write(transaction.table_metadata.model_dump_json().encode())
     table = peers.catalog.register_table("lake.old", f"{location}/metadata/v1.metadata.json")
+    assert_denied(lambda: table.io.delete(table.snapshots()[0].manifest_list))
     peers.trino.run("INSERT INTO cairn.lake.old VALUES 4")
     peers.expect("lake.old", [1, 2, 3, 4])
     table.refresh().transaction().upgrade_table_version(2).commit_transaction()

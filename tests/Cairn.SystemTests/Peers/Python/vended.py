@@ -8,6 +8,7 @@ from pathlib import Path
 import pyarrow as pa
 from pyiceberg.catalog import Catalog, load_catalog
 from pyiceberg.exceptions import ForbiddenError
+from pyiceberg.table.update import SetLocationUpdate
 from servers import REGION, ROOT_PASSWORD, Workspace, find_port
 
 TABLES = "arn:aws:s3tables:::bucket/cairn-tables/table"
@@ -46,6 +47,12 @@ def check(owner: Catalog, reader: Catalog) -> None:
     assert_denied(lambda: readable.io.new_output(f"{readable.location()}/data/file").create(overwrite=True).close())
     assert_denied(lambda: reader.load_table("sales.leads"))
     assert_denied(lambda: owner.create_namespace("hr"))
+    assert_denied(lambda: owner.create_namespace("sales.eu"))
+
+    # Each replacement of a table by Trino sends one such update.
+    moves = tuple(SetLocationUpdate(location=f"s3://cairn-tables/tables/orders-{number:032x}") for number in range(200))
+    owner.commit_table(orders, (), moves)
+    assert reader.load_table("sales.orders").scan().to_arrow()["n"].to_pylist() == [2, 3]
 
 
 def main() -> None:
