@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs the third-party programs that a test suite runs: eng/programs.sh interop | release | soak | lint
+# Installs the third-party programs that a test suite runs: eng/programs.sh interop | release | soak | tpch | lint
 # They come from conda-forge, into artifacts/programs, and from npm; neither needs root. What conda-forge lacks comes from Debian:
 # root installs it, and anybody else is told the command. A second run finds everything in place.
 set -euo pipefail
@@ -30,6 +30,12 @@ ensure_current_programs() {
     postgresql=18.6 prometheus=2.34.0 rclone=1.73.3 restic=0.18.1 s3cmd=2.4.0 valkey-server=9.1.0
 }
 
+ensure_peers() {
+  ensure_environment peers python=3.13 boto3=1.43.107 garage=2.2.0 minio-client=2025.08.13.08.35.41 minio-server=2025.01.20.14.49.07 \
+    nginx=1.31.1 opentofu=1.11.5 pyarrow=25.0.0 pyiceberg=0.11.1 terraform-provider-aws=6.46.0
+  ensure_environment trino trino-server=434
+}
+
 case ${1:-} in
   interop)
     # The conda-forge packages of OpenLDAP and Prometheus have neither slapd nor promtool.
@@ -37,11 +43,9 @@ case ${1:-} in
     ensure_current_programs
     # The last versions that send Content-MD5 and sign the whole payload.
     ensure_environment older awscli=2.22.15 boto3=1.35.99
-    ensure_environment peers python=3.13 boto3=1.43.107 garage=2.2.0 minio-client=2025.08.13.08.35.41 minio-server=2025.01.20.14.49.07 \
-      nginx=1.31.1 opentofu=1.11.5 pyarrow=25.0.0 pyiceberg=0.11.1 terraform-provider-aws=6.46.0
+    ensure_peers
     ensure_environment hugo hugo=0.162.1
     ensure_environment psycopg python=3.13 psycopg=3.2.3 sqlalchemy=2.1.4
-    ensure_environment trino trino-server=434
     ensure_environment kubernetes etcd=3.4.16 kubernetes-helm=4.2.0 kubernetes-server=1.34.3
     ensure_npm_packages "$clients/JavaScript"
     ;;
@@ -58,11 +62,14 @@ case ${1:-} in
     # 'npm ci' refuses this lock file, because it lacks the optional packages of other platforms.
     ensure_npm_packages "$clients/ClickHouse" install
     ;;
+  tpch)
+    ensure_peers
+    ;;
   lint)
     ensure_environment lint ruff=0.16.9
     ;;
   *)
-    echo "Usage: eng/programs.sh interop | release | soak | lint" >&2
+    echo "Usage: eng/programs.sh interop | release | soak | tpch | lint" >&2
     exit 2
     ;;
 esac

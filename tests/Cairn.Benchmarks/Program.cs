@@ -6,6 +6,7 @@ using Cairn.Benchmarks.Listing;
 using Cairn.Benchmarks.Policy;
 using Cairn.Benchmarks.Sites;
 using Cairn.Benchmarks.Tables;
+using Cairn.Benchmarks.Tpch;
 using Cairn.Benchmarks.Transfers;
 
 // Each area is one entry: dotnet run -c Release --project tests/Cairn.Benchmarks -- <area> [--quick] [options]
@@ -18,6 +19,7 @@ var areas = new SortedDictionary<string, Func<string[], int>>(StringComparer.Ord
     ["policy"] = PolicyArea.Run,
     ["sites"] = SitesArea.Run,
     ["tables"] = TablesArea.Run,
+    ["tpch"] = TpchArea.Run,
     ["transfers"] = TransfersArea.Run,
     ["transport"] = TransportArea.Run,
 };

@@ -118,6 +118,30 @@ internal sealed class ServerProcess : IAsyncDisposable
         return (_process.UserProcessorTime, _process.PrivilegedProcessorTime);
     }
 
+    /// <summary>The CPU time of the process and its children, including those that have exited. See proc_pid_stat(5).</summary>
+    public TimeSpan ReadFamilyProcessorTime()
+    {
+        const int TickMs = 10;
+        (string id, long ticks) = (Text(_process.Id), 0);
+        foreach (string process in Directory.EnumerateDirectories("/proc").Where(path => char.IsAsciiDigit(path[^1])))
+        {
+            try
+            {
+                string[] fields = File.ReadAllText($"{process}/stat").Split(") ")[^1].Split(' ');
+                if (Path.GetFileName(process) == id || fields[1] == id)
+                {
+                    ticks += fields[11..15].Sum(field => long.Parse(field, CultureInfo.InvariantCulture));
+                }
+            }
+            catch (IOException)
+            {
+                // The process has exited since the listing, so its time has passed to its parent.
+            }
+        }
+
+        return TimeSpan.FromMilliseconds(ticks * TickMs);
+    }
+
     /// <summary>Sends a signal, by its name without SIG.</summary>
     public void Signal(string name)
     {

@@ -1,4 +1,3 @@
-using Cairn.Benchmarks.Http;
 using Cairn.Client.S3;
 using static Cairn.Benchmarks.Tables.TablesArea;
 
@@ -21,6 +20,8 @@ internal sealed class QueryRows(string folder, EventRows duck, string[] asked)
         await node.PostAsync("tables/events/compact", new { });
         (string local, double bytesPerMs) = await FetchAsync(node);
         duck.Run($"CREATE VIEW events AS FROM '{local}/*.parquet'; CREATE TABLE chunks AS FROM parquet_metadata('{local}/*.parquet')");
+        duck.Run("INSERT INTO chunks (path_in_schema, total_compressed_size) "
+            + "SELECT 'id filter', bloom_filter_length FROM chunks WHERE path_in_schema = 'id'");
         await using (Rival? clickHouse = asked.Contains("clickhouse") ? await Rival.StartClickHouseAsync(local) : null)
         await using (Rival? postgres = asked.Contains("postgresql") ? await Rival.StartPostgresAsync(local, duck) : null)
         {
@@ -114,10 +115,7 @@ internal sealed class QueryRows(string folder, EventRows duck, string[] asked)
     /// <summary>Copies the table's current files out of the store: for each day the newest, which compaction has written.</summary>
     private async Task<(string Local, double BytesPerMs)> FetchAsync(TablesNode node)
     {
-        using S3Client store = new(new S3ClientOptions
-        {
-            Endpoint = new Uri(node.Process.Endpoint), AccessKey = ServerProcess.AccessKey, SecretKey = ServerProcess.SecretKey,
-        });
+        using S3Client store = node.OpenStore();
         string local = Directory.CreateDirectory(Path.Combine(folder, "files")).FullName;
         S3ListedObject[] files = [.. (await store.ListObjectsAsync(Bucket, new S3ListQuery { Prefix = "tables/" }, default)).Objects
             .Where(item => item.Key.EndsWith(".parquet", StringComparison.Ordinal))

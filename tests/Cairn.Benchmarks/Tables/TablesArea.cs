@@ -8,7 +8,8 @@ namespace Cairn.Benchmarks.Tables;
 /// <summary>Tables against their limits, which take turns with them in one run: DuckDB on local files, and the store's own puts.</summary>
 internal sealed class TablesArea(string folder, EventRows duck)
 {
-    private const int DayRows = 1_000_000;
+    public const int DayRows = 1_000_000;
+
     private const int FoldRows = 100_000;
 
     private string Lines => Path.Combine(folder, "rows.json");
@@ -16,8 +17,9 @@ internal sealed class TablesArea(string folder, EventRows duck)
     private string Packed => Path.Combine(folder, "limit.parquet");
 
     /// <param name="args">
-    /// Any of queries, load, rows, folds and many (default: all), and a number: the millions of rows to query (default: 20), or the
-    /// minutes of many (default: 6). With clickhouse or postgresql the queries run there too.
+    /// Any of queries, lookup, load, import, rows, folds and many (default: all), and a number: the millions of rows to query
+    /// (default: 20), or the minutes of many (default: 6). With clickhouse or postgresql the queries run there too, and with
+    /// --against PROGRAM the lookups also run in another build.
     /// </param>
     public static int Run(string[] args)
     {
@@ -25,9 +27,12 @@ internal sealed class TablesArea(string folder, EventRows duck)
         using EventRows duck = new();
         TablesArea area = new(folder, duck);
         int? given = args.Select(text => int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : (int?)null).Max();
+        string? other = args.SkipWhile(text => text != "--against").ElementAtOrDefault(1);
         (string Name, Func<TablesNode, Task> Measure)[] parts =
         [
             ("queries", node => area.QueryAsync(node, given ?? 20, args)), ("load", area.LoadAsync), ("rows", WriteAsync),
+            ("lookup", node => new IdLookups(folder, duck, other).MeasureAsync(node, given ?? 20)),
+            ("import", new ParquetImports(folder, duck).MeasureAsync),
             ("folds", area.FoldAsync), ("many", node => WriteManyAsync(node, given ?? 6)),
         ];
         try
@@ -119,7 +124,7 @@ internal sealed class TablesArea(string folder, EventRows duck)
         Directory.Delete(Path.Combine(folder, "node"), recursive: true);
     }
 
-    private Task SendLinesAsync(TablesNode node) => node.SendAsync("tables/events/load", new StreamContent(File.OpenRead(Lines), 1 << 20));
+    private Task SendLinesAsync(TablesNode node) => node.LoadAsync("events", Lines);
 
     private async Task LoadAsync(TablesNode node)
     {

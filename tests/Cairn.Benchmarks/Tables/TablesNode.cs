@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Cairn.Benchmarks.Http;
+using Cairn.Client.S3;
 
 namespace Cairn.Benchmarks.Tables;
 
@@ -20,7 +21,9 @@ internal sealed class TablesNode(ServerProcess process, int port, int metricsPor
 
     public int Port => port;
 
-    public static async Task<TablesNode> StartAsync(string folder)
+    public string Endpoint => $"http://127.0.0.1:{port}";
+
+    public static async Task<TablesNode> StartAsync(string folder, string? program = null)
     {
         (int port, int metricsPort) = (ServerProcess.FindPort(), ServerProcess.FindPort());
         Environment.SetEnvironmentVariable("CAIRN_TABLES_API_KEYS", Key);
@@ -29,19 +32,49 @@ internal sealed class TablesNode(ServerProcess process, int port, int metricsPor
             "--tables", "on", "--tables-address", $"{port}", "--tables-grpc-address", "off", "--tables-metrics-address", $"{metricsPort}",
             "--tables-result-cache", "off", "--tables-backup", "off", "--console-address", "off",
         ];
-        return new TablesNode(await ServerProcess.StartOnDrivesAsync(ServerProcess.Cairn, folder, flags), port, metricsPort);
+        return new TablesNode(await ServerProcess.StartOnDrivesAsync(program ?? ServerProcess.Cairn, folder, flags), port, metricsPort);
     }
 
-    public Task PostAsync(string path, object body) => SendAsync(path, new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body)));
+    public S3Client OpenStore() => new(new S3ClientOptions
+    {
+        Endpoint = new Uri(process.Endpoint), AccessKey = ServerProcess.AccessKey, SecretKey = ServerProcess.SecretKey,
+    });
 
-    public async Task SendAsync(string path, HttpContent body)
+    /// <summary>An API key cannot query objects.</summary>
+    public void SignInAsRoot()
+    {
+        _http.DefaultRequestHeaders.Clear();
+        _http.DefaultRequestHeaders.Add("X-API-Key", $"{ServerProcess.AccessKey}:{ServerProcess.SecretKey}");
+    }
+
+    public Task LoadAsync(string table, string file) => SendAsync($"tables/{table}/load", new StreamContent(File.OpenRead(file), 1 << 20));
+
+    /// <summary>Returns the rows of all pages as text. Null is empty.</summary>
+    public async Task<string[][]> QueryAsync(string sql)
+    {
+        List<string[]> rows = [];
+        string? cursor = null;
+        do
+        {
+            JsonElement page = JsonElement.Parse(await PostAsync("query", new { sql, cursor, limit = 10_000 }));
+            rows.AddRange(JsonElement.Parse(page.GetProperty("result_json").GetString()!).EnumerateArray()
+                .Select(row => row.EnumerateObject().Select(cell => cell.Value.ToString()).ToArray()));
+            cursor = page.GetProperty("next_cursor").GetString();
+        }
+        while (!string.IsNullOrEmpty(cursor));
+        return [.. rows];
+    }
+
+    public Task<byte[]> PostAsync(string path, object body) =>
+        SendAsync(path, new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(body)));
+
+    public async Task<byte[]> SendAsync(string path, HttpContent body)
     {
         using HttpResponseMessage answer = await _http.PostAsync(path, body);
         body.Dispose();
-        if (!answer.IsSuccessStatusCode)
-        {
-            throw new InvalidOperationException($"{path}: {await answer.Content.ReadAsStringAsync()}");
-        }
+        return answer.IsSuccessStatusCode
+            ? await answer.Content.ReadAsByteArrayAsync()
+            : throw new InvalidOperationException($"{path}: {await answer.Content.ReadAsStringAsync()}");
     }
 
     public Task<double> ReadPutsAsync() => ReadMetricAsync("miniodb_minio_operations_total{operation=\"put\"");

@@ -21,7 +21,7 @@ class Trino:
     url: str
 
     def run(self, statement: str) -> list[list[object]]:
-        headers = {"X-Trino-User": "test"}
+        headers = {"X-Trino-User": "test", "X-Trino-Catalog": "cairn", "X-Trino-Schema": "default"}
         page = json.loads(fetch(f"{self.url}/v1/statement", statement.encode(), headers))
         rows = list(page.get("data", []))
         while "nextUri" in page:
