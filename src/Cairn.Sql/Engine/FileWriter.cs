@@ -174,10 +174,10 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         }
     }
 
-    private Task MakeTableAsync(string name, string select, CancellationToken cancellationToken)
+    private async Task MakeTableAsync(string name, string select, CancellationToken cancellationToken)
     {
         _hasTables = true;
-        return worker.RunAsync($"CREATE OR REPLACE TABLE {name} AS {select}", cancellationToken);
+        await worker.CallAsync(new(WorkerAction.Copy, $"CREATE OR REPLACE TABLE {name} AS {select}"), cancellationToken);
     }
 
     private async Task<int[]> ReadDaysAsync(string rows, CancellationToken cancellationToken)

@@ -67,7 +67,12 @@ internal sealed class UploadSql
 
         // The checks are part of a column. DuckDB would push a filter into the subquery, and convert every value twice.
         string time = $"CASE WHEN {string.Join(" OR ", doubts)} THEN {Fail} ELSE \"timestamp\" END";
-        string rows = $"(SELECT * REPLACE ({id} AS id, {time} AS \"timestamp\") FROM {_converted})";
+
+        // The columns are listed, because DuckDB copies the expressions of a REPLACE clause once for each column.
+        string others = string.Concat(_columns
+            .Where(column => column.Id != FixedColumns.Id.Id && column.Id != FixedColumns.Timestamp.Id)
+            .Select(column => $", {SqlText.Name(column.Name)}"));
+        string rows = $"(SELECT {id} AS id, {time} AS \"timestamp\", {Position}{others} FROM {_converted})";
         string last = removesDuplicates ? $" QUALIFY row_number() OVER (PARTITION BY id ORDER BY {Position} DESC) = 1" : "";
         return $"(SELECT {SqlText.List(_columns.Select(column => SqlText.Name(column.Name)))} FROM {rows}{last})";
     }

@@ -14,6 +14,10 @@ internal sealed record UploadValue(string Sql, string Doubt = "false")
     private const long LargestExactDouble = 1L << 53;
     private const string UtcPattern = @"[12]\d{3}-\d\d-\d\dT([01]\d|2[0-3]):[0-5]\d:[0-5]\d(\.\d{1,6})?Z";
 
+    // The years 1 and 9999 are doubtful, because only some timestamp columns accept them.
+    private static readonly long FirstTime = TimeText.ToMicroseconds(DateTimeOffset.MinValue.AddYears(1));
+    private static readonly long LastTime = TimeText.ToMicroseconds(DateTimeOffset.MaxValue.AddYears(-1));
+
     /// <param name="value">SQL for the value in the file.</param>
     /// <param name="sqlType">Its type in the file.</param>
     /// <param name="type">The Iceberg type of the table's column.</param>
@@ -46,8 +50,7 @@ internal sealed record UploadValue(string Sql, string Doubt = "false")
         TableException Unsupported() => TableException.Invalid($"A column of type {sqlType} cannot be copied to the type {type}.");
     }
 
-    /// <summary>The years 1 and 9999 are doubtful, because only some timestamp columns accept them. Infinity has no epoch.</summary>
     private static UploadValue ConvertTime(string value, string type) => new(
         $"make_{type}(epoch_us({value}))",
-        $"NOT isfinite({value}) OR epoch_us({value}) NOT BETWEEN epoch_us(DATE '0002-01-01') AND epoch_us(DATE '9998-12-31')");
+        $"NOT isfinite({value}) OR epoch_us({value}) NOT BETWEEN {FirstTime} AND {LastTime}");
 }

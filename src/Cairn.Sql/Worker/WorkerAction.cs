@@ -5,7 +5,7 @@ internal enum WorkerAction
     /// <summary>Runs statements of ours. The answer has the texts of the first column.</summary>
     Run,
 
-    /// <summary>Runs one statement of ours that writes a file.</summary>
+    /// <summary>Runs one statement of ours that writes a file or a table.</summary>
     Copy,
 
     /// <summary>Runs a checked SELECT and writes its result to the output file.</summary>
