@@ -8,6 +8,9 @@ namespace Cairn.Import.Text;
 internal sealed partial class TextFile
 {
     private const int BufferBytes = 64 << 10;
+
+    // Readers are opened often, so their buffers must stay off the large object heap.
+    private const int ReaderBytes = 8 << 10;
     private const int MaxCharacterBytes = 4;
     private const int Western = 1252;
 
@@ -66,7 +69,7 @@ internal sealed partial class TextFile
     public StreamReader OpenReader()
     {
         _file.Position = _start;
-        return new StreamReader(_file, _encoding, detectEncodingFromByteOrderMarks: false, BufferBytes, leaveOpen: true);
+        return new StreamReader(_file, _encoding, detectEncodingFromByteOrderMarks: false, ReaderBytes, leaveOpen: true);
     }
 
     public Stream OpenUtf8()

@@ -24,8 +24,11 @@ internal sealed class CachedFile(string key, long sizeBytes, string path, Source
     // A glob reads the footers of thousands of objects.
     private const long ObjectTailBytes = 64 << 10;
 
-    // Any user can supply an object, and parsing a footer takes many times its size in memory.
+    // Any user can supply an object, and parsing a footer takes many times its size in memory, so one is parsed at a time.
     private const long MaxObjectFooterBytes = 4 << 20;
+
+    // The cache's limit on the number of files assumes footers of about this size.
+    private const long KeptFooterBytes = 4 << 10;
 
     // Fetching a gap of this size costs less than another request.
     private const long GapBytes = 128 << 10;
@@ -34,10 +37,12 @@ internal sealed class CachedFile(string key, long sizeBytes, string path, Source
     // Another store takes a request for each range, and all of a piece share one time limit.
     private const int PieceRanges = 32;
 
+    private static readonly Lock ParsingObject = new();
+
     private readonly AsyncLock _fetching = new();
     private volatile ParquetFooter? _footer;
     private volatile RangeSet _fetched = RangeSet.Empty;
-    private volatile bool _wasWrittenHere;
+    private volatile bool _hasLocalFooter;
 
     public string Path => path;
 
@@ -46,7 +51,7 @@ internal sealed class CachedFile(string key, long sizeBytes, string path, Source
 
     /// <summary>It is known after the first fetch.</summary>
     /// <remarks>That of a file from this node is read when it is needed, since most files of folds are never queried.</remarks>
-    public ParquetFooter Footer => _footer ??= ReadLocal(ParquetFooter.Read);
+    public ParquetFooter Footer => _footer ??= ParseFooter();
 
     public long LocalBytes => _fetched.SizeBytes;
 
@@ -55,10 +60,19 @@ internal sealed class CachedFile(string key, long sizeBytes, string path, Source
 
     public long LastUse { get; set; }
 
-    private bool IsFooterKnown => _wasWrittenHere || _footer is not null;
+    private bool IsFooterKnown => _hasLocalFooter || _footer is not null;
 
     /// <summary>The file has just been written here.</summary>
-    public void SetWhole() => (_fetched, _wasWrittenHere) = (RangeSet.Empty.With([new(0, sizeBytes)]), true);
+    public void SetWhole() => (_fetched, _hasLocalFooter) = (RangeSet.Empty.With([new(0, sizeBytes)]), true);
+
+    /// <summary>Frees the memory of an object's large footer. Call this only while no statement uses the file.</summary>
+    public void TrimMemory()
+    {
+        if (source is not null && _footer?.SizeBytes > KeptFooterBytes)
+        {
+            (_hasLocalFooter, _footer) = (true, null);
+        }
+    }
 
     /// <summary>Whether a fetch has nothing to do. A cleaner of temporary files may have removed the file.</summary>
     /// <remarks>A fetch forgets the ranges before it makes the file anew, so the file is looked at first.</remarks>
@@ -79,7 +93,7 @@ internal sealed class CachedFile(string key, long sizeBytes, string path, Source
         bool isAbsent = !File.Exists(path);
         if (isAbsent)
         {
-            (_wasWrittenHere, _fetched) = (false, RangeSet.Empty);
+            (_hasLocalFooter, _fetched) = (false, RangeSet.Empty);
             File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite).Dispose();
         }
 
@@ -128,7 +142,20 @@ internal sealed class CachedFile(string key, long sizeBytes, string path, Source
             await CopyAsync(store, [new(first, start - first)], cancellationToken);
         }
 
-        _footer = ReadLocal(ParquetFooter.Read);
+        _footer = ParseFooter();
+    }
+
+    private ParquetFooter ParseFooter()
+    {
+        if (source is null)
+        {
+            return ReadLocal(ParquetFooter.Read);
+        }
+
+        lock (ParsingObject)
+        {
+            return ReadLocal(ParquetFooter.Read);
+        }
     }
 
     private T ReadLocal<T>(Func<SafeFileHandle, long, T> read)

@@ -150,6 +150,10 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
                     _files.Remove((file.Source.Identity, true));
                     evicted.Add(file.Path);
                 }
+                else if (file.Users == 0)
+                {
+                    file.TrimMemory();
+                }
             }
 
             long excess = _files.Values.Sum(SizeOf) - capacityBytes;

@@ -48,7 +48,7 @@ internal static class ConditionReader
                 + "or AT (TIMESTAMP => '2024-01-18 10:30:00')."),
         };
 
-    /// <summary>Like <see cref="Read"/>, but includes IN. A row must meet one condition of each list, which is about one column.</summary>
+    /// <summary>Like <see cref="Read"/>, but includes IN. A row must meet one condition of each list.</summary>
     public static IEnumerable<IReadOnlyList<ColumnCondition>> ReadAlternatives(JsonNode? node, string table)
     {
         switch ((string?)node?["type"])

@@ -8,7 +8,7 @@ namespace Cairn.Sql.Safety;
 /// <summary>Validates the addresses and options with which a statement reads objects. All of them must be constants.</summary>
 internal static class ObjectArguments
 {
-    private static readonly string[] CommonOptions = ["filename", "glob", "hive_partitioning", "union_by_name"];
+    private static readonly string[] CommonOptions = ["filename", "hive_partitioning", "union_by_name"];
 
     public static ObjectFormat? FindFormat(string function) => function switch
     {
@@ -76,7 +76,6 @@ internal static class ObjectArguments
         return name switch
         {
             "filename" => options with { HasFilename = Flag() },
-            "glob" => options with { IsGlob = Flag() },
             "hive_partitioning" => options with { HasPartitions = Flag() },
             "union_by_name" => Flag() ? options : throw Expected("true, because columns are always matched by name"),
             "all_varchar" => options with { IsAllText = Flag() },

@@ -54,7 +54,11 @@ internal sealed class CsvObjects(ObjectScan scan, CsvLayout layout)
         }
 
         IEnumerable<string> differs = fields.Zip(dialect.Header, (field, title) => $"trim(ifnull({field}, '')) <> {SqlText.Text(title)}");
-        return $"({hasContent}) AND ({string.Join(" OR ", differs)})";
+
+        // The first field alone decides most rows, at a fraction of the cost.
+        return $"CASE WHEN {fields[0]} >= '0' AND NOT prefix({fields[0]}, '=') "
+            + $"AND NOT contains({fields[0]}, {SqlText.Text(dialect.Header[0])}) THEN true "
+            + $"ELSE ({hasContent}) AND ({string.Join(" OR ", differs)}) END";
     }
 
     private string Convert(string field, CsvColumn column)
@@ -67,12 +71,17 @@ internal sealed class CsvObjects(ObjectScan scan, CsvLayout layout)
 
         if (column.Type == "VARCHAR")
         {
-            return $"replace({text}, e'\\r\\n', e'\\n')";
+            return $@"CASE WHEN contains({field}, e'\r') THEN replace({text}, e'\r\n', e'\n') ELSE {text} END";
         }
 
-        string declaration = $"types = {{{SqlText.Text(column.Name)}: '{(column.Type == "BIGINT" ? "DOUBLE" : "VARCHAR")}'}}";
+        string option = column.Type switch
+        {
+            "DATE" => "dateformat = '%d/%m/%Y'",
+            "BIGINT" => $"types = {{{SqlText.Text(column.Name)}: 'DOUBLE'}}",
+            _ => $"types = {{{SqlText.Text(column.Name)}: 'VARCHAR'}}",
+        };
         string problem = $"' in the column {column.Name} of {scan.Reference.Addresses[0]} is not a plain {column.Type}. "
-            + $"Declare another type, as in read_csv(..., {declaration}), or load the file with cairn sql import.";
+            + $"Call read_csv with an option such as {option}, or load the file with cairn sql import.";
         return $"coalesce({TryParse(text, column)}, CASE WHEN upper(trim({text})) "
             + $"NOT IN ({SqlText.List(layout.NullWords.Append("").Select(SqlText.Text))}) "
             + $"THEN error('The value ''' || left({text}, 60) || {SqlText.Text(problem)}) END)";

@@ -27,7 +27,7 @@ internal sealed partial class JsonObjects(ObjectScan scan, WorkerQuery ask)
         {
             TextObject[] members = [.. group.Select(item => item.Item)];
             Array.ForEach(members, member => member.CheckComplete(cancellationToken));
-            string files = $"{TextObject.Arguments(members)}, format = 'auto'";
+            string files = TextObject.Arguments(members);
             IReadOnlyList<ResultColumn> fields = _options.DeclaresColumns
                 ? _options.Types
                 : await DescribeAsync($"SELECT json.* FROM read_json({files}, {Detection})", cancellationToken);
@@ -50,7 +50,7 @@ internal sealed partial class JsonObjects(ObjectScan scan, WorkerQuery ask)
         return sql.Build();
     }
 
-    private static string Read(string files, IEnumerable<ResultColumn> fields) => $"read_json({files}, records = true, "
+    private static string Read(string files, IEnumerable<ResultColumn> fields) => $"read_json({files}, records = true, format = 'auto', "
         + $"columns = {{{SqlText.List(fields.Select(field => $"{SqlText.Text(field.Name)}: {SqlText.Text(field.Type)}"))}}})";
 
     [GeneratedRegex("""
@@ -70,7 +70,14 @@ internal sealed partial class JsonObjects(ObjectScan scan, WorkerQuery ask)
         }
 
         string rows = $"SELECT source.file_index AS file FROM {Read(files, lists)} AS source(c0) LIMIT {fileCount + 1}";
-        return await ask($"SELECT count(*) - count(DISTINCT file) FROM ({rows})", cancellationToken) is ["0"] ? list : null;
+        if (await ask($"SELECT count(*) - count(DISTINCT file) FROM ({rows})", cancellationToken) is not ["0"])
+        {
+            return null;
+        }
+
+        // The single row of a file may also be the only element of a top-level array.
+        string arrays = $"SELECT 1 FROM read_json_objects({files}, format = 'unstructured') WHERE json_type(json) = 'ARRAY' LIMIT 1";
+        return await ask(arrays, cancellationToken) is [] ? list : null;
     }
 
     private async Task<IReadOnlyList<ResultColumn>> DescribeAsync(string select, CancellationToken cancellationToken)

@@ -16,7 +16,8 @@ internal sealed class ObjectSql(ObjectScan scan)
 
     /// <summary>Returns the expression that selects, for each row, the value that belongs to the row's file.</summary>
     public static string ValueOfFile(IEnumerable<string?> values, string type) =>
-        $"([{SqlText.List(values.Select(value => value is null ? "NULL" : SqlText.Text(value)))}]::{type}[])[source.file_index::BIGINT + 1]";
+        $"([{SqlText.List(values.Select(value => value is null ? "NULL" : SqlText.Text(value)))}]::{type}[])"
+        + "[source.file_index::BIGINT + 1]";
 
     /// <param name="objects">The positions in the scan of the objects that the reader reads, in the reader's order.</param>
     /// <param name="reader">A call of a table function.</param>

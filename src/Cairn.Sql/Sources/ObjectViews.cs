@@ -18,6 +18,9 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
     // Detecting the columns of text objects reads them, and one statement is often described before it runs.
     private readonly LruCache<string> _selects = new(memory.ScaleCache(CacheBytes));
 
+    // Detection decompresses and parses in the node's own process, which must keep serving S3.
+    private readonly SemaphoreSlim _detections = new(Math.Max(2, Environment.ProcessorCount / 2));
+
     public async Task<List<NamedQuery>> FetchAsync(QueryJob job, FileLease lease, WorkerQuery ask, CancellationToken cancellationToken)
     {
         await FetchFootersAsync(job, lease, cancellationToken);
@@ -76,10 +79,18 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
         }
 
         TextObject[] objects = [.. scan.Objects.Zip(files, (source, file) => TextObject.Open(source.Address, file.Path))];
-        string sql = options.Format == ObjectFormat.Json
-            ? await new JsonObjects(scan, ask).SelectAsync(objects, cancellationToken)
-            : new CsvObjects(scan, await detectCsv(SampleAsync(), options)).Select(objects);
-        return _selects.Put(key, sql, 2L * sql.Length);
+        await _detections.WaitAsync(cancellationToken);
+        try
+        {
+            string sql = options.Format == ObjectFormat.Json
+                ? await new JsonObjects(scan, ask).SelectAsync(objects, cancellationToken)
+                : new CsvObjects(scan, await detectCsv(SampleAsync(), options)).Select(objects);
+            return _selects.Put(key, sql, 2L * sql.Length);
+        }
+        finally
+        {
+            _detections.Release();
+        }
 
         async IAsyncEnumerable<CsvSample> SampleAsync()
         {

@@ -38,6 +38,11 @@ internal sealed class ParquetObjects(ObjectScan scan, IReadOnlyList<CachedFile> 
                     + $"{ColumnTypes.MaxPrecision} digits, which cannot be read exactly. Export it as a narrower decimal or as text.");
             }
 
+            if (footer.Columns.Count == 0)
+            {
+                continue;
+            }
+
             (int Index, ParquetColumn Item)[] used =
                 [.. footer.Columns.Index().Where(column => _names?.Contains(column.Item.Field.Name.ToLowerInvariant()) ?? true)];
             string filter = "WHERE false";

@@ -22,6 +22,9 @@ internal sealed record TextObject(string Address, string Path, string Compressio
     private const int HeadLines = 4_000;
     private const int TailBytes = 4 << 10;
 
+    /// <summary>Its sample has the original line endings.</summary>
+    public bool HasExactSample => Compression != Zstd;
+
     public static TextObject Open(string address, string path)
     {
         using FileStream file = OpenRead(path);
@@ -75,8 +78,6 @@ internal sealed record TextObject(string Address, string Path, string Compressio
             cancellationToken))[0];
         return new CsvSample(Address, Encoding.UTF8.GetBytes(text), [], text.Length < HeadBytes && text.AsSpan().Count('\n') < HeadLines);
     }
-
-    public bool HasExactSample => Compression != Zstd;
 
     private static FileStream OpenRead(string path) => new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
 

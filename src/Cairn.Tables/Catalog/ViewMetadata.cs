@@ -48,7 +48,9 @@ internal sealed record ViewMetadata(string Sql, IReadOnlyList<ColumnDeclaration>
                 [.. Property<string>(ReadsProperty).Select(TableName.Parse)])
             {
                 Dialect = query.GetProperty("dialect").ToString(),
-                Objects = root.GetProperty("properties").TryGetProperty(ObjectsProperty, out _) ? Property<BucketReads>(ObjectsProperty) : [],
+                Objects = root.GetProperty("properties").TryGetProperty(ObjectsProperty, out _)
+                    ? Property<BucketReads>(ObjectsProperty)
+                    : [],
             };
         }
         catch (Exception failure) when (JsonText.IsMalformed(failure))

@@ -3,8 +3,6 @@ namespace Cairn.Tables.Engine;
 /// <summary>The validated options of read_parquet, read_csv or read_json. An option that is null is detected from the objects.</summary>
 public sealed record ObjectOptions(ObjectFormat Format)
 {
-    public bool IsGlob { get; init; } = true;
-
     public bool HasPartitions { get; init; } = true;
 
     public bool HasFilename { get; init; }

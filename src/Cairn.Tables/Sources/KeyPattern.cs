@@ -29,7 +29,7 @@ internal sealed partial class KeyPattern
     /// <summary>No matching key contains more slashes.</summary>
     public int MaxDepth { get; }
 
-    public static KeyPattern Parse(string address, bool isGlob)
+    public static KeyPattern Parse(string address)
     {
         if (Address().Match(address) is not { Success: true, Groups: [_, { Value: var bucket }, { Value: var key }] })
         {
@@ -37,7 +37,7 @@ internal sealed partial class KeyPattern
                 + $"or {ObjectReference.Scheme}bucket/prefix/* for several objects.");
         }
 
-        (string Text, bool IsWildcard)[] parts = isGlob ? [.. Token().Matches(key).Select(token => Read(token.Value))] : [(key, false)];
+        (string Text, bool IsWildcard)[] parts = [.. Token().Matches(key).Select(token => Read(token.Value))];
         if (parts.Count(part => part.IsWildcard) > MaxWildcards || parts.Sum(part => Encoding.UTF8.GetByteCount(part.Text)) > MaxKeyBytes)
         {
             throw TableException.Invalid($"The key in an address can have at most {MaxKeyBytes} bytes and {MaxWildcards} wildcards.");

@@ -37,7 +37,7 @@ internal sealed class ObjectFinder(TableAccess access)
         Location? first = null;
         foreach (string address in reference.Addresses)
         {
-            KeyPattern pattern = KeyPattern.Parse(address, reference.Options.IsGlob);
+            KeyPattern pattern = KeyPattern.Parse(address);
             if (!_buckets.ContainsKey(pattern.Bucket))
             {
                 _buckets[pattern.Bucket] = (await access.OpenBucketAsync(pattern.Bucket), new BucketReads(pattern.Bucket, [], []));

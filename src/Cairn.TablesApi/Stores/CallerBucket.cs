@@ -121,5 +121,6 @@ internal sealed class CallerBucket(UserBucket user) : ICallerBucket
     }
 
     private TableException Refuse(string verb, string key, string action) => new(
-        TableError.Forbidden, $"You do not have permission to {verb} s3://{user.Bucket.Name}/{key}. Ask for a policy that allows {action}.");
+        TableError.Forbidden,
+        $"You do not have permission to {verb} s3://{user.Bucket.Name}/{key}. Ask for a policy that allows {action}.");
 }

@@ -9,7 +9,7 @@ namespace Cairn.FunctionalTests.Sql;
 public sealed class ObjectTests(SqlTables tables) : IClassFixture<SqlTables>
 {
     private static readonly Lazy<byte[]> Large = new(() => Export(
-        "SELECT i AS n, md5(i::VARCHAR) AS text, hash(i) AS h FROM range(102400) t(i)", "parquet", "(ROW_GROUP_SIZE 10240)"));
+        "SELECT i AS n, md5(i::VARCHAR) AS text, hash(i) AS h FROM range(102400) t(i)", "parquet", "(ROW_GROUP_SIZE 4096)"));
 
     private readonly MemoryObjects _lake = tables.Objects;
 
@@ -136,6 +136,7 @@ public sealed class ObjectTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("csv", "x,y\na,2024\n?,1\n", ", skip = 1, header = true, nullstr = '?'", ",1")]
     [InlineData("csv", "a,b\n01/02/2024,007\n", ", dateformat = '%d/%m/%Y', types = {'b': 'INT'}", "2024-02-01,7")]
     [InlineData("json", """{"Records": [{"a": 1, "b": "x"}, {"a": 2}], "next": 3}""", "", "1,x 2,")]
+    [InlineData("json", """[{"a": 1, "items": [{"b": 2}]}]""", "", """1,[{"b":2}]""")]
     [InlineData("json", """{"d": "01-02-2024", "t": "2024-01-18T10:30:00+02:00"}""", "", "01-02-2024,2024-01-18T10:30:00+02:00")]
     [InlineData("json", """{"a": 1, "A": 2}""", ", columns = {'A': 'INT'}", "2")]
     public async Task Unusual_text_reads_as_in_an_import(string format, string content, string options, string expected)

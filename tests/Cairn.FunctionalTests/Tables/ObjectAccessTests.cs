@@ -46,7 +46,8 @@ public sealed class ObjectAccessTests(S3Server server) : IAsyncLifetime
         await Read(403, user, "open/*");
         await Read(403, user, "*/a");
         await Read(404, user, "open/absent");
-        Assert.Equal(await Read(403, user, "closed"), (await Read(403, user, "absent")).Replace("absent", "closed", StringComparison.Ordinal));
+        string absent = await Read(403, user, "absent");
+        Assert.Equal(await Read(403, user, "closed"), absent.Replace("absent", "closed", StringComparison.Ordinal));
         Assert.Contains("SSE-C", await Read(400, _root, "closed"), StringComparison.Ordinal);
         await QueryAsync(403, null, $"FROM 's3://{_bucket}/open/b.csv'");
 
@@ -55,10 +56,10 @@ public sealed class ObjectAccessTests(S3Server server) : IAsyncLifetime
 
         using TestTenant tenant = await TestTenant.AddAsync(server);
         string foreign = await tenant.AddBucketAsync();
-        await tenant.Root.PutAsync($"/{foreign}/a.csv", Rows, ("x-amz-tagging", "team=x"));
-        await QueryAsync(403, user, $"FROM 's3://{foreign}/a.csv'");
+        await tenant.Root.PutAsync($"/{foreign}/shared/a.csv", Rows, ("x-amz-tagging", "team=x"));
+        await QueryAsync(403, user, $"FROM 's3://{foreign}/shared/a.csv'");
         await tenant.ShareAsync(foreign, "*");
-        await QueryAsync(200, user, $"FROM 's3://{foreign}/a.csv'");
+        await QueryAsync(200, user, $"FROM 's3://{foreign}/shared/a.csv'");
     }
 
     [Fact]
@@ -73,8 +74,9 @@ public sealed class ObjectAccessTests(S3Server server) : IAsyncLifetime
         await QueryAsync(200, user, "", cursor);
         Assert.Contains("salary", await QueryAsync(200, user, Listing), StringComparison.Ordinal);
 
-        await _root.PutPolicyAsync(
-            _bucket, $$"""{"Statement":[{"Effect":"Deny","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::{{_bucket}}/a*"}]}""");
+        await _root.PutPolicyAsync(_bucket, $$"""
+            {"Statement":[{"Effect":"Deny","Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::{{_bucket}}/a*"}]}
+            """);
         await QueryAsync(403, user, "", cursor);
         await QueryAsync(403, user, "DESCRIBE pay");
         Assert.DoesNotContain(_bucket, await QueryAsync(403, user, "FROM pay"), StringComparison.Ordinal);

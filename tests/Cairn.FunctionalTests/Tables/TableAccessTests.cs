@@ -154,7 +154,7 @@ public sealed class TableAccessTests(S3Server server)
         await using (AuditLog audit = AuditLog.Open(new AuditOptions { File = file }, TimeProvider.System, NullLogger.Instance)!)
         {
             Uri console = await server.StartConsoleAsync(audit: audit, change: parts => parts with { Tables = node.Host.Routes });
-            using TestUser reader = await TestUser.AddWithAsync(server, MayRead), other = await TestUser.AddAsync(server, "readwrite");
+            using TestUser reader = await TestUser.AddWithAsync(server, MayRead), other = await TestUser.AddAsync(server, "writeonly");
             using Browser nobody = new(console), root = await Browser.SignInAsync(console),
                 reading = await Browser.SignInAsync(console, reader.AccessKey, reader.SecretKey),
                 unrelated = await Browser.SignInAsync(console, other.AccessKey, other.SecretKey);
