@@ -91,7 +91,7 @@ internal sealed partial class ResultPages(TableEnvironment parts, TableNames nam
     {
         if (piece.Scope is { } scope)
         {
-            return scope.Principal == access.Principal && scope.IsReadableBy(access)
+            return scope.BelongsTo(access) && scope.IsReadableBy(access)
                 && await access.MayRepeatAsync(scope.Objects, cancellationToken)
                 && await InventoryRead.AreValidAsync(scope.Inventories, access, cancellationToken);
         }

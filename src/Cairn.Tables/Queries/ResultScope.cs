@@ -15,5 +15,20 @@ internal sealed record ResultScope(string Principal, IReadOnlyList<string> Table
     /// <summary>The same for inventories and journals.</summary>
     public IReadOnlyList<InventoryRead> Inventories { get; init; } = [];
 
+    public static ResultScope Of(ResolvedQuery query, TableAccess access)
+    {
+        ResultScope scope = new("", [.. query.Reads.Select(name => name.ToString())])
+        {
+            Objects = query.BucketReads,
+            Inventories = query.Inventories.Reads,
+        };
+        return scope with { Principal = scope.NameOf(access) };
+    }
+
+    public bool BelongsTo(TableAccess access) => Principal == NameOf(access);
+
     public bool IsReadableBy(TableAccess access) => Tables.All(name => access.May(TableAction.Read, TableName.Parse(name)));
+
+    /// <summary>An older node would not check S3 permissions. The prefix makes it refuse the cursor as another caller's.</summary>
+    private string NameOf(TableAccess access) => Objects.Count + Inventories.Count > 0 ? $"s3 {access.Principal}" : access.Principal;
 }

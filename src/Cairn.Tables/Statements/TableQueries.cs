@@ -152,12 +152,7 @@ public sealed class TableQueries
         QueryJob job = await _planner.PlanAsync(query, request.Parameters, cancellationToken);
         using QueryOutput output = await _core.Parts.Engine.QueryAsync(
             job with { MaxRows = TableLimits.PagedRows, MaxBytes = _pages.MaxBytes }, cancellationToken);
-        ResultScope scope = new(request.Access.Principal, [.. query.Reads.Select(name => name.ToString())])
-        {
-            Objects = query.BucketReads,
-            Inventories = query.Inventories.Reads,
-        };
-        ResultPiece page = await _pages.SplitAsync(output, request.Limit, scope, cancellationToken);
+        ResultPiece page = await _pages.SplitAsync(output, request.Limit, ResultScope.Of(query, request.Access), cancellationToken);
         if (query.DependsOnCaller)
         {
             return ToPage(page, isCached: false) with { Tables = [] };
