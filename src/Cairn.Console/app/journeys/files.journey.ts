@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Browser, Page } from 'playwright-core';
@@ -72,7 +72,6 @@ it('creates a table from a dropped file, after a preview and a correction', asyn
   await click(page, 'Update preview');
   await page.getByRole('cell', { name: '2026-02-01' }).waitFor();
   expect(await page.getByLabel('Type of sold').inputValue()).toBe('date');
-  await page.getByText('Options', { exact: true }).click();
 
   await page.getByLabel('Type of city').selectOption('long');
   await page.getByRole('alert').getByText('Köln').waitFor();
@@ -98,6 +97,27 @@ it('creates a table from a dropped file, after a preview and a correction', asyn
   await page.getByText('A table with this name already exists.').waitFor();
   await picture(page, 'import-progress');
   await Promise.all([page.waitForEvent('requestfailed'), click(page, 'Cancel')]);
+  expect(faults).toEqual([]);
+});
+
+it('imports Parquet from the file chooser on a phone, and explains a file that has changed', async () => {
+  const { page, faults } = await open('/tables');
+  await page.setViewportSize({ width: 390, height: 800 });
+  await page.emulateMedia({ colorScheme: 'dark' });
+  const sql = 'SELECT 9007199254740993 AS n, NULL::DATE AS due';
+  const buffer = await send(page, 'POST', '/cairn/admin/v1/tables/query', { sql, format: 'parquet' });
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), click(page, 'Import file')]);
+  await chooser.setFiles({ name: 'order.parquet', mimeType: '', buffer });
+  await page.getByRole('cell', { name: '9007199254740993' }).waitFor();
+  await picture(page, 'import-phone');
+  await click(page, 'Create table');
+  await page.getByRole('gridcell', { name: '9,007,199,254,740,993' }).waitFor();
+
+  await drop(page, 'moved.json', '[{"a": 1}]');
+  await page.getByText('1 row in').waitFor();
+  rmSync(join(store.folder, 'moved.json'));
+  await click(page, 'Create table');
+  await page.getByText('The file was changed or removed').waitFor();
   expect(faults).toEqual([]);
 });
 

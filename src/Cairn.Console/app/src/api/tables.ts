@@ -46,6 +46,10 @@ const json = async <R>(path: string, body: Requests['QueryData'] | null, signal:
 
 function upload<R>(route: string) {
   return async (table: string, file: File, options: ImportOptions, { signal, onProgress }: Transfer) => {
+    // The browser refuses to send a file that has changed, and would report that as a network failure.
+    await file.slice(0, 1).arrayBuffer().catch(() => {
+      throw new Error('The file was changed or removed after you chose it. Cancel, and choose it again.');
+    });
     const url = `${Base}tables/tables/${encodeURIComponent(table)}/${route}${query(options)}`;
     const init = { signal, body: file, headers: { 'Content-Type': 'application/octet-stream' } };
     return (await (await send('POST', url, init, readEither, withProgress(onProgress))).json()) as R;

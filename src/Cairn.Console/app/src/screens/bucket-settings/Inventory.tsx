@@ -1,4 +1,3 @@
-import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { metadataTables, type MetadataTable } from '../../api/inventory';
 import { counted, duration } from '../../format';
@@ -10,13 +9,12 @@ import { Facts } from '../../parts/Panel';
 import { StateWord, type State } from '../../parts/State';
 import { useSaving } from '../../parts/useSaving';
 import { literal } from '../../sql';
-import { orNull } from '../buckets/bucket';
 import { launch } from '../tables/launch';
+import { useInventory } from './useInventory';
 import css from './Settings.module.css';
 
 /** The shortest retention that S3 accepts. */
 const MinJournalDays = 7;
-const PollMs = 3000;
 
 const States: Record<string, [State, string]> = {
   CREATING: ['work', 'Starting'],
@@ -24,15 +22,6 @@ const States: Record<string, [State, string]> = {
   ACTIVE: ['ok', 'Active'],
   FAILED: ['bad', 'Failed'],
 };
-
-/** The data is null if the bucket keeps neither an inventory nor a journal. */
-export function useInventory(bucket: string) {
-  return useQuery({
-    queryKey: ['bucket', bucket, 'inventory'],
-    queryFn: ({ signal }) => orNull(metadataTables.read(bucket, signal), 'MetadataConfigurationNotFound'),
-    refetchInterval: query => Boolean(query.state.data) && PollMs,
-  });
-}
 
 export function Inventory({ bucket }: { bucket: string }) {
   const { data, error: readError, refetch } = useInventory(bucket);
@@ -48,7 +37,10 @@ export function Inventory({ bucket }: { bucket: string }) {
       <Switch checked={Boolean(data)} disabled={isBusy || data === undefined} onChange={e => (e.target.checked ? enable() : ask(true))}>
         Keep an inventory and a journal
       </Switch>
-      <p className="note">The inventory has a row for each object version, and the journal has a row for each change.</p>
+      <p className="note">
+        The inventory has a row for each object version, and the journal has a row for each change.
+        {data === null && ' Enabling them prevents a rollback to a release that lacks them.'}
+      </p>
       {data && (
         <>
           <Facts

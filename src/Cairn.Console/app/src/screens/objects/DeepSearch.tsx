@@ -1,15 +1,20 @@
 import { useEffect, useState, type ChangeEvent } from 'react';
-import { bytes, counted, time } from '../../format';
+import { bytes, counted, duration, time } from '../../format';
 import { Failure } from '../../parts/Answers';
 import { Button, Link } from '../../parts/Button';
 import { Buttons } from '../../parts/Dialog';
 import { TextField } from '../../parts/Field';
 import { SidePanel } from '../../parts/Panel';
+import { Note } from '../../parts/State';
 import { bucketSettingsPath, objectsPath, useValues } from '../../routes';
+import { useInventory } from '../bucket-settings/useInventory';
 import { launch } from '../tables/launch';
 import { FilterFields, isBlank, readFilter, type Filter } from './filter';
 import { search, type Found, type Search } from './search';
 import css from './Objects.module.css';
+
+/** An inventory is normally a few seconds behind. */
+const StaleSeconds = 60;
 
 const Idle = { found: null as Found | null, error: null as unknown, stop: null as AbortController | null };
 
@@ -94,6 +99,17 @@ export function DeepSearch({ bucket, prefix }: { bucket: string; prefix: string 
   );
 }
 
+/** A failing inventory still answers queries. Only users who may read its status get this warning. */
+function StaleWarning({ bucket }: { bucket: string }) {
+  const { data } = useInventory(bucket);
+  if (data?.inventory?.status === 'FAILED') {
+    return <Note state="warn">The inventory is failing, so these matches may be outdated. {data.inventory.error}</Note>;
+  }
+
+  const lag = data?.lagSeconds ?? 0;
+  return lag >= StaleSeconds && <Note state="warn">The inventory is {duration(lag)} behind the bucket.</Note>;
+}
+
 function Summary({ bucket, found }: { bucket: string; found: Found }) {
   const matches = counted(found.hits.length, 'match', 'matches');
   if (found.source === 'inventory') {
@@ -101,6 +117,7 @@ function Summary({ bucket, found }: { bucket: string; found: Found }) {
       <>
         <p>{found.isWhole ? matches : `The first ${matches}`} in the inventory</p>
         <p className="note">The inventory may lack the latest changes, and omits tags that you may not read.</p>
+        <StaleWarning bucket={bucket} />
       </>
     );
   }

@@ -53,6 +53,9 @@ export function ImportDialog({ file, taken, onCreated, onClose }: Props) {
       if ((await tables.list(transfer.signal)).some(other => other.name === table)) throw new Error(NameTaken);
       const loaded = await tables.load(table, file, options, transfer);
       toast(`Created ${table} with ${counted(loaded.records_count, 'row')}.`);
+      // The preview of a Parquet file checks only its first rows, so the load can have more warnings.
+      const unseen = loaded.warnings.filter(text => !text.startsWith('New columns:') && !shown?.preview.warnings.includes(text));
+      if (unseen.length > 0) toast(unseen.join(' '), { isBad: true });
       onCreated(table);
     });
     setLoading(false);
@@ -74,7 +77,7 @@ export function ImportDialog({ file, taken, onCreated, onClose }: Props) {
         <fieldset className={css.form} disabled={isLoading}>
           <TextField
             label="Table name"
-            hint="Enter name or namespace.name."
+            hint="The name can include a namespace, as in sales.orders."
             error={isTaken && NameTaken}
             required
             value={name}

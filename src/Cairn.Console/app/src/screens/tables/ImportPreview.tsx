@@ -32,7 +32,7 @@ export function ImportPreview({ preview, types, onTypes }: { preview: Preview; t
         rows={preview.columns.map((column, index) => ({ ...column, index }))}
         rowKey={column => column.name}
         columns={[
-          { name: 'Column', cell: column => <strong className="name-long">{column.name}</strong> },
+          { name: 'Column', width: '20%', cell: column => <strong className="name-long">{column.name}</strong> },
           { name: 'Type', width: '168px', cell: typeCell },
           ...preview.rows.slice(0, SampleRows).map((row, i) => ({
             name: `Row ${i + 1}`,

@@ -50,6 +50,7 @@ function useStatement(): [string, (sql: string) => void, string] {
 export function Workbench({ tables }: { tables: Table[] }) {
   const client = useQueryClient();
   const [sql, setSql, settled] = useStatement();
+  const [, change] = useValues();
   const { run, begin, more, stop } = useRun();
   const [isAsking, ask] = useState(false);
   const editor = useRef<EditorHandle>(null);
@@ -74,7 +75,10 @@ export function Workbench({ tables }: { tables: Table[] }) {
     setSql(firstRowsOf(table));
     start(firstRowsOf(table));
   };
-  const fileImport = useImport(tables, show);
+  const fileImport = useImport(tables, table => {
+    change({ view: 'rows' }, { replace: true });
+    show(table);
+  });
   useEffect(() => {
     // The timer skips the trial mount of React's strict mode, whose cleanup would cancel the statement.
     const timer = setTimeout(() => takeLaunched() === sql && start(sql));
@@ -111,7 +115,8 @@ export function Workbench({ tables }: { tables: Table[] }) {
           </Button>
           <kbd className={css.wide}>Ctrl Enter</kbd>
           <span className={css.estimate}>
-            {estimate && `Scans up to ${bytes(estimate.size_bytes)}${whole > estimate.size_bytes ? ` of ${bytes(whole)}` : ''}`}
+            {estimate && (estimate.size_bytes > 0 || whole > 0) &&
+              `Scans up to ${bytes(estimate.size_bytes)}${whole > estimate.size_bytes ? ` of ${bytes(whole)}` : ''}`}
           </span>
           <div className={css.moment}>
             <Moment mention={isChange(sql) ? undefined : mentions[0]} onChange={id => setSql(withMoment(sql, mentions[0]!.table, id))} />

@@ -2,16 +2,18 @@ import { useQuery } from '@tanstack/react-query';
 import { ApiError } from '../../api/request';
 import { tables } from '../../api/tables';
 import { Page } from '../../frame/Page';
+import { useMay } from '../../frame/session';
 import { Empty, Failure, Loaded } from '../../parts/Answers';
 import { isDenied } from '../buckets/bucket';
 import { Workbench } from './Workbench';
 
 export default function Tables() {
+  const mayRead = useMay()('admin:ReadTables');
   const list = useQuery({
     queryKey: ['tables'],
     queryFn: ({ signal }) => tables.list(signal),
     // Whoever sends the first row from a terminal sees it arrive.
-    refetchInterval: query => query.state.data?.length === 0 && 3000,
+    refetchInterval: query => mayRead && query.state.data?.length === 0 && 3000,
   });
   const isOff = list.error instanceof ApiError && list.error.code === 'NotImplemented';
   return (

@@ -7,7 +7,7 @@ let requested: string | null = null;
 /** Opens the page Tables with a statement, and runs it there. */
 export function launch(sql: string): void {
   requested = sql;
-  navigate(`/tables${query({ query: sql })}`);
+  navigate(`/tables${query({ query: sql, view: 'rows' })}`);
 }
 
 /** Returns the statement of the last {@link launch}, once. */
