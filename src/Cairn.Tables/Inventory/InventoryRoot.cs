@@ -27,7 +27,7 @@ public sealed record InventoryRoot
     /// <summary>Where the backfill continues; null if none is under way.</summary>
     public string? Backfill { get; init; }
 
-    /// <summary>Some row has been about a version other than the null version.</summary>
+    /// <summary>Some row has been about a delete marker, or about a version other than the null version.</summary>
     public bool HasVersions { get; init; }
 
     /// <summary>Some row has been about an object of another account.</summary>

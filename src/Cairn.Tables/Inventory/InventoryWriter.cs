@@ -111,7 +111,7 @@ public sealed class InventoryWriter
             Position = batch.Position,
             Inventory = runs[0],
             Journal = runs[1],
-            HasVersions = root.HasVersions || rows.Any(row => row.Slot.Length > 0),
+            HasVersions = root.HasVersions || rows.Any(row => row.Slot.Length > 0 || row.IsDeleteMarker == true),
             HasForeignObjects = root.HasForeignObjects || rows.Any(row => row.IsForeign),
         };
     }

@@ -62,8 +62,8 @@ internal sealed class NameResolver(TableCore core, QueryPlanner planner, QueryRe
             Objects = _objects,
             BucketReads = _finder.Reads,
             DependsOnCaller = dependsOnCaller,
-            Inventories = await InventoryPlan.ResolveAsync(
-                core.Inventories, resolved, request.Access, core.Time.GetUtcNow(), cancellationToken),
+            Inventories = await TableCore.PlanAsync(() =>
+                InventoryPlan.ResolveAsync(core.Inventories, resolved, request.Access, core.Time.GetUtcNow(), cancellationToken)),
         };
     }
 

@@ -118,8 +118,6 @@ public sealed class TableHost : IAsyncDisposable
 
     internal TablePorts Ports { get; }
 
-    internal TableService Service => _calls.Service;
-
     internal ITableStore Store { get; }
 
     /// <summary>Opens the ports, and does not wait for a store over S3.</summary>

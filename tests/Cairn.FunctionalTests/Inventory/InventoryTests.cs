@@ -12,7 +12,7 @@ using Xunit;
 namespace Cairn.FunctionalTests.Inventory;
 
 /// <summary>Inventories and journals as clients see them. InventorySoakTests kills nodes.</summary>
-public sealed partial class InventoryTests(InventoryNode node) : IClassFixture<InventoryNode>
+public sealed class InventoryTests(InventoryNode node) : IClassFixture<InventoryNode>
 {
     private const string Tagging = "x-amz-tagging";
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
@@ -8,8 +9,8 @@ namespace Cairn.SystemTests.Tables;
 
 /// <summary>Writes at random to three nodes, and kills the node that feeds the inventory. CAIRN_INVENTORY_WRITES sets the count.</summary>
 /// <remarks>
-/// The lag runs from the acknowledgment of a probe's PUT to the start of the first query that shows the probe. It is judged while the
-/// set of nodes is stable, and only reported for the probes that a kill or a restart overlaps.
+/// Probe objects are written beside the load. The lag is the age, at the start of a query, of the oldest acknowledged probe that the
+/// query lacks. It is judged while the set of nodes is stable, and only reported if a kill or a restart falls into that time.
 /// Not checked here: the values of tags, which a listing does not show.
 /// </remarks>
 [Collection(AloneGroup.Name)]
@@ -26,6 +27,7 @@ public sealed class InventorySoakTests
     private readonly int _total =
         int.Parse(Environment.GetEnvironmentVariable("CAIRN_INVENTORY_WRITES") ?? "20000", CultureInfo.InvariantCulture);
 
+    private readonly ConcurrentQueue<(string Key, long Time, int Phase)> _probes = new();
     private int _sent;
     private int _failed;
 
@@ -57,7 +59,7 @@ public sealed class InventorySoakTests
         await ReachAsync(load, percent: 2);
         await s3.CreateMetadataTablesAsync(Bucket, hasInventory: true, journalDays: 7, Cancellation);
         await Eventually.HoldsAsync(async () => await s3.FindMetadataStatusAsync(Bucket, Cancellation) is { Inventory: "ACTIVE" });
-        Task<List<(TimeSpan Lag, TimeSpan Query, bool IsStable)>> probing = ProbeAsync(s3, tables, load);
+        Task<List<(TimeSpan Lag, TimeSpan Query, bool IsStable)>> measuring = MeasureAsync(tables, WriteProbesAsync(s3, load));
         await ReachAsync(load, percent: 45);
         _phase++;
         await nodes[0].KillAsync();
@@ -72,13 +74,13 @@ public sealed class InventorySoakTests
         await load;
         Measured.Write($"Inventory: {_total} writes in {clock.Elapsed.TotalSeconds:0} s, of which {_failed} failed.");
 
-        var probes = await probing;
-        Report("lag with stable nodes", probes.Where(probe => probe.IsStable).Select(probe => probe.Lag));
-        Report("lag during the kill and the restart", probes.Where(probe => !probe.IsStable).Select(probe => probe.Lag));
-        Report("duration of a query", probes.Select(probe => probe.Query));
+        var samples = await measuring;
+        Report("lag with stable nodes", samples.Where(sample => sample.IsStable).Select(sample => sample.Lag));
+        Report("lag during the kill and the restart", samples.Where(sample => !sample.IsStable).Select(sample => sample.Lag));
+        Report("duration of a query", samples.Select(sample => sample.Query));
         await CompareAsync(s3, tables);
         Assert.InRange(_failed, 0, _total / 20);
-        Assert.InRange(probes.Where(probe => probe.IsStable).Max(probe => probe.Lag), TimeSpan.Zero, MaxLag);
+        Assert.InRange(samples.Where(sample => sample.IsStable).Max(sample => sample.Lag), TimeSpan.Zero, MaxLag);
     }
 
     private static S3Client Connect(ProcessNode node) => new(TestEndpoint.Of(node).ToOptions());
@@ -87,7 +89,8 @@ public sealed class InventorySoakTests
     {
         if (times.Select(time => time.TotalSeconds).Order().ToArray() is [.., var max] seconds)
         {
-            Measured.Write($"Inventory: {subject}: median {seconds[seconds.Length / 2]:0.0} s, max {max:0.0} s ({seconds.Length} probes).");
+            Measured.Write(
+                $"Inventory: {subject}: median {seconds[seconds.Length / 2]:0.0} s, max {max:0.0} s ({seconds.Length} queries).");
         }
     }
 
@@ -163,30 +166,41 @@ public sealed class InventorySoakTests
         }
     }
 
-    private async Task<List<(TimeSpan Lag, TimeSpan Query, bool IsStable)>> ProbeAsync(S3Client s3, TableClient tables, Task load)
+    private async Task WriteProbesAsync(S3Client s3, Task load)
     {
-        List<(TimeSpan, TimeSpan, bool)> probes = [];
-        using PeriodicTimer timer = new(TimeSpan.FromSeconds(1));
-
-        // The first query starts a worker. The keys of probes sort last and ascend, so a query skips the older files.
-        string Select(string key) => $"SELECT key FROM bucket_inventory('{Bucket}') WHERE key = '{key}'";
-        await tables.TryQueryAsync(Select(""));
-        while (!load.IsCompleted)
+        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(250));
+        for (int number = 0; !load.IsCompleted && await timer.WaitForNextTickAsync(Cancellation); number++)
         {
-            (int phase, string key) = (_phase, $"p{probes.Count:D6}");
-            await Eventually.HoldsAsync(() => TrySendAsync(s3, new S3Request(HttpMethod.Put, Bucket, key)));
-            var clock = Stopwatch.StartNew();
-            TimeSpan lag;
-            do
+            (int phase, string key) = (_phase, $"p{number:D7}");
+            if (await TrySendAsync(s3, new S3Request(HttpMethod.Put, Bucket, key)))
             {
-                await timer.WaitForNextTickAsync(Cancellation);
-                lag = clock.Elapsed;
-                Assert.True(lag < TimeSpan.FromMinutes(5), $"The probe {key} never appeared.");
+                _probes.Enqueue((key, Stopwatch.GetTimestamp(), phase));
             }
-            while (await tables.TryQueryAsync(Select(key)) is not [_, ..]);
-            probes.Add((lag, clock.Elapsed - lag, phase == _phase && phase % 2 == 0));
+        }
+    }
+
+    private async Task<List<(TimeSpan Lag, TimeSpan Query, bool IsStable)>> MeasureAsync(TableClient tables, Task probing)
+    {
+        // The text is constant, so after its first run a query reads the table's state without waiting for a worker.
+        const string Select = $"SELECT key FROM bucket_inventory('{Bucket}') WHERE key >= 'p'";
+        await tables.TryQueryAsync(Select);
+        List<(TimeSpan, TimeSpan, bool)> samples = [];
+        using PeriodicTimer timer = new(TimeSpan.FromSeconds(3));
+        while (!probing.IsCompleted)
+        {
+            (long start, int phase) = (Stopwatch.GetTimestamp(), _phase);
+            if (await tables.TryQueryAsync(Select) is { } keys)
+            {
+                (_, long written, int began) =
+                    _probes.Where(probe => probe.Time < start).ExceptBy(keys, probe => probe.Key).FirstOrDefault(("", start, phase));
+                TimeSpan lag = Stopwatch.GetElapsedTime(written, start);
+                samples.Add((lag, Stopwatch.GetElapsedTime(start), began == phase && phase % 2 == 0));
+            }
+
+            await timer.WaitForNextTickAsync(Cancellation);
         }
 
-        return probes;
+        await probing;
+        return samples;
     }
 }

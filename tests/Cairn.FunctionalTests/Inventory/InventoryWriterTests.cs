@@ -1,3 +1,4 @@
+using Cairn.FunctionalTests.Sql;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Inventory;
 using Cairn.Objects.Versions;
@@ -15,11 +16,15 @@ using Xunit;
 namespace Cairn.FunctionalTests.Inventory;
 
 /// <summary>Commits changes directly, to reach merges, expiry and the rare behavior of the change log without waiting.</summary>
-public sealed partial class InventoryTests
+public sealed class InventoryWriterTests(SqlTables tables) : IClassFixture<SqlTables>, IAsyncDisposable
 {
     private readonly InventoryModel _model = new(Guid.NewGuid().ToString(), "first", ExpiryDays: 7, DateTimeOffset.UtcNow);
 
-    private TableService Service => node.Tables.Host.Service;
+    /// <summary>With this little memory, a merge writes one file for about 60 rows.</summary>
+    private TableService Service { get; } = new(
+        new(tables.Bucket, tables.Engine, new() { NodeId = "test" }, TimeProvider.System, tables, tables) { WriterBytes = 64 << 10 });
+
+    public ValueTask DisposeAsync() => Service.DisposeAsync();
 
     [Fact]
     public async Task Flushes_and_compactions_keep_the_newest_row_of_each_version_and_delete_their_input()
@@ -46,7 +51,9 @@ public sealed partial class InventoryTests
         }
 
         Assert.Equal([$"{number}"], await ReadAsync("SELECT count(*) FROM bucket_journal('b')"));
-        Assert.Equal(5, (await ListFilesAsync(_model.Id)).Length);
+        InventoryRoot last = await Service.Inventories.ReadRootAsync(_model.Id, default);
+        Assert.Equal(2, last.Inventory[0].Files.Count);
+        Assert.Equal(last.Inventory.Concat(last.Journal).Sum(run => run.Files.Count) + 1, (await ListFilesAsync()).Length);
     }
 
     [Fact]
@@ -88,7 +95,7 @@ public sealed partial class InventoryTests
 
         await InventoryNode.WaitAsync(() => Task.FromResult(stalled.HasResult));
         Assert.True(await other.TryCommitAsync(await BeginAsync(other), expiryDays: null, default));
-        string[] files = await ListFilesAsync(_model.Id);
+        string[] files = await ListFilesAsync();
         Assert.Equal(3, files.Length);
         Assert.Contains(Assert.Single((await BeginAsync(stalled)).Next.Journal).Files[0].Key, files);
         Assert.Equal(["new"], await ReadAsync("SELECT key FROM bucket_journal('b')"));
@@ -117,6 +124,18 @@ public sealed partial class InventoryTests
         IsRemoval = false,
         IsDeleteMarker = false,
     };
+
+    private async Task<string[]> ListFilesAsync()
+    {
+        List<string> keys = [];
+        string folder = $"_cairn/inventories/{_model.Id}/";
+        while (await tables.Bucket.ListAsync(folder, keys.LastOrDefault(""), default) is { Objects: [_, ..] } page)
+        {
+            keys.AddRange(page.Objects.Select(item => item.Key));
+        }
+
+        return [.. keys];
+    }
 
     private async Task<InventoryBatch> BeginAsync(InventoryWriter writer) =>
         await writer.BeginAsync(await Service.Inventories.ReadRootAsync(_model.Id, default), _model, isStarted: false, default);
