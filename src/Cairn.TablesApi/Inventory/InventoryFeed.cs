@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Inventory;
 using Cairn.Primitives.Inventory;
@@ -19,7 +20,7 @@ internal sealed class InventoryFeed(InventorySource source, InventoryFiles files
     private const int BatchRows = 4096;
     private const int BatchSegments = 256;
 
-    /// <summary>A commit costs three puts, so changes wait this long for others to share it.</summary>
+    /// <summary>A commit costs three puts, so steps begin this far apart unless the feed is behind.</summary>
     private static readonly TimeSpan BatchDelay = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan IdleDelay = TimeSpan.FromMilliseconds(200);
@@ -37,6 +38,7 @@ internal sealed class InventoryFeed(InventorySource source, InventoryFiles files
         }
 
         _last = null;
+        long began = Stopwatch.GetTimestamp();
         InventoryRoot root = await files.ReadRootAsync(source.Id, stopping); // (1)
         if (await source.ReadStateAsync(stopping) is not var (model, confirmed, isStarted))
         {
@@ -59,7 +61,8 @@ internal sealed class InventoryFeed(InventorySource source, InventoryFiles files
         }
 
         _last = (model, cursor, hasMore);
-        return hasMore && !batch.IsBlocked ? TimeSpan.Zero : BatchDelay;
+        TimeSpan rest = BatchDelay - Stopwatch.GetElapsedTime(began);
+        return rest < TimeSpan.Zero || (hasMore && !batch.IsBlocked) ? TimeSpan.Zero : rest;
     }
 
     /// <returns>Whether more rows are waiting.</returns>
