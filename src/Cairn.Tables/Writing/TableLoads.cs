@@ -37,7 +37,8 @@ public sealed class TableLoads
         string table, IReadOnlyList<ColumnDeclaration> columns, IAsyncEnumerable<RowInput> rows, CancellationToken cancellationToken)
     {
         // One more piece is being filled, and a buffer can be twice as large as its content.
-        using MemoryLease memory = await _core.Parts.ReserveAsync(2 * (PiecesAtOnce + 1) * _core.Parts.ScaleJob(PieceBytes), cancellationToken);
+        long bufferBytes = 2 * (PiecesAtOnce + 1) * _core.Parts.ScaleJob(PieceBytes);
+        using MemoryLease memory = await _core.Parts.ReserveAsync(bufferBytes, cancellationToken);
         TableState planned = await PrepareAsync(TableName.Parse(table), columns, cancellationToken), state = planned;
         List<DataFile> files = [];
         ArrayBufferWriter<byte> filling = new();

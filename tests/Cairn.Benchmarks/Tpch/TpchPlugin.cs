@@ -15,6 +15,7 @@ internal static partial class TpchPlugin
     private static readonly string Root = RepositoryRoot.Find();
     private static readonly string Home = $"{Root}/artifacts/programs/trino";
     private static readonly string Jars = $"{Home}/opt/trino-server/plugin/tpch";
+    private static readonly string Generator = $"{Root}/tests/Cairn.Benchmarks/Tpch/Generate.java";
 
     /// <summary>Query 15 defines a view, which becomes a WITH clause so that every query is one statement.</summary>
     public static string[] ReadQueries()
@@ -34,7 +35,7 @@ internal static partial class TpchPlugin
         if (!Directory.Exists(folder))
         {
             string draft = Directory.CreateDirectory($"{folder}.partial").FullName;
-            await RunAsync(new($"{Home}/bin/java", ["-cp", $"{Jars}/*", $"{Root}/tests/Cairn.Benchmarks/Tpch/Generate.java", scale, draft]));
+            await RunAsync(new($"{Home}/bin/java", ["-cp", $"{Jars}/*", Generator, scale, draft]));
             foreach (string text in Directory.GetFiles(draft, "*.tbl"))
             {
                 string columns = string.Join(", ", File.ReadLines(text).First().Split('|').Select(Convert));
