@@ -19,7 +19,7 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
     private readonly LruCache<string> _selects = new(memory.ScaleCache(CacheBytes));
 
     // Detection decompresses and parses in the node's own process, which must keep serving S3.
-    private readonly SemaphoreSlim _detections = new(Math.Max(2, Environment.ProcessorCount / 2));
+    private static readonly SemaphoreSlim Detections = new(Math.Max(2, Environment.ProcessorCount / 2));
 
     public async Task<List<NamedQuery>> FetchAsync(QueryJob job, FileLease lease, WorkerQuery ask, CancellationToken cancellationToken)
     {
@@ -79,7 +79,7 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
         }
 
         TextObject[] objects = [.. scan.Objects.Zip(files, (source, file) => TextObject.Open(source.Address, file.Path))];
-        await _detections.WaitAsync(cancellationToken);
+        await Detections.WaitAsync(cancellationToken);
         try
         {
             string sql = options.Format == ObjectFormat.Json
@@ -89,7 +89,7 @@ internal sealed class ObjectViews(FileCache cache, CsvDetector detectCsv, Memory
         }
         finally
         {
-            _detections.Release();
+            Detections.Release();
         }
 
         async IAsyncEnumerable<CsvSample> SampleAsync()
