@@ -62,6 +62,12 @@ internal static class ExactNumbers
     /// <summary>Returns the types that the statement names, directly or through a column, without their precision.</summary>
     private static HashSet<string> ListTypes(QueryJob job)
     {
+        if (job.Objects.Count > 0)
+        {
+            // The columns of objects are not known before they are fetched.
+            return ["decimal", "double"];
+        }
+
         HashSet<string> words = job.Statement.Views.Select(view => view.Sql).Append(job.Statement.Sql).SelectMany(SqlTokens.Split)
             .Select(token => token.Value.Trim('"'))
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
