@@ -64,9 +64,9 @@ internal static class InventoryRows
         {
             record = version with { Digest = present.Digest };
         }
-        else if (present?.Birth == birth)
+        else if (present?.Birth <= change.Ballot)
         {
-            // The data is still that of this change, but the properties that can be amended may be newer.
+            // The version has been amended or rewritten by healing, but not replaced. Only the properties that can be amended may differ.
             record = version with { IsMerged = true, ObjectTags = null, UserMetadata = null, ContentType = null, KmsKeyArn = null };
         }
         else

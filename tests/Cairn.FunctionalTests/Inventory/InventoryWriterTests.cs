@@ -61,9 +61,11 @@ public sealed class InventoryWriterTests(SqlTables tables) : IClassFixture<SqlTa
     {
         InventoryWriter writer = Service.CreateInventoryWriter(_model.Id);
         ObjectChange first = Change("k", 1), second = Change("k", 2), finished = Change("k", 3), tagged = Change("k", 4);
+        ObjectChange healed = second with { Ballot = second.Ballot.Next };
         await CommitAsync(writer, (second, Observe(second, 20)), (first, Observe(second, 20)));
 
         // Another node finishes the write, and then an amendment. Each gets a new ballot and is reported as a put.
+        await CommitAsync(writer, (healed, Observe(second, 20) with { Ballot = finished.Ballot }));
         await CommitAsync(writer, (finished, Observe(second, 20) with { Ballot = finished.Ballot }));
         await CommitAsync(writer, (tagged, Observe(second, 20) with { Ballot = tagged.Ballot, Digest = 1 }));
         await CommitAsync(writer, (Change("k", 5) with { IsRemoval = true }, null), (Change("k", 6) with { IsRemoval = true }, null));

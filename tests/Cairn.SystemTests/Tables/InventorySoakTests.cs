@@ -25,9 +25,10 @@ public sealed class InventorySoakTests
     private static readonly byte[] Tags = [.. "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>"u8];
 
     private readonly int _total =
-        int.Parse(Environment.GetEnvironmentVariable("CAIRN_INVENTORY_WRITES") ?? "20000", CultureInfo.InvariantCulture);
+        int.Parse(Environment.GetEnvironmentVariable("CAIRN_INVENTORY_WRITES") ?? "40000", CultureInfo.InvariantCulture);
 
     private readonly ConcurrentQueue<(string Key, long Time, int Phase)> _probes = new();
+    private readonly ConcurrentDictionary<(string Key, string Type), int> _requests = new();
     private int _sent;
     private int _failed;
 
@@ -79,6 +80,7 @@ public sealed class InventorySoakTests
         Report("lag during the kill and the restart", samples.Where(sample => !sample.IsStable).Select(sample => sample.Lag));
         Report("duration of a query", samples.Select(sample => sample.Query));
         await CompareAsync(s3, tables);
+        await CheckJournalAsync(tables);
         Assert.InRange(_failed, 0, _total / 20);
         Assert.InRange(samples.Where(sample => sample.IsStable).Max(sample => sample.Lag), TimeSpan.Zero, MaxLag);
     }
@@ -121,6 +123,26 @@ public sealed class InventorySoakTests
         Assert.Equal((journal[0], journal[0]), (journal[1], journal[2]));
     }
 
+    /// <summary>Healing reports old writes under new sequence numbers, so the records are also compared with the requests.</summary>
+    private async Task CheckJournalAsync(TableClient tables)
+    {
+        const string Journal = $"bucket_journal('{Bucket}')";
+        string[] rows = await tables.QueryAsync(
+            $"SELECT key, record_type, count(*), count_if(NOT is_merged) FROM {Journal} WHERE key < 'p' GROUP BY ALL");
+        string[][] FindExcess(int column) => [.. rows.Select(row => row.Split(','))
+            .Where(cells => int.Parse(cells[column], CultureInfo.InvariantCulture) > _requests.GetValueOrDefault((cells[0], cells[1])))];
+        foreach (IGrouping<string, string[]> excess in FindExcess(2).GroupBy(cells => cells[1]))
+        {
+            string[] history = await tables.QueryAsync("SELECT key, sequence_number, version_id, record_type, size, is_merged "
+                + $"FROM {Journal} WHERE key IN ('{excess.First()[0]}', '{excess.Last()[0]}') ORDER BY ALL");
+            Measured.Write($"Inventory: {excess.Count()} keys have more {excess.Key} records than requests:\n{string.Join('\n', history)}");
+        }
+
+        // The cleanup of a failed write can leave a deletion, and a merged record may be a repeat that nothing identifies.
+        Assert.DoesNotContain(FindExcess(3), cells => cells[1] != "DELETE");
+        Assert.InRange(FindExcess(3).Length, 0, _failed);
+    }
+
     private async Task ReachAsync(Task load, int percent)
     {
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(100));
@@ -144,6 +166,8 @@ public sealed class InventorySoakTests
                 2 or 3 => new S3Request(HttpMethod.Delete, Bucket, key),
                 _ => new S3Request(HttpMethod.Put, Bucket, written = key) { Body = Content.AsMemory(random.Next(Content.Length)) },
             };
+            string type = request.Query.Length == 0 ? "CREATE" : "UPDATE_METADATA";
+            _requests.AddOrUpdate((request.Key, request.Method == HttpMethod.Delete ? "DELETE" : type), 1, static (_, count) => count + 1);
             S3Client[] targets = _targets;
             if (!await TrySendAsync(targets[random.Next(targets.Length)], request))
             {
