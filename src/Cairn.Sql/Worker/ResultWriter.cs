@@ -15,6 +15,8 @@ internal sealed partial class ResultWriter
     // Up to this length, a whole double is exact as a whole number too.
     private const int ExactWholeLength = 17;
 
+    private static readonly SearchValues<char> QuotedCharacters = SearchValues.Create(",;\t\"\n\r");
+
     private readonly Stream _file;
     private readonly bool _isCsv;
     private readonly CellKind[] _kinds;
@@ -118,7 +120,7 @@ internal sealed partial class ResultWriter
             text = $"'{text}";
         }
 
-        return text.Length == 0 || text.AsSpan().ContainsAny(",;\t\"\n\r") ? SqlText.Name(text) : text;
+        return text.Length == 0 || text.AsSpan().ContainsAny(QuotedCharacters) ? SqlText.Name(text) : text;
     }
 
     [GeneratedRegex(@"^(JSON|VARIANT)$|^(STRUCT|MAP|UNION)\(|\]$")]

@@ -16,5 +16,5 @@ public sealed record Partition(long SpecId, IReadOnlyList<object?> Values)
         other?.SpecId == SpecId && Values.Zip(other.Values).All(pair => Comparer.Equals(pair.First, pair.Second));
 
     public override int GetHashCode() =>
-        Values.Aggregate(SpecId.GetHashCode(), (hash, value) => HashCode.Combine(hash, Comparer.GetHashCode(value!)));
+        Values.Aggregate(SpecId.GetHashCode(), (hash, value) => unchecked((hash * 31) + Comparer.GetHashCode(value!)));
 }

@@ -164,7 +164,7 @@ internal sealed class ObjectFinder(TableAccess access)
 
         public bool Equals(Location? other) => (Bucket, Key) == (other?.Bucket, other?.Key);
 
-        public override int GetHashCode() => HashCode.Combine(Bucket, Key);
+        public override int GetHashCode() => StringComparer.Ordinal.GetHashCode(Key);
 
         /// <summary>If an object is deleted after the listing, the statement is planned again.</summary>
         public Exception Missing() => IsListed
