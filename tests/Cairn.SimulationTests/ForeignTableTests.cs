@@ -5,6 +5,8 @@ using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.IcebergRest;
+using Cairn.Tables.Maintenance;
+using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 using Cairn.Testing.Simulation;
 using Cairn.Testing.Simulation.Tables;
@@ -28,6 +30,7 @@ public sealed class ForeignTableTests
     [InlineData("", 9, 8)]
     [InlineData("'cairn.maintenance':'true'", 1, 1)]
     [InlineData("'cairn.maintenance':'true','gc.enabled':'false'", 10, 9)]
+    [InlineData("'cairn.maintenance':'true','gc.enabled':'no'", 10, 9)]
     [InlineData("'cairn.maintenance':'true','history.expire.min-snapshots-to-keep':'2'", 2, 9)]
     [InlineData("'cairn.maintenance':'true','history.expire.max-snapshot-age-ms':'999999999'", 10, 9)]
     public void Maintenance_follows_the_properties_and_spares_external_files(string properties, int snapshots, int files) =>
@@ -68,11 +71,59 @@ public sealed class ForeignTableTests
     });
 
     [Fact]
-    public void A_writer_cannot_switch_maintenance_on() => Run(async (engine, _) =>
+    public void A_writer_cannot_configure_maintenance() => Run(async (engine, _) =>
     {
         await engine.CreateAsync("t");
         await Without(engine, TableAction.Alter, "t").UpdateAsync("t", Enable, 403);
+        await engine.UpdateAsync("t", Enable);
+        await Without(engine, TableAction.Alter, "t")
+            .UpdateAsync("t", "{'action':'set-properties','updates':{'history.expire.max-ref-age-ms':'1'}}", 403);
     });
+
+    [Fact]
+    public void A_file_whose_path_is_spelled_differently_is_no_orphan() => Run(async (engine, node) =>
+    {
+        string data = $"{(await engine.CreateAsync("t"))["metadata"]!["location"]}/data/";
+        DataFile used = await engine.PutModelFileAsync($"{data}used.parquet");
+        await engine.PutModelFileAsync($"{data}unused.parquet");
+        await engine.CommitAsync("t", used with { Path = $"{data}/used.parquet" });
+        await engine.UpdateAsync("t", Enable);
+        _world.Root.Time.Skew = node.Process.Time.Skew = TimeSpan.FromDays(6);
+        await _world.DelayAsync(TimeSpan.FromHours(13));
+        Assert.Equal(used.Key, Assert.Single(_bucket.Keys(StoreKeys.KeyOf(data))));
+    });
+
+    [Fact]
+    public void A_restored_column_stops_a_compaction_but_a_new_column_does_not()
+    {
+        Column kept = new(1, "kept", "long"), dropped = new(2, "dropped", "long");
+        MetadataEdit edit = new MetadataEdit("id", External, DateTimeOffset.UnixEpoch).SetColumns([kept, dropped]);
+        TableMetadata planned = edit.SetColumns([kept]).Preview();
+        Assert.True(CompactionPlan.HasRestoredColumn(planned, edit.SetColumns([kept, dropped]).Preview()));
+        Assert.False(CompactionPlan.HasRestoredColumn(planned, edit.SetColumns([kept, new(3, "added", "long")]).Preview()));
+    }
+
+    [Fact]
+    public void A_time_before_the_snapshot_log_does_not_select_another_branch()
+    {
+        MetadataEdit edit = new MetadataEdit("id", External, DateTimeOffset.UnixEpoch.AddDays(1)).SetColumns([new(1, "n", "long")]);
+        for (long id = 1; id <= 3; id++)
+        {
+            edit.AddSnapshot(new JsonObject
+            {
+                ["snapshot-id"] = id,
+                ["parent-snapshot-id"] = Math.Min(id - 1, 1),
+                ["sequence-number"] = id,
+                ["timestamp-ms"] = id,
+                ["manifest-list"] = "",
+            });
+        }
+
+        TableMetadata table =
+            edit.SetRef("main", 3).SetRef("audit", new JsonObject { ["type"] = "branch", ["snapshot-id"] = 2L }).Preview();
+        Assert.Equal(1, table.FindSnapshot(DateTimeOffset.FromUnixTimeMilliseconds(1))?.Id);
+        Assert.Null(table.FindSnapshot(DateTimeOffset.FromUnixTimeMilliseconds(2)));
+    }
 
     [Fact]
     public void A_dropped_table_is_registered_only_by_a_caller_who_could_rename_it() => Run(async (engine, node) =>

@@ -54,8 +54,8 @@ internal sealed class TableState
     public bool IsMaintained => IsManaged || Metadata.Properties.GetValueOrDefault(TableProperties.Maintenance) == "true";
 
     /// <summary>Cairn expires snapshots and deletes unused files. An engine disables this for a table that shares its files.</summary>
-    public bool CollectsGarbage => IsManaged
-        || (IsMaintained && !"false".Equals(Metadata.Properties.GetValueOrDefault("gc.enabled"), StringComparison.OrdinalIgnoreCase));
+    public bool CollectsGarbage => IsManaged || (IsMaintained
+        && Metadata.Properties.GetValueOrDefault("gc.enabled", "true").Equals("true", StringComparison.OrdinalIgnoreCase));
 
     public TableSettings Settings => Outline.Settings;
 

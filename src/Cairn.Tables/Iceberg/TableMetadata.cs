@@ -113,7 +113,24 @@ internal sealed class TableMetadata
         long timeMs = time.ToUnixTimeMilliseconds();
         return History.Any(entry => entry.TimeMs <= timeMs)
             ? FindSnapshot(History.Last(entry => entry.TimeMs <= timeMs).SnapshotId)
-            : Snapshots.LastOrDefault(snapshot => snapshot.TimeMs <= timeMs);
+            : Snapshots.LastOrDefault(snapshot => snapshot.TimeMs <= timeMs) is { } kept && !IsOnlyOnOtherBranch(kept.Id) ? kept : null;
+    }
+
+    /// <summary>Such a snapshot may have rows that were never on the main branch.</summary>
+    private bool IsOnlyOnOtherBranch(long id)
+    {
+        Dictionary<long, long?> parents = Snapshots.ToDictionary(snapshot => snapshot.Id, snapshot => snapshot.ParentId);
+        bool Reaches(long? next)
+        {
+            while (next is { } child && child != id && parents.Remove(child, out long? parent))
+            {
+                next = parent;
+            }
+
+            return next == id;
+        }
+
+        return !Reaches(Current?.Id) && Branches.Any(name => Reaches(Refs[name]));
     }
 
     private static PartitionSpec ReadSpec(JsonElement spec) => new(

@@ -10,6 +10,9 @@ internal static class CatalogAccess
     private static readonly string[] RowUpdates =
         ["add-snapshot", "set-snapshot-ref", "set-properties", "set-statistics", "set-partition-statistics"];
 
+    private static readonly string[] ExpirySettings =
+        ["gc.enabled", "history.expire.min-snapshots-to-keep", "history.expire.max-snapshot-age-ms", "history.expire.max-ref-age-ms"];
+
     public static void DemandCommit(TableAccess access, TableName name, JsonObject body, bool isNew)
     {
         // The response to a commit contains the table's metadata.
@@ -21,11 +24,11 @@ internal static class CatalogAccess
         }
     }
 
-    /// <summary>Maintenance removes snapshots, so switching it needs the same permission as removing them.</summary>
+    /// <summary>Maintenance removes snapshots, so configuring it needs the same permission as removing them.</summary>
     public static void DemandMaintenanceChange(TableAccess access, TableState before, TableMetadata after)
     {
-        const string Switch = TableProperties.Maintenance;
-        if (before.Metadata.Properties.GetValueOrDefault(Switch) != after.Properties.GetValueOrDefault(Switch))
+        bool IsChanged(string name) => before.Metadata.Properties.GetValueOrDefault(name) != after.Properties.GetValueOrDefault(name);
+        if (IsChanged(TableProperties.Maintenance) || (before is { IsManaged: false, IsMaintained: true } && ExpirySettings.Any(IsChanged)))
         {
             access.Demand(TableAction.Alter, before.Name);
         }

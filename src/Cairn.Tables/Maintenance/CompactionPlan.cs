@@ -26,6 +26,11 @@ internal static class CompactionPlan
         _ => null,
     };
 
+    /// <summary>A restore can bring back a dropped column, which the files of a running compaction lack.</summary>
+    public static bool HasRestoredColumn(TableMetadata planned, TableMetadata newest) =>
+        newest.Columns.ExceptBy(planned.Columns.Select(column => column.Id), column => column.Id)
+            .Any(column => column.Id <= planned.LastColumnId);
+
     public static IEnumerable<IReadOnlyList<ScanFile>> Choose(IReadOnlyList<ScanFile> files, int today, TableEnvironment parts)
     {
         (long smallBytes, long targetBytes) = (parts.ScaleJob(SmallBytes), parts.ScaleJob(TargetBytes));

@@ -38,11 +38,14 @@ internal sealed class OrphanSweep(TableCore core)
         }
 
         HashSet<string> named = await ListNamedAsync(state, cancellationToken);
+
+        // Some S3 clients collapse slashes or decode escapes, so a file's key can differ from its path in a manifest.
+        HashSet<string> unlisted = [.. named.Except(listed.Select(item => item.Key)).Select(key => Path.GetFileName(key))];
         HashSet<string> orphans = [.. listed
             .Where(item =>
                 core.Time.GetUtcNow() - item.Modified > LeastAge && Path.GetExtension(item.Key) is ".parquet" or ".avro" or ".json")
             .Select(item => item.Key)
-            .Where(key => !named.Contains(key))];
+            .Where(key => !named.Contains(key) && !unlisted.Contains(Path.GetFileName(key)))];
         string[] confirmed = [.. orphans.Where(suspects.Contains)];
         await core.Store.DeleteAllAsync(confirmed, cancellationToken);
         orphans.ExceptWith(confirmed);

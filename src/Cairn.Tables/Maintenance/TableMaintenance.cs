@@ -64,7 +64,8 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
             throw unplaced.File.UnknownPartition();
         }
 
-        MetadataEdit? Begin(TableState newest) => newest.IsMaintained ? core.Roots.Edit(newest) : null;
+        MetadataEdit? Begin(TableState newest) =>
+            newest.IsMaintained && !CompactionPlan.HasRestoredColumn(state.Metadata, newest.Metadata) ? core.Roots.Edit(newest) : null;
         foreach (IReadOnlyList<ScanFile> group in CompactionPlan.Choose(files.Scans, TimeText.ToDay(core.Time.GetUtcNow()), core.Parts)
             .TakeWhile(_ => room > 0))
         {
