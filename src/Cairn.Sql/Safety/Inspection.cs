@@ -27,13 +27,14 @@ internal static partial class Inspection
         // Spaces take the place of EXPLAIN, so that positions in messages stay right. The worker puts the rest in brackets.
         int explain = Explain().Match(text).Length;
         string sql = new string(' ', explain) + SqlTokens.TrimEnd(text[explain..]);
-        JsonNode tree = Parse((await ask($"SELECT json_serialize_sql({SqlText.Text(sql)})::VARCHAR", cancellationToken))[0], sql);
+        JsonNode tree = await ParseAsync(sql);
         SyntaxWalk walk = new(tree["statements"]![0]!);
         if (walk.HasChangedTree)
         {
             KeepDoubles(tree);
             sql = (await ask(
                 $"SELECT json_deserialize_sql({SqlText.Text(tree.ToJsonString(new() { MaxDepth = MaxDepth }))})", cancellationToken))[0];
+            walk.CheckPrinted((await ParseAsync(sql))["statements"]![0]!);
         }
 
         return new Statement(sql, walk.Tables, walk.Columns, walk.IsRepeatable && explain == 0)
@@ -43,6 +44,9 @@ internal static partial class Inspection
             IsSorted = walk.IsSorted,
             Inventories = walk.Inventories,
         };
+
+        async Task<JsonNode> ParseAsync(string query) =>
+            Parse((await ask($"SELECT json_serialize_sql({SqlText.Text(query)})::VARCHAR", cancellationToken))[0], query);
     }
 
     /// <summary>DuckDB writes the constant 1e3 as 1000.0, which it would then read as a decimal.</summary>

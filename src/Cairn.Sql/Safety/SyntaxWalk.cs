@@ -17,9 +17,13 @@ internal sealed partial class SyntaxWalk
     private readonly List<TableReference> _tables = [];
     private readonly HashSet<string> _columns = [];
     private readonly HashSet<string> _rowNames = [];
+    private readonly HashSet<(string, string, string)> _sources = [];
+    private readonly SyntaxWalk? _original;
     private bool _readsAnyColumn;
 
     public SyntaxWalk(JsonNode statement) => Visit(statement, [], []);
+
+    private SyntaxWalk(SyntaxWalk original) => _original = original;
 
     public IReadOnlyList<TableReference> Tables => TableReference.Combine(_tables);
 
@@ -39,6 +43,23 @@ internal sealed partial class SyntaxWalk
     public bool HasChangedTree { get; private set; }
 
     private HashSet<string> Aliases { get; } = [];
+
+    private int SourceCount => _tables.Count + Objects.Count + Inventories.Count;
+
+    /// <summary>Checks the statement that was printed from the changed tree. It may read only what this walk has found.</summary>
+    /// <remarks>DuckDB prints some names without their quotes, such as those of parameters, which turns their text into SQL.</remarks>
+    public void CheckPrinted(JsonNode statement)
+    {
+        SyntaxWalk printed = new(this);
+        printed.Visit(statement, [], []);
+        if (printed.SourceCount > 0)
+        {
+            throw TableException.Invalid("The names of parameters, operators and functions in this statement must not need quotes.");
+        }
+    }
+
+    private static (string, string, string) NameOf(JsonNode table) =>
+        (TextOf(table, "catalog_name"), TextOf(table, "schema_name"), TextOf(table, "table_name"));
 
     private static string TextOf(JsonNode node, string name) => (node[name] as JsonValue)?.ToString() ?? "";
 
@@ -66,7 +87,13 @@ internal sealed partial class SyntaxWalk
             scope = [.. scope, CheckWithName(TextOf(with, "key"))];
         }
 
+        int sourcesBefore = SourceCount;
         Check(item, scope, conditions);
+        if (SourceCount > sourcesBefore)
+        {
+            _sources.Add(NameOf(item));
+        }
+
         string type = TextOf(item, "type");
         IsSorted |= type == "ORDER_MODIFIER" && item["orders"] is JsonArray { Count: > 0 };
         foreach ((string name, JsonNode? child) in item.Where(pair => pair.Key != "cte_map"))
@@ -100,6 +127,8 @@ internal sealed partial class SyntaxWalk
         {
             case "COLUMN_REF" when column is ["information_schema", _, _]:
                 item["column_names"]![0] = TableReference.ListingSchema;
+                break;
+            case "BASE_TABLE" when _original?._sources.Contains(NameOf(item)) == true:
                 break;
             case "BASE_TABLE" or "TABLE_FUNCTION" when ObjectSyntax.TryReplace(item) is { } objects:
                 Objects.Add(objects);

@@ -31,19 +31,22 @@ internal sealed partial class JsonObjects(ObjectScan scan, WorkerQuery ask)
             IReadOnlyList<ResultColumn> fields = _options.DeclaresColumns
                 ? _options.Types
                 : await DescribeAsync($"SELECT json.* FROM read_json({files}, {Detection})", cancellationToken);
+
+            // A cast from the detected type would keep the quotes of a JSON string, and round a long integer.
+            fields = [.. fields.Select(field => new ResultColumn(field.Name, _options.FindType(field.Name) ?? field.Type))];
             (string Name, string Sql)[] cells = [.. fields.Select((field, index) => (field.Name, ObjectSql.Field(index)))];
             if (await FindWrappedRowsAsync(fields, files, members.Length, cancellationToken) is { } list)
             {
                 fields = [list];
                 string rows = $"SELECT item.* FROM (SELECT c0[1] AS item FROM {Read(files, fields)} AS source(c0))";
-                cells = [.. (await DescribeAsync(rows, cancellationToken))
-                    .Select(field => (field.Name, $"unnest({ObjectSql.Field(0)})[{SqlText.Text(field.Name)}]"))];
+                IReadOnlyList<ResultColumn> keys = await DescribeAsync(rows, cancellationToken);
+                IEnumerable<string> types = keys.Select(key => $"{SqlText.Name(key.Name)} {_options.FindType(key.Name) ?? key.Type}");
+                fields = _options.Types.Count == 0 ? fields : [new ResultColumn(list.Name, $"STRUCT({SqlText.List(types)})[]")];
+                cells = [.. keys.Select(key => (key.Name, $"unnest({ObjectSql.Field(0)})[{SqlText.Text(key.Name)}]"))];
             }
 
             names.AddRange(cells.Select(cell => cell.Name));
-            IEnumerable<(string, string)> typed =
-                cells.Select(cell => _options.FindType(cell.Name) is { } type ? (cell.Name, $"({cell.Sql})::{type}") : cell);
-            sql.Add([.. group.Select(item => item.Index)], Read(files, fields), fields.Count, typed, "");
+            sql.Add([.. group.Select(item => item.Index)], Read(files, fields), fields.Count, cells, "");
         }
 
         _options.RequireColumns(names);

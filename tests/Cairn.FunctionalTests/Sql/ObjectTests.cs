@@ -139,6 +139,9 @@ public sealed class ObjectTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("json", """[{"a": 1, "items": [{"b": 2}]}]""", "", """1,[{"b":2}]""")]
     [InlineData("json", """{"d": "01-02-2024", "t": "2024-01-18T10:30:00+02:00"}""", "", "01-02-2024,2024-01-18T10:30:00+02:00")]
     [InlineData("json", """{"a": 1, "A": 2}""", ", columns = {'A': 'INT'}", "2")]
+    [InlineData("json", """[{"zip": "007"}, {"zip": 8}]""", ", types = {'zip': 'VARCHAR'}", "007 8")]
+    [InlineData("json", """{"r": [{"zip": "007", "a b": 1}, {"zip": 8}]}""", ", types = {'zip': 'VARCHAR'}", "007,1 8,")]
+    [InlineData("json", """{"n": 123456789012345678901234}""", ", types = {'n': 'VARCHAR'}", "123456789012345678901234")]
     public async Task Unusual_text_reads_as_in_an_import(string format, string content, string options, string expected)
     {
         _lake.Put("odd", content);
@@ -182,6 +185,12 @@ public sealed class ObjectTests(SqlTables tables) : IClassFixture<SqlTables>
     [InlineData("FROM \"@objects\".a")]
     public async Task Only_constant_addresses_and_known_options_are_accepted(string sql) =>
         await Assert.ThrowsAsync<TableException>(() => tables.Engine.InspectAsync(sql, default));
+
+    [Theory]
+    [InlineData("""SELECT $"1, (FROM read_text('a'))" FROM 's3://lake/a.csv'""", "read_text is not available")]
+    [InlineData("""SELECT "(FROM other), sum"(1) OVER () FROM information_schema.tables""", "must not need quotes")]
+    public async Task A_quoted_name_cannot_add_a_source(string sql, string expected) =>
+        Assert.Contains(expected, await tables.RefuseAsync(sql), StringComparison.Ordinal);
 
     private static byte[] Export(string select, string extension, string options = "")
     {
