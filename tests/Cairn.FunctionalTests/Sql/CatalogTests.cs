@@ -59,8 +59,8 @@ public sealed class CatalogTests(SqlTables tables) : IClassFixture<SqlTables>
             "CREATE TABLE a.b AS SELECT 1 AS n",
             "CREATE TABLE \"a.b\".c AS SELECT 2 AS n",
             "UPDATE \"a.b\".c SET n = 3",
-            "CREATE VIEW \"a.x.y\".v AS SELECT n FROM \"A.b\".c");
-        Assert.Equal("1,3", await tables.ReadAsync("SELECT b.n, v.n AS m FROM a.b, \"a.x.y\".v"));
+            "CREATE VIEW \"a.x.y\".deep AS SELECT n FROM \"A.b\".c");
+        Assert.Equal("1,3", await tables.ReadAsync("SELECT b.n, deep.n AS m FROM a.b, \"a.x.y\".deep"));
         Assert.Contains("quotes", await tables.RefuseAsync("FROM a.b.c"));
         await tables.RefuseAsync("DROP SCHEMA \"a.x\"", TableError.Conflict);
 
