@@ -35,7 +35,7 @@ internal sealed class InventoryView(InventoryReference reference, InventoryAcces
             string[] shared = ["key", "slot", "batch", "record_type", "is_delete_marker", "is_foreign"];
             if (reference.IsJournal)
             {
-                return [.. shared, "timestamp", "sequence_number", "birth", "digest"];
+                return [.. shared, "timestamp", "sequence_number", "birth", "digest", "is_merged", "last_modified_date"];
             }
 
             return _needsLatest ? [.. shared, "birth"] : shared;

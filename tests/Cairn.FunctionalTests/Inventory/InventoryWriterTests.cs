@@ -77,6 +77,32 @@ public sealed class InventoryWriterTests(SqlTables tables) : IClassFixture<SqlTa
     }
 
     [Fact]
+    public async Task A_change_that_may_be_a_rewrite_is_merged_into_the_next_record()
+    {
+        InventoryWriter writer = Service.CreateInventoryWriter(_model.Id);
+        (ObjectChange, ObservedVersion?) Gone(string key, int second) => (Change(key, second), null);
+        (ObjectChange, ObservedVersion?) Seen(string key, int second, int born, int stored, long digest = 0) =>
+            (Change(key, second), Observe(Change(key, born), born) with { Ballot = Change(key, stored).Ballot, Digest = digest });
+
+        // The version is replaced or deleted. A write after a deletion cannot be a rewrite.
+        await CommitAsync(writer, Seen("a", 1, 1, 1), Gone("a", 2), Seen("a", 3, 4, 4), Seen("a", 4, 4, 4));
+        await CommitAsync(writer, Seen("b", 1, 1, 1), Gone("b", 2), (Change("b", 3) with { IsRemoval = true }, null), Gone("b", 4));
+
+        // The note of a rewrite arrives late, with and without a note of the write itself.
+        await CommitAsync(writer, Seen("c", 1, 1, 1), Seen("c", 3, 1, 3), Gone("c", 2), Seen("d", 3, 1, 3), Gone("d", 2));
+
+        // A change of tags is reported only by two rewrites.
+        await CommitAsync(writer, Seen("e", 1, 1, 1), Seen("e", 2, 1, 3, digest: 1), Seen("e", 3, 1, 3, digest: 1));
+        Assert.Equal(["9"], await ReadAsync("SELECT count(*) FROM bucket_journal('b')"));
+        Assert.Equal(
+            [
+                "a,CREATE,1,false", "a,CREATE,4,true", "b,CREATE,1,false", "b,DELETE,,true", "b,CREATE,,true", "c,CREATE,1,false",
+                "d,CREATE,,true", "e,CREATE,1,false", "e,UPDATE_METADATA,1,true",
+            ],
+            await ReadAsync("SELECT key, record_type, size, is_merged FROM bucket_journal('b') ORDER BY key, sequence_number"));
+    }
+
+    [Fact]
     public async Task Expired_records_are_hidden_and_then_deleted()
     {
         InventoryWriter writer = Service.CreateInventoryWriter(_model.Id);

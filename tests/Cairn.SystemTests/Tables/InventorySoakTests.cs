@@ -127,20 +127,19 @@ public sealed class InventorySoakTests
     private async Task CheckJournalAsync(TableClient tables)
     {
         const string Journal = $"bucket_journal('{Bucket}')";
-        string[] rows = await tables.QueryAsync(
-            $"SELECT key, record_type, count(*), count_if(NOT is_merged) FROM {Journal} WHERE key < 'p' GROUP BY ALL");
-        string[][] FindExcess(int column) => [.. rows.Select(row => row.Split(','))
-            .Where(cells => int.Parse(cells[column], CultureInfo.InvariantCulture) > _requests.GetValueOrDefault((cells[0], cells[1])))];
-        foreach (IGrouping<string, string[]> excess in FindExcess(2).GroupBy(cells => cells[1]))
+        string[] rows = await tables.QueryAsync($"SELECT key, record_type, count(*) FROM {Journal} WHERE key < 'p' GROUP BY ALL");
+        string[][] repeated = [.. rows.Select(row => row.Split(','))
+            .Where(cells => int.Parse(cells[2], CultureInfo.InvariantCulture) > _requests.GetValueOrDefault((cells[0], cells[1])))];
+        foreach (IGrouping<string, string[]> excess in repeated.GroupBy(cells => cells[1]))
         {
             string[] history = await tables.QueryAsync("SELECT key, sequence_number, version_id, record_type, size, is_merged "
                 + $"FROM {Journal} WHERE key IN ('{excess.First()[0]}', '{excess.Last()[0]}') ORDER BY ALL");
             Measured.Write($"Inventory: {excess.Count()} keys have more {excess.Key} records than requests:\n{string.Join('\n', history)}");
         }
 
-        // The cleanup of a failed write can leave a deletion, and a merged record may be a repeat that nothing identifies.
-        Assert.DoesNotContain(FindExcess(3), cells => cells[1] != "DELETE");
-        Assert.InRange(FindExcess(3).Length, 0, _failed);
+        // The cleanup of a failed write can leave a deletion.
+        Assert.DoesNotContain(repeated, cells => cells[1] != "DELETE");
+        Assert.InRange(repeated.Length, 0, _failed);
     }
 
     private async Task ReachAsync(Task load, int percent)
