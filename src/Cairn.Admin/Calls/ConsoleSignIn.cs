@@ -160,7 +160,7 @@ public sealed class ConsoleSignIn(CredentialDirectory directory, LdapSignIn? lda
     private static (S3Error? Error, SessionKeys? Keys) Describe((SessionKeys? Keys, IdentityProblem? Problem) issued) =>
         (issued.Problem?.ToError(), issued.Keys);
 
-    internal static S3Error TooManyFailures(TimeSpan wait)
+    private static S3Error TooManyFailures(TimeSpan wait)
     {
         string seconds = Math.Ceiling(wait.TotalSeconds).ToString("0", CultureInfo.InvariantCulture);
         return new S3Error(

@@ -1,4 +1,3 @@
-using System.Net;
 using Cairn.Admin.Calls;
 using Cairn.Http.Calls;
 using Cairn.Http.Errors;
@@ -7,7 +6,6 @@ using Cairn.Http.Targets;
 using Cairn.Objects.Documents;
 using Cairn.S3.Requests;
 using Cairn.Security.Identities;
-using Cairn.Security.Identities.Sessions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -22,11 +20,9 @@ public sealed class TableSignIn(S3Services s3, AdminServices services)
     /// <summary>The ports of the tables write their own audit records.</summary>
     private readonly S3Services _unaudited = s3 with { Audit = null };
 
-    private readonly FailedSignIns _failures = new(s3.Time);
-
     public StoreUsers Users => new(
         AuthenticateAsync,
-        ProveSecretAsync,
+        FindSecretAsync,
         name => new TableCredentials(services, _unaudited.Options.Region, caller: null, name).VendAsync,
         async token => await TablesBucketMark.IsClosedAsync(services.Store.Documents, token) is { IsOk: true, Value: false });
 
@@ -48,17 +44,11 @@ public sealed class TableSignIn(S3Services s3, AdminServices services)
         return signature;
     }
 
-    private async Task<RequestSignature> VerifySecretAsync(S3Call call, KeyProof proof)
+    private static async Task<RequestSignature> VerifySecretAsync(S3Call call, KeyProof proof)
     {
         call.Request.Headers[KeyProof.TokenHeader] = proof.SessionToken;
         (Signer? signer, S3Error? error) = await call.Authenticator.FindSignerAsync(call, proof.AccessKey);
-        bool isRight = CredentialDirectory.IsSecretOf(signer, proof.Secret);
-        if (error is null && !proof.IsSignedIn)
-        {
-            CountAttempt(proof.AccessKey, call.Http.Connection.RemoteIpAddress, isRight);
-        }
-
-        if (error is not null || signer is null || !isRight)
+        if (error is not null || !CredentialDirectory.IsSecretOf(signer, proof.Secret))
         {
             throw new S3Exception(error ?? WrongKey);
         }
@@ -77,32 +67,11 @@ public sealed class TableSignIn(S3Services s3, AdminServices services)
         return TableOperations.DescribeUser(call, services) with { BodyHash = call.Signature.Payload.Hash };
     }
 
-    private async Task<string?> ProveSecretAsync(
-        KeyProof claim, IPAddress? address, Func<string, bool> accepts, CancellationToken cancellationToken)
+    private async Task<string?> FindSecretAsync(string accessKey, string? sessionToken, CancellationToken cancellationToken)
     {
         using S3Call call = new(_unaudited, new DefaultHttpContext { RequestAborted = cancellationToken }, requestId: "");
-        call.Request.Headers[KeyProof.TokenHeader] = claim.SessionToken;
-        (Signer? signer, S3Error? error) = await call.Authenticator.FindSignerAsync(call, claim.AccessKey);
-        if (error is { Status: StatusCodes.Status503ServiceUnavailable })
-        {
-            throw new S3Exception(error);
-        }
-
-        // The proof of an unknown user is verified too, so that both failures take the same time.
-        string? secret = signer?.Credential.SecretKey;
-        bool isRight = accepts(secret ?? "") && secret is not null;
-        CountAttempt(claim.AccessKey, address, isRight);
-        return isRight ? secret : null;
-    }
-
-    /// <exception cref="S3Exception">The address has sent too many wrong secrets for this key, so even the right one must wait.</exception>
-    private void CountAttempt(string accessKey, IPAddress? address, bool isRight)
-    {
-        // All clients of a proxy share its address, so any of them could lock the user out.
-        if (!_unaudited.Options.TrustedProxies.IsTrusted(address)
-            && !_failures.Try(accessKey, address, () => isRight, out TimeSpan wait) && wait > TimeSpan.Zero)
-        {
-            throw new S3Exception(ConsoleSignIn.TooManyFailures(wait));
-        }
+        call.Request.Headers[KeyProof.TokenHeader] = sessionToken;
+        (Signer? signer, S3Error? error) = await call.Authenticator.FindSignerAsync(call, accessKey);
+        return error is { Status: StatusCodes.Status503ServiceUnavailable } ? throw new S3Exception(error) : signer?.Credential.SecretKey;
     }
 }

@@ -8,9 +8,6 @@ public sealed record KeyProof(string AccessKey, string Secret, string? SessionTo
 {
     public const string TokenHeader = "X-Amz-Security-Token";
 
-    /// <summary>An open connection has already proved this secret, so failed sign-ins of other connections do not affect it.</summary>
-    public bool IsSignedIn { get; init; }
-
     /// <summary>Omits the secrets.</summary>
     public override string ToString() => AccessKey;
 }

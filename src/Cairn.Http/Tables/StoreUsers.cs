@@ -1,4 +1,3 @@
-using System.Net;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.Http.Tables;
@@ -10,11 +9,11 @@ public delegate Task<IReadOnlyDictionary<string, string>> CredentialVendor(
 
 /// <summary>What the ports of the tables need to know about the store's identities. Failures are S3Exceptions.</summary>
 /// <param name="AuthenticateAsync">Verifies a key and its secret or, without them, the signature of the request.</param>
-/// <param name="ProveSecretAsync">Returns the secret of the claimed key if the function accepts it, and otherwise null.</param>
+/// <param name="FindSecretAsync">Returns the secret for an access key and a session token, or null if they may not sign in.</param>
 /// <param name="GetVendor">Returns the vendor for the API key with this name.</param>
 /// <param name="IsBucketOpenAsync">Whether general policies are known to apply to the tables bucket.</param>
 public sealed record StoreUsers(
     Func<HttpContext, KeyProof?, Task<TableUser>> AuthenticateAsync,
-    Func<KeyProof, IPAddress?, Func<string, bool>, CancellationToken, Task<string?>> ProveSecretAsync,
+    Func<string, string?, CancellationToken, Task<string?>> FindSecretAsync,
     Func<string, CredentialVendor> GetVendor,
     Func<CancellationToken, Task<bool>> IsBucketOpenAsync);

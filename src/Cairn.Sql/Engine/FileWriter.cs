@@ -61,9 +61,8 @@ internal sealed class FileWriter(WorkerProcess worker, FileCache cache, ITableSt
         return await FinishAsync(cancellationToken);
     }
 
-    public async Task<ChangeResult> ChangeAsync(ChangeJob job, FileLease files, CancellationToken cancellationToken)
+    public async Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken)
     {
-        await worker.Views.DefineAsync(job.Query, files, cancellationToken);
         int? day = job.Timestamp is { } time ? TimeText.ToDay(time) : null;
         bool isSorted = day is not null && target.SortBy.Count == 0;
         if (day is not null && job is { Kind: ChangeKind.Insert, ChecksUniqueIds: false, Query.Parameters: [] })

@@ -9,6 +9,7 @@ using Cairn.Sql.Workers;
 using Cairn.Tables;
 using Cairn.Tables.Engine;
 using Cairn.Tables.Iceberg;
+using Cairn.Tables.Queries;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
 
@@ -59,14 +60,13 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             _options.QueryTimeout, (worker, stop) => Inspection.RunAsync(sql, worker.ReadTextAsync, stop), cancellationToken));
 
     public Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken) =>
-        FetchAndRunAsync(job, _options.QueryTimeout, async (worker, pruned, files, stop) =>
+        FetchAndRunAsync(job, _options.QueryTimeout, async (worker, bound, stop) =>
         {
-            await worker.Views.DefineAsync(pruned, files, stop);
             bool isPlain = !job.Statement.IsExplain && job.Parameters.Count == 0;
-            WorkerRequest request = new(job.Statement.IsExplain ? WorkerAction.Explain : WorkerAction.Query, job.Statement.Sql)
+            WorkerRequest request = new(job.Statement.IsExplain ? WorkerAction.Explain : WorkerAction.Query, bound.Statement.Sql)
             {
                 Columns = isPlain && worker.Views.Described is var (sql, columns) && sql == job.Statement.Sql ? columns : null,
-                Parameters = job.Parameters,
+                Parameters = bound.Parameters,
                 Format = job.Format,
                 IsSorted = job.Statement.IsSorted,
                 MaxRows = job.MaxRows,
@@ -84,12 +84,10 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
             Objects = [.. job.Objects.Select(scan => scan with { Reference = scan.Reference with { MaxRows = 0 } })],
         },
         _options.QueryTimeout,
-        async (worker, empty, files, stop) =>
+        async (worker, bound, stop) =>
         {
-            await worker.Views.DefineAsync(empty, files, stop);
-            WorkerAnswer shape =
-                await worker.CallAsync(new(WorkerAction.Describe, job.Statement.Sql) { Parameters = job.Parameters }, stop);
-            return new QueryShape(job.Statement.IsExplain ? [WorkerSession.PlanColumn] : shape.Columns, shape.ParameterTypes);
+            QueryShape shape = await ReadShapeAsync(worker, bound, stop);
+            return job.Statement.IsExplain ? shape with { Columns = [WorkerSession.PlanColumn] } : shape;
         },
         cancellationToken);
 
@@ -112,8 +110,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     public Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken) => FetchAndRunAsync(
         job.Query,
         _options.QueryTimeout * ChangeTimeouts,
-        (worker, pruned, files, stop) =>
-            new FileWriter(worker, _cache, _store, job.Target).ChangeAsync(job with { Query = pruned }, files, stop),
+        (worker, bound, stop) => new FileWriter(worker, _cache, _store, job.Target).ChangeAsync(job with { Query = bound }, stop),
         cancellationToken);
 
     public Task<ParquetUpload> DescribeParquetAsync(string path, CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
@@ -144,6 +141,12 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         _folder.Dispose();
     }
 
+    private static async Task<QueryShape> ReadShapeAsync(WorkerProcess worker, QueryJob job, CancellationToken stop)
+    {
+        WorkerAnswer shape = await worker.CallAsync(new(WorkerAction.Describe, job.Statement.Sql) { Parameters = job.Parameters }, stop);
+        return new QueryShape(shape.Columns, shape.ParameterTypes);
+    }
+
     private static async Task<T> OnLocalFilesAsync<T>(Func<Task<T>> work)
     {
         try
@@ -158,7 +161,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
 
     /// <summary>The limit is for both together. No worker waits while files are fetched.</summary>
     private Task<T> FetchAndRunAsync<T>(
-        QueryJob job, TimeSpan limit, Func<WorkerProcess, QueryJob, FileLease, CancellationToken, Task<T>> work,
+        QueryJob job, TimeSpan limit, Func<WorkerProcess, QueryJob, CancellationToken, Task<T>> work,
         CancellationToken cancellationToken) => OnLocalFilesAsync(async () =>
     {
         long began = Stopwatch.GetTimestamp();
@@ -166,8 +169,11 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         try
         {
             QueryJob pruned = await FetchAsync(job, files, limit, cancellationToken);
-            return await _readers.RunAsync(
-                limit, Stopwatch.GetElapsedTime(began), (worker, stop) => work(worker, pruned, files, stop), cancellationToken);
+            return await _readers.RunAsync(limit, Stopwatch.GetElapsedTime(began), async (worker, stop) =>
+            {
+                await worker.Views.DefineAsync(pruned, files, stop);
+                return await work(worker, await ExactNumbers.BindAsync(pruned, sample => ReadShapeAsync(worker, sample, stop)), stop);
+            }, cancellationToken);
         }
         catch (Exception failure) when (job.Objects.Count > 0 && ObjectErrors.Translate(failure, job.Objects, files) is { } translated)
         {

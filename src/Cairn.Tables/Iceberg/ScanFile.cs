@@ -8,7 +8,7 @@ public sealed record ScanFile(DataFile File, IReadOnlyList<DataFile> Deletes)
     /// <summary>Only these rows are read; null for all.</summary>
     public RowSpan? Span { get; init; }
 
-    /// <summary>Only the columns with these names are read, and the others appear as NULL. Null means all columns.</summary>
+    /// <summary>Only the columns with these lowercase names are read, and the others appear as NULL. Null means all columns.</summary>
     public IReadOnlyList<string>? OnlyColumns { get; init; }
 
     /// <summary>The fields that the table's equality deletes compare, including dropped ones. Empty if none applies to the file.</summary>
@@ -19,5 +19,5 @@ public sealed record ScanFile(DataFile File, IReadOnlyList<DataFile> Deletes)
         EqualityFields.Count == 0 ? columns : [.. columns.Union(EqualityFields.Select(key => key.Column))];
 
     public IReadOnlyList<Column> Restrict(IReadOnlyList<Column> columns) =>
-        OnlyColumns is null ? columns : [.. columns.Where(column => OnlyColumns.Contains(column.Name))];
+        OnlyColumns is null ? columns : [.. columns.Where(column => OnlyColumns.Contains(column.Name.ToLowerInvariant()))];
 }

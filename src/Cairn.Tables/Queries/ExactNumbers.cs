@@ -9,82 +9,100 @@ using static System.Globalization.CultureInfo;
 
 namespace Cairn.Tables.Queries;
 
-/// <summary>Passes each number parameter that is not a BIGINT as text, with a cast to a type that keeps all its digits.</summary>
+/// <summary>Passes a number parameter as text with a cast wherever DuckDB's driver could change its value.</summary>
 /// <remarks>
-/// Purpose: DuckDB's driver would bind such a number as a double, and would round it where the statement compares it with an integer.
+/// Purpose: the driver binds a number as a double, and rounds it if DuckDB infers an integer, as in a comparison with one.
 /// Neither DOUBLE nor DECIMAL suits every statement, because DuckDB's conversions between them can change the last digits.
 /// </remarks>
-internal static class ExactNumbers
+public static class ExactNumbers
 {
     // DuckDB converts a decimal to the nearest double only if a double holds both its digits and its power of ten exactly.
     private const int SafeDigits = 15;
-    private const double MinSafe = 1e-7;
     private const double MaxSafe = 1e15;
 
-    public static QueryJob Bind(QueryJob job)
+    // A larger scale leaves too few of the 38 digits for the other operand.
+    private const int MaxScale = 18;
+
+    /// <param name="job">The statement as the caller wrote it.</param>
+    /// <param name="describe">Asks DuckDB for the names of the columns and the types that it infers for the parameters.</param>
+    public static async Task<QueryJob> BindAsync(QueryJob job, Func<QueryJob, Task<QueryShape>> describe)
     {
         if (!job.Parameters.Any(NeedsType))
         {
             return job;
         }
 
-        string sql = StatementParser.NumberParameters(job.Statement.Sql);
+        string sql = StatementParser.NumberParameters(job.Statement.Sql, allowsBothForms: true);
         Match[] tokens = [.. SqlTokens.Split(sql)];
-        HashSet<string> types = ListTypes(job);
-        JsonElement[] values = [.. job.Parameters];
+        List<(Match Token, int Place, bool IsCast)> uses = ListUses(tokens, job.Parameters);
+        HashSet<int> cast = [.. uses.Where(use => use.IsCast).Select(use => use.Place)];
+        JsonElement[] values = [.. job.Parameters.Select((value, place) => cast.Contains(place) ? ToText(value) : value)];
+        if (uses.All(use => use.IsCast))
+        {
+            return job with { Parameters = values };
+        }
+
+        // The driver can convert this sample to any numeric type.
+        JsonElement sample = JsonElement.Parse("0.0");
+        QueryShape shape = await describe(job with { Parameters = [.. job.Parameters.Select(value => NeedsType(value) ? sample : value)] });
+        bool prefersDecimals = NamesDecimal(job) && !Multiplies(tokens);
         StringBuilder typed = new();
         int copied = 0;
-        foreach ((int index, Match token) in tokens.Index())
+        foreach ((Match token, int place, _) in uses.Where(use => !use.IsCast))
         {
-            if (token.Value is not ['$', .. var digits] || !int.TryParse(digits, InvariantCulture, out int number)
-                || !NeedsType(job.Parameters.ElementAtOrDefault(number - 1)))
+            string text = job.Parameters[place].GetRawText();
+            string? inferred = cast.Contains(place) ? null : shape.ParameterTypes.ElementAtOrDefault(place);
+            if (!SuitsDriver(text, inferred))
             {
-                continue;
-            }
-
-            string text = job.Parameters[number - 1].GetRawText();
-            values[number - 1] = JsonSerializer.SerializeToElement(text);
-            if (!IsCast(tokens, index))
-            {
-                string type = ChooseType(text, types) ?? throw TableException.Invalid(
-                    $"The number in {token} could lose digits. Choose its type with a cast, such as {token}::DOUBLE or "
-                    + $"{token}::DECIMAL(38,18).");
+                string type = ChooseType(text, inferred, prefersDecimals)
+                    ?? throw TableException.Invalid($"The number in {token} is outside the range of DOUBLE. Pass it as a string.");
+                values[place] = ToText(job.Parameters[place]);
                 typed.Append(sql, copied, token.Index - copied).Append(InvariantCulture, $"CAST({token} AS {type})");
                 copied = token.Index + token.Length;
             }
         }
 
-        return job with { Statement = job.Statement with { Sql = typed.Append(sql.AsSpan(copied)).ToString() }, Parameters = values };
+        sql = KeepNames(typed.Append(sql.AsSpan(copied)).ToString(), shape.Columns);
+        return job with { Statement = job.Statement with { Sql = sql }, Parameters = values };
     }
 
     private static bool NeedsType(JsonElement value) => value.ValueKind == JsonValueKind.Number && !value.TryGetInt64(out _);
 
-    /// <summary>Returns the types that the statement names, directly or through a column, without their precision.</summary>
-    private static HashSet<string> ListTypes(QueryJob job)
+    private static JsonElement ToText(JsonElement number) => JsonSerializer.SerializeToElement(number.GetRawText());
+
+    /// <summary>DuckDB names a column without an alias after its expression, which would now include the cast.</summary>
+    private static string KeepNames(string sql, IReadOnlyList<ResultColumn> columns) => columns.Any(column => column.Name.Contains('$'))
+        ? $"SELECT * FROM ({sql}\n) AS result({SqlText.List(columns.Select(column => SqlText.Name(column.Name)))})"
+        : sql;
+
+    private static List<(Match Token, int Place, bool IsCast)> ListUses(Match[] tokens, IReadOnlyList<JsonElement> parameters)
     {
-        if (job.Objects.Count > 0)
+        List<(Match, int, bool)> uses = [];
+        foreach ((int index, Match token) in tokens.Index())
         {
-            // The columns of objects are not known before they are fetched.
-            return ["decimal", "double"];
+            if (token.Value is ['$', .. var digits] && int.TryParse(digits, InvariantCulture, out int number)
+                && NeedsType(parameters.ElementAtOrDefault(number - 1)))
+            {
+                uses.Add((token, number - 1, IsCast(tokens, index)));
+            }
         }
 
+        return uses;
+    }
+
+    /// <summary>Whether the statement names a decimal type or column. Any column of an object could be one.</summary>
+    private static bool NamesDecimal(QueryJob job)
+    {
         HashSet<string> words = job.Statement.Views.Select(view => view.Sql).Append(job.Statement.Sql).SelectMany(SqlTokens.Split)
             .Select(token => token.Value.Trim('"'))
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
-        IEnumerable<Column> named = job.Scans.SelectMany(scan => scan.Columns).Where(column => words.Contains(column.Name));
-        HashSet<string> types = [.. named.Select(column => column.Type.Split('(')[0])];
-        if (words.Overlaps(["decimal", "numeric"]))
-        {
-            types.Add("decimal");
-        }
-
-        if (words.Overlaps(["double", "float8"]))
-        {
-            types.Add("double");
-        }
-
-        return types;
+        return job.Objects.Count > 0 || words.Overlaps(["decimal", "numeric"]) || job.Scans.SelectMany(scan => scan.Columns)
+            .Any(column => words.Contains(column.Name) && ColumnTypes.FindDecimal(column.Type) is not null);
     }
+
+    /// <summary>A product of decimals can overflow where a product of doubles does not.</summary>
+    private static bool Multiplies(Match[] tokens) => tokens.Zip(tokens.Skip(1))
+        .Any(pair => pair.Second.Value is ['*', ..] && pair.First.Value.ToLowerInvariant() is not ("select" or "(" or "," or "."));
 
     /// <summary>Recognizes $1::type and CAST($1 AS type), the latter also with parentheses around the parameter.</summary>
     private static bool IsCast(Match[] tokens, int index)
@@ -99,25 +117,37 @@ internal static class ExactNumbers
         return At(1) == "::" || (At(-distance - 1), At(-distance), At(distance)) is ("cast" or "try_cast", "(", "as");
     }
 
-    /// <summary>Returns null if no type is certain to keep the value.</summary>
-    private static string? ChooseType(string number, HashSet<string> types)
+    /// <summary>Whether the driver can bind the number unaided, given the type that DuckDB infers.</summary>
+    private static bool SuitsDriver(string number, string? inferred)
     {
-        // Clients print a double either in its shortest form or with 17 digits.
         double nearest = double.Parse(number, InvariantCulture);
-        string digits = DigitsOf(number);
-        if (digits != DigitsOf(nearest.ToString(InvariantCulture)) && digits != DigitsOf(nearest.ToString("G17", InvariantCulture)))
+        return inferred switch
         {
-            return SqlTypes.FindForNumber(number);
-        }
-
-        if (!types.Contains("decimal"))
-        {
-            return "DOUBLE";
-        }
-
-        bool suitsBoth = digits.Length <= SafeDigits && Math.Abs(nearest) is 0 or (>= MinSafe and <= MaxSafe);
-        return suitsBoth || !types.Contains("double") ? SqlTypes.FindForNumber(number) : null;
+            null or "DECIMAL" => false,
+            "FLOAT" or "DOUBLE" => true,
+            "TINYINT" or "SMALLINT" or "INTEGER" or "BIGINT" or "HUGEINT" => IsDouble(number, nearest) && double.IsInteger(nearest),
+            _ => IsDouble(number, nearest),
+        };
     }
+
+    /// <summary>Returns null if the number is outside the range of every type.</summary>
+    private static string? ChooseType(string number, string? inferred, bool prefersDecimals)
+    {
+        double nearest = double.Parse(number, InvariantCulture);
+        string? exact = SqlTypes.FindForNumber(number);
+        if (!IsDouble(number, nearest))
+        {
+            return exact ?? (double.IsNormal(nearest) ? "DOUBLE" : null);
+        }
+
+        bool fits = exact is not null && ColumnTypes.FindDecimal(exact.ToLowerInvariant())?.Scale <= MaxScale;
+        bool isShort = DigitsOf(number).Length <= SafeDigits && Math.Abs(nearest) <= MaxSafe;
+        return fits && (inferred == "DECIMAL" || (prefersDecimals && isShort)) ? exact : "DOUBLE";
+    }
+
+    /// <summary>Clients print a double either in its shortest form or with 17 digits.</summary>
+    private static bool IsDouble(string number, double nearest) => DigitsOf(number) is var digits
+        && (digits == DigitsOf(nearest.ToString(InvariantCulture)) || digits == DigitsOf(nearest.ToString("G17", InvariantCulture)));
 
     private static string DigitsOf(string number) => string.Concat(number.Split('e', 'E')[0].Where(char.IsAsciiDigit)).Trim('0');
 }

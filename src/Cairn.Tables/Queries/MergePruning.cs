@@ -56,9 +56,17 @@ internal sealed record MergePruning(IReadOnlyList<string> Keys, IReadOnlySet<int
             cancellationToken);
         ResolvedQuery resolved = await new NameResolver(core, planner, request, target.View).ResolveAsync(search, cancellationToken);
         QueryJob job = keysOnly.Apply(await planner.PlanAsync(resolved, request.Parameters, cancellationToken));
-        using QueryOutput output = await core.Parts.Engine.QueryAsync(job, cancellationToken);
-        using JsonDocument row = await JsonDocument.ParseAsync(output.Content, cancellationToken: cancellationToken);
-        return keysOnly with { Matched = row.RootElement.GetProperty("files").Deserialize<HashSet<int>>()! };
+        try
+        {
+            using QueryOutput output = await core.Parts.Engine.QueryAsync(job, cancellationToken);
+            using JsonDocument row = await JsonDocument.ParseAsync(output.Content, cancellationToken: cancellationToken);
+            return keysOnly with { Matched = row.RootElement.GetProperty("files").Deserialize<HashSet<int>>()! };
+        }
+        catch (TableException failure) when (failure.Error == TableError.Invalid && request.Parameters.Count > 0)
+        {
+            // The parameters may have other types here than in the MERGE, which reports any real error itself.
+            return null;
+        }
     }
 
     public QueryJob Apply(QueryJob job) => // (2)

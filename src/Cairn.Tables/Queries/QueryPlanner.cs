@@ -61,7 +61,7 @@ internal sealed class QueryPlanner(TableCore core)
                 Conditions = conditions,
             };
         });
-        return ExactNumbers.Bind(query.Inventories.AddTo(new QueryJob(query.Statement, scans, parameters) { Objects = query.Objects }));
+        return query.Inventories.AddTo(new QueryJob(query.Statement, scans, parameters) { Objects = query.Objects });
     }
 
     private static Snapshot? FindPast(TableReference table, TableMetadata metadata)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using Cairn.Primitives.Codecs;
@@ -53,26 +54,29 @@ public static class StatementParser
     }
 
     /// <summary>Replaces each ? with $1, $2 and so on, because the generated SELECT reorders and repeats expressions.</summary>
-    internal static string NumberParameters(string sql)
+    internal static string NumberParameters(string sql, bool allowsBothForms = false)
     {
         StringBuilder numbered = new();
-        (int copied, int count, bool hasNumbers) = (0, 0, false);
+        (int copied, int highest, bool hasNumbers, bool hasMarks) = (0, 0, false, false);
         foreach (Match token in sql.Contains('?') ? SqlTokens.Split(sql) : [])
         {
             if (sql.AsSpan(token.Index) is ['?' or '$', >= '0' and <= '9', ..])
             {
                 hasNumbers = true;
+                string digits = string.Concat(sql[(token.Index + 1)..Math.Min(sql.Length, token.Index + 10)].TakeWhile(char.IsAsciiDigit));
+                highest = Math.Max(highest, int.Parse(digits, CultureInfo.InvariantCulture));
                 numbered.Append(sql, copied, token.Index - copied).Append(" $");
                 copied = token.Index + 1;
             }
             else if (token.ValueSpan is "?")
             {
-                numbered.Append(sql, copied, token.Index - copied).Append(" $").Append(++count).Append(' ');
+                hasMarks = true;
+                numbered.Append(sql, copied, token.Index - copied).Append(" $").Append(++highest).Append(' ');
                 copied = token.Index + 1;
             }
         }
 
-        return hasNumbers && count > 0
+        return hasNumbers && hasMarks && !allowsBothForms
             ? throw TableException.Invalid("Use either ? or numbered parameters such as $1, but not both.")
             : numbered.Append(sql.AsSpan(copied)).ToString();
     }

@@ -94,13 +94,12 @@ internal sealed class Gate
         return caller;
     }
 
-    /// <summary>Ends a challenge-response exchange. Returns the key's secret if the function accepts it, and otherwise null.</summary>
-    public async Task<string?> ProveSecretAsync(
-        KeyProof claim, IPAddress? remote, Func<string, bool> accepts, CancellationToken cancellationToken)
+    /// <summary>Returns the secret of an access key for a challenge-response exchange, or null if the key may not sign in.</summary>
+    public async Task<string?> FindSecretAsync(string accessKey, string? sessionToken, CancellationToken cancellationToken)
     {
         try
         {
-            return Users is null ? null : await Users.ProveSecretAsync(claim, remote, accepts, cancellationToken);
+            return Users is null ? null : await Users.FindSecretAsync(accessKey, sessionToken, cancellationToken);
         }
         catch (S3Exception failure)
         {
@@ -140,12 +139,9 @@ internal sealed class Gate
         || headers["Sec-Fetch-Site"] is { Count: > 0 } site && site != "none"
         || (headers.AcceptLanguage.Count > 0 && headers["Sec-Fetch-Mode"].Count == 0);
 
-    private static Exception Translate(S3Exception failure) => failure.Error.Status switch
-    {
-        >= StatusCodes.Status500InternalServerError => new TableException(TableError.Unavailable, failure.Error.Message, failure),
-        StatusCodes.Status429TooManyRequests => new TableException(TableError.Busy, failure.Error.Message),
-        _ => new NotSignedInException(failure.Error.Message),
-    };
+    private static Exception Translate(S3Exception failure) => failure.Error.Status >= StatusCodes.Status500InternalServerError
+        ? new TableException(TableError.Unavailable, failure.Error.Message, failure)
+        : new NotSignedInException(failure.Error.Message);
 
     private ValueTask<Caller> AuthenticateAsync(HttpRequest request)
     {

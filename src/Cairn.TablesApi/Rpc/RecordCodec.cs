@@ -44,9 +44,15 @@ internal static class RecordCodec
         foreach (JsonProperty column in row.RootElement.EnumerateObject())
         {
             bool isText = column.Value.ValueKind == JsonValueKind.String;
-            if (column.NameEquals("id") && (isText || IsInteger(column.Value)))
+            if (isText && column.NameEquals("id"))
             {
-                record.Id = column.Value.ToString();
+                record.Id = column.Value.GetString();
+            }
+            else if (column.NameEquals("id") && IsInteger(column.Value))
+            {
+                // Clients of earlier releases read an integer id from the payload.
+                record.Id = column.Value.GetRawText();
+                record.Payload.Fields[column.Name] = Render(column.Value);
             }
             else if (isText && column.NameEquals("timestamp") && TimeText.TryParse(column.Value.GetString()!, out DateTimeOffset time))
             {

@@ -95,20 +95,17 @@ public sealed class PostgresAccessTests(S3Server server)
     }
 
     [Fact]
-    public async Task Wrong_secrets_delay_new_sign_ins_but_not_open_connections_or_other_users()
+    public async Task Wrong_secrets_from_the_same_address_do_not_lock_a_user_out()
     {
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         using TestUser user = await TestUser.AddWithAsync(server, MayRead("t"));
-        await using NpgsqlConnection open = await node.ConnectAsync(user.AccessKey, user.SecretKey);
         for (int attempt = 0; attempt < 5; attempt++)
         {
             await node.ConnectAsync(user.AccessKey, "wrong", "SSL Mode=Disable").FailsWithAsync("28P01");
         }
 
-        await open.RunAsync("SET application_name = 'still open'");
-        await node.ConnectAsync(user.AccessKey, user.SecretKey).FailsWithAsync("53000");
-        await node.Tables.ExpectAsync(429, "GET /v1/tables", null, ("X-API-Key", $"{user.AccessKey}:{user.SecretKey}"));
-        await using NpgsqlConnection other = await node.ConnectAsync();
+        await using NpgsqlConnection admitted = await node.ConnectAsync(user.AccessKey, user.SecretKey);
+        await node.Tables.ExpectAsync(200, "GET /v1/tables", null, ("X-API-Key", $"{user.AccessKey}:{user.SecretKey}"));
     }
 
     [Fact]

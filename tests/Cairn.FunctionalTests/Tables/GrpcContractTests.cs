@@ -156,7 +156,7 @@ public sealed class GrpcContractTests(S3Server server)
         DataRecord sum = Assert.Single(Assert.Single(await ReadAsync("SELECT count(*) AS n, 9007199254740993 AS big FROM u")).Records);
         Assert.Equal(("", 1, "9007199254740993"), (sum.Id, sum.Payload.Fields["n"].NumberValue, sum.Payload.Fields["big"].StringValue));
         DataRecord keyed = (await ReadAsync("SELECT 9007199254740993 AS id, 1 AS n"))[0].Records[0];
-        Assert.Equal(("9007199254740993", "n"), (keyed.Id, Assert.Single(keyed.Payload.Fields.Keys)));
+        Assert.Equal(("9007199254740993", "9007199254740993"), (keyed.Id, keyed.Payload.Fields["id"].StringValue));
     }
 
     [Theory]

@@ -79,9 +79,9 @@ internal sealed partial class Handshake(MessageChannel channel, TableCalls calls
         ClientIdentity client = new(calls, proof, address, channel.IsEncrypted);
         try
         {
-            string secret = await ReadSecretAsync(proof, address, cancellationToken) ?? throw new NotSignedInException(
+            string secret = await ReadSecretAsync(proof, cancellationToken) ?? throw new NotSignedInException(
                 $"The access key or its secret is wrong. To sign in with an API key, use TLS and the user name {ApiKeyUser}.");
-            client = new(calls, proof with { Secret = secret, IsSignedIn = proof.AccessKey != ApiKeyUser }, address, channel.IsEncrypted);
+            client = new(calls, proof with { Secret = secret }, address, channel.IsEncrypted);
             await client.AdmitAsync(cancellationToken);
         }
         catch (Exception failure) when (failure is not IOException)
@@ -127,7 +127,7 @@ internal sealed partial class Handshake(MessageChannel channel, TableCalls calls
     }
 
     /// <returns>The secret that the client has sent or proved, or null if its proof is wrong.</returns>
-    private async Task<string?> ReadSecretAsync(KeyProof claim, IPAddress? address, CancellationToken cancellationToken)
+    private async Task<string?> ReadSecretAsync(KeyProof claim, CancellationToken cancellationToken)
     {
         if (tls is not null && !channel.IsEncrypted)
         {
@@ -149,10 +149,10 @@ internal sealed partial class Handshake(MessageChannel channel, TableCalls calls
             ? new(response.RestAsText())
             : throw SqlStateException.Malformed($"expected the mechanism {ScramExchange.Mechanism}");
         string final = (await AskAsync(Begin(Step.SaslContinue).Utf8(scram.Challenge), cancellationToken)).RestAsText();
-        string? signature = null;
-        string? secret = await calls.Gate.ProveSecretAsync(
-            claim, address, known => (signature = scram.Verify(final, known)) is not null, cancellationToken);
-        if (secret is null || signature is null)
+        string? secret = await calls.Gate.FindSecretAsync(claim.AccessKey, claim.SessionToken, cancellationToken);
+
+        // The proof of an unknown user is verified too, so that both failures take the same time.
+        if (scram.Verify(final, secret ?? "") is not { } signature || secret is null)
         {
             return null;
         }
