@@ -43,6 +43,7 @@ public sealed class HeededHeaderTests(S3Server server)
         _raw = new RawS3(address, server.Signer);
         string bucket = await server.NewBucketAsync();
         await AskAboutBucketAsync(bucket);
+        await AskAboutMetadataTablesAsync(bucket);
         await AskAboutObjectAsync(bucket);
         await AskAboutUploadAsync(bucket);
         await AskAboutLocksAsync(bucket);
@@ -120,6 +121,23 @@ public sealed class HeededHeaderTests(S3Server server)
             Query = "delete",
             Headers = [("x-amz-checksum-crc32", "iyIITQ=="), ("x-amz-sdk-checksum-algorithm", "CRC32")],
         }.WithText("<Delete><Object><Key>none</Key></Object></Delete>"));
+    }
+
+    // This server has no tables, so a valid request cannot succeed. An invalid document is read in the same way.
+    private async Task AskAboutMetadataTablesAsync(string bucket)
+    {
+        foreach ((string operation, string method, string query) in new[]
+        {
+            ("CreateBucketMetadataConfiguration", "POST", "metadataConfiguration"),
+            ("UpdateBucketMetadataInventoryTableConfiguration", "PUT", "metadataInventoryTable"),
+            ("UpdateBucketMetadataJournalTableConfiguration", "PUT", "metadataJournalTable"),
+        })
+        {
+            RawRequest request = new RawRequest(method, $"/{bucket}") { Query = query }.WithText("<Other/>");
+            Assert.Equal("MalformedXML", (await _raw.SendAsync(request)).Code);
+            Take(operation);
+            _asked[operation].ExceptWith(KnownInputs.WriteConditions);
+        }
     }
 
     private async Task AskAboutObjectAsync(string bucket)

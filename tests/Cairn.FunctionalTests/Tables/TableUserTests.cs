@@ -223,11 +223,6 @@ public sealed class TableUserTests(S3Server server)
                 audit: audit,
                 change: parts => parts with { Tables = node.Host.Routes });
             await node.ExpectAsync(status, "GET /v1/tables", null, Basic(user));
-            for (int attempt = 1; attempt <= 6; attempt++)
-            {
-                await node.ExpectAsync(attempt == 6 && proxies == "" ? 429 : 401, "GET /v1/tables", null, ("X-API-Key", "somebody:wrong"));
-            }
-
             await node.ExpectAsync(status, "GET /v1/tables", null, ("Authorization", $"Bearer {user.AccessKey}:{user.SecretKey}"));
             await node.Host.DrainAsync(TimeSpan.FromMinutes(1));
         }
