@@ -76,8 +76,17 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes read everything that the Iceberg catalog can store, such as nested namespaces.</summary>
     public const byte WithFullCatalog = 19;
 
+    /// <summary>The first version whose nodes enforce limits per account and per access key.</summary>
+    public const byte WithLimits = 20;
+
+    /// <summary>The first version whose nodes share the delivery of changes.</summary>
+    public const byte WithSharedDelivery = 20;
+
+    /// <summary>The first version whose nodes omit unchanged state from their heartbeats.</summary>
+    public const byte WithQuietHeartbeats = 20;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithFullCatalog);
+    public static ProtocolRange Current => new(1, WithLimits);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)
