@@ -19,11 +19,14 @@ internal sealed class OwnFollowers(StoreEngine engine, ChangeLog log)
     /// <summary>An idle job checks for notifications at this interval.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
 
-    private readonly ConcurrentQueue<(string Prefix, Func<FollowerStep> Create)> _kinds = new();
+    private readonly ConcurrentQueue<(string Prefix, Func<FollowerStep> Create, TimeSpan Overlap)> _kinds = new();
     private readonly Dictionary<string, WantedJob> _jobs = new(StringComparer.Ordinal);
 
     /// <summary>Registers the factory of workers for the followers whose names start with a prefix.</summary>
-    public void Add(string prefix, Func<FollowerStep> create) => _kinds.Enqueue((prefix, create));
+    /// <param name="prefix">The start of the followers' names.</param>
+    /// <param name="create">Creates a worker.</param>
+    /// <param name="overlap">How long a worker continues after another node has become responsible.</param>
+    public void Add(string prefix, Func<FollowerStep> create, TimeSpan overlap = default) => _kinds.Enqueue((prefix, create, overlap));
 
     /// <summary>Starts the jobs if this node is responsible for them. One caller at a time.</summary>
     public void Start(ChangeLogState? state)
@@ -36,24 +39,28 @@ internal sealed class OwnFollowers(StoreEngine engine, ChangeLog log)
         foreach (string name in state.Followers.Where(follower => follower.Since != default).Select(follower => follower.Name))
         {
             if (!_jobs.TryGetValue(name, out WantedJob? job)
-                && _kinds.FirstOrDefault(kind => name.StartsWith(kind.Prefix, StringComparison.Ordinal)).Create is { } create)
+                && _kinds.FirstOrDefault(kind => name.StartsWith(kind.Prefix, StringComparison.Ordinal)) is (_, { } create, var overlap))
             {
-                _jobs[name] = job = CreateJob(name, create);
+                _jobs[name] = job = CreateJob(name, create, overlap);
             }
 
             job?.Want();
         }
     }
 
-    private WantedJob CreateJob(string name, Func<FollowerStep> create)
+    private WantedJob CreateJob(string name, Func<FollowerStep> create, TimeSpan overlap)
     {
         FollowerStep? step = null;
         (long, long)? idle = null;
         DateTimeOffset since = default;
+        TimeProvider time = engine.Environment.Time;
+        long lastResponsible = time.GetTimestamp();
         return new WantedJob(engine.Background, engine.Jobs.Add(name[ChangeLog.OwnPrefix.Length..]), async stopping =>
         {
             ChangeFollower? follower = (await log.FindStateAsync(stopping)).Value?.Find(name);
-            if (follower is null || !log.IsWorker)
+            bool isResponsible = log.IsWorker;
+            lastResponsible = isResponsible ? time.GetTimestamp() : lastResponsible;
+            if (follower is null || (!isResponsible && time.GetElapsedTime(lastResponsible) >= overlap))
             {
                 step = null;
                 return null;

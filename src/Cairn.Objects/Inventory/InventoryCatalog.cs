@@ -25,6 +25,9 @@ public sealed class InventoryCatalog
 
     internal const string Prefix = ChangeLog.OwnPrefix + "inventory:";
 
+    /// <summary>A node that has just started feeds several times more slowly, so the previous node continues for this long.</summary>
+    private static readonly TimeSpan Overlap = TimeSpan.FromSeconds(30);
+
     private readonly StoreEngine _engine;
     private readonly ChangeLog _log;
     private readonly VersionRequirement _requirement;
@@ -33,7 +36,7 @@ public sealed class InventoryCatalog
     internal InventoryCatalog(StoreEngine engine, ChangeLog log, BucketCatalog buckets, VersionRequirement requirement)
     {
         (_engine, _log, _requirement) = (engine, log, requirement);
-        log.Own.Add(Prefix, () => new InventoryWorker(engine, log.Documents, log, buckets, this).TakeStepAsync);
+        log.Own.Add(Prefix, () => new InventoryWorker(engine, log.Documents, log, buckets, this).TakeStepAsync, Overlap);
     }
 
     /// <summary>This node can read and write the tables.</summary>

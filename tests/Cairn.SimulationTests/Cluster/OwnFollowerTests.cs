@@ -1,7 +1,10 @@
 using Cairn.Objects;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Inventory;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Inventory;
 using Cairn.Testing.Simulation;
 using Cairn.Testing.Simulation.Clusters;
 using Cairn.Testing.Simulation.Stores;
@@ -75,6 +78,30 @@ public sealed class OwnFollowerTests
             Assert.True(await cluster.TryAwaitAsync(() => target.Received.DistinctBy(told => told.Change.Key).Count() == count, Patience));
     });
 
+    [Fact]
+    public void An_inventory_is_fed_while_the_returning_first_node_is_still_starting() => Run(async (cluster, client) =>
+    {
+        CountingTables second = new();
+        cluster.Nodes[1].Store!.Inventories.Tables = second;
+        BucketDescription bucket = (await client.CallAsync(store => store.GetBucketAsync(Bucket, default).AsTask())).Value!;
+        Assert.True((await client.CallAsync(store => store.Inventories.CreateAsync(bucket, true, null, default))).IsOk);
+        await KillFirstAsync(cluster);
+        Assert.True(await cluster.TryAwaitAsync(() => second.Steps > 0, Patience));
+
+        await cluster.StartAllAsync(Patience);
+        Assert.True(await cluster.TryAwaitAsync(() => !cluster.Nodes[1].Store!.Changes.IsWorker, Patience));
+        Assert.InRange(await CountStepsAsync(), 15, 21);
+        await CountStepsAsync();
+        Assert.Equal(0, await CountStepsAsync());
+
+        async Task<int> CountStepsAsync()
+        {
+            int before = second.Steps;
+            await cluster.World.DelayAsync(TimeSpan.FromSeconds(20));
+            return second.Steps - before;
+        }
+    });
+
     private static void Run(Func<SimCluster, SimNode, Task> steps)
     {
         for (ulong seed = 0; seed < 2; seed++)
@@ -110,5 +137,21 @@ public sealed class OwnFollowerTests
             number += put.IsOk ? 1 : 0;
             await cluster.World.DelayAsync(TimeSpan.FromMilliseconds(100));
         }
+    }
+
+    private sealed class CountingTables : IInventoryTables
+    {
+        public int Steps { get; private set; }
+
+        public InventoryStep CreateFeed(InventorySource source) => (_, _) =>
+        {
+            Steps++;
+            return Task.FromResult<(TimeSpan, string?)>((TimeSpan.FromSeconds(1), null));
+        };
+
+        public Task<InventoryProgress?> ReadProgressAsync(InventoryModel model, CancellationToken cancellationToken) =>
+            throw new NotSupportedException();
+
+        public Task PurgeAsync(string id, CancellationToken cancellationToken) => throw new NotSupportedException();
     }
 }

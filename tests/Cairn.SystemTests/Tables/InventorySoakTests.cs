@@ -10,7 +10,7 @@ namespace Cairn.SystemTests.Tables;
 /// <summary>Writes at random to three nodes, and kills the node that feeds the inventory. CAIRN_INVENTORY_WRITES sets the count.</summary>
 /// <remarks>
 /// Probe objects are written beside the load. The lag is the age, at the start of a query, of the oldest acknowledged probe that the
-/// query lacks. It is judged while the set of nodes is stable, and only reported if a kill or a restart falls into that time.
+/// query lacks. It is reported separately if a kill or a restart falls into that time.
 /// Not checked here: the values of tags, which a listing does not show.
 /// </remarks>
 [Collection(AloneGroup.Name)]
@@ -82,7 +82,7 @@ public sealed class InventorySoakTests
         await CompareAsync(s3, tables);
         await CheckJournalAsync(tables);
         Assert.InRange(_failed, 0, _total / 20);
-        Assert.InRange(samples.Where(sample => sample.IsStable).Max(sample => sample.Lag), TimeSpan.Zero, MaxLag);
+        Assert.InRange(samples.Max(sample => sample.Lag), TimeSpan.Zero, MaxLag);
     }
 
     private static S3Client Connect(ProcessNode node) => new(TestEndpoint.Of(node).ToOptions());
