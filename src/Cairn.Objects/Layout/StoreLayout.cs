@@ -28,6 +28,17 @@ public sealed class StoreLayout
         Validate();
     }
 
+    /// <summary>Creates the layout of the next epoch. It inherits everything else, except for the former voters.</summary>
+    private StoreLayout(StoreLayout previous, IReadOnlyList<LayoutDrive> drives, ushort[] table, LayoutProgress progress)
+        : this(previous.Epoch + 1, drives, previous.Width, previous.StandardParity, previous.ReducedParity, table)
+    {
+        LeastVersion = previous.LeastVersion;
+        IsNew = previous.IsNew;
+        Voters = previous.Voters;
+        Progress = progress;
+        Former = previous.Former;
+    }
+
     /// <summary>Rises with every change.</summary>
     public long Epoch { get; }
 
@@ -186,58 +197,21 @@ public sealed class StoreLayout
         }
 
         drives[index] = replacement;
-        return new StoreLayout(Epoch + 1, drives, Width, Standard.ParityShards, ReducedRedundancy.ParityShards, _table)
-        {
-            LeastVersion = LeastVersion,
-            IsNew = IsNew,
-            Voters = Voters,
-            Progress = Progress,
-            Former = [.. Former, new FormerDrive(gone, index)],
-        };
+        return new StoreLayout(this, drives, _table, Progress) { Former = [.. Former, new FormerDrive(gone, index)] };
     }
 
     /// <summary>From now on programs must speak at least this version of the messages to take part.</summary>
-    internal StoreLayout Demand(byte version) =>
-        new(Epoch + 1, Drives, Width, Standard.ParityShards, ReducedRedundancy.ParityShards, _table)
-        {
-            LeastVersion = version,
-            IsNew = IsNew,
-            Voters = Voters,
-            Progress = Progress,
-            Former = Former,
-        };
+    internal StoreLayout Demand(byte version) => new(this, Drives, _table, Progress) { LeastVersion = version };
 
-    internal StoreLayout EndSetup() =>
-        new(Epoch + 1, Drives, Width, Standard.ParityShards, ReducedRedundancy.ParityShards, _table)
-        {
-            LeastVersion = LeastVersion,
-            Voters = Voters,
-            Progress = Progress,
-            Former = Former,
-        };
+    internal StoreLayout EndSetup() => new(this, Drives, _table, Progress) { IsNew = false };
 
     /// <summary>The layout of the next epoch.</summary>
     internal StoreLayout Next(IReadOnlyList<LayoutDrive> drives, ushort[] table, LayoutProgress progress) =>
-        new(Epoch + 1, drives, Width, Standard.ParityShards, ReducedRedundancy.ParityShards, table)
-        {
-            LeastVersion = LeastVersion,
-            IsNew = IsNew,
-            Voters = Voters,
-            Progress = progress with { HasBegun = true },
-            Former = Former,
-        };
+        new(this, drives, table, progress with { HasBegun = true });
 
     /// <summary>The same with other voters, to whom a majority of the present ones has to agree as well.</summary>
     internal StoreLayout ElectVoters(IEnumerable<string> voters) =>
-        new(Epoch + 1, Drives, Width, Standard.ParityShards, ReducedRedundancy.ParityShards, _table)
-        {
-            LeastVersion = LeastVersion,
-            IsNew = IsNew,
-            Voters = [.. voters.Order(StringComparer.Ordinal)],
-            FormerVoters = Voters,
-            Progress = Progress,
-            Former = Former,
-        };
+        new(this, Drives, _table, Progress) { Voters = [.. voters.Order(StringComparer.Ordinal)], FormerVoters = Voters };
 
     private static ErasureCode CodeOf(string storageClass, int width, int parity) =>
         parity >= 0 && parity <= width / 2
