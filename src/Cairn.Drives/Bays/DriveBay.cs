@@ -61,6 +61,9 @@ public sealed class DriveBay : IDrive
     /// <summary>The bay is closed, and so is its drive. False after disposal: the drive's device hangs.</summary>
     public bool IsClosed => _closed is { IsCompletedSuccessfully: true };
 
+    /// <summary>The last attempt to open the drive found it locked. This is false while the first attempt is still running.</summary>
+    internal bool IsLockedByOther { get; private set; }
+
     /// <summary>Opens the bay, with its drive if that is there and answers in time.</summary>
     public static async ValueTask<DriveBay> OpenAsync(DriveBayParts parts)
     {
@@ -276,9 +279,11 @@ public sealed class DriveBay : IDrive
         {
             _mounted = await _parts.MountAsync(OnFault);
             Problem = null;
+            IsLockedByOther = false;
         }
         catch (DriveIoException e)
         {
+            IsLockedByOther = e.Fault == DriveFault.Busy;
             _isIndexDamaged |= e.IsOfIndex;
             Problem = e.IsOfIndex
                 ? e.Message + " The drive will be rebuilt once all other drives are healthy and healed; "

@@ -93,21 +93,11 @@ public sealed class LocalDriveSet : IAsyncDisposable
         return options.Remembered.FindWait(await Task.WhenAll(probes));
     }
 
-    /// <summary>Says that another process has all drives of this node; null: it has not.</summary>
-    public async Task<string?> FindOtherUserAsync()
-    {
-        if (Bays.Any(bay => bay.Drive is not null))
-        {
-            return null;
-        }
-
-        bool[] taken = await Task.WhenAll(Bays.Select(bay => DriveThreads.RunOnceAsync(
-            () => DriveLock.IsTaken(bay.Name), otherwise: true, DriveProber.AnswerLimit, _options.Time)));
-        return taken.All(isTaken => isTaken)
-            ? $"The drives of this node ({Bays[0].Name}{(Bays.Count > 1 ? " and others" : "")}) are in use by another process; "
-                + "stop that process first, or use other drives."
-            : null;
-    }
+    /// <summary>Returns an error message if another process has locked all drives of this node, and otherwise null.</summary>
+    public string? FindOtherUser() => Bays.All(bay => bay.IsLockedByOther)
+        ? $"The drives of this node ({Bays[0].Name}{(Bays.Count > 1 ? " and others" : "")}) are in use by another process; "
+            + "stop that process first, or use other drives."
+        : null;
 
     /// <summary>
     /// Notes on the drives that a store has them: the next start takes new ones no longer for fresh, and does not look for those

@@ -55,20 +55,6 @@ internal sealed class DriveLock : IDisposable
         }
     });
 
-    /// <summary>Whether another process has the drive.</summary>
-    public static bool IsTaken(string folder)
-    {
-        try
-        {
-            TakeForReading(folder).Dispose();
-            return false;
-        }
-        catch (DriveIoException e)
-        {
-            return e.Fault == DriveFault.Busy;
-        }
-    }
-
     /// <summary>Whether the folder that the path leads to now is the one that was locked.</summary>
     public bool IsAt(string folder)
     {

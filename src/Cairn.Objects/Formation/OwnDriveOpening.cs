@@ -32,7 +32,7 @@ public static class OwnDriveOpening
         }
 
         LocalDriveSet drives = await LocalDriveSet.OpenAsync(paths, options);
-        if (await drives.FindOtherUserAsync() is { } problem)
+        if (drives.FindOtherUser() is { } problem)
         {
             await drives.DisposeAsync();
             throw new FormationException(problem);

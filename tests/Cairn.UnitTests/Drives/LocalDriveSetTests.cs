@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using Cairn.Drives;
 using Cairn.Drives.Bays;
@@ -354,6 +355,26 @@ public sealed class LocalDriveSetTests
         Assert.Equal(DriveState.Offline, second.Bays[0].State);
         Assert.Contains("in use by another process", second.Bays[0].Problem, StringComparison.Ordinal);
         Assert.Equal(DriveState.Online, first.Bays[0].State);
+        Assert.NotNull(second.FindOtherUser());
+    }
+
+    [Fact]
+    public async Task Drive_that_opens_slowly_is_not_reported_as_in_use()
+    {
+        using ScratchDrives scratch = new(1);
+        await (await scratch.OpenAsync()).DisposeAsync();
+
+        // A named pipe stalls the opening after the lock is taken, as a long recovery of the index does.
+        string pipe = Path.Combine(scratch.Paths[0], DriveLock.TokenName);
+        File.Delete(pipe);
+        using Process creation = Process.Start("mkfifo", [pipe]);
+        await creation.WaitForExitAsync(Token);
+        await using LocalDriveSet drives = await scratch.OpenAsync();
+        (DriveState state, string? problem) = (drives.Bays[0].State, drives.FindOtherUser());
+        await using FileStream reader = new(pipe, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        File.Delete(pipe);
+        Assert.Equal((DriveState.Offline, null), (state, problem));
+        await StateAsync(drives.Bays[0], DriveState.Online);
     }
 
     [Fact]
