@@ -103,4 +103,7 @@ public enum ObjectError
 
     /// <summary>Too few of the other sites answer for the mode of replication. Nothing happened.</summary>
     SiteQuorumLost,
+
+    /// <summary>The buckets of the account would together hold more than its storage limit. Nothing happened.</summary>
+    AccountQuotaExceeded,
 }

@@ -35,6 +35,8 @@ public sealed record AdminOperation(string Name, string Method, string Path, str
     /// <summary>Users without the action may use it for their own access keys. The handler asks OwnKeys.</summary>
     public bool IsSelfService { get; init; }
 
+    public bool IsExemptFromLimits { get; init; }
+
     public bool IsAdministration => true;
 
     /// <summary>The operation that an admin endpoint has routed a request to.</summary>

@@ -26,6 +26,8 @@ internal static class KeyOperations
                 {
                     Expires = key.Value.Expires,
                     Description = key.Value.Description,
+                    RequestsPerSecond = key.Value.Limits.RequestsPerSecond is > 0 and long requests ? requests : null,
+                    BytesPerSecond = key.Value.Limits.BytesPerSecond is > 0 and long bytes ? bytes : null,
                     Policy = key.Value.Policy is { } json ? JsonElement.Parse(json) : null,
                 }),
         ];

@@ -10,6 +10,7 @@ namespace Cairn.Admin.Live;
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(AuditQuestion))]
 [JsonSerializable(typeof(AuditAnswer))]
+[JsonSerializable(typeof(ConsumptionReport))]
 [JsonSerializable(typeof(DriveQuestion))]
 [JsonSerializable(typeof(DriveAnswer))]
 [JsonSerializable(typeof(KeyUseAnswer))]

@@ -34,6 +34,8 @@ internal static class Topics
 
     public static JsonTopic<NoFields, KeyUseAnswer> KeyUse { get; } = new("key-use", () => (Json.NoFields, Json.KeyUseAnswer));
 
+    public static JsonTopic<ConsumptionReport, NoFields> Limits { get; } = new("limits", () => (Json.ConsumptionReport, Json.NoFields));
+
     /// <summary>Asks all nodes a question without fields that they answer from memory.</summary>
     public static Task<NodeAnswers<T>> AskAsync<T>(this JsonTopic<NoFields, T> topic, AdminCall call)
         where T : class =>

@@ -33,6 +33,7 @@ public static class CairnExposition
         writer.Write(CairnMetrics.MachineIdle, reading.Machine?.IdleSeconds);
         writer.Write(CairnMetrics.MachineMemory, reading.Machine?.MemoryBytes);
         writer.Write(CairnMetrics.MachineAvailable, reading.Machine?.AvailableBytes);
+        LimitExposition.Write(writer, reading.Allowances);
         if (reading.Memory is { } memory)
         {
             MemoryExposition.Write(writer, memory);

@@ -5,6 +5,8 @@ using Cairn.Admin.Status;
 using Cairn.Cluster.Questions;
 using Cairn.Http.Tracing;
 using Cairn.Security.Identities;
+using Cairn.Security.Limits;
+using Cairn.Telemetry;
 
 namespace Cairn.Admin.Operations;
 
@@ -39,6 +41,25 @@ public static class TopicHandlers
         {
             parts.Serving.RequestRestart();
             return new(nothing);
+        });
+        if (parts.Credentials.Identities is { } identities)
+        {
+            ShareAllowances(identities.Allowances, questions);
+        }
+    }
+
+    private static void ShareAllowances(Allowances allowances, ClusterQuestions questions)
+    {
+        allowances.SendAsync = used => Topics.Limits.AskAsync(
+            questions, new ConsumptionReport(questions.OwnNode, used), LiveLimits.AnswerTime, onlyNode: null, CancellationToken.None);
+        Topics.Limits.Answer(questions, (report, _) =>
+        {
+            if (report.Node != questions.OwnNode)
+            {
+                allowances.Apply(report.Used);
+            }
+
+            return new(new NoFields());
         });
     }
 }

@@ -55,6 +55,7 @@ public static class AdminTable
         new("CreateAccountKey", "POST", AdminPaths.AccountsKeys, "admin:UpdateAccount", AccountOperations.AddKeyAsync),
         new("EnableAccount", "POST", AdminPaths.AccountsEnable, "admin:UpdateAccount", AccountOperations.EnableAsync),
         new("DisableAccount", "POST", AdminPaths.AccountsDisable, "admin:UpdateAccount", AccountOperations.DisableAsync),
+        new("SetLimits", "POST", AdminPaths.Limits, "admin:ConfigUpdate", LimitOperations.SetAsync) { IsExemptFromLimits = true },
     ];
 
     private static readonly AdminOperation[] OfAccounts =
@@ -66,6 +67,7 @@ public static class AdminTable
         new("ListShares", "GET", AdminPaths.Shares, ShareOperations.Action, ShareOperations.ListAsync) { IsAuthorizedByObject = true },
         new("EndShare", "DELETE", AdminPaths.Shares, ShareOperations.Action, ShareOperations.EndAsync) { IsAuthorizedByObject = true },
         new("TryLifecycleDraft", "POST", AdminPaths.LifecycleTry, "admin:DataUsageInfo", TryLifecycle.HandleDraftAsync),
+        new("ListLimits", "GET", AdminPaths.Limits, "admin:ServerInfo", LimitOperations.ListAsync),
         new("ListUsers", "GET", AdminPaths.Users, "admin:ListUsers", UserOperations.ListAsync),
         new("AddUser", "POST", AdminPaths.Users, "admin:CreateUser", UserOperations.AddAsync),
         new("RemoveUser", "DELETE", AdminPaths.Users, "admin:DeleteUser", UserOperations.RemoveAsync),

@@ -69,6 +69,8 @@ internal static class OperationDocuments
             ["CreateAccountKey"] = (null, People.AccountReceipt, ["id", "only"]),
             ["EnableAccount"] = (null, null, ["id"]),
             ["DisableAccount"] = (null, null, ["id"]),
+            ["ListLimits"] = (null, People.LimitReportArray, []),
+            ["SetLimits"] = (People.LimitRequest, null, []),
             ["GetBuckets"] = (null, Cluster.BucketsReport, ["prefix", "after"]),
             ["GetUsage"] = (null, Cluster.PrefixReport, ["bucket", "prefix", "outline"]),
             ["CloseTablesBucket"] = (null, null, []),

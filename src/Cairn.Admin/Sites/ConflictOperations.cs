@@ -109,7 +109,7 @@ internal static class ConflictOperations
                     Bucket = bucket.ToRef(),
                     Key = target,
                     StorageClass = entry.Write.StorageClass,
-                    Quota = BucketQuota.Read((await store.GetBucketSettingsAsync(bucket, call.Cancellation)).OrThrow()),
+                    Quota = new WriteQuota(BucketQuota.Read((await store.GetBucketSettingsAsync(bucket, call.Cancellation)).OrThrow())),
                 },
             },
             call.Cancellation);

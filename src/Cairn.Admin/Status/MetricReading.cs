@@ -6,6 +6,7 @@ using Cairn.Objects;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Usage;
+using Cairn.Security.Limits;
 using Cairn.Telemetry.Metrics;
 
 namespace Cairn.Admin.Status;
@@ -25,6 +26,8 @@ public sealed record MetricReading(
     public required RequestMeter Requests { get; init; }
 
     public MemoryReport? Memory { get; init; }
+
+    public IReadOnlyList<Allowance> Allowances { get; init; } = [];
 
     /// <summary>The devices of this node's drives, by the ids of the drives.</summary>
     public IReadOnlyDictionary<string, string> Devices { get; init; } = new Dictionary<string, string>();

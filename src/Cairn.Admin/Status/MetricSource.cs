@@ -6,6 +6,7 @@ using Cairn.Objects;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Memory;
+using Cairn.Security.Limits;
 using Cairn.Telemetry.Audit;
 using Cairn.Telemetry.Metrics;
 
@@ -38,6 +39,8 @@ public sealed class MetricSource(
     public RequestMeter Requests => requests;
 
     public required MemoryBudget Memory { get; init; }
+
+    public Allowances? Allowances { get; init; }
 
     /// <summary>Tells the end of the certificate that clients see; null: there is none.</summary>
     public Func<DateTimeOffset>? CertificateEnd { get; init; }
@@ -103,6 +106,7 @@ public sealed class MetricSource(
             Devices = devices,
             Backup = backup,
             Memory = MemoryExposition.Read(Memory),
+            Allowances = [.. Allowances?.All ?? []],
             Machine = MachineReading.Take(),
             Buckets = _buckets.Get(),
             CertificateEnd = CertificateEnd?.Invoke(),

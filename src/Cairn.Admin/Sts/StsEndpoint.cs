@@ -104,7 +104,7 @@ public sealed class StsEndpoint(HostStyle hosts, StsServices? services) : IReque
         (RequestSignature signature, byte[] hash, S3Error? error) = await call.Authenticator.AuthenticateAsync(call, body);
         error ??= Check(signature, operation, hash);
         call.Signature = error is null ? signature : RequestSignature.Anonymous;
-        return error;
+        return error ?? await RequestLimits.AdmitAsync(call);
     }
 
     private static S3Error? Check(RequestSignature signature, StsOperation operation, byte[] hash) => signature switch

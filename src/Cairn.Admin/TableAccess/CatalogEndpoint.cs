@@ -53,7 +53,7 @@ public sealed class CatalogEndpoint(HostStyle hosts, AdminServices services) : I
 
         call.Signature = signature;
         call.Request.Body = new MemoryStream(body.ToArray());
-        return TableOperations.Authorize(call, services.Tables)
+        return await RequestLimits.AdmitAsync(call, TableOperations.Authorize(call, services.Tables))
             ?? await AdminOperation.RunAsync(call, services);
     }
 

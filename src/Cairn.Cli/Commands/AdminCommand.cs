@@ -19,6 +19,7 @@ internal static class AdminCommand
         command.Add(CapacityCommand.Build());
         command.Add(UsageCommand.Build());
         command.Add(QuotaCommand.Build());
+        command.Add(LimitCommand.Build());
         command.Add(InventoryCommand.Build());
         command.Add(TablesBucketCommand.Build());
         command.Add(SiteCommand.Build());

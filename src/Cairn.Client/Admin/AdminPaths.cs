@@ -60,6 +60,9 @@ public static class AdminPaths
     /// <summary>GET and PUT with ?bucket=: <see cref="QuotaSetting"/>.</summary>
     public const string Quota = "quota";
 
+    /// <summary>GET: an array of <see cref="LimitReport"/>. POST: <see cref="LimitRequest"/>.</summary>
+    public const string Limits = "limits";
+
     /// <summary>POST: closes the tables bucket to policies that do not name it.</summary>
     public const string TablesBucketClose = "tables-bucket/close";
 

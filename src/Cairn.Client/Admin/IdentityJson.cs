@@ -18,6 +18,8 @@ namespace Cairn.Client.Admin;
 [JsonSerializable(typeof(KeyReceipt))]
 [JsonSerializable(typeof(KeyReport[]))]
 [JsonSerializable(typeof(KeyRequest))]
+[JsonSerializable(typeof(LimitReport[]))]
+[JsonSerializable(typeof(LimitRequest))]
 [JsonSerializable(typeof(PolicyAttachment))]
 [JsonSerializable(typeof(PolicyReport[]))]
 [JsonSerializable(typeof(ProviderReport[]))]

@@ -16,4 +16,10 @@ public sealed record KeyReport(string AccessKey, string User, bool IsEnabled, Da
 
     /// <summary>What the key may do at most; null: as much as its owner.</summary>
     public JsonElement? Policy { get; init; }
+
+    /// <summary>The key's own limit on requests; null if it has none.</summary>
+    public long? RequestsPerSecond { get; init; }
+
+    /// <summary>The key's own limit on bandwidth; null if it has none.</summary>
+    public long? BytesPerSecond { get; init; }
 }

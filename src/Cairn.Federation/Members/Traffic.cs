@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Cairn.Federation.Reporting;
 using Cairn.Federation.Rules;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Federation.Members;
 

@@ -21,6 +21,9 @@ internal static class AuditedParameters
         "targetUser", "userOrGroup", "isGroup", "isRemove", "status", "groupStatus", "newStatus", "newPolicy", "expires",
         "expiration", "newExpiration", "clear", "hasNoKey", "id", "only",
 
+        // Limits.
+        "account", "requestsPerSecond", "bytesPerSecond", "storedBytes",
+
         // The layout, and healing.
         "epoch", "drain", "keep", "weights", "zones", "bucket", "prefix", "verify",
 

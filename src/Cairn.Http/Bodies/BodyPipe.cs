@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using Cairn.Http.Calls;
 using Cairn.Http.Errors;
 using Microsoft.AspNetCore.Http;
 
@@ -19,15 +20,30 @@ public sealed class BodyPipe(PipeReader reader, TimeProvider time, TimeSpan pati
     /// </summary>
     private const long MinBytesPerSecond = 240;
 
+    private readonly ApiCall? _call;
+    private PacedReads? _paced;
     private ITimer? _timer;
     private TimeSpan _waited;
-    private long _received;
+
+    /// <summary>Reads the body of a request within its bandwidth limits.</summary>
+    public BodyPipe(ApiCall call)
+        : this(call.Request.BodyReader, call.Time, call.Options.UploadPatience) => _call = call;
+
+    public long ConsumedBytes { get; private set; }
 
     /// <summary>Waits for more bytes than were examined so far.</summary>
     /// <exception cref="S3Exception">RequestTimeout, or IncompleteBody when the client ends the body early.</exception>
     public ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken)
     {
         ValueTask<ReadResult> pending = reader.ReadAsync(cancellationToken);
+
+        // An upload form gets its throttle only after its first fields have been read.
+        if (_call?.Throttle is { Bandwidth: not null } throttle)
+        {
+            _paced ??= new PacedReads(throttle);
+            return _paced.PaceAsync(WaitAsync(pending), cancellationToken);
+        }
+
         if (!pending.IsCompletedSuccessfully)
         {
             return WaitAsync(pending);
@@ -39,11 +55,16 @@ public sealed class BodyPipe(PipeReader reader, TimeProvider time, TimeSpan pati
 
     public void AdvanceTo(SequencePosition consumed, long consumedBytes)
     {
-        _received += consumedBytes;
+        ConsumedBytes += consumedBytes;
+        _paced?.AdvanceTo(consumed);
         reader.AdvanceTo(consumed);
     }
 
-    public void AdvanceTo(SequencePosition consumed, SequencePosition examined) => reader.AdvanceTo(consumed, examined);
+    public void AdvanceTo(SequencePosition consumed, SequencePosition examined)
+    {
+        _paced?.AdvanceTo(consumed);
+        reader.AdvanceTo(consumed, examined);
+    }
 
     public void Dispose() => _timer?.Dispose();
 
@@ -76,7 +97,7 @@ public sealed class BodyPipe(PipeReader reader, TimeProvider time, TimeSpan pati
         }
 
         _waited += time.GetElapsedTime(started);
-        if (result.IsCanceled || (_waited > patience && _received < _waited.TotalSeconds * MinBytesPerSecond))
+        if (result.IsCanceled || (_waited > patience && ConsumedBytes < _waited.TotalSeconds * MinBytesPerSecond))
         {
             throw GiveUp(result);
         }

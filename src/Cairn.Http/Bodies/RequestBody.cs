@@ -45,7 +45,7 @@ public sealed class RequestBody : IObjectBody, IDisposable
     public static RequestBody Open(ApiCall call, BodyClaims claims, ChecksumAlgorithm? kept)
     {
         PayloadClaim payload = call.Signature.Payload;
-        var pipe = new BodyPipe(call.Request.BodyReader, call.Time, call.Options.UploadPatience);
+        var pipe = new BodyPipe(call);
         bool hasTrailer = payload.Mode != PayloadMode.SignedChunks;
         IBodyFraming framing = payload.IsChunked
             ? new AwsChunkedFraming(

@@ -2,8 +2,10 @@ using Cairn.Http.Errors;
 using Cairn.Http.Targets;
 using Cairn.Primitives.Checksums;
 using Cairn.Security.Identities;
+using Cairn.Security.Limits;
 using Cairn.Security.Policies;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Primitives;
 
 namespace Cairn.Http.Calls;
@@ -64,6 +66,9 @@ public abstract class ApiCall(HttpContext http, string requestId, TimeProvider t
     /// <summary>The whole body has been read from the connection.</summary>
     public bool IsBodyRead { get; set; }
 
+    /// <summary>The rate limits of this request; null if it has none.</summary>
+    public Throttle? Throttle { get; set; }
+
     public string Bucket => Address.Bucket;
 
     public string Key => Address.Key;
@@ -106,6 +111,19 @@ public abstract class ApiCall(HttpContext http, string requestId, TimeProvider t
 
     /// <summary>Returns the MD5 combiner for a body of this length.</summary>
     public abstract Md5Combiner GetMd5(long? length);
+
+    /// <summary>Waits until the request's bandwidth limits, if any, allow this many bytes.</summary>
+    public ValueTask PaceAsync(long bytes) => Throttle?.PaceAsync(bytes, Cancellation) ?? ValueTask.CompletedTask;
+
+    /// <summary>Applies the request's bandwidth limits, if any, to the body of the response.</summary>
+    public void PaceResponse()
+    {
+        if (Throttle is { Bandwidth: not null })
+        {
+            IHttpResponseBodyFeature body = Http.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
+            Http.Features.Set<IHttpResponseBodyFeature>(new WrappedResponse(body, new PacedWriter(body.Writer, Throttle)));
+        }
+    }
 
     /// <summary>Discards the cached header list. Call this before changing the request's headers.</summary>
     public void ForgetHeaders()

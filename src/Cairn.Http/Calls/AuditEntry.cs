@@ -7,15 +7,16 @@ namespace Cairn.Http.Calls;
 public sealed class AuditEntry
 {
     private readonly TimeProvider _time;
-    private readonly CountedResponse _response;
+    private readonly CountedWriter _writer;
     private readonly long _start;
 
     public AuditEntry(TimeProvider time, HttpContext http)
     {
         _time = time;
         _start = time.GetTimestamp();
-        _response = new CountedResponse(http.Features.GetRequiredFeature<IHttpResponseBodyFeature>());
-        http.Features.Set<IHttpResponseBodyFeature>(_response);
+        IHttpResponseBodyFeature body = http.Features.GetRequiredFeature<IHttpResponseBodyFeature>();
+        _writer = new CountedWriter(body.Writer);
+        http.Features.Set<IHttpResponseBodyFeature>(new WrappedResponse(body, _writer));
     }
 
     /// <summary>The document of a request to the admin API, decrypted; empty when it has none.</summary>
@@ -27,7 +28,7 @@ public sealed class AuditEntry
     /// <summary>The objects of a request that deletes several; null for all others.</summary>
     public IEnumerable<AuditedObject>? Objects { get; set; }
 
-    public long Sent => _response.Sent;
+    public long Sent => _writer.Written;
 
     public TimeSpan Elapsed => _time.GetElapsedTime(_start);
 }

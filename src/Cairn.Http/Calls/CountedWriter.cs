@@ -3,7 +3,7 @@ using System.IO.Pipelines;
 namespace Cairn.Http.Calls;
 
 /// <summary>Passes everything on and counts the bytes.</summary>
-internal sealed class CountedWriter(PipeWriter inner) : PipeWriter
+internal class CountedWriter(PipeWriter inner) : PipeWriter
 {
     public long Written { get; private set; }
 

@@ -7,4 +7,7 @@ public interface IApiOperation
 
     /// <summary>The audit log also records the method, path and parameters of an admin operation.</summary>
     bool IsAdministration => false;
+
+    /// <summary>An authorized request is never refused because of a rate limit.</summary>
+    bool IsExemptFromLimits => false;
 }

@@ -30,6 +30,5 @@ public sealed record CompleteRequest
     /// <summary>Called before the store answers InvalidPart, PartTooSmall or CompletionMismatch.</summary>
     public Action<CompletionFault>? Refused { get; init; }
 
-    /// <summary>The most bytes that the bucket may hold with it; 0: any number.</summary>
-    public long Quota { get; init; }
+    public WriteQuota Quota { get; init; }
 }

@@ -1,5 +1,6 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Encryption;
+using Cairn.Objects.Versions;
 
 namespace Cairn.Objects.Multipart;
 
@@ -13,6 +14,5 @@ public sealed record PartRequest(BucketRef Bucket, string Key, string UploadId, 
     /// <summary>The client's key for an upload that is encrypted with one.</summary>
     public CustomerKey? CustomerKey { get; init; }
 
-    /// <summary>The most bytes that the bucket may hold with it; 0: any number.</summary>
-    public long Quota { get; init; }
+    public WriteQuota Quota { get; init; }
 }

@@ -45,7 +45,8 @@ internal sealed class PartWriter(
             return locked;
         }
 
-        if (request.Quota > 0 && await quotas.CheckAsync(id, body.Length ?? 0, request.Quota) is not ObjectError.None and var refused)
+        if (request.Quota.IsSet
+            && await quotas.CheckAsync(bucket.Value, body.Length ?? 0, request.Quota) is not ObjectError.None and var refused)
         {
             return refused;
         }

@@ -144,7 +144,7 @@ internal sealed class UploadCompletion(
             return error;
         }
 
-        return await (request.Quota > 0 ? quotas.WriteAsync(bucket, request.Key, planned.Value.Size, request.Quota, Commit) : Commit());
+        return await (request.Quota.IsSet ? quotas.WriteAsync(bucket, request.Key, planned.Value.Size, request.Quota, Commit) : Commit());
 
         ValueTask<ObjectResult<PutReceipt>> Commit() => CommitAsync(bucket, upload, planned.Value, origin, request, cancellationToken);
     }

@@ -75,7 +75,7 @@ public sealed class ObjectStore : IAsyncDisposable
         engine.Commits.IsFollowed = Changes.IsFollowedAsync;
         _settings = new BucketSettingsCatalog(_catalog, Documents);
         Usage = new UsageCatalog(engine, Documents, Changes, _catalog);
-        QuotaGuard quotas = new(engine, Usage);
+        QuotaGuard quotas = new(engine, Usage, _catalog);
         Events = new EventCatalog(engine, Documents, Changes, _catalog, _settings);
         Inventories = new InventoryCatalog(engine, Changes, _catalog, _requirement);
         _bucketRemoval = new BucketRemoval(

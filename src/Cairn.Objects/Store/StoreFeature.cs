@@ -31,4 +31,7 @@ public enum StoreFeature
 
     /// <summary>The entries of the table catalog that docs/formats/versions.md lists for this version.</summary>
     FullCatalog = ProtocolRange.WithFullCatalog,
+
+    /// <summary>Limits of accounts and access keys.</summary>
+    Limits = ProtocolRange.WithLimits,
 }

@@ -8,35 +8,54 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Usage;
 
-/// <summary>Refuses writes that would take a bucket beyond its quota.</summary>
+/// <summary>Refuses writes that would take a bucket or its account beyond its quota.</summary>
 /// <remarks>
 /// A bucket holds what was counted last, and what this node has admitted since. What other nodes have admitted since is not known.
 /// Concurrency: any caller.
 /// See: docs/design/usage.md.
 /// </remarks>
-internal sealed class QuotaGuard(StoreEngine engine, UsageCatalog usage)
+internal sealed class QuotaGuard(StoreEngine engine, UsageCatalog usage, BucketCatalog buckets)
 {
     private readonly ConcurrentDictionary<BucketId, QuotaLedger> _ledgers = new();
+    private readonly ConcurrentDictionary<string, AccountLedger> _accounts = new(StringComparer.Ordinal);
 
     /// <summary>Whether so many bytes would fit now.</summary>
-    /// <returns>None, QuotaExceeded or a quorum error.</returns>
-    public async ValueTask<ObjectError> CheckAsync(BucketId bucket, long bytes, long quota) =>
-        (await AdmitAsync(bucket, bytes, quota, reserves: false)).Error;
+    /// <returns>None, QuotaExceeded, AccountQuotaExceeded or a quorum error.</returns>
+    public async ValueTask<ObjectError> CheckAsync(BucketDescription bucket, long bytes, WriteQuota quota)
+    {
+        ObjectError error = (await AdmitAsync(bucket.Id, bytes, quota.BucketBytes, reserves: false)).Error;
+        return error == ObjectError.None && quota.AccountBytes > 0
+            ? (await AdmitToAccountAsync(bucket.Owner, bytes, quota.AccountBytes, reserves: false)).Error
+            : error;
+    }
 
     /// <summary>Makes a write if its bytes fit, and holds their room meanwhile.</summary>
     public async ValueTask<ObjectResult<PutReceipt>> WriteAsync(
-        BucketDescription bucket, string key, long bytes, long quota, Func<ValueTask<ObjectResult<PutReceipt>>> write)
+        BucketDescription bucket, string key, long bytes, WriteQuota quota, Func<ValueTask<ObjectResult<PutReceipt>>> write)
     {
-        ObjectResult<QuotaLedger> ledger = await AdmitAsync(bucket.Id, bytes, quota, reserves: true);
+        ObjectResult<QuotaLedger> ledger = await AdmitAsync(bucket.Id, bytes, quota.BucketBytes, reserves: true);
         if (!ledger.IsOk)
         {
             return ledger.Error;
         }
 
-        Ballot stamp = engine.Clock.Next();
+        Ballot? stamp = null;
         ObjectResult<PutReceipt> written = ObjectError.OutcomeUnknown;
+        AccountLedger? account = null;
         try
         {
+            if (quota.AccountBytes > 0)
+            {
+                ObjectResult<AccountLedger> admitted = await AdmitToAccountAsync(bucket.Owner, bytes, quota.AccountBytes, reserves: true);
+                if (!admitted.IsOk)
+                {
+                    return admitted.Error;
+                }
+
+                account = admitted.Value;
+            }
+
+            stamp = engine.Clock.Next();
             written = await write();
             return written;
         }
@@ -44,6 +63,7 @@ internal sealed class QuotaGuard(StoreEngine engine, UsageCatalog usage)
         {
             ledger.Value.Release(
                 Encoding.UTF8.GetBytes(key), bytes, written.IsOk ? stamp : null, replaces: bucket.Versioning != BucketVersioning.Enabled);
+            account?.Release(bytes, written.IsOk);
         }
     }
 
@@ -69,6 +89,43 @@ internal sealed class QuotaGuard(StoreEngine engine, UsageCatalog usage)
             ledger = _ledgers.GetOrAdd(bucket, new QuotaLedger());
         }
 
-        return ledger.Fits(table.Value, bytes, quota, reserves, now) ? ledger : ObjectError.QuotaExceeded;
+        return ledger.Fits(table.Value, bytes, quota > 0 ? quota : long.MaxValue, reserves, now) ? ledger : ObjectError.QuotaExceeded;
+    }
+
+    private async ValueTask<ObjectResult<AccountLedger>> AdmitToAccountAsync(string owner, long bytes, long quota, bool reserves)
+    {
+        AccountLedger ledger = _accounts.GetOrAdd(owner, static (_, time) => new AccountLedger(time), engine.Environment.Time);
+        ObjectError error = await ledger.RefreshAsync(() => SumAsync(owner));
+        if (error != ObjectError.None)
+        {
+            return error;
+        }
+
+        return ledger.Fits(bytes, quota, reserves) ? ledger : ObjectError.AccountQuotaExceeded;
+    }
+
+    private async ValueTask<ObjectResult<long>> SumAsync(string owner)
+    {
+        ObjectResult<List<BucketDescription>> all = await buckets.ListAllAsync(CancellationToken.None);
+        if (!all.IsOk)
+        {
+            return all.Error;
+        }
+
+        long bytes = 0;
+        foreach (BucketDescription bucket in all.Value.Where(bucket => bucket.Owner == owner))
+        {
+            ObjectResult<RangeTable> table = await usage.EnsureTableAsync(bucket.Id, CancellationToken.None);
+            if (!table.IsOk)
+            {
+                return table.Error;
+            }
+
+            bytes += _ledgers.TryGetValue(bucket.Id, out QuotaLedger? ledger)
+                ? ledger.Measure(table.Value, engine.Environment.Time.GetUtcNow())
+                : table.Value.Totals.Bytes;
+        }
+
+        return bytes;
     }
 }

@@ -36,13 +36,7 @@ internal sealed class QuotaLedger
     {
         lock (_gate)
         {
-            if (table.Generation > _table.Generation || now - _settled > SettlePeriod)
-            {
-                (_table, _settled) = (table.Generation > _table.Generation ? table : _table, now);
-                _written.RemoveAll(write => IsCounted(write.Key, write.Stamp));
-                _writtenBytes = _written.Sum(write => write.Bytes);
-            }
-
+            Settle(table, now);
             long room = quota - _table.Totals.Bytes - _reservedBytes;
             if (bytes > room - _writtenBytes && _mayHaveReplaced)
             {
@@ -52,6 +46,21 @@ internal sealed class QuotaLedger
             bool fits = bytes <= room - _writtenBytes;
             _reservedBytes += fits && reserves ? bytes : 0;
             return fits;
+        }
+    }
+
+    /// <summary>The counted bytes and those of the finished writes in this ledger, without reservations.</summary>
+    public long Measure(RangeTable table, DateTimeOffset now)
+    {
+        lock (_gate)
+        {
+            Settle(table, now);
+            if (_mayHaveReplaced)
+            {
+                DropReplaced();
+            }
+
+            return _table.Totals.Bytes + _writtenBytes;
         }
     }
 
@@ -81,6 +90,16 @@ internal sealed class QuotaLedger
                         .Select(same => same.MaxBy(write => write.Stamp) with { Bytes = same.Sum(write => write.Bytes), Replaces = false }),
                 ];
             }
+        }
+    }
+
+    private void Settle(RangeTable table, DateTimeOffset now)
+    {
+        if (table.Generation > _table.Generation || now - _settled > SettlePeriod)
+        {
+            (_table, _settled) = (table.Generation > _table.Generation ? table : _table, now);
+            _written.RemoveAll(write => IsCounted(write.Key, write.Stamp));
+            _writtenBytes = _written.Sum(write => write.Bytes);
         }
     }
 

@@ -13,8 +13,7 @@ public sealed record PutRequest
     /// <summary>Valid: 1..1,024 UTF-8 bytes, no NUL.</summary>
     public required string Key { get; init; }
 
-    /// <summary>The most bytes that the bucket may hold with it; 0: any number.</summary>
-    public long Quota { get; init; }
+    public WriteQuota Quota { get; init; }
 
     /// <summary>As in ObjectDescription.Metadata.</summary>
     public IReadOnlyList<KeyValuePair<string, string>> Metadata { get; init; } = [];

@@ -83,7 +83,7 @@ internal sealed class VersionWriter(
         ObjectError kept = await keys.KeepAsync(register, encryption?.Sealed);
         ObjectResult<PutReceipt> put = !bucket.IsOk ? bucket.Error
             : kept != ObjectError.None ? kept
-            : request.Quota > 0 ? await PutWithinQuotaAsync(bucket.Value, register, request, encryption, staged.Value)
+            : request.Quota.IsSet ? await PutWithinQuotaAsync(bucket.Value, register, request, encryption, staged.Value)
             : await PutAsync(bucket.Value, register, request, encryption, staged.Value);
 
         // With an unknown outcome the data may be a version's by now; if not, the next start of the drives sweeps it.
@@ -110,7 +110,7 @@ internal sealed class VersionWriter(
         ObjectError error = request.Origin is not null ? await origins.CheckPutAsync(bucket, request, cancellationToken)
             : request.Condition is not null ? (await writes.CheckAsync(bucket, request.Key, request.Condition, cancellationToken)).Error
             : ObjectError.None;
-        return error == ObjectError.None && request.Quota > 0 ? await quotas.CheckAsync(bucket.Id, size, request.Quota) : error;
+        return error == ObjectError.None && request.Quota.IsSet ? await quotas.CheckAsync(bucket, size, request.Quota) : error;
     }
 
     // A method of its own, so that puts without a quota allocate no closure.

@@ -39,6 +39,7 @@ internal sealed class IdentityPlanner(StoreConnection store, DeclaredItem item, 
         else
         {
             PlanKey();
+            PlanLimits();
             await PlanSecretAsync(declaration, cancellationToken);
             PlanSwitch(_admin.EnableKeyAsync, _admin.DisableKeyAsync);
         }
@@ -141,6 +142,22 @@ internal sealed class IdentityPlanner(StoreConnection store, DeclaredItem item, 
         else if (changed.Length > 0)
         {
             CreateOrUpdate(token => _admin.EditKeyAsync(key, token));
+        }
+    }
+
+    private void PlanLimits()
+    {
+        long requests = (long?)item.Values["requests"] ?? 0;
+        if (requests != ((long?)current?["requests"] ?? 0) && Compare("requests"))
+        {
+            _change.Add(item.At("requests"), token => _admin.SetLimitsAsync(
+                new() { AccessKey = item.Name, RequestsPerSecond = requests }, token));
+        }
+
+        if (Compare("bandwidth"))
+        {
+            _change.Add(item.At("bandwidth"), token => _admin.SetLimitsAsync(
+                new() { AccessKey = item.Name, BytesPerSecond = SizeText.ToLimit((string?)item.Values["bandwidth"]) }, token));
         }
     }
 

@@ -96,6 +96,11 @@ internal sealed class StoreConnection(S3ClientOptions options) : IDisposable
         {
             return failure.Code switch { "AccessDenied" => true, "SignatureDoesNotMatch" => false, _ => null };
         }
+        catch (S3Exception failure) when (failure.Code == "SlowDown")
+        {
+            // Limits apply only after the signature has been verified.
+            return true;
+        }
     }
 
     public void Dispose()

@@ -66,6 +66,8 @@ internal sealed class StoredIdentities(AdminClient admin)
         ["description"] = key.Description,
         ["enabled"] = key.IsEnabled,
         ["expires"] = FieldValues.FromTime(key.Expires),
+        ["requests"] = key.RequestsPerSecond,
+        ["bandwidth"] = SizeText.FromLimit(key.BytesPerSecond ?? 0),
     };
 
     private static JsonObject? ToNode(JsonElement? policy) => policy is { } element ? JsonObject.Create(element) : null;

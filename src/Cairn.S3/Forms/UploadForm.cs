@@ -38,10 +38,13 @@ internal sealed class UploadForm : IDisposable
 
     public Stream File { get; private set; } = Stream.Null;
 
+    /// <summary>The parser reads ahead, so this can include a part of the file, or all of it.</summary>
+    public long ConsumedBytes => _pipe.ConsumedBytes;
+
     /// <summary>Reads the fields, up to the file.</summary>
     public static async Task<UploadForm> ReadAsync(S3Call call)
     {
-        UploadForm form = new(new BodyPipe(call.Request.BodyReader, call.Time, call.Options.UploadPatience));
+        UploadForm form = new(new BodyPipe(call));
         try
         {
             var reader = new MultipartReader(

@@ -68,7 +68,7 @@ internal static class ObjectWrite
         request = new PutRequest
         {
             Bucket = call.BucketRef,
-            Quota = call.BucketModel.Quota,
+            Quota = call.Quota,
             Key = call.Key,
             Metadata = metadata,
             Tags = tags,

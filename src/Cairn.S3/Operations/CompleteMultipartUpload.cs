@@ -51,7 +51,7 @@ internal static class CompleteMultipartUpload
         var request = new CompleteRequest
         {
             Bucket = call.BucketRef,
-            Quota = call.BucketModel.Quota,
+            Quota = call.Quota,
             Key = call.Key,
             UploadId = uploadId,
             Parts = parts,

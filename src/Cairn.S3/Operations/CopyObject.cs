@@ -103,6 +103,7 @@ internal static class CopyObject
     private static async Task<S3Result<(ObjectDescription Source, PutReceipt Receipt)>> CopyAsync(
         S3Call call, CopySource source, ObjectDescription current, CopyRequest request)
     {
+        await call.PaceAsync(current.Size);
         for (int attempt = 1; ; attempt++)
         {
             CopyRequest exact = request with

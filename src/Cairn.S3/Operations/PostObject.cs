@@ -51,7 +51,7 @@ internal static class PostObject
 
         PutRequest? request = null;
         ChecksumClaim checksum = default;
-        error = call.Authorize(put.Action, call.Bucket, call.Key) // (4)
+        error = await RequestLimits.AdmitAsync(call, call.Authorize(put.Action, call.Bucket, call.Key)) // (4)
             ?? checkInputs(call)
             ?? ObjectWrite.TryParse(call, out request)
             ?? ChecksumClaim.TryParse(call, out checksum)
@@ -61,6 +61,8 @@ internal static class PostObject
             return error;
         }
 
+        // These bytes arrived before the caller and its limits were known.
+        await call.PaceAsync(form.ConsumedBytes);
         (long Least, long Most) size = (policy?.LeastSize ?? 0, Math.Min(policy?.MostSize ?? long.MaxValue, BodyClaims.MaxSize));
         using var body = new FormBody(call, form, size, checksum); // (5)
         ObjectResult<PutReceipt> result = await call.Store.PutAsync(request! with { Method = WriteMethod.Post }, body, call.Cancellation);

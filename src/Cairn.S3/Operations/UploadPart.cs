@@ -41,7 +41,7 @@ internal static class UploadPart
 
         using RequestBody body = RequestBody.Open(call, claims, UploadChecksum.KeptBy(upload.Value));
         ObjectResult<ObjectPart> result = await call.Store.PutPartAsync(
-            new PartRequest(call.BucketRef, call.Key, uploadId, number) { CustomerKey = customerKey, Quota = call.BucketModel.Quota },
+            new PartRequest(call.BucketRef, call.Key, uploadId, number) { CustomerKey = customerKey, Quota = call.Quota },
             body,
             call.Cancellation);
         if (!result.IsOk)

@@ -57,7 +57,7 @@ internal static class UploadPartCopy
         PartRequest part = new(call.BucketRef, call.Key, UploadAddress.IdOf(call), number)
         {
             CustomerKey = customerKey,
-            Quota = call.BucketModel.Quota,
+            Quota = call.Quota,
         };
         return await KeepAliveAnswer.RunAsync(
             call,
@@ -76,6 +76,7 @@ internal static class UploadPartCopy
     {
         await using (reader)
         {
+            await call.PaceAsync(range.Length);
             await using var body = new CopiedBody(call, reader, range, kept);
             ObjectResult<ObjectPart> put = await call.Store.PutPartAsync(part, body, call.Cancellation);
             return put.IsOk ? put.Value : UploadAddress.ToError(call, put.Error);

@@ -51,6 +51,11 @@ public sealed class RequestPipeline(S3Services services, ILogger<RequestPipeline
                     error = await AccessInputs.CompleteAsync(call, services.Authenticator, error, endpoint, Prepare);
                 }
 
+                if (RequestLimits.MayApply(call) && !IsCallerUnknown(call))
+                {
+                    error = await RequestLimits.AdmitAsync(call, error);
+                }
+
                 traced?.NoteAuthorized();
                 error ??= await endpoint.RunAsync(call); // (5)
             }
@@ -104,7 +109,7 @@ public sealed class RequestPipeline(S3Services services, ILogger<RequestPipeline
     {
         call.EndUseOfDrives();
         call.Memory.Dispose();
-        using BodyPipe body = new(call.Request.BodyReader, call.Time, call.Options.UploadPatience);
+        using BodyPipe body = new(call);
         try
         {
             await call.Response.CompleteAsync();
@@ -133,6 +138,10 @@ public sealed class RequestPipeline(S3Services services, ILogger<RequestPipeline
         call.Signature = signature;
         return error ?? endpoint.Authorize(call); // (4)
     }
+
+    /// <summary>A preflight has no caller, and an upload form is counted after its fields have been verified.</summary>
+    private static bool IsCallerUnknown(S3Call call) =>
+        call.Signature.Signer is null && (CorsAnswer.IsPreflight(call) || call.Operation is { Name: "PostObject" });
 
     private static S3Error? ReadTarget(S3Call call)
     {

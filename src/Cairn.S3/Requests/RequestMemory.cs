@@ -23,6 +23,9 @@ public sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisp
 
     private MemoryLease? _lease;
 
+    /// <summary>The same bytes in the part of the share that a bandwidth limit allows. This lease is always taken first.</summary>
+    private MemoryLease? _limitedLease;
+
     public static long? ForDocument(S3Call call) => DocumentFactor * Math.Min(BodyClaims.FindLength(call), BufferedBody.MaxSize);
 
     public static long? ForUpload(S3Call call) => call.Store.Transfers.EstimateWrite(BodyClaims.FindLength(call));
@@ -42,20 +45,22 @@ public sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisp
     {
         // Small requests do not wait behind transfers, which may take minutes.
         bool isSmall = bytes <= Math.Max(ListingBytes, call.Store.Transfers.LargestInlineWrite);
-        return ReserveAsync(isSmall ? budget.SmallRequests : budget.LargeRequests, bytes, call.Cancellation);
+        return ReserveAsync(isSmall ? budget.SmallRequests : budget.LargeRequests, bytes, call);
     }
 
     /// <summary>The same for the body of a response, once its length is known.</summary>
     public ValueTask<S3Error?> ReserveForDownloadAsync(S3Call call, long length) =>
-        ReserveAsync(budget.Downloads, call.Store.Transfers.EstimateRead(length), call.Cancellation);
+        ReserveAsync(budget.Downloads, call.Store.Transfers.EstimateRead(length), call);
 
     public void Dispose()
     {
         _lease?.Dispose();
         _lease = null;
+        _limitedLease?.Dispose();
+        _limitedLease = null;
     }
 
-    private async ValueTask<S3Error?> ReserveAsync(MemoryShare share, long bytes, CancellationToken cancellationToken)
+    private async ValueTask<S3Error?> ReserveAsync(MemoryShare share, long bytes, S3Call call)
     {
         bytes += BaseBytes;
         if (_lease?.Bytes >= bytes)
@@ -64,7 +69,16 @@ public sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisp
         }
 
         Dispose();
-        _lease = await share.TryReserveAsync(bytes, maxWait, cancellationToken);
+        if (call.Throttle?.Bandwidth is { } allowance)
+        {
+            _limitedLease = await allowance.GetPartOf(share).TryReserveAsync(bytes, maxWait, call.Cancellation);
+            if (_limitedLease is null)
+            {
+                return await RequestLimits.RefuseAsync(call, allowance);
+            }
+        }
+
+        _lease = await share.TryReserveAsync(bytes, maxWait, call.Cancellation);
         return _lease is null ? S3Error.NoMemory : null;
     }
 }

@@ -12,6 +12,7 @@ using Cairn.Primitives.Ids;
 using Cairn.S3.Settings;
 using Cairn.Security;
 using Cairn.Security.Identities;
+using Cairn.Security.Limits;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Acls;
 using Microsoft.AspNetCore.Http;
@@ -38,6 +39,13 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
     public Authenticator Authenticator => services.Authenticator;
 
     public BucketListeners Listeners => services.Listeners;
+
+    public Allowances? Allowances => services.Allowances;
+
+    /// <summary>The storage limit of the addressed bucket's account in bytes; 0 if it has none.</summary>
+    public long AccountQuota { private get; set; }
+
+    public WriteQuota Quota => new(BucketModel.Quota, AccountQuota);
 
     /// <summary>Slows rebuilds down until the request ends.</summary>
     public ClientTime.Use UseOfDrives { private get; set; }

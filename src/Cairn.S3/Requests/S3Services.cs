@@ -7,6 +7,7 @@ using Cairn.Objects.Store;
 using Cairn.Primitives.Checksums;
 using Cairn.Primitives.Memory;
 using Cairn.S3.Settings;
+using Cairn.Security.Limits;
 
 namespace Cairn.S3.Requests;
 
@@ -38,4 +39,7 @@ public sealed record S3Services(
 
     /// <summary>Null when there is no audit log.</summary>
     public AuditTrail? Audit { get; init; }
+
+    /// <summary>Null if the store has no identities other than root.</summary>
+    public Allowances? Allowances { get; init; }
 }

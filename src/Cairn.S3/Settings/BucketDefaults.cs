@@ -13,6 +13,6 @@ public static class BucketDefaults
         BucketModel model = ReferenceEquals(settings, BucketSettings.None) ? BucketModel.None : settings.Read(BucketModel.Read);
         return model.Problem is { } problem
             ? throw new InvalidDataException(problem.Message)
-            : request with { Encryption = model.Encryption ?? request.Encryption, Quota = model.Quota };
+            : request with { Encryption = model.Encryption ?? request.Encryption, Quota = new WriteQuota(model.Quota) };
     }
 }

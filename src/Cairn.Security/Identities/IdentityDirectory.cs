@@ -6,6 +6,7 @@ using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
 using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Keys;
+using Cairn.Security.Limits;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Documents;
 
@@ -174,7 +175,20 @@ public sealed class IdentityDirectory
         Identity identity = key.Owner.Length == 0
             ? new Identity(IdentityKind.Root, name) { Account = Account }
             : new Identity(IdentityKind.User, key.Owner) { Account = Account, Groups = GroupsOf(key.Owner) };
-        return new Signer(new Credential(name, Encoding.UTF8.GetString(secret)), identity, policies);
+        return new Signer(new Credential(name, Encoding.UTF8.GetString(secret)), identity, policies) { Limits = FindLimits(name, key) };
+    }
+
+    private LimitRule[]? FindLimits(string name, AccessKeyRecord key)
+    {
+        string maker = key.MadeWith ?? "";
+        LimitRule[] rules =
+        [
+            new(LimitScope.Key, Account.Id, key.Limits, name),
+            new(LimitScope.Key, Account.Id, State.AccessKeys.GetValueOrDefault(maker)?.Limits ?? default, maker),
+            new(LimitScope.Account, Account.Id, State.Account?.Limits ?? default),
+        ];
+        rules = Array.FindAll(rules, rule => rule.Limits != default);
+        return rules.Length == 0 ? null : rules;
     }
 
     private static PolicyDocument Read(string name, PolicyKind kind, string json) =>

@@ -10,6 +10,7 @@ using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
 using Cairn.Security.Identities.Sessions;
 using Cairn.Security.Keys;
+using Cairn.Security.Limits;
 using Cairn.Security.Policies;
 using Cairn.Security.Policies.Documents;
 
@@ -85,6 +86,9 @@ public sealed class IdentityStore(
 
     /// <summary>By the clock of the store.</summary>
     public DateTimeOffset Now => environment.Time.GetUtcNow();
+
+    /// <summary>The state of the rate limits of all accounts. Only the store's own account has it.</summary>
+    public Allowances Allowances => LazyInitializer.EnsureInitialized(ref field, () => new Allowances(environment.Time));
 
     /// <summary>Temporary keys.</summary>
     public SessionIssuer Sessions => field ??= new SessionIssuer(this, environment);
@@ -438,6 +442,7 @@ public sealed class IdentityStore(
 
             IdentityEdit edit = await BeginAsync(found.Document, before, cancellationToken);
             IdentityProblem? problem = change(edit) // (2)
+                ?? KeyChanges.CheckLimitedAuthor(present, before.State, edit.State)
                 ?? await CheckGrantsAsync(present, before, edit, cancellationToken); // (3)
             problem ??= await AllowPolicyAsync(edit.NewPolicy, cancellationToken);
             if (problem is not null)

@@ -1,3 +1,4 @@
+using Cairn.Security.Limits;
 using Cairn.Security.Policies;
 
 namespace Cairn.Security.Identities;
@@ -10,6 +11,9 @@ public sealed record Signer(Credential Credential, Identity Identity, CallerPoli
 {
     /// <summary>Root itself, whom nothing limits.</summary>
     public bool IsUnlimited => Identity.Kind == IdentityKind.Root && Policies is null;
+
+    /// <summary>The limits of the access key, followed by those of its account. Null if there are none.</summary>
+    public IReadOnlyList<LimitRule>? Limits { get; init; }
 
     /// <summary>Where <see cref="KeyUses"/> notes this key; null before its first request.</summary>
     internal KeyUses.Cell? Use { get; set; }

@@ -90,6 +90,7 @@ public sealed class ApiEndpoint
             Metrics = new MetricSource(services.Meter, parts.Store, jobs, cluster, readiness, parts.Time)
             {
                 Memory = parts.Memory,
+                Allowances = services.Allowances,
                 Audit = parts.Audit,
                 Targets = targets,
                 Site = parts.Site,
@@ -222,6 +223,7 @@ public sealed class ApiEndpoint
         new HostStyle(parts.Options.Domains))
     {
         Memory = parts.Memory,
+        Allowances = parts.Credentials.Identities?.Allowances,
         Listeners = new BucketListeners(parts.Serving, parts.Credentials.Identities),
         Tracer = new RequestTracer(parts.Cluster.OwnNode, parts.Cluster.Layout, parts.Time),
         Meter = new RequestMeter(parts.Time, ListOperations()),

@@ -194,6 +194,12 @@ public static class CairnMetrics
         "cairn_memory_refused_total",
         "Requests that were rejected because no memory became free in time, by share of the node's memory budget.");
 
+    public static readonly MetricFamily LimitRefused = Counter(
+        "cairn_limit_refused_total", "Requests that a rate limit rejected, by account and scope (account, key or anonymous).");
+
+    public static readonly MetricFamily LimitDelay = Counter(
+        "cairn_limit_delay_seconds_total", "Time that transfers waited because of a bandwidth limit, by account and scope.");
+
     public static readonly MetricFamily Started = Gauge(
         "process_start_time_seconds", "Start time of the process, as Unix time in seconds.");
 

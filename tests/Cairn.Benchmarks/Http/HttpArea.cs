@@ -29,6 +29,7 @@ internal static class HttpArea
         new ClusterRow("cluster-get", "get"),
         new DegradedRow(),
         new RebuildRow(),
+        new TenantsRow(),
     ];
 
     private static readonly IReadOnlyList<IHttpRow> CostRows =

@@ -9,8 +9,9 @@ internal static class LoadGenerator
     /// <summary>Runs it against a server and reads its report.</summary>
     /// <param name="server">What to load.</param>
     /// <param name="arguments">Besides endpoint and credentials, separated by spaces.</param>
+    /// <param name="expectsSlowDown">The client exceeds a rate limit on purpose.</param>
     /// <exception cref="InvalidOperationException">It failed, or a request did: such figures are worth nothing.</exception>
-    public static async Task<LoadReport> RunAsync(ServerProcess server, string arguments)
+    public static async Task<LoadReport> RunAsync(ServerProcess server, string arguments, bool expectsSlowDown = false)
     {
         var start = new ProcessStartInfo(ServerProcess.Cairn)
         {
@@ -32,7 +33,7 @@ internal static class LoadGenerator
         await process.WaitForExitAsync();
         int exitCode = process.ExitCode;
         ChildProcesses.Release(process);
-        if (exitCode != 0)
+        if (exitCode != 0 && !(expectsSlowDown && output.Contains("SlowDown", StringComparison.Ordinal)))
         {
             throw new InvalidOperationException($"cairn {string.Join(' ', all)} failed: {await errors}{output}");
         }

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.FunctionalTests.Identities;
 using Cairn.FunctionalTests.Sessions;
 using Cairn.MinioCiphers;
 using Cairn.Primitives.SigV4;
@@ -244,6 +245,15 @@ public sealed class AuditLogTests(S3Server server) : IAsyncLifetime
         Assert.All(await EndAsync(), line => Assert.Equal(
             ("InvalidRequest", "{}"),
             (Text(line.GetProperty("api"), "status"), line.GetProperty("api").GetProperty("parameters").GetRawText())));
+    }
+
+    [Fact]
+    public async Task A_change_of_limits_is_recorded_with_its_values()
+    {
+        using TestTenant tenant = await TestTenant.AddAsync(server);
+        string limits = $$"""{"account":"{{tenant.Id}}","requestsPerSecond":5,"bytesPerSecond":0,"storedBytes":0}""";
+        Assert.Equal(204, (await SendAsync(new RawRequest("POST", "/cairn/admin/v1/limits").WithText(limits))).Status);
+        Assert.Contains(limits, await EndWithTextAsync());
     }
 
     private static string? Text(JsonElement element, string name) =>

@@ -70,6 +70,23 @@ public sealed class PostgresAccessTests(S3Server server)
     }
 
     [Fact]
+    public async Task Statements_count_toward_the_request_limit_of_the_key()
+    {
+        using TestUser root = TestUser.Root(server), user = await TestUser.AddAsync(server, "consoleAdmin");
+        await using PostgresNode node = await PostgresNode.StartAsync(server);
+        await using NpgsqlConnection db = await node.ConnectAsync(user.AccessKey, user.SecretKey);
+        await root.Admin.SetLimitsAsync(new() { AccessKey = user.AccessKey, RequestsPerSecond = 1 }, default);
+        PostgresException refusal = await Assert.ThrowsAsync<PostgresException>(async () =>
+        {
+            for (int statement = 0; statement < 100; statement++)
+            {
+                await db.RunAsync("SELECT 1");
+            }
+        });
+        Assert.Contains("reached its limit", refusal.Message);
+    }
+
+    [Fact]
     public async Task Sign_in_needs_the_secret_and_the_session_token_and_is_audited_without_them()
     {
         string file = Path.GetTempFileName();

@@ -1,4 +1,5 @@
 using Cairn.Security.Identities.Records;
+using Cairn.Security.Limits;
 using Cairn.Security.Policies.Documents;
 
 namespace Cairn.Security.Identities.Changes;
@@ -83,6 +84,30 @@ public static class KeyChanges
         }
 
         return problem;
+    }
+
+    /// <summary>Keeps an access key with limits from obtaining another key, to which these limits would not apply.</summary>
+    internal static IdentityProblem? CheckLimitedAuthor(Signer? author, IdentityState before, IdentityState after)
+    {
+        if (author?.Limits is not [{ Scope: LimitScope.Key, AccessKey: var limited }, ..])
+        {
+            return null;
+        }
+
+        foreach ((string name, AccessKeyRecord key) in after.AccessKeys)
+        {
+            bool isAllowed = before.AccessKeys.TryGetValue(name, out AccessKeyRecord? former)
+                ? name == limited || former.Secret.AsSpan().SequenceEqual(key.Secret)
+                : key.MadeWith == limited;
+            if (!isAllowed)
+            {
+                return new IdentityProblem(
+                    IdentityError.ExceedsOwnRights,
+                    $"The access key {limited} has limits, so it cannot create other keys or set their secrets. Use a key without limits.");
+            }
+        }
+
+        return null;
     }
 
     private static IdentityProblem Locked { get; } = new(

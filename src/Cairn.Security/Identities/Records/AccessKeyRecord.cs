@@ -1,3 +1,5 @@
+using Cairn.Security.Limits;
+
 namespace Cairn.Security.Identities.Records;
 
 /// <summary>An access key as it is stored. With a policy of its own it is a service account.</summary>
@@ -25,6 +27,8 @@ public sealed record AccessKeyRecord
 
     /// <summary>For the key of a share link: temporary keys made the link, so it ends when they are revoked.</summary>
     public bool IsMadeInSession { get; init; }
+
+    public LimitRecord Limits { get; init; }
 
     public bool IsActive(DateTimeOffset now) => !IsDisabled && (Expires is not { } end || now < end);
 }

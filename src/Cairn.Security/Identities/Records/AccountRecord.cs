@@ -1,3 +1,5 @@
+using Cairn.Security.Limits;
+
 namespace Cairn.Security.Identities.Records;
 
 /// <summary>What is stored of an account itself, beside its users.</summary>
@@ -13,4 +15,6 @@ public sealed record AccountRecord
     public bool IsLeaving { get; init; }
 
     public DateTimeOffset Created { get; init; }
+
+    public LimitRecord Limits { get; init; }
 }

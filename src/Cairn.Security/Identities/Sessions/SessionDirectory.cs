@@ -100,7 +100,7 @@ internal sealed class SessionDirectory(IdentityDirectory identities)
         }
 
         CallerPolicies? policies = record.Policy is null ? parent.Policies : Combine(parent.Policies, record);
-        return new Signer(credential, parent.Identity with { Session = OriginOf(record) }, policies);
+        return new Signer(credential, parent.Identity with { Session = OriginOf(record) }, policies) { Limits = parent.Limits };
     }
 
     private static CallerPolicies Combine(CallerPolicies? own, SessionRecord record)

@@ -4,17 +4,14 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Cairn.Http.Calls;
 
-/// <summary>Counts the bytes of an answer's body on their way to the client.</summary>
-internal sealed class CountedResponse(IHttpResponseBodyFeature inner) : IHttpResponseBodyFeature
+/// <summary>Sends the body of a response through a writer that wraps the inner feature's writer.</summary>
+internal sealed class WrappedResponse(IHttpResponseBodyFeature inner, PipeWriter writer) : IHttpResponseBodyFeature
 {
-    private readonly CountedWriter _writer = new(inner.Writer);
     private Stream? _stream;
 
-    public long Sent => _writer.Written;
+    public PipeWriter Writer => writer;
 
-    public PipeWriter Writer => _writer;
-
-    public Stream Stream => _stream ??= _writer.AsStream(leaveOpen: true);
+    public Stream Stream => _stream ??= writer.AsStream(leaveOpen: true);
 
     public Task StartAsync(CancellationToken cancellationToken = default) => inner.StartAsync(cancellationToken);
 

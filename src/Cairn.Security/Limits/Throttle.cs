@@ -1,0 +1,75 @@
+using System.Security.Cryptography;
+
+namespace Cairn.Security.Limits;
+
+/// <summary>Applies the rate limits of an access key and of its account to one request.</summary>
+public sealed class Throttle(Allowances node, Allowance[] applied)
+{
+    /// <summary>A refusal is delayed by at least this much, which limits a connection to five refusals per second.</summary>
+    private const int MinHoldMs = 200;
+
+    /// <summary>A longer delay than the burst of the token buckets would waste the client's allowance.</summary>
+    private const int MaxHoldMs = 1000;
+
+    /// <summary>Transfers take turns in slices of 20 ms, so that a small response does not wait behind a large one.</summary>
+    private const int SlicesPerSecond = 50;
+
+    private bool _isRefused;
+
+    /// <summary>The widest allowance that limits bandwidth, or null if there is none.</summary>
+    public Allowance? Bandwidth { get; } = Array.FindLast(applied, allowance => allowance.Rule.Limits.BytesPerSecond > 0);
+
+    /// <summary>Counts the request against all of its allowances, or against none.</summary>
+    /// <returns>The allowance that is used up, or null if the request is admitted.</returns>
+    public Allowance? Admit()
+    {
+        for (int index = 0; index < applied.Length; index++)
+        {
+            if (!applied[index].TryTakeRequest())
+            {
+                Array.ForEach(applied[..index], taken => taken.ReturnRequest());
+                return applied[index];
+            }
+        }
+
+        node.ScheduleReport();
+        return null;
+    }
+
+    /// <summary>Counts a refusal, and waits until it may be sent.</summary>
+    /// <remarks>
+    /// A client that retries at once would keep a core busy with nothing but refusals. The delay is random so that the connections that
+    /// were refused together do not come back together.
+    /// </remarks>
+    public Task RefuseAsync(Allowance usedUp, CancellationToken cancellationToken)
+    {
+        _isRefused = true;
+        usedUp.NoteRefusal();
+        return Task.Delay(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(MinHoldMs, MaxHoldMs)), node.Time, cancellationToken);
+    }
+
+    /// <summary>Waits until the bandwidth limits allow this many bytes.</summary>
+    public async ValueTask PaceAsync(long bytes, CancellationToken cancellationToken)
+    {
+        while (bytes > 0 && Bandwidth is not null)
+        {
+            long slice = bytes;
+            foreach (Allowance allowance in applied)
+            {
+                if (allowance.Rule.Limits.BytesPerSecond is > 0 and long rate)
+                {
+                    slice = Math.Min(slice, (rate / SlicesPerSecond) + 1);
+                }
+            }
+
+            foreach (Allowance allowance in applied)
+            {
+                TimeSpan delay = _isRefused ? allowance.ReserveDiscardedBytes(slice) : allowance.ReserveBytes(slice);
+                node.ScheduleReport();
+                await Task.Delay(delay, node.Time, cancellationToken);
+            }
+
+            bytes -= slice;
+        }
+    }
+}
