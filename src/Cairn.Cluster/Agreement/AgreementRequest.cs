@@ -8,6 +8,9 @@ namespace Cairn.Cluster.Agreement;
 /// <param name="Document">Null: the first phase.</param>
 public sealed record AgreementRequest(DeploymentId Deployment, Ballot Ballot, AgreedDocument? Document = null)
 {
+    /// <summary>False if the caller needs only the version of the document. The reply may then omit the document's content.</summary>
+    public bool NeedsContent { get; init; } = true;
+
     /// <summary>Refused by everybody, with the state; changes nothing.</summary>
     public static AgreementRequest Peek(DeploymentId deployment) => new(deployment, Ballot.Zero);
 }

@@ -73,9 +73,11 @@ public sealed class DocumentAgreement(
     /// <summary>
     /// The highest version that anyone of a majority has accepted, agreed or not; costs no write. Null without a majority.
     /// </summary>
-    public async ValueTask<long?> PeekVersionAsync(CancellationToken cancellationToken) =>
-        (await AskAsync(_electorate, AgreementRequest.Peek(_deployment), AcceptorVote.Refused, cancellationToken))?
-            .Max(state => state.Document.Version);
+    public async ValueTask<long?> PeekVersionAsync(CancellationToken cancellationToken)
+    {
+        AgreementRequest request = AgreementRequest.Peek(_deployment) with { NeedsContent = false };
+        return (await AskAsync(_electorate, request, AcceptorVote.Refused, cancellationToken))?.Max(state => state.Document.Version);
+    }
 
     /// <summary>Makes a majority accept what is agreed once more, with a ballot of now.</summary>
     /// <returns>That ballot and the document; null without a majority.</returns>
@@ -157,15 +159,19 @@ public sealed class DocumentAgreement(
     private async ValueTask<List<AcceptorState>?> AskAsync(
         Electorate electorate, AgreementRequest request, AcceptorVote wanted, CancellationToken cancellationToken)
     {
-        HashSet<string> silent = [.. electorate.Voters];
+        HashSet<string> possible = [.. electorate.Voters];
         List<Task<(string Voter, AgreementReply? Reply)>> waiting = [.. electorate.Voters.Select(AskOneAsync)];
         Dictionary<string, AcceptorState> states = [];
-        while (!electorate.IsMajority(states.Keys) && electorate.IsMajority([.. states.Keys, .. silent]))
+        while (!electorate.IsMajority(states.Keys) && electorate.IsMajority(possible))
         {
             Task<(string, AgreementReply?)> answered = await Task.WhenAny(waiting);
             waiting.Remove(answered);
             (string voter, AgreementReply? reply) = await answered;
-            silent.Remove(voter);
+            if (reply?.Vote != wanted)
+            {
+                possible.Remove(voter);
+            }
+
             if (reply is null)
             {
                 continue;

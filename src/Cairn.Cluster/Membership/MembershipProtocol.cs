@@ -3,6 +3,7 @@ using Cairn.Cluster.Membership.Detection;
 using Cairn.Cluster.Membership.Messages;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.Membership;
 
@@ -121,7 +122,8 @@ internal sealed partial class MembershipProtocol
         ExpireSuspicions(now);
         if (now.Elapsed >= _nextProbe)
         {
-            _nextProbe = now.Elapsed + (_options.ProbePeriod * _health.Multiplier);
+            TimeSpan slowdown = _options.ProbePeriod * (_health.Multiplier - 1);
+            _nextProbe = now.Elapsed + TimerAlignment.GetAlignedDelay(now.Wall, _options.ProbePeriod) + slowdown;
             if (NextToProbe() is { } target)
             {
                 StartProbe(target, now);

@@ -4,6 +4,7 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Cluster.RemoteDrives;
 
@@ -46,8 +47,8 @@ internal sealed partial class DriveSession : IServiceSession
         _peer = peer;
         if (peer.Lane == LinkLane.Calls)
         {
-            _stateWatch = time.CreateTimer(
-                static session => ((DriveSession)session!).TellStates(), this, TimeSpan.Zero, StatePeriod);
+            _stateWatch = time.CreateTimer(_ => WatchStates(time), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+            _stateWatch.Change(TimeSpan.Zero, Timeout.InfiniteTimeSpan);
         }
     }
 
@@ -305,6 +306,12 @@ internal sealed partial class DriveSession : IServiceSession
         Frame frame = Frame.Rent(FrameKind.Response, DriveReplyCodec.HeaderSize);
         DriveReplyCodec.WriteHeader(frame, fault, state);
         return CallReply.Of(frame);
+    }
+
+    private void WatchStates(TimeProvider time)
+    {
+        TellStates();
+        _stateWatch!.Change(time.GetAlignedDelay(StatePeriod), Timeout.InfiniteTimeSpan);
     }
 
     private void TellStates()

@@ -1,3 +1,5 @@
+using Cairn.Primitives.Scheduling;
+
 namespace Cairn.Cluster.Transport;
 
 /// <summary>One connection to another node, from the side that made it: calls and one-way messages out, answers in.</summary>
@@ -139,8 +141,9 @@ internal sealed class LinkSession : IAsyncDisposable
     /// <exception cref="TransportException">The other end sent what no node sends.</exception>
     public async Task RunAsync()
     {
+        TimeSpan period = _parts.Options.PingPeriod;
         using ITimer pinger = _parts.Time.CreateTimer(
-            static session => ((LinkSession)session!).Ping(), this, _parts.Options.PingPeriod, _parts.Options.PingPeriod);
+            static session => ((LinkSession)session!).Ping(), this, _parts.Time.GetAlignedDelay(period), period);
         try
         {
             while (await _connection.ReceiveAsync(CancellationToken.None) is { } frame)

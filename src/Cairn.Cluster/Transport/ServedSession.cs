@@ -1,3 +1,5 @@
+using Cairn.Primitives.Scheduling;
+
 namespace Cairn.Cluster.Transport;
 
 /// <summary>One connection of another node, from the side that serves it.</summary>
@@ -58,8 +60,9 @@ internal sealed class ServedSession : IServicePeer
     /// <exception cref="TransportException">The other end sent what no node sends.</exception>
     public async Task RunAsync()
     {
+        TimeSpan period = _parts.Options.PingPeriod;
         using ITimer watch = _parts.Time.CreateTimer(
-            static session => ((ServedSession)session!).Watch(), this, _parts.Options.PingPeriod, _parts.Options.PingPeriod);
+            static session => ((ServedSession)session!).Watch(), this, _parts.Time.GetAlignedDelay(period), period);
         try
         {
             await _connection.SendAsync(Hello.EncodeWelcome(_parts.Identity, Version), CancellationToken.None);

@@ -325,7 +325,7 @@ public sealed class DriveBay : IDrive
 
     private async ValueTask PauseAsync()
     {
-        TimeSpan pause = _retryPause > _parts.ProbePeriod ? _retryPause : _parts.ProbePeriod;
+        TimeSpan pause = _retryPause > _parts.ProbePeriod ? _retryPause : _parts.Time.GetAlignedDelay(_parts.ProbePeriod);
         using CancellationTokenSource timer = new(pause, _parts.Time);
         TaskCompletionSource wake = Volatile.Read(ref _wake);
         await using (timer.Token.Register(static state => ((TaskCompletionSource)state!).TrySetResult(), wake))

@@ -67,6 +67,9 @@ internal sealed class Committer : IAsyncDisposable
     /// <summary>Called for faults of the device, so that the bay checks whether it is still there.</summary>
     public required Action<DriveIoException> OnFault { get; init; }
 
+    /// <summary>The number of batches that have been written since the drive was opened.</summary>
+    public long BatchCount { get; private set; }
+
     public void Start()
     {
         _scheduler.Start(RunAsync);
@@ -194,6 +197,7 @@ internal sealed class Committer : IAsyncDisposable
                 _scope.BeginWrite(_batch);
                 await _index.WriteAsync(_batch);
                 _scope.EndWrite();
+                BatchCount++;
             }
         }
         catch (DriveIoException e)

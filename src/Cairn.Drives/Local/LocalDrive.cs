@@ -54,6 +54,9 @@ public sealed class LocalDrive : IDrive
     /// </summary>
     public bool IsFull => _space.IsFull;
 
+    /// <summary>The number of batches that have been written to the index since the drive was opened.</summary>
+    public long BatchCount => _committer.BatchCount;
+
     public IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => _committer.Pending.Find(age);
 
     /// <summary>What waited for its commit when the drive was opened has been found again.</summary>

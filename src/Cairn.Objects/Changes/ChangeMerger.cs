@@ -52,8 +52,10 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
     private long _last;
     private bool _isEnd;
 
+    private TimeSpan IdleDelay => engine.Environment.Time.GetAlignedDelay(Period);
+
     public Task RunAsync(CancellationToken stopping) => _job.RunAsync(
-        async token => log.IsPossible && await TakeTurnAsync(token) ? TimeSpan.Zero : Period, stopping);
+        async token => log.IsPossible ? await TakeTurnAsync(token) : IdleDelay, stopping);
 
     /// <summary>How long notes wait for others to share their segment.</summary>
     /// <remarks>
@@ -113,11 +115,17 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
         return isSealed && areDropped && noted.Any(page => page.Value?.Count == PageSize);
     }
 
-    private async ValueTask<bool> TakeTurnAsync(CancellationToken stopping)
+    private async ValueTask<TimeSpan> TakeTurnAsync(CancellationToken stopping)
     {
         ChangeLogState? state = (await log.FindStateAsync(stopping)).Value;
         log.Own.Start(state);
-        return await RemoveAsync(state, stopping) | (await IsDueAsync() && await MergeAsync(stopping));
+        bool hasRemoved = await RemoveAsync(state, stopping);
+        if (!await IsDueAsync())
+        {
+            return hasRemoved ? TimeSpan.Zero : IdleDelay;
+        }
+
+        return await MergeAsync(stopping) || hasRemoved ? TimeSpan.Zero : Period;
     }
 
     // (1)

@@ -27,6 +27,9 @@ public sealed class NodeDocument
 
     internal NodeDocument(string name, IReadOnlyList<DriveBay> bays, TimeProvider time) => (_name, _bays, _time) = (name, bays, time);
 
+    /// <summary>A number that changes when the store writes to this node's drives. Writing this file does not change it.</summary>
+    public long DriveActivity => _bays.Sum(bay => bay.Drive?.BatchCount ?? 0);
+
     /// <summary>Reads the copies of all drives. They may differ in age.</summary>
     public async Task<byte[][]> ReadCopiesAsync(CancellationToken cancellationToken)
     {

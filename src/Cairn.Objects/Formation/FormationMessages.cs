@@ -29,6 +29,9 @@ internal static class FormationMessages
     /// <summary>The newest epoch that the caller knows -> how far the node has come with the layout.</summary>
     public const byte Standing = 6;
 
+    /// <summary>The same as Agree, but the document in the reply has no content. It needs ProtocolRange.WithQuietHeartbeats.</summary>
+    public const byte PeekVersion = 7;
+
     private const int MaxNameBytes = 8192;
     private const int MaxRecordBytes = 1 + DocumentCatalog.MostNameBytes;
 
@@ -99,6 +102,9 @@ internal static class FormationMessages
 
     public static Frame EncodeRequest(AgreementRequest request) => Put(
         Frame.To(ServiceNumbers.Layout, Agree), AgreementCodec.Encode(request));
+
+    public static Frame EncodeVersionRequest(AgreementRequest request) => Put(
+        Frame.To(ServiceNumbers.Layout, PeekVersion), AgreementCodec.Encode(request));
 
     public static Frame EncodeReply(AgreementReply reply) =>
         Put(Frame.Rent(FrameKind.Response), AgreementCodec.Encode(reply));

@@ -55,7 +55,7 @@ public sealed class FormationService(
 
     public IServiceSession Open(IServicePeer peer) => new Session(this);
 
-    private async ValueTask<CallReply> AgreeAsync(ReadOnlyMemory<byte> request, CancellationToken cancellationToken)
+    private async ValueTask<CallReply> AgreeAsync(ReadOnlyMemory<byte> request, bool withContent, CancellationToken cancellationToken)
     {
         AgreementRequest asked;
         try
@@ -69,7 +69,13 @@ public sealed class FormationService(
 
         try
         {
-            return CallReply.Of(FormationMessages.EncodeReply(await acceptor.HandleAsync(asked, cancellationToken)));
+            AgreementReply reply = await acceptor.HandleAsync(asked, cancellationToken);
+            if (!withContent)
+            {
+                reply = reply with { State = reply.State with { Document = reply.State.Document with { Content = default } } };
+            }
+
+            return CallReply.Of(FormationMessages.EncodeReply(reply));
         }
         catch (IOException)
         {
@@ -87,7 +93,9 @@ public sealed class FormationService(
                 case FormationMessages.Describe:
                     return ValueTask.FromResult(CallReply.Of(FormationMessages.EncodeDescription(service.Description)));
                 case FormationMessages.Agree:
-                    return service.AgreeAsync(request, cancellationToken);
+                    return service.AgreeAsync(request, withContent: true, cancellationToken);
+                case FormationMessages.PeekVersion:
+                    return service.AgreeAsync(request, withContent: false, cancellationToken);
                 case FormationMessages.Forget:
                     service.Forget(FormationMessages.DecodeForget(request));
                     return ValueTask.FromResult(CallReply.Of(CallStatus.Ok));

@@ -28,6 +28,12 @@ public sealed class LayoutFormation
         "nodes that know the layout of this store (no connected node knows it; start those nodes with their original drives, "
         + "and start this node with their endpoints)";
 
+    /// <summary>This many nodes finish competing consensus rounds so quickly that waiting for them would only delay the start.</summary>
+    private const int MaxLateVoters = 8;
+
+    /// <summary>This covers a reconnection and a failed attempt to vote, each of which takes up to about three seconds.</summary>
+    private static readonly TimeSpan VoterTimeout = TimeSpan.FromSeconds(10);
+
     private readonly IFormationNodes _nodes;
     private readonly AgreementAcceptor _acceptor;
     private readonly HybridClock _clock;
@@ -38,6 +44,7 @@ public sealed class LayoutFormation
     private IReadOnlyList<string> _voters = [];
     private readonly Action<string> _waiting;
     private long _version;
+    private long? _allMetAt;
     private DeploymentId _deployment;
     private int _turn;
 
@@ -156,6 +163,23 @@ public sealed class LayoutFormation
         return result.Outcome == ChangeOutcome.Changed ? taken : null;
     }
 
+    /// <remarks>
+    /// A node that begins to vote after the first layout needs a consensus round of its own, and dozens of such rounds keep aborting
+    /// each other. The wait is limited, because a node that cannot reach all others has no other way to begin.
+    /// </remarks>
+    private async ValueTask<bool> IsWaitingForVotersAsync(CancellationToken cancellationToken)
+    {
+        _allMetAt ??= _time.GetTimestamp();
+        if (_nodes.Names.Count <= MaxLateVoters || _time.GetElapsedTime(_allMetAt.Value) > VoterTimeout)
+        {
+            return false;
+        }
+
+        AgreementReply?[] replies = await Task.WhenAll(Enumerable.Range(0, _nodes.Names.Count).Select(
+            node => _nodes.AskAsync(node, AgreementRequest.Peek(default), cancellationToken).AsTask()));
+        return replies.Any(reply => reply is null or { Vote: AcceptorVote.Blank });
+    }
+
     private async ValueTask<StoreLayout?> TryBeginAsync(NodeDescription?[] known, CancellationToken cancellationToken)
     {
         if (_nodes.Self != 0)
@@ -166,6 +190,12 @@ public sealed class LayoutFormation
         if (known.Any(node => node is null))
         {
             return Wait(known, "to form the store, which requires all nodes");
+        }
+
+        if (await IsWaitingForVotersAsync(cancellationToken))
+        {
+            _waiting("the other nodes to become ready to vote");
+            return null;
         }
 
         StoreLayout layout;

@@ -1,5 +1,6 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Objects.Layout;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Formation;
 
@@ -31,7 +32,8 @@ public sealed class LayoutWatch
     /// <exception cref="OperationCanceledException">Stopped.</exception>
     public async Task WaitAsync(CancellationToken stop)
     {
-        using (_time.CreateTimer(static watch => ((LayoutWatch)watch!).Hurry(), this, Period, Timeout.InfiniteTimeSpan))
+        TimeSpan delay = _time.GetAlignedDelay(Period);
+        using (_time.CreateTimer(static watch => ((LayoutWatch)watch!).Hurry(), this, delay, Timeout.InfiniteTimeSpan))
         {
             await _hurry.Task.WaitAsync(stop);
         }

@@ -62,7 +62,10 @@ public sealed class LinkedNodes(
 
         try
         {
-            using CallReply reply = await CallAsync(link, FormationMessages.EncodeRequest(request), cancellationToken);
+            Frame frame = !request.NeedsContent && link.Peer?.Versions.Newest >= ProtocolRange.WithQuietHeartbeats
+                ? FormationMessages.EncodeVersionRequest(request)
+                : FormationMessages.EncodeRequest(request);
+            using CallReply reply = await CallAsync(link, frame, cancellationToken);
             return reply.IsOk ? AgreementCodec.DecodeReply(reply.Payload.Span) : null;
         }
         catch (InvalidDataException)

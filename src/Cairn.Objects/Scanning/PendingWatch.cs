@@ -38,7 +38,7 @@ internal sealed class PendingWatch(StoreEngine engine)
             async token =>
             {
                 await PassAsync(token);
-                return Period;
+                return engine.Environment.Time.GetAlignedDelay(Period);
             },
             stopping);
     }

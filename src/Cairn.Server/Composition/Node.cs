@@ -16,6 +16,7 @@ using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Scrub;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Memory;
+using Cairn.Primitives.Scheduling;
 using Cairn.S3.Settings;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
@@ -125,7 +126,7 @@ internal sealed class Node : IAsyncDisposable
             CredentialDirectory credentials = new(new(root.User, root.Password), identities) { IsRootAllowed = model.IsRootAllowed };
             Site? site = model.Site is null ? null : await SiteOpening.StartAsync(model.Site, credentials, store, environment, logs);
             RootPasswordRenewal.Start(model, root, credentials, store.Jobs, logger, stop);
-            TableHost? tables = TablesOf(model, root, addresses, own, (store, environment), logs);
+            TableHost? tables = TablesOf(model, root, addresses, own, (formation, environment), logs);
             ApiParts parts = new()
             {
                 Memory = environment.Memory,
@@ -257,7 +258,7 @@ internal sealed class Node : IAsyncDisposable
         store.Jobs.Start("master-keys", async stopping =>
         {
             await watch.LookAsync(stopping);
-            return MasterKeyWatch.Period;
+            return store.Jobs.All.Time.GetAlignedDelay(MasterKeyWatch.Period);
         });
     }
 
@@ -267,12 +268,13 @@ internal sealed class Node : IAsyncDisposable
 
     private static TableHost? TablesOf(
         ServerModel model, RootCredential root, ClientAddresses addresses, TopologyNode own,
-        (ObjectStore Store, StoreEnvironment Environment) node, ILoggerFactory logs) => model.Tables is null
+        (StoreFormation Formation, StoreEnvironment Environment) node, ILoggerFactory logs) => model.Tables is null
         ? null
         : new TableHost(new TableHostParts(model.Tables, node.Environment.Entropy, node.Environment.Work, logs)
         {
             Memory = node.Environment.Memory,
-            Store = node.Store,
+            Store = node.Formation.Store,
+            AskNodesAsync = new TableNodeTopic(node.Formation.Questions).AskAsync,
             RootPassword = () => root.Password,
             StoreAddress = addresses.FindPublicAddress(model, own),
             NodeName = model.Topology.IsDistributed ? own.Name : null,

@@ -31,5 +31,10 @@ internal sealed record BackupFile(int Format, string NodeId, IReadOnlyList<Backu
                 TableError.Damaged,
                 $"The backup {name} is damaged or has a newer format. Use another backup, or set from_latest, which needs no backup.");
 
+    /// <summary>Checks whether the backup has these tables and views, whichever metadata files describe the tables now.</summary>
+    /// <remarks>Removing the tag of an expired backup writes a metadata file, and that must not cause another backup.</remarks>
+    public bool Holds(IReadOnlyList<BackupEntry> tables, IReadOnlyList<BackupView> views) => ViewsChecksum == ChecksumOf(views)
+        && Tables.Select(table => table with { Metadata = "" }).SequenceEqual(tables.Select(table => table with { Metadata = "" }));
+
     private static string ChecksumOf<T>(IReadOnlyList<T> items) => Convert.ToHexStringLower(SHA256.HashData(JsonText.Encode(items)));
 }

@@ -14,6 +14,9 @@ public sealed class TableBackups
     private readonly TableCore _core;
     private readonly Folder _folder;
 
+    // When this node last found that nothing had changed since the newest backup.
+    private DateTimeOffset _unchangedAt;
+
     internal TableBackups(TableCore core, Folder folder) => (_core, _folder) = (core, folder);
 
     /// <summary>Folds every table and tags its snapshot, so that the backup has all rows that were acknowledged before it.</summary>
@@ -21,8 +24,7 @@ public sealed class TableBackups
     {
         string name = BackupName.Of(_core.Time.GetUtcNow());
         List<BackupEntry> entries = [];
-        foreach (TableState table in (await _core.Names.ListAsync(null, _ => true, cancellationToken))
-            .Where(t => t.Settings.IsBackupEnabled))
+        foreach (TableState table in await ListTablesAsync(cancellationToken))
         {
             try
             {
@@ -33,13 +35,7 @@ public sealed class TableBackups
                         ? _core.Roots.Edit(newest).SetRef(BackupName.TagOf(name), current.Id)
                         : null,
                     cancellationToken) ?? state;
-                entries.Add(new BackupEntry(
-                    state.Id,
-                    state.Name.ToString(),
-                    state.Root.Metadata,
-                    state.Metadata.Refs.TryGetValue(BackupName.TagOf(name), out long snapshot) ? snapshot : null,
-                    state.Metadata.SchemaId,
-                    state.Metadata.Properties.GetValueOrDefault(TableProperties.Settings)));
+                entries.Add(EntryOf(state, state.Metadata.Refs.TryGetValue(BackupName.TagOf(name), out long snapshot) ? snapshot : null));
             }
             catch (TableException failure) when (failure.Error == TableError.NotFound)
             {
@@ -61,17 +57,44 @@ public sealed class TableBackups
             async backup => backup with { NodeId = await FindMakerAsync(backup.Name, cancellationToken) });
     }
 
-    /// <summary>Makes a backup if the last one is older than the interval. Keeps those of a day, and then one a day.</summary>
+    /// <summary>Returns the first time after a moment at which the schedule looks for changes, or null without a schedule.</summary>
+    public DateTimeOffset? ComputeNextTime(BackupDescription newest, DateTimeOffset after) =>
+        _core.Parts.Options.BackupInterval is { } interval
+            ? newest.Time + (interval * Math.Max(1, Math.Floor((after - newest.Time) / interval) + 1))
+            : null;
+
+    /// <summary>Checks whether a snapshot, or the backup of a new day, has been waiting for more than two intervals.</summary>
+    public async Task<bool> IsOverdueAsync(BackupDescription newest, CancellationToken cancellationToken)
+    {
+        if (_core.Time.GetUtcNow() - (2 * _core.Parts.Options.BackupInterval) is not { } limit || newest.Time >= limit)
+        {
+            return false;
+        }
+
+        return newest.Time.UtcDateTime.Date != limit.UtcDateTime.Date || (await ListTablesAsync(cancellationToken)).Exists(table =>
+        {
+            bool isTagged = table.Metadata.Refs.TryGetValue(BackupName.TagOf(newest.Name), out long tagged);
+            long savedMs = Math.Max(newest.Time.ToUnixTimeMilliseconds(), isTagged ? table.Metadata.FindSnapshot(tagged)?.TimeMs ?? 0 : 0);
+            return table.Metadata.Current?.Id != tagged
+                && table.Metadata.Snapshots.Any(snapshot => snapshot.TimeMs > savedMs && snapshot.TimeMs < limit.ToUnixTimeMilliseconds());
+        });
+    }
+
+    /// <summary>Makes a backup if one is due. Keeps those of a day, and then one a day.</summary>
     internal async Task KeepAsync(CancellationToken cancellationToken)
     {
         List<BackupDescription> all = await ListFilesAsync(cancellationToken);
         DateTimeOffset now = _core.Time.GetUtcNow();
-        if (_core.Parts.Options.BackupInterval is { } interval && !all.Any(backup => (now - backup.Time).Duration() < interval))
+        if (_core.Parts.Options.BackupInterval is { } interval
+            && !all.Any(backup => (now - backup.Time).Duration() < interval)
+            && !await MaySkipAsync(all.FirstOrDefault(), now, cancellationToken))
         {
             _core.Events.OnNoted($"Created the backup {(await BackUpAsync(cancellationToken)).Name}.");
         }
 
+        // The newest backup that is older than a day also stands for the skipped backups after it.
         IEnumerable<BackupDescription> kept = all.Where(backup => (now - backup.Time).TotalDays < 1)
+            .Concat(all.Where(backup => (now - backup.Time).TotalDays is >= 1 and < 2).Take(1))
             .Concat(all.DistinctBy(backup => backup.Time.Date)
                 .Where(b => (now - b.Time).TotalDays <= _core.Parts.Options.BackupRetentionDays));
         await _core.Store.DeleteAllAsync(all.Skip(1).Except(kept).Select(backup => StoreKeys.Backups + backup.Name), cancellationToken);
@@ -87,6 +110,60 @@ public sealed class TableBackups
             : throw new TableException(
                 TableError.NotFound, $"There is no backup {wanted}. List the backups with GET /api/v1/metadata/backups, "
                 + "or set from_latest, which needs no backup.");
+
+    private static BackupEntry EntryOf(TableState state, long? snapshot) => new(
+        state.Id,
+        state.Name.ToString(),
+        state.Root.Metadata,
+        snapshot,
+        state.Metadata.SchemaId,
+        state.Metadata.Properties.GetValueOrDefault(TableProperties.Settings));
+
+    private async Task<List<TableState>> ListTablesAsync(CancellationToken cancellationToken) =>
+        (await _core.Names.ListAsync(null, _ => true, cancellationToken)).FindAll(table => table.Settings.IsBackupEnabled);
+
+    /// <summary>A repeated backup would only wake idle drives. Each day still gets one, because users restore by date.</summary>
+    private async Task<bool> MaySkipAsync(BackupDescription? newest, DateTimeOffset now, CancellationToken cancellationToken)
+    {
+        if (newest is null || newest.Time > now || newest.Time.UtcDateTime.Date != now.UtcDateTime.Date)
+        {
+            return false;
+        }
+
+        if (_unchangedAt <= now && now < ComputeNextTime(newest, _unchangedAt))
+        {
+            return true;
+        }
+
+        if (await HasChangedSinceAsync(newest, cancellationToken))
+        {
+            return false;
+        }
+
+        _unchangedAt = now;
+        return true;
+    }
+
+    private async Task<bool> HasChangedSinceAsync(BackupDescription backup, CancellationToken cancellationToken)
+    {
+        // The log is listed first. Rows that leave it in the meantime are then found in a new snapshot.
+        if ((await _core.Store.ListAsync(StoreKeys.Log, "", cancellationToken)).Objects.Count > 0)
+        {
+            return true;
+        }
+
+        try
+        {
+            (_, BackupFile saved) = await ReadAsync(backup.Name, cancellationToken);
+            List<TableState> tables = await ListTablesAsync(cancellationToken);
+            List<BackupEntry> entries = tables.ConvertAll(table => EntryOf(table, table.Metadata.Current?.Id));
+            return !saved.Holds(entries, await ReadViewsAsync(entries, cancellationToken));
+        }
+        catch (TableException failure) when (failure.Error is TableError.Damaged or TableError.NotFound)
+        {
+            return true;
+        }
+    }
 
     /// <summary>A log that cannot be folded must not keep the other tables out of the backup. Its rows stay in the log.</summary>
     private async Task<TableState> FoldAsync(TableState table, CancellationToken cancellationToken)

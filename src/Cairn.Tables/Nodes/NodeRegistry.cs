@@ -1,25 +1,36 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Cairn.Tables.Storage;
 
 namespace Cairn.Tables.Nodes;
 
-/// <summary>Knows the nodes that serve a bucket's tables, by an object that each of them rewrites, and shares work among them.</summary>
-/// <remarks>A node writes nothing before there is a table. Ages are compared by the store's clock alone.</remarks>
+/// <summary>Knows the nodes that serve a bucket's tables, by an object that each of them writes, and shares work among them.</summary>
+/// <remarks>
+/// Rule: a node is running if it has recently rewritten its object or responded to a question. The nodes of a store ask each other, so
+/// they need not wake the drives. They rewrite their objects only while a node is running that cannot be asked, such as a separate
+/// process or an older release, because that node sees nothing but the objects.
+/// Invariants: a node writes nothing before there is a table. Ages are compared by the store's clock alone.
+/// </remarks>
 internal sealed class NodeRegistry(TableEnvironment parts)
 {
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(35);
     private static readonly TimeSpan Memory = TimeSpan.FromDays(1);
     private static readonly TimeSpan MaxDeviation = TimeSpan.FromMinutes(15);
 
-    private readonly string _key = StoreKeys.Nodes + Uri.EscapeDataString(parts.Options.NodeId);
+    private readonly string _key = KeyOf(parts.Options.NodeId);
+    private readonly long _started = parts.Time.GetTimestamp();
+    private readonly ConcurrentDictionary<string, long> _respondedAt = new(StringComparer.Ordinal);
     private volatile string[] _running = [];
     private volatile Tuple<DateTimeOffset, long>? _announced;
 
     public static TimeSpan Interval { get; } = TimeSpan.FromSeconds(10);
 
     /// <summary>This node's clock against the store's, also if it has jumped since the last announcement.</summary>
-    private TimeSpan Deviation => parts.Time.GetUtcNow() - _announced!.Item1 - parts.Time.GetElapsedTime(_announced.Item2);
+    private TimeSpan Deviation => parts.Time.GetUtcNow() - StoreTime;
+
+    private DateTimeOffset StoreTime =>
+        _announced is { } last ? last.Item1 + parts.Time.GetElapsedTime(last.Item2) : parts.Time.GetUtcNow();
 
     /// <summary>Whether the bucket has had a table.</summary>
     public bool IsInUse => _running.Length > 0;
@@ -41,11 +52,20 @@ internal sealed class NodeRegistry(TableEnvironment parts)
             return;
         }
 
-        await parts.Store.PutAsync(_key, Encoding.UTF8.GetBytes(parts.Options.Address), PutCondition.None, cancellationToken);
-        List<(ListedObject Node, TimeSpan Age)> nodes = await ListAgesAsync(cancellationToken);
-        _announced = Tuple.Create(nodes.Select(node => node.Node.Modified + node.Age).FirstOrDefault(), parts.Time.GetTimestamp());
-        _running = [.. nodes.Where(node => node.Age < Silence).Select(node => node.Node.Key)];
-        await parts.Store.DeleteAllAsync(nodes.Where(node => node.Age > Memory).Select(node => node.Node.Key), cancellationToken);
+        if (await TryListWithoutWritingAsync(cancellationToken) is not { } listed)
+        {
+            await parts.Store.PutAsync(_key, Encoding.UTF8.GetBytes(parts.Options.Address), PutCondition.None, cancellationToken);
+            listed = await parts.Store.ListAllAsync(StoreKeys.Nodes, cancellationToken);
+            _announced = Tuple.Create(listed.Find(node => node.Key == _key)?.Modified ?? parts.Time.GetUtcNow(), parts.Time.GetTimestamp());
+        }
+
+        _running = [.. listed.Where(node => AgeOf(node) < Silence).Select(node => node.Key)];
+
+        // An old object may belong to a node that was still responding when this process started.
+        if (parts.AskNodesAsync is null || parts.Time.GetElapsedTime(_started) > Memory)
+        {
+            await parts.Store.DeleteAllAsync(listed.Where(node => AgeOf(node) > Memory).Select(node => node.Key), cancellationToken);
+        }
     }
 
     public Task LeaveAsync() => IsInUse ? parts.Store.DeleteAsync(_key, CancellationToken.None) : Task.CompletedTask;
@@ -53,20 +73,48 @@ internal sealed class NodeRegistry(TableEnvironment parts)
     public async Task<IReadOnlyList<TableNode>> ListAsync(CancellationToken cancellationToken)
     {
         List<TableNode> others = await StoreCalls.MapAsync(
-            (await ListAgesAsync(cancellationToken)).Where(node => node.Node.Key != _key),
+            (await parts.Store.ListAllAsync(StoreKeys.Nodes, cancellationToken)).Where(node => node.Key != _key),
             async node => new TableNode(
-                Uri.UnescapeDataString(node.Node.Key[StoreKeys.Nodes.Length..]),
-                Encoding.UTF8.GetString((await parts.Store.ReadAsync(node.Node.Key, cancellationToken))?.Content ?? []),
-                node.Node.Modified,
-                node.Age < Silence));
+                Uri.UnescapeDataString(node.Key[StoreKeys.Nodes.Length..]),
+                Encoding.UTF8.GetString((await parts.Store.ReadAsync(node.Key, cancellationToken))?.Content ?? []),
+                StoreTime - AgeOf(node),
+                AgeOf(node) < Silence));
         TableNode own = new(parts.Options.NodeId, parts.Options.Address, parts.Time.GetUtcNow(), true);
         return [.. others.Append(own).OrderBy(node => node.Id, StringComparer.Ordinal)];
     }
 
-    private async Task<List<(ListedObject Node, TimeSpan Age)>> ListAgesAsync(CancellationToken cancellationToken)
+    private static string KeyOf(string id) => StoreKeys.Nodes + Uri.EscapeDataString(id);
+
+    /// <summary>The time since the node last wrote its object or responded.</summary>
+    private TimeSpan AgeOf(ListedObject node)
     {
+        TimeSpan written = StoreTime - node.Modified;
+        TimeSpan responded = _respondedAt.TryGetValue(node.Key, out long at) ? parts.Time.GetElapsedTime(at) : TimeSpan.MaxValue;
+        return responded < written ? responded : written;
+    }
+
+    /// <returns>The objects of all nodes, or null if this node must write its own first.</returns>
+    private async Task<List<ListedObject>?> TryListWithoutWritingAsync(CancellationToken cancellationToken)
+    {
+        if (parts.AskNodesAsync is not { } ask)
+        {
+            return null;
+        }
+
+        HashSet<string> responding = [_key, .. (await ask(cancellationToken)).Select(KeyOf)];
+        foreach (string key in responding)
+        {
+            _respondedAt[key] = parts.Time.GetTimestamp();
+        }
+
+        // Only a write reveals the store's clock, which must be read again after this node's clock has jumped.
+        if (_announced is null || Deviation.Duration() > Interval)
+        {
+            return null;
+        }
+
         List<ListedObject> listed = await parts.Store.ListAllAsync(StoreKeys.Nodes, cancellationToken);
-        DateTimeOffset now = listed.Find(node => node.Key == _key)?.Modified ?? parts.Time.GetUtcNow();
-        return [.. listed.Select(node => (node, now - node.Modified))];
+        bool hasReader = listed.Exists(node => !responding.Contains(node.Key) && StoreTime - node.Modified < Silence);
+        return hasReader || !listed.Exists(node => node.Key == _key) ? null : listed;
     }
 }

@@ -17,6 +17,9 @@ public record TableEnvironment(ITableStore Store, TableOptions Options, TimeProv
     /// <summary>The list in which the background jobs run. On a node of a store, this is the store's list.</summary>
     public JobList Jobs { get; init; } = new(Time, NullLogger.Instance);
 
+    /// <summary>Returns the IDs of the store's nodes that serve tables now. Null in a process that is not a node of the store.</summary>
+    public Func<CancellationToken, Task<IEnumerable<string>>>? AskNodesAsync { get; init; }
+
     /// <summary>The memory that the engine has for a flush or a compaction.</summary>
     public long WriterBytes { get; init; } = TableLimits.WriterBytes;
 

@@ -30,7 +30,6 @@ internal sealed class BackupCalls(TableService service, TableOptions options)
     public async Task<Answers.BackupState> ReadStateAsync(CancellationToken cancellationToken)
     {
         var backups = await service.Backups.ListAsync(MaxDays, cancellationToken);
-        DateTimeOffset? last = backups is [var newest, ..] ? newest.Time : null;
         Dictionary<string, string> status = new()
         {
             ["enabled"] = options.BackupInterval is null ? "false" : "true",
@@ -38,8 +37,13 @@ internal sealed class BackupCalls(TableService service, TableOptions options)
             ["retention_days"] = $"{options.BackupRetentionDays}",
             ["backups"] = $"{backups.Count}",
         };
-        bool isLate = DateTimeOffset.UtcNow - last > 2 * options.BackupInterval;
-        return new(options.NodeId, status, isLate ? "degraded" : NodeCalls.Healthy, last, last + options.BackupInterval);
+        if (backups is not [var newest, ..])
+        {
+            return new(options.NodeId, status, NodeCalls.Healthy, null, null);
+        }
+
+        string health = await service.Backups.IsOverdueAsync(newest, cancellationToken) ? "degraded" : NodeCalls.Healthy;
+        return new(options.NodeId, status, health, newest.Time, service.Backups.ComputeNextTime(newest, DateTimeOffset.UtcNow));
     }
 
     public async Task<Answers.Restored> RestoreAsync(Requests.Restore request, CancellationToken cancellationToken)

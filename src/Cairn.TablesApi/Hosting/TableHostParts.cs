@@ -20,6 +20,9 @@ public sealed record TableHostParts(ServiceModel Model, IEntropy Entropy, IWorkS
 
     public ObjectStore? Store { get; init; }
 
+    /// <summary>Takes this node's ID, and returns the IDs of the store's nodes that serve tables now.</summary>
+    public Func<string, CancellationToken, Task<IEnumerable<string>>>? AskNodesAsync { get; init; }
+
     public Func<string>? RootPassword { get; init; }
 
     /// <summary>Where people reach the S3 API of this node.</summary>

@@ -86,7 +86,7 @@ public sealed class LayoutFormationTests
             DriveId fresh = formation.ReplaceDrive(2, 1);
             await formation.StartAsync(2, CancellationToken.None);
             Assert.Contains((await heard.Task).Drives, drive => drive.Id == fresh);
-            await stop.CancelAsync();
+            stop.Cancel();
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => watching);
         }));
 

@@ -22,6 +22,7 @@ public sealed class DetectionTests
     [InlineData(3, 50)]
     [InlineData(4, 50)]
     [InlineData(16, 20)]
+    [InlineData(100, 4)]
     public void A_crashed_node_is_suspected_soon_and_failed_at_all_others_within_the_bound(int count, int seeds) =>
         Sweep.Pass((ulong)seeds, seed => SimMembers.Run(seed, count, async s =>
         {

@@ -150,6 +150,7 @@ public sealed class JoiningTests
     [InlineData(8)]
     [InlineData(16)]
     [InlineData(32)]
+    [InlineData(100)]
     public void The_number_of_messages_of_a_node_does_not_grow_with_the_cluster(int count) =>
         Sweep.Pass(4, seed => SimMembers.Run(seed, count, async s =>
         {

@@ -1,12 +1,14 @@
 using Cairn.Admin.Status;
 using Cairn.Client.Admin;
 using Cairn.Objects.Documents;
+using Cairn.Primitives.Scheduling;
 using Cairn.Telemetry.History;
 
 namespace Cairn.Admin.Metrics.History;
 
 /// <summary>Samples this node's metrics into its rings, and saves the rings on its drives.</summary>
 /// <remarks>
+/// Idle: the rings are saved only right after activity and when the node stops, so that idle drives can spin down.
 /// Failure: a crash loses what came after the last save; charts show a gap there. Nothing is saved before the old history was read.
 /// Concurrency: one job takes the steps; anybody may save.
 /// </remarks>
@@ -20,33 +22,39 @@ public sealed class HistoryRecorder(MetricSource source, NodeDocument file, Time
     private readonly HistorySampler _sampler = new(time);
     private volatile MetricReading? _last;
     private long _savedAt = time.GetTimestamp();
-    private long _saves;
+    private long _driveActivity;
     private int _isSaving;
 
     public HistoryRings Rings { get; } = new();
+
+    /// <summary>The number of saves, including those of earlier processes. It identifies the newest copy of the file.</summary>
+    internal long SaveCount { get; private set; }
 
     /// <returns>The pause until the end of the interval, so that all nodes sample at the same moment.</returns>
     public async ValueTask<TimeSpan?> StepAsync(CancellationToken stopping)
     {
         MetricReading reading = await source.ReadAsync(stopping);
+        long driveActivity = file.DriveActivity;
+        bool isActive = driveActivity != _driveActivity;
         if (_last is { } last)
         {
-            Rings.Add(_sampler.Take(reading));
+            HistoryRow sample = _sampler.Take(reading);
+            Rings.Add(sample);
             MarkDrives(last, reading);
+            isActive |= sample[HistoryCounter.Requests] > 0;
         }
         else
         {
             await RestoreAsync(reading, stopping);
         }
 
-        _last = reading;
-        if (time.GetElapsedTime(_savedAt) >= SavePeriod)
+        (_last, _driveActivity) = (reading, driveActivity);
+        if (isActive && time.GetElapsedTime(_savedAt) >= SavePeriod)
         {
             await SaveAsync();
         }
 
-        TimeSpan left = SamplePeriod - new TimeSpan(time.GetUtcNow().Ticks % SamplePeriod.Ticks);
-        return left < SamplePeriod / 10 ? left + SamplePeriod : left;
+        return time.GetAlignedDelay(SamplePeriod);
     }
 
     public async Task SaveAsync()
@@ -59,7 +67,7 @@ public sealed class HistoryRecorder(MetricSource source, NodeDocument file, Time
         try
         {
             _savedAt = time.GetTimestamp();
-            await file.WriteAsync(Rings.ToSaved(++_saves, last.Own?.Version).Encode());
+            await file.WriteAsync(Rings.ToSaved(++SaveCount, last.Own?.Version).Encode());
         }
         finally
         {
@@ -74,7 +82,7 @@ public sealed class HistoryRecorder(MetricSource source, NodeDocument file, Time
         if (saved is not null)
         {
             Rings.Restore(saved);
-            _saves = saved.Number;
+            SaveCount = saved.Number;
         }
 
         Rings.Add(saved is null || saved.Version == reading.Own?.Version

@@ -33,6 +33,9 @@ internal sealed class SimDisk
 
     public SimFaults Faults { get; } = new();
 
+    /// <summary>The writes and syncs that have begun, of files and of the index.</summary>
+    public long WriteCount { get; private set; }
+
     /// <summary>A lying disk: index batches are acknowledged and visible before they are durable.</summary>
     public bool AcknowledgesEarly { get; set; }
 
@@ -163,6 +166,11 @@ internal sealed class SimDisk
         World.AssertInside();
         cancellationToken.ThrowIfCancellationRequested();
         await StopIfDeadAsync(mount);
+        if (operation is SimOperation.Write or SimOperation.Sync or SimOperation.IndexWrite)
+        {
+            WriteCount++;
+        }
+
         // Caches answer at once: callers must work both with and without a pause here.
         if (operation is not (SimOperation.Read or SimOperation.IndexRead) || _random.Chance(0.5))
         {

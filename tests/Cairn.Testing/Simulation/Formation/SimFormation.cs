@@ -55,6 +55,9 @@ internal sealed class SimFormation
     /// <summary>Nodes whose drives took the places of others at their last start.</summary>
     public HashSet<int> Successors { get; } = [];
 
+    /// <summary>The bytes of the layouts in all replies whose callers needed them.</summary>
+    public long RepliedBytes { get; private set; }
+
     public void Heal() => _network.Heal();
 
     /// <summary>A node that was started answers no more.</summary>
@@ -153,8 +156,12 @@ internal sealed class SimFormation
         }
 
         public async ValueTask<AgreementReply?> AskAsync(
-            int node, AgreementRequest request, CancellationToken cancellationToken) =>
-            formation._isUp[node] ? await formation._network.AskAsync(node, request, cancellationToken) : null;
+            int node, AgreementRequest request, CancellationToken cancellationToken)
+        {
+            AgreementReply? reply = formation._isUp[node] ? await formation._network.AskAsync(node, request, cancellationToken) : null;
+            formation.RepliedBytes += request.NeedsContent && node != self ? reply?.State.Document.Content.Length ?? 0 : 0;
+            return reply;
+        }
 
         public async ValueTask<IReadOnlyList<string>> GetVotersAsync(int node, CancellationToken cancellationToken)
         {

@@ -234,7 +234,7 @@ internal sealed class SimConnection : IFrameConnection
             return;
         }
 
-        _network.CountDelivered();
+        _network.CountDelivered(frame);
         _arrived.Enqueue(frame);
         _wanted?.TrySetResult();
     }

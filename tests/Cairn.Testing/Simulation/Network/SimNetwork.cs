@@ -32,6 +32,9 @@ internal sealed class SimNetwork
     /// <summary>Frames handed to receivers so far.</summary>
     public long Delivered { get; private set; }
 
+    /// <summary>The size of the delivered frames, without the overhead of encryption and TCP.</summary>
+    public long DeliveredBytes { get; private set; }
+
     public INodeTransport TransportOf(SimProcess process, NodeAddress address) => new SimTransport(this, process, address);
 
     /// <summary>Listens at an address, in place of who listened there before.</summary>
@@ -86,7 +89,11 @@ internal sealed class SimNetwork
 
     public void Remove(SimConnection end) => _ends.Remove(end);
 
-    public void CountDelivered() => Delivered++;
+    public void CountDelivered(Frame frame)
+    {
+        Delivered++;
+        DeliveredBytes += Frame.HeaderSize + frame.PayloadLength;
+    }
 
     /// <summary>Does something later, whatever becomes of the process that asked for it.</summary>
     public void After(TimeSpan delay, Action action) =>

@@ -13,12 +13,14 @@ internal sealed class SimTableNode
     private readonly World _world;
     private readonly ITableStore _store;
     private readonly TableOptions _options;
+    private readonly IEnumerable<string>? _responding;
     private TableService _service;
     private int _starts;
 
-    public SimTableNode(World world, ITableStore store, TableOptions options)
+    /// <summary>Starts the node. If it is given the IDs of the responding nodes, it acts as a node of the store.</summary>
+    public SimTableNode(World world, ITableStore store, TableOptions options, IEnumerable<string>? responding = null)
     {
-        (_world, _store, _options) = (world, store, options);
+        (_world, _store, _options, _responding) = (world, store, options, responding);
         (Process, _service) = Start();
     }
 
@@ -54,7 +56,10 @@ internal sealed class SimTableNode
     {
         SimProcess process = new(_world, $"{_options.NodeId} start {++_starts}");
         TableService service =
-            new(new(_store, new ModelEngine(_store, process.Entropy), _options, process.Time, process.Entropy, process.Work));
+            new(new(_store, new ModelEngine(_store, process.Entropy), _options, process.Time, process.Entropy, process.Work)
+            {
+                AskNodesAsync = _responding is { } ids ? _ => Task.FromResult(ids) : null,
+            });
         service.Events.Failed += (step, failure) =>
         {
             if (failure is not (TableException { Error: TableError.Unavailable or TableError.Busy or TableError.NotFound }
