@@ -69,6 +69,10 @@ internal sealed class SiteWork : IAsyncDisposable
     /// <summary>Starts work that its caller does not await. Disposal cancels the work and waits for it.</summary>
     public void Start(Func<CancellationToken, Task> work) => _background.Start(work);
 
+    /// <summary>Runs work for a caller outside the site. Disposal cancels the work and waits for it.</summary>
+    public Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> work, CancellationToken cancellationToken) =>
+        _background.RunAsync(work, cancellationToken);
+
     /// <summary>Records the outcome of an attempt: its exception, or null if it succeeded.</summary>
     public void Note(string activity, Exception? failure)
     {

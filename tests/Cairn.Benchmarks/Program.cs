@@ -4,6 +4,7 @@ using Cairn.Benchmarks.Drives;
 using Cairn.Benchmarks.Http;
 using Cairn.Benchmarks.Listing;
 using Cairn.Benchmarks.Policy;
+using Cairn.Benchmarks.Replication;
 using Cairn.Benchmarks.Sites;
 using Cairn.Benchmarks.Tables;
 using Cairn.Benchmarks.Tpch;
@@ -17,6 +18,7 @@ var areas = new SortedDictionary<string, Func<string[], int>>(StringComparer.Ord
     ["http"] = HttpArea.Run,
     ["listing"] = ListingArea.Run,
     ["policy"] = PolicyArea.Run,
+    ["replication"] = ReplicationArea.Run,
     ["sites"] = SitesArea.Run,
     ["tables"] = TablesArea.Run,
     ["tpch"] = TpchArea.Run,

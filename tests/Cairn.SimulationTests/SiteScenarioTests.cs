@@ -374,6 +374,25 @@ public sealed class SiteScenarioTests
         Assert.Empty(await KeysAsync(b));
     });
 
+    [Fact]
+    public void All_nodes_of_a_cluster_merge_the_changes_of_another_site()
+    {
+        World world = new(1);
+        world.Run(async () =>
+        {
+            SimFederation all = new(world, [1, SimFederation.Cluster]);
+            await all.StartAsync();
+            (await all.Sites[0].CallAsync(store => store.CreateBucketAsync(Bucket, default))).Demand();
+            await all.SettleAsync();
+
+            // The larger objects do not travel with their state, so the merging node has to fetch them.
+            await Task.WhenAll(Enumerable.Range(1, 12).Select(number => PutAsync(all, all.Sites[0], $"key{number}", number * 10_000)));
+            await all.SettleAsync();
+            Assert.Equal(await KeysAsync(all.Sites[0]), await KeysAsync(all.Sites[1]));
+            Assert.All(((SimClusterSite)all.Sites[1]).Nodes.Skip(1), node => Assert.True(node.Store!.Changes.Peers.Served > 0));
+        });
+    }
+
     private static void Run(
         int sites, Func<SimFederation, SimSite, SimSite, Task> scenario, Func<int, SiteOptions, SiteOptions>? adjust = null)
     {

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Cairn.Admin.Status;
 using Cairn.Client.Admin;
-using Cairn.Delivery.Replication;
 using Cairn.Http.Tracing;
 using Cairn.Objects.Usage;
 using Cairn.Telemetry.Metrics;
@@ -44,7 +43,7 @@ public static class CairnExposition
             BackupExposition.Write(writer, backup);
         }
 
-        TargetProgress.Write(writer, reading.Targets);
+        reading.Targets.Write(writer);
         if (reading.Site is { } site)
         {
             SiteExposition.Write(writer, site);

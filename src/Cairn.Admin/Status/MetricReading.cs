@@ -54,8 +54,8 @@ public sealed record MetricReading(
     /// <summary>Audit records that wait for their receiver, in bytes; null: there is no queue.</summary>
     public long? QueuedAuditBytes { get; init; }
 
-    /// <summary>Those of replication rules, on the node that sends to them.</summary>
-    public IReadOnlyList<TargetProgress> Targets { get; init; } = [];
+    /// <summary>The targets of replication rules.</summary>
+    public TargetMetrics Targets { get; init; } = TargetMetrics.None;
 
     /// <summary>As ServiceAdvice finds it. It costs reads, so only the verdict and the doctor fill it in.</summary>
     public IReadOnlyList<Advice> FailingServices { get; init; } = [];

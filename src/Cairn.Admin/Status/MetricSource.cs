@@ -112,7 +112,7 @@ public sealed class MetricSource(
             CertificateEnd = CertificateEnd?.Invoke(),
             ClusterCertificateEnd = ClusterCertificateEnd?.Invoke(),
             Site = Site?.GetStatus(),
-            Targets = store.Changes.IsWorker ? Targets?.GetProgress() ?? [] : [],
+            Targets = Targets?.GetMetrics() ?? TargetMetrics.None,
             QueuedAuditBytes = Audit?.QueuedBytes,
         };
     }

@@ -38,6 +38,10 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
     /// <summary>The names of all nodes that a question goes to.</summary>
     public IReadOnlyList<string> Nodes => [.. Others().Select(other => other.Node).Append(node).Order(StringComparer.Ordinal)];
 
+    /// <summary>Returns the other nodes that are connected and speak at least this version of the messages.</summary>
+    public IEnumerable<string> GetConnected(byte version) =>
+        Others().Where(other => other.Link.Peer?.Versions.Newest >= version).Select(other => other.Node);
+
     /// <summary>Has this node answer a topic. Topics are on the wire: never rename one.</summary>
     public void Answer(string topic, QuestionHandler handler) => _handlers[topic] = handler;
 

@@ -10,9 +10,9 @@ public sealed record KeyChange(string Key, string[] Versions, bool HasRemoval)
     public string? Error { get; init; }
 
     /// <summary>One change for all of a key.</summary>
-    public static KeyChange Merge(IGrouping<string, KeyChange> changes) =>
-        new(changes.Key, [.. changes.SelectMany(change => change.Versions).Distinct()], changes.Any(change => change.HasRemoval))
+    public static KeyChange Merge(IReadOnlyList<KeyChange> changes) =>
+        new(changes[0].Key, [.. changes.SelectMany(change => change.Versions).Distinct()], changes.Any(change => change.HasRemoval))
         {
-            Error = changes.Last().Error,
+            Error = changes[^1].Error,
         };
 }

@@ -34,6 +34,9 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
     /// <summary>An administrator waits for the answer.</summary>
     private static readonly TimeSpan ProbeTime = TimeSpan.FromSeconds(10);
 
+    private readonly ConcurrentDictionary<string, DeliveryQueue<KeyChange, ReplicaOutcome>> _queues = new();
+    private ReplicaSenders? _senders;
+
     /// <summary>By their ids, what this node has last seen of the targets that it worked for.</summary>
     public ConcurrentDictionary<string, TargetProgress> Progress { get; } = new();
 
@@ -43,21 +46,29 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
         return found.Error == ObjectError.None ? Decode(found.Value) : found.Error;
     }
 
-    /// <summary>Of the targets that there still are.</summary>
-    public TargetProgress[] GetProgress()
+    /// <summary>Returns what this node reports for the targets that still exist, and releases what it holds for the others.</summary>
+    public TargetMetrics GetMetrics()
     {
-        if (!Progress.IsEmpty && store.Documents.TryFind(DocumentName, out DocumentResult known))
+        if (store.Documents.TryFind(DocumentName, out DocumentResult known))
         {
-            Progress.Keys.Except(Decode(known.Document).Select(target => target.Id)).ToList().ForEach(id => Progress.TryRemove(id, out _));
+            string[] ids = [.. Decode(known.Document).Select(target => target.Id)];
+            _senders?.KeepOnly(ids);
+            foreach (string id in Progress.Keys.Except(ids))
+            {
+                Progress.TryRemove(id, out _);
+                _queues.TryRemove(id, out _);
+            }
         }
 
-        return [.. Progress.Values.Select(one => one with { Behind = time.GetUtcNow() - one.WaitingSince ?? TimeSpan.Zero })];
+        return new TargetMetrics(store.Changes.IsWorker ? [.. Progress.Values] : [], [.. _senders?.GetShares() ?? []], time.GetUtcNow());
     }
 
     /// <summary>Lets this node take part in copying, until the store is closed.</summary>
     public RemoteTargets Start()
     {
-        store.Targets.Start(() => new ReplicationWorker(store, this, time).TakeStepAsync);
+        ReplicaSenders senders = _senders = new ReplicaSenders(store, this, time);
+        store.Changes.Peers.Serve(ReplicaTask.Topic, senders.RunAsync);
+        store.Targets.Start(() => new ReplicationWorker(store, this, senders, time).TakeStepAsync);
         return this;
     }
 
@@ -166,6 +177,9 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
         };
     }
 
+    internal DeliveryQueue<KeyChange, ReplicaOutcome> GetQueue(string id) =>
+        _queues.GetOrAdd(id, _ => new(store.Changes, static change => change.Key));
+
     private static RemoteTarget[] Decode(Document? document) =>
         document?.Decode(static content => JsonSerializer.Deserialize(content.Span, ReplicationJson.Default.RemoteTargetArray)!) ?? [];
 
@@ -210,6 +224,7 @@ public sealed class RemoteTargets(ObjectStore store, IdentityStore? identities, 
         SecretKey = secretKey,
         Region = target.Region,
         IsPathStyle = !target.IsVirtualHost,
+        MaxConnections = ReplicaSender.MaxKeys,
         Time = time,
     });
 

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
 using System.Runtime.CompilerServices;
@@ -11,6 +10,7 @@ using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
+using Cairn.Primitives.Memory;
 using Cairn.Telemetry;
 
 namespace Cairn.Delivery.Replication;
@@ -25,6 +25,15 @@ namespace Cairn.Delivery.Replication;
 /// </remarks>
 internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Client client, TimeProvider time)
 {
+    /// <summary>The keys that a node has in flight for one target. Each takes two round trips, so 50 ms allow 640 a second.</summary>
+    public const int MaxKeys = 64;
+
+    /// <summary>The number of large objects that fill the memory of a sender.</summary>
+    public const int MaxLargeKeys = 8;
+
+    /// <summary>Under a bandwidth limit, small objects are in flight only up to what the limit allows in this time.</summary>
+    private const int MaxQueuedSeconds = 4;
+
     /// <summary>A part is held in memory, so that it can be signed and its ETag checked.</summary>
     private const int PartBytes = 8 << 20;
 
@@ -35,18 +44,17 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>After a longer wait for memory, the key, the rules or the responsible node may have changed.</summary>
+    private static readonly TimeSpan MaxMemoryWait = TimeSpan.FromSeconds(5);
+
+    private readonly MemoryShare _memory = new(ComputeMemoryBytes(target.BytesPerSecond), int.MaxValue, time);
+
     /// <summary>Cancellation means that the worker is stopping, which must not wait for the target.</summary>
     private readonly Transfer _transfer = new(client, target.TargetBucket, GetTimeout) { AbortsWhenCanceled = false };
 
     private readonly Lock _gate = new();
     private DateTimeOffset _paidUntil;
     private volatile bool _keepsEncryption;
-
-    /// <summary>The copies that the target is known to have: the id of each mark, and the bytes sent, or null if it had the copy.</summary>
-    public ConcurrentQueue<(ulong Id, long? Bytes)> Arrived { get; } = new();
-
-    /// <summary>The keys that were deleted at the target.</summary>
-    public ConcurrentQueue<string> Deleted { get; } = new();
 
     public static string Describe(Exception failure) => LiveText.Cut(
         failure is OperationCanceledException ? "it did not respond in time"
@@ -62,7 +70,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             IsTransient: false,
         };
 
-    public async Task SendAsync(ReplicationRule[] rules, KeyChange change, CancellationToken cancellationToken)
+    /// <summary>Sends one key, and adds what it does to the outcome even if it then fails.</summary>
+    public async Task SendAsync(ReplicationRule[] rules, KeyChange change, ReplicaOutcome outcome, CancellationToken cancellationToken)
     {
         ObjectDescription? current = await FindAsync(change.Key, null, cancellationToken);
         List<ObjectDescription> versions = [];
@@ -75,6 +84,17 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
             }
         }
 
+        // An object is held twice while it is read: in the buffers of the store and in its part.
+        long bytes = 2 * versions.Select(version => version.Size).Append(current?.Size ?? 0).Max();
+        long asked = time.GetTimestamp();
+        using MemoryLease? lease = await _memory.TryReserveAsync(
+            Math.Min(bytes, _memory.CapacityBytes / MaxLargeKeys), Timeout.InfiniteTimeSpan, cancellationToken);
+        outcome.IsPostponed = time.GetElapsedTime(asked) > MaxMemoryWait;
+        if (outcome.IsPostponed)
+        {
+            return;
+        }
+
         // The current version may be a replica of the target's own object. Our older versions must not overwrite that object.
         bool sparesOthers = current is not null && ReplicaMark.IsReplica(target.Bucket, current);
         ExceptionDispatchInfo? refusal = null;
@@ -82,7 +102,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         {
             try
             {
-                await CopyAsync(rules, version, mayGoBack: false, sparesOthers, cancellationToken);
+                await CopyAsync(rules, version, mayGoBack: false, sparesOthers, outcome, cancellationToken);
             }
             catch (Exception failure) when (IsAboutKey(failure))
             {
@@ -92,12 +112,12 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
         if (current is not { IsDeleteMarker: false }) // (3)
         {
-            await DeleteAsync(rules, change.Key, isMarked: current is not null, cancellationToken);
+            await DeleteAsync(rules, change.Key, isMarked: current is not null, outcome, cancellationToken);
         }
         else if (change.HasRemoval || (current.Version.IsNull && versions.Contains(current)))
         {
             // The stamp of a null version is only a time, which can be earlier than the stamp of the version that it replaced.
-            await CopyAsync(rules, current, mayGoBack: true, sparesOthers, cancellationToken);
+            await CopyAsync(rules, current, mayGoBack: true, sparesOthers, outcome, cancellationToken);
         }
 
         refusal?.Throw();
@@ -117,6 +137,11 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         return IsAbsent(found.Error) ? found.Value : found.Demand();
     }
 
+    private static long ComputeMemoryBytes(long bytesPerSecond) =>
+        bytesPerSecond is > 0 and < MaxLargeKeys * PartBytes / MaxQueuedSeconds
+            ? bytesPerSecond * MaxQueuedSeconds
+            : MaxLargeKeys * PartBytes;
+
     private static bool IsAbsent(ObjectError error) =>
         error is ObjectError.NoSuchKey or ObjectError.NoSuchVersion or ObjectError.VersionIsDeleteMarker;
 
@@ -129,18 +154,22 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         return limit;
     }
 
-    private async Task DeleteAsync(ReplicationRule[] rules, string from, bool isMarked, CancellationToken cancellationToken)
+    private async Task DeleteAsync(
+        ReplicationRule[] rules, string from, bool isMarked, ReplicaOutcome outcome, CancellationToken cancellationToken)
     {
         // The rules are sorted by priority. For each key at the target, the first matching rule applies.
         IEnumerable<ReplicationRule> deciding = rules.Where(rule => rule.Covers(from)).DistinctBy(rule => rule.KeyAtTarget(from));
         foreach (ReplicationRule rule in deciding.Where(rule => isMarked ? rule.SendsMarkers : rule.SendsRemovals))
         {
             string key = rule.KeyAtTarget(from);
-            if ((await AskAsync(key, from, cancellationToken)).Mark is not null)
+
+            // If this node stalls while it asks, another node may replicate a new object. So the key is read again before the delete.
+            if ((await AskAsync(key, from, cancellationToken)).Mark is not null
+                && await FindAsync(from, null, cancellationToken) is not { IsDeleteMarker: false })
             {
                 using CancellationTokenSource limit = StartTimeout(cancellationToken);
                 await client.DeleteObjectAsync(target.TargetBucket, key, limit.Token);
-                Deleted.Enqueue(key);
+                outcome.SentDeletes++;
             }
         }
     }
@@ -159,7 +188,8 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
     }
 
     private async Task CopyAsync(
-        ReplicationRule[] rules, ObjectDescription version, bool mayGoBack, bool sparesOthers, CancellationToken cancellationToken)
+        ReplicationRule[] rules, ObjectDescription version, bool mayGoBack, bool sparesOthers, ReplicaOutcome outcome,
+        CancellationToken cancellationToken)
     {
         if (version.IsDeleteMarker
             || ReplicaMark.IsReplica(target.Bucket, version)
@@ -173,7 +203,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         if (held?.Id == mark.Id && size == version.Size && isWhole)
         {
             await CheckEncryptionAsync(rule, version, cancellationToken);
-            Arrived.Enqueue((mark.Id, null));
+            outcome.Arrived.Add(mark.Id);
             return;
         }
 
@@ -197,7 +227,9 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
             await UploadAsync(reader, rule, mark, cancellationToken);
             await CheckEncryptionAsync(rule, version, cancellationToken);
-            Arrived.Enqueue((mark.Id, version.Size));
+            outcome.Arrived.Add(mark.Id);
+            outcome.SentVersions++;
+            outcome.SentBytes += version.Size;
         }
     }
 

@@ -6,4 +6,6 @@ namespace Cairn.Delivery.Replication;
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(RemoteTarget[]))]
 [JsonSerializable(typeof(ReplicationCheckpoint))]
+[JsonSerializable(typeof(ReplicaTask))]
+[JsonSerializable(typeof(ReplicaOutcome))]
 internal sealed partial class ReplicationJson : JsonSerializerContext;

@@ -12,11 +12,9 @@ namespace Cairn.Delivery.Replication;
 /// not specific to one key fails the step, and the job retries. Two workers running at once may send a version twice.
 /// Gaps: when the log drops segments, the follower's Since changes, and the worker lists the bucket to find what it missed.
 /// </remarks>
-internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets, TimeProvider time)
+internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets, ReplicaSenders senders, TimeProvider time)
+    : IDeliverySender<KeyChange, ReplicaOutcome>
 {
-    /// <summary>The number of keys sent at once. Each holds one part in memory.</summary>
-    private const int AtOnce = 8;
-
     private const int ListedAtOnce = 200;
 
     /// <summary>Limits the versions of all quarantined keys together, so that the checkpoint stays small.</summary>
@@ -33,16 +31,28 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private readonly DeliveryPolicy _policy = new(store.Changes, time, RetryPeriod);
-    private readonly Queue<KeyChange> _waiting = new();
-    private (RemoteTarget Target, S3Client Client, ReplicaSender Sender)? _link;
+    private readonly DeliveryDispatcher<ReplicaTask, ReplicaOutcome> _nodes = new(store.Changes.Peers, ReplicaTask.Topic);
     private ReplicationCheckpoint? _saved;
     private ReplicationCheckpoint _state = ReplicationCheckpoint.None;
-
-    // Advances the cursor or a listing once all waiting keys are done.
-    private Action? _advance;
-    private ChangeCursor? _cursor;
     private DateTimeOffset _activeAt = time.GetUtcNow();
-    private DateTimeOffset? _waitingSince;
+
+    // The first step sets these three.
+    private DeliveryQueue<KeyChange, ReplicaOutcome> _queue = null!;
+    private RemoteTarget _target = null!;
+    private ReplicationRule[] _rules = [];
+
+    // The log is delivered up to this position. The checkpoint has the same for the two listings.
+    private long _delivered;
+
+    // Reading continues here, ahead of the delivered positions by the pages in the queue. Without a cursor, reading must start over.
+    private ChangeCursor? _cursor;
+    private string? _listAfter;
+    private string? _listTargetAfter;
+
+    public int MaxInFlight => IsShared ? _nodes.GetCapacity(ReplicaSender.MaxKeys) : ReplicaSender.MaxKeys;
+
+    /// <summary>A target with a bandwidth limit is served by this node alone, so that one sender sees all its bytes.</summary>
+    private bool IsShared => _target.BytesPerSecond == 0;
 
     public async ValueTask<TimeSpan?> TakeStepAsync(ChangeFollower follower, CancellationToken stopping)
     {
@@ -59,45 +69,115 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         }
 
         string document = ReplicationCheckpoint.NameOf(id);
-        _saved ??= _state = ReplicationCheckpoint.Of((await store.Documents.ReadAsync(document, stopping)).OrNone().Demand());
-        ReplicationRule[] rules = await targets.FindRulesAsync(target, stopping);
-        ChangeCursor cursor = _cursor ??= new ChangeCursor(store.Changes, follower.Name, follower.Position);
-        cursor.AdvanceTo(follower.Position);
+        if (_saved is null)
+        {
+            _queue = targets.GetQueue(id);
+            await _queue.ClearAsync(sender: null, error: null, stopping);
+            _saved = _state = ReplicationCheckpoint.Of((await store.Documents.ReadAsync(document, stopping)).OrNone().Demand());
+            (_cursor, _delivered) = (null, follower.Position);
+        }
+
+        ReplicationRule[] rules = _rules = await targets.FindRulesAsync(target, stopping);
         bool isPlanned = Plan(target, rules, follower);
+        if (_cursor is null || target != _target || follower.Position > _delivered)
+        {
+            _cursor = await RewindAsync(target, follower, stopping);
+        }
+
         bool isIdle = false;
         try
         {
-            isIdle = _advance is null && !await FetchAsync(target, rules, cursor, stopping);
-            targets.Progress[id] = new TargetProgress(target, _state, _waitingSince);
-            await SendSomeAsync(target, rules, stopping);
-            _state = _state with { Error = null };
+            await _policy.RetryIfDueAsync(() => RetryAsync(stopping));
+            bool hasMore = !_queue.IsFull && await FetchAsync(target, rules, _cursor, stopping);
+            isIdle = !hasMore && _queue.IsEmpty;
+            targets.Progress[id] = new TargetProgress(target, _state, _queue.WaitingSince);
+            await _queue.RunAsync(this, hasMore, stopping);
+            _state = _state with { Error = _queue.Error };
         }
         catch (Exception failure) when (!stopping.IsCancellationRequested)
         {
             _state = _state with { Error = ReplicaSender.Describe(failure) };
         }
 
-        targets.Progress[id] = new TargetProgress(target, _state, _waitingSince);
+        targets.Progress[id] = new TargetProgress(target, _state, _queue.WaitingSince);
         if (isPlanned || _state.Error != _saved.Error || _policy.IsSaveDue)
         {
             if (_state != _saved && !await TrySaveAsync(document, stopping))
             {
-                _waiting.Clear();
-                (_saved, _advance, _cursor) = (null, null, null);
+                _saved = null;
                 return Pause;
             }
 
             _saved = _state;
             _policy.NoteSaved();
-            if (cursor.Position > follower.Position)
+            if (_delivered > follower.Position)
             {
-                await cursor.ConfirmAsync(stopping);
+                await store.Changes.ConfirmAsync(follower.Name, _delivered, stopping);
             }
         }
 
         return _state.Error is not null ? throw new IOException($"Replication to {target.Address} is stalled: {_state.Error}")
             : isIdle ? Pause
             : TimeSpan.Zero;
+    }
+
+    public Task<ReplicaOutcome> SendAsync(KeyChange item, CancellationToken stopping)
+    {
+        (ReplicaTask task, ReplicationRule[] rules) = (new ReplicaTask(_target, _state.Rules, AddQuarantined(item)), _rules);
+        return IsShared ? _nodes.RunAsync(() => task, SendHereAsync, stopping) : SendHereAsync(null);
+
+        Task<ReplicaOutcome> SendHereAsync(ReplicaOutcome? earlier) =>
+            senders.SendAsync(task.Target, rules, task.Change, earlier, stopping);
+    }
+
+    public ValueTask<(bool IsDone, string? Error)> SettleAsync(KeyChange item, ReplicaOutcome outcome, CancellationToken stopping) =>
+        ValueTask.FromResult(Settle(item, outcome));
+
+    private (bool IsDone, string? Error) Settle(KeyChange change, ReplicaOutcome outcome)
+    {
+        if (outcome.Arrived.Count > 0 || outcome.SentDeletes > 0)
+        {
+            ulong[] arrived = [.. _state.Arrived, .. outcome.Arrived.Distinct().Where(id => !_state.Arrived.Contains(id))];
+            _state = _state with
+            {
+                Arrived = arrived[Math.Max(0, arrived.Length - MostArrived)..],
+                SentVersions = _state.SentVersions + outcome.SentVersions,
+                SentBytes = _state.SentBytes + outcome.SentBytes,
+                SentDeletes = _state.SentDeletes + outcome.SentDeletes,
+            };
+        }
+
+        if (outcome.IsPostponed || outcome.Failure is { IsAboutContent: false })
+        {
+            return (false, outcome.Failure?.Reason);
+        }
+
+        KeyChange[] refused = Array.FindAll(_state.Refused, other => other.Key != change.Key);
+        if (outcome.Failure is { } failure)
+        {
+            refused = [.. refused, AddQuarantined(change) with { Error = failure.Reason }];
+            if (refused.Length > DeliveryPolicy.MaxQuarantined || refused.Sum(one => one.Versions.Length) > MostRefusedVersions)
+            {
+                return (false, $"too many objects were rejected; the last error was: {failure.Reason}");
+            }
+        }
+
+        _state = _state with { Refused = refused };
+        return (true, null);
+    }
+
+    /// <summary>A key is always sent together with its quarantined versions.</summary>
+    private KeyChange AddQuarantined(KeyChange change) =>
+        Array.Find(_state.Refused, refused => refused.Key == change.Key) is { } earlier ? KeyChange.Merge([earlier, change]) : change;
+
+    /// <summary>Drops what was read ahead, and returns a cursor at the delivered position.</summary>
+    private async ValueTask<ChangeCursor> RewindAsync(RemoteTarget target, ChangeFollower follower, CancellationToken stopping)
+    {
+        _cursor = null;
+        await _queue.ClearAsync(this, _state.Error, stopping);
+        (_target, _listAfter, _listTargetAfter) = (target, _state.ListedKey, _state.ListedTargetKey);
+        _delivered = Math.Max(_delivered, follower.Position);
+        return new ChangeCursor(store.Changes, follower.Name, _delivered);
     }
 
     /// <returns>False if another worker has saved the checkpoint in the meantime.</returns>
@@ -131,9 +211,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             ListedFrom = _state.ListedKey is not null && _state.ListedFrom < from ? _state.ListedFrom : from,
             Refused = rules.Length > 0 ? _state.Refused : [],
         };
-        _waiting.Clear();
-        _advance = null;
-        _cursor?.Wake();
+        _cursor = null;
         return true;
     }
 
@@ -141,16 +219,15 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
     /// <returns>False if there is nothing to do.</returns>
     private async ValueTask<bool> FetchAsync(RemoteTarget target, ReplicationRule[] rules, ChangeCursor cursor, CancellationToken stop)
     {
-        await _policy.RetryIfDueAsync(() => RetryAsync(target, rules, stop));
-        if (_state.ListedKey is { } key)
+        if (_listAfter is { } key)
         {
             await ListAsync(target, rules, key, stop);
             return true;
         }
 
-        if (_state.ListedTargetKey is { } keyAtTarget)
+        if (_listTargetAfter is { } keyAtTarget)
         {
-            await ListTargetAsync(await ConnectAsync(target, stop), rules, keyAtTarget, stop);
+            await ListTargetAsync(await senders.ConnectAsync(target, stop), rules, keyAtTarget, stop);
             return true;
         }
 
@@ -170,8 +247,11 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         if (page.Position == cursor.Position)
         {
             // CompleteUntil stops moving once it has passed the last change, so that an idle target causes no writes.
-            _waitingSince = null;
-            _state = _state.CompleteUntil > _activeAt ? _state : _state with { CompleteUntil = asked - LogDelay };
+            if (_state.CompleteUntil <= _activeAt)
+            {
+                Enqueue([], since: null, () => _state = _state with { CompleteUntil = asked - LogDelay });
+            }
+
             return false;
         }
 
@@ -182,10 +262,13 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         }
 
         ObjectChange[] own = [.. page.Changes.Where(one => one.Bucket.Value == target.BucketId && rules.Any(rule => rule.Covers(one.Key)))];
-        (_waitingSince, _activeAt) = own is [var first, ..] ? (first.Time, asked) : ((DateTimeOffset?)null, _activeAt);
+        _activeAt = own.Length > 0 ? asked : _activeAt;
+        long position = page.Position;
         Enqueue(
             own.Select(one => new KeyChange(one.Key, one.IsRemoval ? [] : [one.Version.ToString()], one.IsRemoval)),
-            () => cursor.AdvanceTo(page.Position));
+            own.FirstOrDefault()?.Time,
+            () => _delivered = position);
+        cursor.AdvanceTo(position);
         return true;
     }
 
@@ -213,7 +296,9 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
             // The target cannot report the versions behind a delete marker, so every listing would send them again.
             let isHidden = key.First().IsDeleteMarker && covering.Any(rule => rule.SendsMarkers)
             select new KeyChange(key.Key, isHidden ? [] : [.. due.Select(row => row.Version.ToString())], HasRemoval: false);
-        Enqueue(changes, () => _state = _state with { ListedKey = page.NextKey is null ? null : keys[^1].Key });
+        string? next = page.NextKey is null ? null : keys[^1].Key;
+        Enqueue(changes, since: null, () => _state = _state with { ListedKey = next });
+        _listAfter = next;
     }
 
     private async ValueTask ListTargetAsync(ReplicaSender sender, ReplicationRule[] rules, string after, CancellationToken stopping)
@@ -230,92 +315,29 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         }
 
         string? next = page is { ContinuationToken: not null, Objects: [.., var last] } && last.Key != after ? last.Key : null;
-        Enqueue(gone, () => _state = _state with { ListedTargetKey = next });
+        Enqueue(gone, since: null, () => _state = _state with { ListedTargetKey = next });
+        _listTargetAfter = next;
     }
 
-    private void Enqueue(IEnumerable<KeyChange> changes, Action advance)
+    private void Enqueue(IEnumerable<KeyChange> changes, DateTimeOffset? since, Action finish) =>
+        _queue.Add([.. changes.GroupBy(change => change.Key).Select(key => KeyChange.Merge([.. key]))], since, finish);
+
+    /// <summary>Retries the quarantined keys. They bypass the queue, which is stalled while the quarantine is full.</summary>
+    private async ValueTask RetryAsync(CancellationToken stopping)
     {
-        foreach (KeyChange change in changes.GroupBy(change => change.Key).Select(KeyChange.Merge))
+        foreach (KeyChange[] batch in _state.Refused.Where(change => !_queue.IsInFlight(change.Key)).Chunk(ReplicaSender.MaxLargeKeys))
         {
-            _waiting.Enqueue(change);
-        }
-
-        _advance = advance;
-    }
-
-    private async ValueTask RetryAsync(RemoteTarget target, ReplicationRule[] rules, CancellationToken stopping)
-    {
-        foreach (KeyChange[] batch in _state.Refused.Chunk(AtOnce))
-        {
-            await SendAsync(target, rules, [.. batch.Select(change => change with { Versions = [] })], stopping);
-        }
-    }
-
-    private async ValueTask SendSomeAsync(RemoteTarget target, ReplicationRule[] rules, CancellationToken stopping)
-    {
-        if (_waiting.Count > 0)
-        {
-            KeyChange[] batch = [.. _waiting.Take(DeliveryPolicy.ComputeBatchSize(AtOnce, isFailing: _state.Error is not null))];
-            await SendAsync(target, rules, batch, stopping);
-            Array.ForEach(batch, _ => _waiting.Dequeue());
-        }
-
-        if (_waiting.Count == 0)
-        {
-            _advance?.Invoke();
-            _advance = null;
-        }
-    }
-
-    /// <summary>Sends keys together with their quarantined versions. Throws unless each key is delivered or quarantined.</summary>
-    private async ValueTask SendAsync(RemoteTarget target, ReplicationRule[] rules, KeyChange[] batch, CancellationToken stopping)
-    {
-        ReplicaSender sender = await ConnectAsync(target, stopping);
-        ILookup<bool, KeyChange> before = _state.Refused.ToLookup(refused => batch.Any(change => change.Key == refused.Key));
-        KeyChange?[] outcomes =
-            await Task.WhenAll(before[true].Concat(batch).GroupBy(change => change.Key).Select(KeyChange.Merge).Select(TryAsync));
-        KeyChange[] refused = [.. before[false], .. outcomes.OfType<KeyChange>()];
-        (ulong Id, long? Bytes)[] arrived = [.. sender.Arrived];
-        bool isFull = refused.Length > DeliveryPolicy.MaxQuarantined
-            || refused.Sum(change => change.Versions.Length) > MostRefusedVersions;
-        _state = _state with
-        {
-            Refused = isFull ? _state.Refused : refused,
-            Arrived = [.. _state.Arrived.Union(arrived.Select(one => one.Id)).TakeLast(MostArrived)],
-            SentVersions = _state.SentVersions + arrived.Count(one => one.Bytes is not null),
-            SentBytes = _state.SentBytes + arrived.Sum(one => one.Bytes ?? 0),
-            SentDeletes = _state.SentDeletes + sender.Deleted.Count,
-        };
-        sender.Arrived.Clear();
-        sender.Deleted.Clear();
-        if (isFull)
-        {
-            throw new IOException($"too many objects were rejected; the last error was: {refused[^1].Error}");
-        }
-
-        async Task<KeyChange?> TryAsync(KeyChange change)
-        {
-            try
+            ReplicaOutcome[] outcomes = await Task.WhenAll(batch.Select(change => SendAsync(change, stopping)));
+            string? error = null;
+            foreach ((KeyChange change, ReplicaOutcome outcome) in batch.Zip(outcomes))
             {
-                await sender.SendAsync(rules, change, stopping);
-                return null;
+                error = Settle(change, outcome).Error ?? error;
             }
-            catch (Exception failure) when (ReplicaSender.IsAboutKey(failure))
+
+            if (error is not null)
             {
-                return change with { Error = ReplicaSender.Describe(failure) };
+                throw new IOException(error);
             }
         }
-    }
-
-    private async ValueTask<ReplicaSender> ConnectAsync(RemoteTarget target, CancellationToken stopping)
-    {
-        if (_link?.Target != target)
-        {
-            S3Client client = await targets.ConnectAsync(target, stopping);
-            _link?.Client.Dispose();
-            _link = (target, client, new ReplicaSender(store, target, client, time));
-        }
-
-        return _link.Value.Sender;
     }
 }

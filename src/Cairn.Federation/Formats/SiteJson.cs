@@ -30,4 +30,6 @@ namespace Cairn.Federation.Formats;
 [JsonSerializable(typeof(SiteCalls.Claim))]
 [JsonSerializable(typeof(SiteCalls.VoteAnswer))]
 [JsonSerializable(typeof(SiteCalls.IntentBytesRequest))]
+[JsonSerializable(typeof(MergeTask))]
+[JsonSerializable(typeof(MergeTask.MergeResponse))]
 internal sealed partial class SiteJson : JsonSerializerContext;

@@ -82,6 +82,7 @@ internal sealed class RunningSite : IAsyncDisposable
     public void Start()
     {
         _server.Start();
+        Context.Store.Changes.Peers.Serve(MergeTask.Topic, (task, token) => Intake.RunAsync(Members.Last, task, token));
         RestoreSweep restore = new(Context, Members, Links, Rules, Intake, Comparisons);
         ConflictSweep conflicts = new(Context, Rules, Ledger);
         IntentSweep intents = new(Context, Members, Links, Rules, Writes);

@@ -3,6 +3,7 @@ using Cairn.Federation.Formats;
 using Cairn.Federation.Members;
 using Cairn.Federation.Rules;
 using Cairn.Federation.Wire;
+using Cairn.Objects.Changes;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Sites.Intents;
 using Cairn.Primitives.Scheduling;
@@ -23,6 +24,7 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
     private static readonly TimeSpan ResumePatience = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<(ulong Site, bool IsLarge, bool IsForClient), AsyncLock> _turns = new();
+    private readonly ConcurrentDictionary<ulong, DeliveryDispatcher<MergeTask, MergeTask.MergeResponse>> _nodes = new();
     private readonly ConcurrentDictionary<ConflictStrategy, long> _conflicts = new();
     private readonly OrderedDictionary<object, (ulong Site, Exception Cause)> _stuck = [];
     private readonly Lock _gate = new();
@@ -36,16 +38,33 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
 
     public static string WorkOf(SiteMember from) => $"Replicating objects from site {from.Name}";
 
-    /// <summary>One attempt, in its turn.</summary>
-    public ValueTask<MergeOutcome> MergeAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken) =>
-        TurnsOf(from, state, isForClient: false)
-            .RunAsync(() => MergeNowAsync(from, state, drops, intent: null, cancellationToken), cancellationToken);
+    /// <summary>Makes one attempt, on any node of this site.</summary>
+    public async ValueTask<MergeOutcome> MergeAsync(SiteMember from, SlotState state, long drops, CancellationToken cancellationToken)
+    {
+        MergeTask.MergeResponse response = await _nodes.GetOrAdd(from.Id, _ => new(site.Store.Changes.Peers, MergeTask.Topic)).RunAsync(
+            () => new MergeTask(from.Id, SlotCodec.Encode(state), drops),
+            _ => MergeHereAsync(from, state, drops, cancellationToken),
+            cancellationToken);
+        await CountAsync(state, response.Outcome, cancellationToken);
+        return response.Outcome;
+    }
 
-    /// <summary>The same for a client who waits, and so does not queue behind a backlog.</summary>
-    public ValueTask<MergeOutcome> MergeForClientAsync(
-        SiteMember from, SlotState state, long drops, KeptIntent? intent, CancellationToken cancellationToken) =>
-        TurnsOf(from, state, isForClient: true)
+    /// <summary>Makes one attempt on this node for a client who waits, and so does not queue behind a backlog.</summary>
+    public async ValueTask<MergeOutcome> MergeForClientAsync(
+        SiteMember from, SlotState state, long drops, KeptIntent? intent, CancellationToken cancellationToken)
+    {
+        MergeOutcome outcome = await TurnsOf(from, state, isForClient: true)
             .RunAsync(() => MergeNowAsync(from, state, drops, intent, cancellationToken), cancellationToken);
+        await CountAsync(state, outcome, cancellationToken);
+        return outcome;
+    }
+
+    /// <summary>Runs a task of another node, which counts the outcome.</summary>
+    public Task<MergeTask.MergeResponse> RunAsync(Roster roster, MergeTask task, CancellationToken cancellationToken)
+    {
+        SiteMember from = roster.Find(task.From) ?? throw new IOException("This node does not know the sending site.");
+        return work.RunAsync(token => MergeHereAsync(from, SlotCodec.Decode(task.State), task.Drops, token), cancellationToken);
+    }
 
     /// <summary>Keeps an intent, in the turns of clients.</summary>
     public ValueTask<IntentVote> VoteAsync(SiteMember from, WriteIntent intent, SiteCalls.Claim claim, CancellationToken token) =>
@@ -63,6 +82,9 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
         static (kind, large) => new AsyncLock(kind.IsLarge ? large : SmallAtOnce),
         _largeAtOnce);
 
+    private async Task<MergeTask.MergeResponse> MergeHereAsync(SiteMember from, SlotState state, long drops, CancellationToken token) =>
+        new(await TurnsOf(from, state, isForClient: false).RunAsync(() => MergeNowAsync(from, state, drops, intent: null, token), token));
+
     private async ValueTask<MergeOutcome> MergeNowAsync(
         SiteMember from, SlotState state, long drops, KeptIntent? intent, CancellationToken cancellationToken)
     {
@@ -70,7 +92,11 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
         {
             Source = new Source(this, from), Drops = drops, Intent = intent,
         };
-        MergeOutcome outcome = await site.Replicas.MergeAsync(request, cancellationToken);
+        return await site.Replicas.MergeAsync(request, cancellationToken);
+    }
+
+    private async ValueTask CountAsync(SlotState state, MergeOutcome outcome, CancellationToken cancellationToken)
+    {
         if (outcome == MergeOutcome.Conflict)
         {
             ConflictStrategy strategy = (await rules.FindAsync(state.Name.Bucket, cancellationToken)).Strategy ?? default;
@@ -80,8 +106,6 @@ internal sealed class SlotIntake(SiteContext site, SiteWork work, SiteLinks link
         {
             _otherOwners[state.Name.Bucket] = true;
         }
-
-        return outcome;
     }
 
     /// <summary>Merges states, each again and again until it is done. One that has to wait holds up no other.</summary>

@@ -56,11 +56,17 @@ public sealed class ChangeLog
         _requirement = requirement;
         Segments = new ChangeSegments(engine, requirement);
         News = new ChangeNews(engine, peers);
+        Peers = new DeliveryPeers(engine);
         Own = new OwnFollowers(engine, this);
     }
 
     /// <summary>True if this node runs the store's own followers. Two nodes may both believe so for a while.</summary>
     public bool IsWorker => NodeOrder.OfOnline(_engine.Placement).IsFirst;
+
+    /// <summary>The other nodes, which share the delivery of changes with this one.</summary>
+    public DeliveryPeers Peers { get; }
+
+    internal StoreEngine Engine => _engine;
 
     internal DocumentCatalog Documents => _documents;
 

@@ -28,9 +28,6 @@ public sealed class DeliveryPolicy(ChangeLog log, TimeProvider time, TimeSpan re
     /// <summary>True if it is time to save the checkpoint and confirm the cursor again.</summary>
     public bool IsSaveDue => time.GetElapsedTime(_savedAt) >= SavePeriod;
 
-    /// <summary>The number of items to send at once. While the target fails, one is enough to find out whether it is back.</summary>
-    public static int ComputeBatchSize(int concurrency, bool isFailing) => isFailing ? 1 : concurrency;
-
     /// <summary>Starts the next save period.</summary>
     public void NoteSaved() => _savedAt = time.GetTimestamp();
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Changes;
@@ -12,7 +13,7 @@ public sealed class EventCatalog
 {
     internal const string Prefix = ChangeLog.OwnPrefix + "events:";
 
-    /// <summary>Events under way for one receiver. With 50 ms for each, that is 300 a second.</summary>
+    /// <summary>The events that one node has in flight for one receiver. With 50 ms for each, that is 300 a second.</summary>
     internal const int AtOnce = 16;
 
     private readonly StoreEngine _engine;
@@ -20,6 +21,7 @@ public sealed class EventCatalog
     private readonly ChangeLog _log;
     private readonly BucketCatalog _buckets;
     private readonly BucketSettingsCatalog _settings;
+    private readonly ConcurrentDictionary<string, DeliveryQueue<ObjectChange, EventOutcome>> _queues = new(StringComparer.Ordinal);
     private IReadOnlyList<IEventTarget> _targets = [];
     private Func<BucketSettings, IReadOnlyList<EventRule>> _rulesOf = static _ => [];
 
@@ -33,6 +35,7 @@ public sealed class EventCatalog
     public void Start(IReadOnlyList<IEventTarget> targets, Func<BucketSettings, IReadOnlyList<EventRule>> rulesOf)
     {
         (_targets, _rulesOf) = (targets, rulesOf);
+        _log.Peers.Serve(EventTask.Topic, SendAsync);
         _log.Own.Add(Prefix, () => new EventWorker(_engine, _documents, _log, _buckets, this).TakeStepAsync);
     }
 
@@ -76,6 +79,22 @@ public sealed class EventCatalog
 
     internal async ValueTask<EventRule[]> FindRulesAsync(BucketDescription bucket, string target, CancellationToken cancellationToken) =>
         [.. _rulesOf((await _settings.FindAsync(bucket, cancellationToken)).Demand()).Where(rule => rule.Target == target)];
+
+    internal DeliveryQueue<ObjectChange, EventOutcome> GetQueue(string target) =>
+        _queues.GetOrAdd(target, _ => new(_log, EventWorker.KeyOf));
+
+    /// <summary>Sends an event from this node.</summary>
+    internal async Task<EventOutcome> SendAsync(EventTask task, CancellationToken cancellationToken)
+    {
+        if (await ObjectEvent.FindAsync(_engine.Quorum, task.Bucket, task.Change.ToChange(), task.Rules, cancellationToken) is not { } told)
+        {
+            return EventOutcome.Unwanted;
+        }
+
+        return FindTarget(task.Target) is { } target
+            ? new(true, await target.SendAsync(told, cancellationToken))
+            : new(true, new("the sending node has no such target; configure it on all nodes, or remove the rules that use it"));
+    }
 
     private static bool IsTarget(ChangeFollower follower) => follower.Name.StartsWith(Prefix, StringComparison.Ordinal);
 }

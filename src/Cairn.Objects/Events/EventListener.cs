@@ -29,7 +29,7 @@ public sealed class EventListener
         foreach (ObjectChange[] some in changes.Where(change => change.Bucket == _bucket.Id).Chunk(EventCatalog.AtOnce))
         {
             events.AddRange(await Task.WhenAll(
-                some.Select(change => ObjectEvent.FindAsync(_registers, _bucket, change, _rules, cancellationToken))));
+                some.Select(change => ObjectEvent.FindAsync(_registers, _bucket.Name, change, _rules, cancellationToken))));
         }
 
         return changes.Count == 0 ? null : [.. events.OfType<ObjectEvent>()];

@@ -14,6 +14,7 @@ namespace Cairn.Objects.Events;
 /// Gaps: events that the log has dropped cannot be recovered. The worker goes on, and the target's status reports the loss.
 /// </remarks>
 internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents, ChangeLog log, BucketCatalog buckets, EventCatalog events)
+    : IDeliverySender<ObjectChange, EventOutcome>
 {
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromMinutes(1);
 
@@ -21,40 +22,42 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
 
     private readonly TimeProvider _time = engine.Environment.Time;
     private readonly DeliveryPolicy _policy = new(log, engine.Environment.Time, RetryPeriod);
-    private readonly List<ObjectChange> _waiting = [];
+    private readonly DeliveryDispatcher<EventTask, EventOutcome> _nodes = new(log.Peers, EventTask.Topic);
+    private string _target = "";
     private Dictionary<BucketId, BucketDescription> _buckets = [];
     private ChangeCursor? _cursor;
     private DeliveryCheckpoint? _saved;
     private DeliveryCheckpoint _delivery = DeliveryCheckpoint.Of(null);
 
-    // The position of the page that the waiting changes came from.
-    private long _read;
+    // The log is delivered up to this position. The cursor is ahead of it by the pages in the queue.
+    private long _delivered;
+
+    public int MaxInFlight => _nodes.GetCapacity(EventCatalog.AtOnce);
+
+    private DeliveryQueue<ObjectChange, EventOutcome> Queue => events.GetQueue(_target);
+
+    public static string KeyOf(ObjectChange change) => $"{change.Bucket.Value}/{change.Key}";
 
     public async ValueTask<TimeSpan?> TakeStepAsync(ChangeFollower follower, CancellationToken stopping)
     {
-        string target = follower.Name[EventCatalog.Prefix.Length..];
-        string document = DeliveryCheckpoint.NameOf(target);
+        _target = follower.Name[EventCatalog.Prefix.Length..];
+        string document = DeliveryCheckpoint.NameOf(_target);
         _saved ??= _delivery = DeliveryCheckpoint.Of((await documents.ReadAsync(document, stopping)).OrNone().Demand());
-        ChangeCursor cursor = _cursor ??= new ChangeCursor(log, follower.Name, follower.Position);
-        cursor.AdvanceTo(follower.Position);
-        if (_waiting.Count == 0)
+
+        // If another node has confirmed more than this one has delivered, the queue holds events that are outdated.
+        if (_cursor is null || follower.Position > _delivered)
         {
-            ChangePage page = (await cursor.ReadAsync(stopping)).Demand();
-            await LearnBucketsAsync(page.Changes, stopping);
-            _waiting.AddRange(page.Changes);
-            _read = page.Position;
+            await Queue.ClearAsync(sender: null, _delivery.Error, stopping);
+            (_cursor, _delivered) = (new ChangeCursor(log, follower.Name, follower.Position), follower.Position);
         }
 
-        bool isEnd = _waiting.Count == 0;
-        await _policy.RetryIfDueAsync(() => RetryQuarantinedAsync(target, stopping));
-        string? error = await SendSomeAsync(target, stopping);
+        bool hasMore = await FetchAsync(_cursor, stopping);
+        bool isEnd = !hasMore && Queue.IsEmpty;
+        await _policy.RetryIfDueAsync(() => RetryQuarantinedAsync(stopping));
+        await Queue.RunAsync(this, hasMore, stopping);
+        string? error = Queue.Error;
         _delivery = _delivery with { Error = error, FailingSince = error is null ? null : _delivery.FailingSince ?? _time.GetUtcNow() };
-        if (_waiting.Count == 0)
-        {
-            cursor.AdvanceTo(_read);
-        }
-
-        bool isSaved = cursor.Position <= follower.Position && _delivery == _saved;
+        bool isSaved = _delivered <= follower.Position && _delivery == _saved;
         if (!isSaved && (error != _saved.Error || _policy.IsSaveDue))
         {
             if (_delivery != _saved)
@@ -63,7 +66,6 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
                     document, static stored => DeliveryCheckpoint.Of(stored).Encode(), _saved.Encode(), _delivery.Encode(), stopping);
                 if (saved.IsOk && !saved.Value)
                 {
-                    _waiting.Clear();
                     (_saved, _cursor) = (null, null);
                     return Pause;
                 }
@@ -72,18 +74,73 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
             }
 
             // The log must keep a refused event until the checkpoint has it.
-            if (cursor.Position > follower.Position && ReferenceEquals(_delivery.Quarantined, _saved.Quarantined))
+            if (_delivered > follower.Position && ReferenceEquals(_delivery.Quarantined, _saved.Quarantined))
             {
-                await cursor.ConfirmAsync(stopping);
+                await log.ConfirmAsync(follower.Name, _delivered, stopping);
             }
 
             _policy.NoteSaved();
         }
 
-        return error is not null ? throw new IOException($"Events are waiting for {target}: {error}")
+        return error is not null ? throw new IOException($"Events are waiting for {_target}: {error}")
             : !isEnd ? TimeSpan.Zero
             : isSaved && _delivery.Quarantined is null ? null
             : Pause;
+    }
+
+    public async Task<EventOutcome> SendAsync(ObjectChange item, CancellationToken stopping)
+    {
+        if (item.IsAmendment || !_buckets.TryGetValue(item.Bucket, out BucketDescription? bucket))
+        {
+            return EventOutcome.Unwanted;
+        }
+
+        string target = _target;
+        EventRule[] rules = Array.FindAll(
+            await events.FindRulesAsync(bucket, target, stopping), rule => rule.Wants(item.Key, ObjectEvent.KindsOf(item)));
+        if (rules.Length == 0)
+        {
+            return EventOutcome.Unwanted;
+        }
+
+        EventTask task = new(target, bucket.Name, QuarantinedEvent.Of(item), rules);
+        return await _nodes.RunAsync(() => task, _ => events.SendAsync(task, stopping), stopping);
+    }
+
+    public async ValueTask<(bool IsDone, string? Error)> SettleAsync(ObjectChange item, EventOutcome outcome, CancellationToken stopping)
+    {
+        if (outcome.Failure is { } failure)
+        {
+            return await TryQuarantineAsync(item, failure, stopping) ? (true, null) : (false, failure.Reason);
+        }
+
+        if (outcome.IsWanted)
+        {
+            _delivery = _delivery with { Sent = _delivery.Sent + 1, LastSent = _time.GetUtcNow() };
+        }
+
+        return (true, null);
+    }
+
+    /// <returns>True if a page was added to the queue.</returns>
+    private async ValueTask<bool> FetchAsync(ChangeCursor cursor, CancellationToken stopping)
+    {
+        if (Queue.IsFull || (cursor.IsIdle && !Queue.IsEmpty))
+        {
+            return false;
+        }
+
+        ChangePage page = (await cursor.ReadAsync(stopping)).Demand();
+        long position = page.Position;
+        if (position == cursor.Position)
+        {
+            return false;
+        }
+
+        await LearnBucketsAsync(page.Changes, stopping);
+        Queue.Add(page.Changes, since: null, () => _delivered = position);
+        cursor.AdvanceTo(position);
+        return true;
     }
 
     private async ValueTask LearnBucketsAsync(IEnumerable<ObjectChange> changes, CancellationToken stopping)
@@ -94,7 +151,7 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
         }
     }
 
-    private async ValueTask RetryQuarantinedAsync(string target, CancellationToken stopping)
+    private async ValueTask RetryQuarantinedAsync(CancellationToken stopping)
     {
         if (_delivery.Quarantined is not { } events)
         {
@@ -103,9 +160,9 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
 
         await LearnBucketsAsync(events.Select(one => one.ToChange()), stopping);
         List<QuarantinedEvent> left = [.. events];
-        foreach (QuarantinedEvent one in events)
+        foreach (QuarantinedEvent one in events.Where(one => !Queue.IsInFlight(KeyOf(one.ToChange()))))
         {
-            DeliveryFailure? failure = (await SendAsync(target, one.ToChange(), stopping)).Failure;
+            DeliveryFailure? failure = (await SendAsync(one.ToChange(), stopping)).Failure;
             if (failure is null)
             {
                 left.Remove(one);
@@ -125,49 +182,15 @@ internal sealed class EventWorker(StoreEngine engine, DocumentCatalog documents,
     private async ValueTask<bool> TryQuarantineAsync(ObjectChange change, DeliveryFailure failure, CancellationToken stopping)
     {
         if (!failure.IsAboutContent
+            || !_buckets.TryGetValue(change.Bucket, out BucketDescription? bucket)
             || _delivery.Quarantined?.Count >= DeliveryPolicy.MaxQuarantined
             || await documents.AllowWiderSettingsAsync("a quarantined event", stopping) is not null)
         {
             return false;
         }
 
-        var refused = QuarantinedEvent.Of(change) with { Problem = $"{_buckets[change.Bucket].Name}/{change.Key}: {failure.Reason}" };
+        var refused = QuarantinedEvent.Of(change) with { Problem = $"{bucket.Name}/{change.Key}: {failure.Reason}" };
         _delivery = _delivery with { Quarantined = [.. (_delivery.Quarantined ?? []).Union([refused])] };
         return true;
-    }
-
-    /// <returns>The reason why an event could not be delivered, or null if all were delivered or quarantined.</returns>
-    private async ValueTask<string?> SendSomeAsync(string target, CancellationToken stopping)
-    {
-        int size = DeliveryPolicy.ComputeBatchSize(EventCatalog.AtOnce, isFailing: _delivery.Error is not null);
-        ObjectChange[] batch = [.. _waiting.DistinctBy(change => (change.Bucket, change.Key)).Take(size)];
-        var outcomes = await Task.WhenAll(batch.Select(change => SendAsync(target, change, stopping)));
-        string? error = null;
-        foreach ((ObjectChange change, (bool isWanted, DeliveryFailure? failure)) in batch.Zip(outcomes))
-        {
-            if (failure is not null && !await TryQuarantineAsync(change, failure, stopping))
-            {
-                error ??= failure.Reason;
-                continue;
-            }
-
-            _waiting.Remove(change);
-            if (isWanted && failure is null)
-            {
-                _delivery = _delivery with { Sent = _delivery.Sent + 1, LastSent = _time.GetUtcNow() };
-            }
-        }
-
-        return error;
-    }
-
-    private async Task<(bool IsWanted, DeliveryFailure? Failure)> SendAsync(string name, ObjectChange change, CancellationToken stopping)
-    {
-        ObjectEvent? told = _buckets.TryGetValue(change.Bucket, out BucketDescription? bucket)
-            ? await ObjectEvent.FindAsync(engine.Quorum, bucket, change, await events.FindRulesAsync(bucket, name, stopping), stopping)
-            : null;
-        return told is null ? (false, null)
-            : events.FindTarget(name) is { } target ? (true, await target.SendAsync(told, stopping))
-            : (true, new("the sending node has no such target; configure it on all nodes, or remove the rules that use it"));
     }
 }

@@ -1,4 +1,3 @@
-using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
@@ -14,12 +13,16 @@ namespace Cairn.Objects.Events;
 /// <param name="RuleId">Of the first rule that wants it.</param>
 public sealed record ObjectEvent(string Bucket, ObjectChange Change, EventKinds Kind, ObjectDescription? Version, string RuleId)
 {
+    /// <summary>The kinds of event that a change can turn out to be.</summary>
+    internal static EventKinds KindsOf(ObjectChange change) =>
+        change.IsRemoval ? EventKinds.Removal : change.IsDeleteMarker ? EventKinds.DeleteMarker : EventKinds.Created;
+
     /// <returns>Null when no rule wants the change.</returns>
     /// <exception cref="IOException">Too few drives answer.</exception>
     internal static async Task<ObjectEvent?> FindAsync(
-        RegisterQuorum registers, BucketDescription bucket, ObjectChange change, EventRule[] rules, CancellationToken cancellationToken)
+        RegisterQuorum registers, string bucket, ObjectChange change, EventRule[] rules, CancellationToken cancellationToken)
     {
-        EventKinds kinds = change.IsRemoval ? EventKinds.Removal : change.IsDeleteMarker ? EventKinds.DeleteMarker : EventKinds.Created;
+        EventKinds kinds = KindsOf(change);
         if (change.IsAmendment || FindRule() is null)
         {
             return null;
@@ -30,7 +33,7 @@ public sealed record ObjectEvent(string Bucket, ObjectChange Change, EventKinds 
         if (!change.IsRemoval)
         {
             ObjectResult<ResolvedRegister> read = await registers.ReadAsync(
-                RegisterNames.OfObject(bucket.Id, change.Key), change.Version, withInline: false, cancellationToken);
+                RegisterNames.OfObject(change.Bucket, change.Key), change.Version, withInline: false, cancellationToken);
             if (read.Demand().Slot is { } value)
             {
                 version = Descriptions.OfRow(
@@ -56,7 +59,7 @@ public sealed record ObjectEvent(string Bucket, ObjectChange Change, EventKinds 
 
         // Nobody knows how a version that is gone was written, so a rule gets it as the first kind that it asks for.
         EventKinds kind = (EventKinds)(1 << int.TrailingZeroCount((int)(kinds & rule.Kinds)));
-        return new ObjectEvent(bucket.Name, change, kind, version, rule.Id);
+        return new ObjectEvent(bucket, change, kind, version, rule.Id);
 
         EventRule? FindRule() => Array.Find(rules, rule => rule.Wants(change.Key, kinds));
     }

@@ -19,7 +19,7 @@ public sealed record QuarantinedEvent(ulong Bucket, string Key, string Version, 
         change.Key,
         change.Version.ToString(),
         new VersionId(change.Ballot).ToString(),
-        change.IsRemoval ? EventKinds.Removal : change.IsDeleteMarker ? EventKinds.DeleteMarker : EventKinds.Created);
+        ObjectEvent.KindsOf(change));
 
     internal ObjectChange ToChange() => new()
     {

@@ -1,6 +1,6 @@
 namespace Cairn.Objects.Sites;
 
-/// <summary>What a merge did.</summary>
+/// <summary>What a merge did. Nodes exchange these values as numbers, so add new ones at the end.</summary>
 public enum MergeOutcome
 {
     /// <summary>This site knew all of it.</summary>

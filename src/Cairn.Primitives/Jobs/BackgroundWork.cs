@@ -33,6 +33,26 @@ public sealed class BackgroundWork(IWorkScheduler work, Action<Exception> failed
         return true;
     }
 
+    /// <summary>Runs work that the caller awaits. Disposal cancels the work and waits for it.</summary>
+    /// <exception cref="OperationCanceledException">The caller has cancelled the work, or disposal has begun.</exception>
+    public async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> body, CancellationToken cancellationToken)
+    {
+        if (!TryBegin())
+        {
+            throw new OperationCanceledException();
+        }
+
+        try
+        {
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Stopping);
+            return await body(either.Token);
+        }
+        finally
+        {
+            End();
+        }
+    }
+
     /// <summary>Registers work that the caller runs itself. If this returns true, the caller must call End afterwards.</summary>
     public bool TryBegin()
     {

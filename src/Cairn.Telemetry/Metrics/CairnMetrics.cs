@@ -217,7 +217,10 @@ public static class CairnMetrics
         "cairn_garbage_collections_total", "Garbage collections, by generation.");
 
     public static readonly MetricFamily TargetVersions = Counter(
-        "cairn_replication_sent_versions_total", "Versions delivered to a replication target. Only the sending node reports this metric.");
+        "cairn_replication_sent_versions_total", "Versions that all nodes have delivered to a replication target. One node reports this.");
+
+    public static readonly MetricFamily TargetNodeVersions = Counter(
+        "cairn_replication_node_sent_versions_total", "Versions that this node has delivered to a replication target since it started.");
 
     public static readonly MetricFamily TargetBytes = Counter(
         "cairn_replication_sent_bytes_total", "Size of the versions delivered to a replication target.");

@@ -29,14 +29,18 @@ internal sealed class ReplicatingNode(ProcessNode node, bool ownsNode = true) : 
             DriveCount = 1,
             Environment = new Dictionary<string, string> { ["CAIRN_METRICS_ACCESS"] = "public" },
         }));
-        await started.Client.CreateBucketAsync(Bucket, Token);
+        await started.CreateBucketAsync(isVersioned);
+        return started;
+    }
+
+    public async Task CreateBucketAsync(bool isVersioned)
+    {
+        await Client.CreateBucketAsync(Bucket, Token);
         if (isVersioned)
         {
-            await started.Client.PutBucketSettingAsync(
+            await Client.PutBucketSettingAsync(
                 Bucket, "versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8.ToArray(), Token);
         }
-
-        return started;
     }
 
     /// <summary>The text of a rule, with the switches that are to be on.</summary>

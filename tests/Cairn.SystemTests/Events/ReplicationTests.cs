@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using System.Text;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
@@ -76,6 +77,53 @@ public sealed class ReplicationTests
         await there.Node.StartAsync();
         await here.PutAsync("later", "333");
         await Eventually.HoldsAsync(async () => await there.ListAsync() == "before:1 later:3 waiting:2");
+    }
+
+    [Fact]
+    public async Task All_nodes_send_and_the_versions_of_each_key_arrive_once_and_in_order()
+    {
+        await using ProcessCluster cluster =
+            ProcessCluster.Prepare(3, 1, _ => new Dictionary<string, string> { ["CAIRN_METRICS_ACCESS"] = "public" });
+        await cluster.StartAsync();
+        await using ReplicatingNode here = new(cluster.Nodes[0], ownsNode: false), there = await StartAsync(isVersioned: true);
+        await here.CreateBucketAsync(isVersioned: true);
+        string[] keys = [.. Enumerable.Range(0, 230).Select(number => $"key{number}")];
+        await Task.WhenAll(keys.Select(key => here.PutAsync(key, "1")));
+        await here.SetRulesAsync(Rule(await here.AddTargetAsync(there.Node.Endpoint), "", "DeleteMarker", "ExistingObject"));
+        await Task.WhenAll(keys.Select(key => here.PutAsync(key, "22")));
+        await here.WaitAsync(target => target.SentVersions == 2 * keys.Length);
+        await Task.WhenAll(keys.Select(key => here.Client.DeleteObjectAsync(Bucket, key, Token)));
+
+        RemoteTargetReport report = await here.WaitAsync(target => target.SentDeletes == keys.Length);
+        Assert.Equal(("ok", 3 * keys.Length), (report.State, report.SentBytes));
+        Assert.Equal(await here.ListAsync(), await there.ListAsync());
+        long[] shares = [];
+        await Eventually.HoldsAsync(
+            async () => (shares = await Task.WhenAll(cluster.Nodes.Select(ReadShareAsync))).Sum() == report.SentVersions);
+        Assert.DoesNotContain(0, shares);
+
+        static async Task<long> ReadShareAsync(ProcessNode node)
+        {
+            using HttpClient http = new();
+            return (await http.GetStringAsync(new Uri(node.Endpoint, "cairn/metrics"), Token)).Split('\n')
+                .Where(line => line.StartsWith("cairn_replication_node_sent_versions_total", StringComparison.Ordinal))
+                .Sum(line => long.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture));
+        }
+    }
+
+    // The limit allows eight of these objects in flight, and the last ones wait for so long that they are postponed.
+    [Fact]
+    public async Task A_bandwidth_limit_applies_to_the_whole_cluster()
+    {
+        await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(3, 1);
+        await using ReplicatingNode here = new(cluster.Nodes[0], ownsNode: false), there = await StartAsync(isVersioned: false);
+        await here.CreateBucketAsync(isVersioned: false);
+        await here.SetRulesAsync(Rule(await here.AddTargetAsync(there.Node.Endpoint, bytesPerSecond: 1024), ""));
+        var clock = Stopwatch.StartNew();
+        await Task.WhenAll(Enumerable.Range(0, 22).Select(number => here.PutAsync($"key{number}", new string('x', 1024))));
+        await here.WaitAsync(target => target.SentVersions == 22);
+        Assert.True(clock.Elapsed > TimeSpan.FromSeconds(20), $"{clock.Elapsed}");
+        Assert.Equal(await here.ListAsync(), await there.ListAsync());
     }
 
     [Fact]

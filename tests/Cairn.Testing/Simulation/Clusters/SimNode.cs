@@ -1,4 +1,5 @@
 using Cairn.Cluster.Agreement;
+using Cairn.Cluster.Questions;
 using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Transport;
 using Cairn.Drives;
@@ -89,6 +90,9 @@ internal sealed class SimNode
             _cluster.World.Record(Name, "clock is wrong", "", value.Ticks / TimeSpan.TicksPerMillisecond);
         }
     }
+
+    /// <summary>The versions of the messages that its next process announces.</summary>
+    public ProtocolRange Versions { get; set; } = ProtocolRange.Current;
 
     /// <summary>Why it does not serve, as it says itself.</summary>
     public string Problem { get; private set; } = "";
@@ -216,7 +220,7 @@ internal sealed class SimNode
         LayoutStanding standing = new(Name, fence);
         FormationService service = new(description, acceptor, standing, new Candidates(process.Time));
         bool isOlder = _cluster.OlderNodes.Contains(this);
-        NodeIdentity identity = NodeIdentity.New(Name, process.Entropy);
+        NodeIdentity identity = NodeIdentity.New(Name, process.Entropy) with { Versions = Versions };
         TransportParts parts = LinkEnds.Parts(process) with
         {
             Identity = isOlder ? identity with { Versions = new ProtocolRange(1, ProtocolRange.WithBundles) } : identity,
@@ -229,7 +233,8 @@ internal sealed class SimNode
                 new RemoteDriveOptions())),
         ];
         JobService jobs = new(Name);
-        INodeService[] newer = isOlder ? [] : [jobs];
+        ClusterQuestions questions = new(Name, process.Time);
+        INodeService[] newer = isOlder ? [] : [jobs, questions];
         NodeServer server = new(
             parts,
             _cluster.Network.Listen(Address),
@@ -260,6 +265,8 @@ internal sealed class SimNode
         jobs.Store = machinery.Store;
         await machinery.ServeAsync(Name, environment);
         await Opened(machinery.Store, process);
+        questions.Others = () => machinery.Others;
+        machinery.Store.Changes.Peers.Start(questions);
         return machinery;
     }
 

@@ -1,0 +1,22 @@
+using Cairn.Primitives.Jobs;
+
+namespace Cairn.Delivery.Replication;
+
+/// <summary>What an attempt to replicate one key has done. An attempt that failed may still have sent some versions.</summary>
+internal sealed class ReplicaOutcome
+{
+    /// <summary>The ids of the marks of the copies that the target is known to have.</summary>
+    public List<ulong> Arrived { get; init; } = [];
+
+    public long SentVersions { get; set; }
+
+    public long SentBytes { get; set; }
+
+    public long SentDeletes { get; set; }
+
+    /// <summary>Null unless the attempt has failed.</summary>
+    public DeliveryFailure? Failure { get; set; }
+
+    /// <summary>The attempt did not start, and must be repeated. This is not a failure.</summary>
+    public bool IsPostponed { get; set; }
+}
