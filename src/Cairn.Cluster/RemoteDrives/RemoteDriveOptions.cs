@@ -7,7 +7,7 @@ public sealed record RemoteDriveOptions
     /// Bytes of one message of a shard. Large enough to make the cost of a message small, small enough for the messages of
     /// several shards to share a connection fairly.
     /// </summary>
-    public int ChunkBytes { get; init; } = 128 << 10;
+    public int ChunkBytes { get; init; } = 256 << 10;
 
     /// <summary>Bytes of a shard on their way, not confirmed by the drive; then its writer waits.</summary>
     public int WindowBytes { get; init; } = 1 << 20;

@@ -25,22 +25,33 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
     private bool _isSealed;
     private bool _isDisposed;
 
-    public async ValueTask<DriveFault> WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    public ValueTask<DriveFault> WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
+        WriteAsync([bytes], cancellationToken);
+
+    public async ValueTask<DriveFault> WriteAsync(IReadOnlyList<ReadOnlyMemory<byte>> runs, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        int total = runs.Sum(static run => run.Length);
+
+        // Even a small window holds two chunks, so that one travels while the other is written.
+        int maxSize = handle.Options.ChunkBytes;
+        if (2 * maxSize > handle.Options.WindowBytes)
+        {
+            maxSize /= 2;
+        }
+
         try
         {
-            while (!bytes.IsEmpty)
+            for (int start = 0; start < total; start += maxSize)
             {
-                ReadOnlyMemory<byte> chunk = bytes[..Math.Min(bytes.Length, handle.Options.ChunkBytes)];
-                bytes = bytes[chunk.Length..];
-                DriveFault fault = await WaitForRoomAsync(handle.Options.WindowBytes - CostOf(chunk.Length), cancellationToken);
+                int size = Math.Min(maxSize, total - start);
+                DriveFault fault = await WaitForRoomAsync(handle.Options.WindowBytes - CostOf(size), cancellationToken);
                 if (fault != DriveFault.None)
                 {
                     return fault;
                 }
 
-                Send(chunk);
+                Send(runs, start, size);
             }
 
             return Fault;
@@ -125,13 +136,17 @@ internal sealed class RemoteShardWriter(ShardHandle handle) : IShardWriter
     }
 
     // The caller's buffer is free when this returns. It is not asynchronous, so that a chunk which cannot be copied fails the write.
-    private void Send(ReadOnlyMemory<byte> chunk)
+    private void Send(IReadOnlyList<ReadOnlyMemory<byte>> runs, int start, int size)
     {
-        int size = chunk.Length;
         Frame frame = handle.Request(DriveCallKind.WriteShard, size);
         ByteWriter writer = new(frame);
         writer.Number(_sent);
-        writer.Raw(chunk.Span);
+        foreach (ReadOnlyMemory<byte> run in runs)
+        {
+            writer.Raw(run.Span[Math.Clamp(start, 0, run.Length)..Math.Clamp(start + size, 0, run.Length)]);
+            start -= run.Length;
+        }
+
         _sent += size;
         lock (_gate)
         {

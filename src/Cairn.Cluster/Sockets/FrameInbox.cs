@@ -13,8 +13,13 @@ namespace Cairn.Cluster.Sockets;
 /// </remarks>
 internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
 {
-    // A chunk of a shard, with what stands around it, is taken from the buffer; longer frames get memory of their own.
     private const int BufferSize = 256 << 10;
+
+    // The rest of a longer frame is received straight into its own memory, which saves a copy but costs a system call.
+    private const int MaxBufferedFrame = 96 << 10;
+
+    // One long frame is usually followed by another, and what the buffer receives of that has to be copied.
+    private const int ReadSizeAfterLarge = 4 << 10;
 
     /// <summary>Bytes, with header and tag. It is opened where it was received.</summary>
     public const int MaxBundle = BufferSize;
@@ -25,6 +30,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
     private int _end;
     private int _bundleStart;
     private int _bundleEnd;
+    private int _nextReadSize = BufferSize;
 
     /// <summary>The next frame, or null at the end of the stream.</summary>
     /// <exception cref="TransportException">Too long, altered, or cut.</exception>
@@ -55,7 +61,7 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
             return await OpenBundleAsync(size, cancellationToken);
         }
 
-        return size <= BufferSize
+        return size <= MaxBufferedFrame || size <= _end - _start
             ? await TakeAsync((int)length, size, cancellationToken)
             : await TakeLargeAsync((int)length, size, cancellationToken);
     }
@@ -127,25 +133,25 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
         return frame;
     }
 
-    // Gathered in one piece of memory, and opened in place.
+    // The buffer holds only the beginning of this frame.
     private async ValueTask<Frame> TakeLargeAsync(int length, int size, CancellationToken cancellationToken)
     {
-        using PooledBuffer<byte> whole = BufferPool.Rent(size);
-        Frame? frame = null;
+        Frame frame = Frame.RentReceived(length, _tagSize);
         try
         {
+            Memory<byte> whole = frame.GetBytesWithTag(_tagSize);
             int have = _end - _start;
             _buffer.Span.Slice(_start, have).CopyTo(whole.Span);
             _start = _end = 0;
-            await stream.ReadExactlyAsync(whole.Memory[have..size], cancellationToken);
+            _nextReadSize = ReadSizeAfterLarge;
+            await stream.ReadExactlyAsync(whole[have..], cancellationToken);
             LinkTraffic.CountReceived(size - have);
-            frame = Frame.RentReceived(length);
-            Open(whole.Span[..size], frame);
+            OpenInPlace(whole.Span);
             return frame;
         }
         catch (Exception e)
         {
-            frame?.Dispose();
+            frame.Dispose();
             throw e is EndOfStreamException ? Malformed("was closed in the middle of a frame") : e;
         }
     }
@@ -186,7 +192,8 @@ internal sealed class FrameInbox(Stream stream, FrameSeal? seal)
             _start = 0;
         }
 
-        int read = await stream.ReadAsync(_buffer.Memory[_end..BufferSize], cancellationToken);
+        int read = await stream.ReadAsync(_buffer.Memory[_end..Math.Min(_end + _nextReadSize, BufferSize)], cancellationToken);
+        _nextReadSize = BufferSize;
         _end += read;
         LinkTraffic.CountReceived(read);
         return read > 0;

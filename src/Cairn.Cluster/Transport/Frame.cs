@@ -85,8 +85,11 @@ public sealed class Frame : IBufferWriter<byte>, IDisposable
         BinaryPrimitives.ReadUInt32LittleEndian(header);
 
     /// <summary>A frame to be filled with bytes from the wire, header included.</summary>
-    internal static Frame RentReceived(int payloadLength) =>
-        new(BufferPool.Rent(HeaderSize + payloadLength)) { _length = HeaderSize + payloadLength };
+    internal static Frame RentReceived(int payloadLength, int tagSize = 0) =>
+        new(BufferPool.Rent(HeaderSize + payloadLength + tagSize)) { _length = HeaderSize + payloadLength };
+
+    /// <summary>The header, the payload, and the space for the authentication tag that <see cref="RentReceived"/> left.</summary>
+    internal Memory<byte> GetBytesWithTag(int tagSize) => _buffer.Memory[..(_length + tagSize)];
 
     /// <summary>The same bytes in a buffer of their own.</summary>
     internal Frame Copy()

@@ -5,7 +5,8 @@ namespace Cairn.Drives.Os;
 
 /// <summary>A file of the operating system; every call that may wait for the device runs on the drive's threads.</summary>
 /// <remarks>
-/// Except a read while reads come from memory (DevicePace): it takes as long as two changes of thread.
+/// A read from the page cache runs on the caller's thread, because it costs less than two changes of thread. If the file system
+/// cannot say what is cached, DevicePace decides.
 /// What is written goes to the device while more is written; otherwise all of a large file would wait for the sync.
 /// </remarks>
 internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, DevicePace readPace) : IDriveFile
@@ -41,6 +42,11 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
     public ValueTask<int> ReadAsync(long offset, Memory<byte> destination, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        if (LinuxCalls.ReadCached(handle, offset, destination.Span) == destination.Length)
+        {
+            return ValueTask.FromResult(destination.Length);
+        }
+
         return readPace.TryEnter()
             ? ValueTask.FromResult(ReadHere(offset, destination))
             : new ValueTask<int>(threads.RunAsync(() =>

@@ -34,17 +34,16 @@ internal sealed class LocalShardWriter(
     /// <summary>Set if the shard is to replace a damaged one; null for a new shard.</summary>
     public ShardReplacement? Replacement { get; init; }
 
-    public async ValueTask<DriveFault> WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    public ValueTask<DriveFault> WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {
-        Enter();
-        try
+        ReadOnlyMemory<byte>[] chunks = new ReadOnlyMemory<byte>[ShardLayout.ChunkCount(bytes.Length)];
+        for (int i = 0; i < chunks.Length; i++)
         {
-            return await WriteRunAsync(bytes, cancellationToken);
+            chunks[i] = bytes[..Math.Min(bytes.Length, ShardLayout.ChunkSize)];
+            bytes = bytes[chunks[i].Length..];
         }
-        finally
-        {
-            await ExitAsync();
-        }
+
+        return WriteAsync(chunks, cancellationToken);
     }
 
     public async ValueTask<DriveFault> WriteAsync(

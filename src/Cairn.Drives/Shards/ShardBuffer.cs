@@ -6,10 +6,10 @@ namespace Cairn.Drives.Shards;
 internal static class ShardBuffer
 {
     /// <summary>
-    /// Chunks that go to or come from a file in one call. Three, because with their checksums they just fit the pool's
-    /// buffers of 256 KiB; four would take twice the memory.
+    /// Chunks that go to or come from a file in one call. With their checksums, they just fit a pooled buffer of 256 KiB and
+    /// its allowance for headers.
     /// </summary>
-    public const int Chunks = 3;
+    public const int Chunks = 4;
 
     public const int Size = ShardLayout.HeaderSize + Chunks * ShardLayout.FrameSize;
 

@@ -10,8 +10,7 @@ namespace Cairn.Objects.Engine.Data;
 
 /// <summary>Reads ranges over the pieces of one version: hedged, verified, reconstructed where shards are missing.</summary>
 /// <remarks>
-/// Purpose: bytes from drives to a client. While one run of stripes is sent the next one is read; runs grow from one
-/// stripe to the size of a batch, so that short ranges read little and long ones read fast.
+/// Purpose: bytes from drives to a client. While one run of stripes is sent the next one is read.
 /// Shard bytes are copied once, into the pipe: a drive that was given up may still write into the memory it was given,
 /// which therefore must not be the pipe's.
 /// Invariants: only the shards of the piece that is read are open, since a node opens only so many for another one.
@@ -175,7 +174,8 @@ internal sealed class ObjectDataReader(
             await CloseAsync();
         }
 
-        StripeRange range = StripeRange.First(new StripeGeometry(piece.Size, piece.Code.DataShards), offset, count);
+        int maxStripes = StripeBatch.StripesFor(piece.Code);
+        StripeRange range = StripeRange.First(new StripeGeometry(piece.Size, piece.Code.DataShards), offset, count, maxStripes);
         Task<StripeRun?> reading = ReadAsync(index, range, cancellationToken);
         while (true)
         {
@@ -184,7 +184,7 @@ internal sealed class ObjectDataReader(
                 ?? throw new DataUnavailableException(
                     $"Data {piece.Id} cannot be read: fewer than {piece.Code.DataShards} of its shards are available.");
             StripeRange current = range;
-            range = current.Next(StripeBatch.StripesFor(piece.Code));
+            range = current.Next(maxStripes);
             reading = range.IsEmpty ? Task.FromResult<StripeRun?>(null) : ReadAsync(index, range, cancellationToken);
             bool isHandedOn = false;
             try

@@ -3,7 +3,7 @@ using Cairn.Objects.Engine.Quorum;
 
 namespace Cairn.Objects.Engine.Data;
 
-/// <summary>Reads columns of the wanted shards, or of any k others when one of them fails or is late.</summary>
+/// <summary>Reads columns of the wanted shards, or of any k others when those are local or a wanted one fails or is late.</summary>
 /// <remarks>
 /// Invariants: at most one other shard is asked for each that failed or is late; decided when the wanted shards are
 /// there, or any k, or when nobody is left to ask.
@@ -37,6 +37,12 @@ internal sealed class ShardReadRound : DriveRound<bool>
     public void Start()
     {
         PositionSet first = (_wanted & _usable) - Avoided();
+        if (first.Count == _shards.Code.DataShards && first == _wanted)
+        {
+            Ask(PreferLocal());
+            return;
+        }
+
         Ask(first | Substitutes(_wanted.Count - first.Count == 0 ? 0 : _shards.Code.DataShards - first.Count, first));
     }
 
@@ -97,6 +103,21 @@ internal sealed class ShardReadRound : DriveRound<bool>
     }
 
     protected override bool AssessLate(TimeSpan age) => false;
+
+    // Any k shards serve a read of whole stripes, and computing a shard costs far less than fetching it from another node.
+    private PositionSet PreferLocal()
+    {
+        PositionSet candidates = _wanted;
+        foreach (int position in _usable - _wanted - Avoided())
+        {
+            if (Partition.Drives[position].Distance == 0)
+            {
+                candidates = candidates.With(position);
+            }
+        }
+
+        return Partition.NearestOf(candidates, _wanted.Count);
+    }
 
     private PositionSet Substitutes(int count, PositionSet excluded)
     {

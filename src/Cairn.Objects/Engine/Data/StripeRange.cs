@@ -64,17 +64,20 @@ internal readonly record struct StripeRange
     /// <summary>Data shards that are needed.</summary>
     public PositionSet Shards { get; private init; }
 
-    /// <summary>The first stripe of a range of the piece.</summary>
-    public static StripeRange First(StripeGeometry geometry, long offset, long length) =>
-        new(geometry, offset, offset + length, offset / geometry.StripeSize, length == 0 ? 0 : 1);
+    /// <summary>The first stripes of a range of the piece, up to the limit.</summary>
+    public static StripeRange First(StripeGeometry geometry, long offset, long length, int limit)
+    {
+        // A range that begins within a stripe may need only a few bytes of it.
+        int stripes = offset % geometry.StripeSize == 0 ? (int)Math.Clamp(length / geometry.StripeSize, 1, limit) : 1;
+        return new(geometry, offset, offset + length, offset / geometry.StripeSize, length == 0 ? 0 : stripes);
+    }
 
-    /// <summary>What follows, twice as many stripes up to the limit.</summary>
+    /// <summary>The stripes that follow, up to the limit.</summary>
     public StripeRange Next(int limit)
     {
         long first = _firstStripe + _stripes;
         long last = (_end - 1) / _geometry.StripeSize;
-        int stripes = (int)Math.Max(0, Math.Min(Math.Min(_stripes * 2, limit), last - first + 1));
-        return new StripeRange(_geometry, _offset, _end, first, stripes);
+        return new StripeRange(_geometry, _offset, _end, first, (int)Math.Clamp(last - first + 1, 0, limit));
     }
 
     /// <summary>Writes the payload of some stripes of the range, in order.</summary>

@@ -92,6 +92,39 @@ public sealed class ReadChoiceTests
         Assert.Equal(content, await get);
     }, seeds: 2);
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void A_large_get_reads_the_local_shard_and_one_other_until_the_local_drive_fails(int own) => QuorumFixture.Run(4, async store =>
+    {
+        var key = QuorumFixture.Key("a");
+        FaultyDrive[] drives = store.DrivesOf(key);
+        byte[] content = RandomNumberGenerator.GetBytes(700_001);
+        await DataStoreTests.PutAsync(store, key, content);
+        await store.SettleAsync();
+        KeepHere(store, drives[own]);
+        Array.ForEach(drives, drive => drive.Calls.Clear());
+
+        Assert.Equal(content, await DataStoreTests.GetAsync(store, key, 0, content.Length));
+        Assert.Equal(1, drives[own].CallsOf("OpenShard"));
+        Assert.Equal(2, drives.Sum(drive => drive.CallsOf("OpenShard")));
+        foreach ((int start, int end) in new[] { (0, 262_145), (131_071, 131_073), (131_072, 700_001), (70_000, 660_000) })
+        {
+            Assert.Equal(content[start..end], await DataStoreTests.GetAsync(store, key, start, end - start));
+        }
+
+        drives[own].Refuse = static operation => operation == "OpenShard" ? DriveFault.Io : DriveFault.None;
+        Assert.Equal(content, await DataStoreTests.GetAsync(store, key, 0, content.Length));
+
+        drives[own].Refuse = static _ => DriveFault.None;
+        drives[own].Hang("OpenShard");
+        Task<byte[]> get = DataStoreTests.GetAsync(store, key, 0, content.Length);
+        Assert.True(await store.EndsWithinAsync(get, TimeSpan.FromSeconds(1)));
+        Assert.Equal(content, await get);
+    }, seeds: 2);
+
     private static void KeepHere(QuorumFixture store, FaultyDrive own)
     {
         foreach (DriveHandle drive in store.Engine.Drives)
