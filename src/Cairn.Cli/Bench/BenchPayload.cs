@@ -37,6 +37,15 @@ internal sealed class BenchPayload
         static (part, self) => self.Compute(part.Variant, part.Offset, part.Length),
         this);
 
+    /// <summary>Computes the hashes that uploads of this size need, so that a measurement does not include them.</summary>
+    public void PrepareHashes(int objects, int size, int partSize) => Parallel.For(0, Math.Min(objects, VariantCount), number =>
+    {
+        for (int offset = 0; offset < size; offset += partSize)
+        {
+            _ = Hash(number, offset, Math.Min(partSize, size - offset));
+        }
+    });
+
     private static int VariantOf(long number) => (int)(number % VariantCount);
 
     private byte[] Compute(int variant, int offset, int length) => Encoding.ASCII.GetBytes(

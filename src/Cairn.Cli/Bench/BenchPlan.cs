@@ -26,6 +26,9 @@ internal sealed record BenchPlan
     /// <summary>Objects prepared, and the most that put writes; null for put: until the time is over.</summary>
     public required int? Objects { get; init; }
 
+    /// <summary>The run ends after this many operations; null means that only the duration limits it.</summary>
+    public required int? Operations { get; init; }
+
     /// <summary>Folders the keys are spread over.</summary>
     public required int Folders { get; init; }
 

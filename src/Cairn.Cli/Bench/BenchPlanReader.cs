@@ -37,6 +37,12 @@ internal sealed class BenchPlanReader
             + "With --op put, it is the maximum number of objects to write, and the warm-up is skipped.",
     };
 
+    private readonly Option<int?> _operations = new("--operations")
+    {
+        HelpName = "number",
+        Description = "Stop after this many operations, unless --duration ends first. The warm-up is skipped.",
+    };
+
     private readonly Option<int> _folders = new("--folders")
     {
         HelpName = "number",
@@ -82,7 +88,7 @@ internal sealed class BenchPlanReader
 
     public IEnumerable<Option> Options =>
     [
-        .. _endpoint.Options, _bucket, _prefix, _op, _size, _clients, _duration, _warmUp, _objects,
+        .. _endpoint.Options, _bucket, _prefix, _op, _size, _clients, _duration, _warmUp, _objects, _operations,
         _folders, _partSize, _byFolder, _pathStyle, _unsignedPayload, _encrypt, _verify, _keep, _reuse,
     ];
 
@@ -112,6 +118,7 @@ internal sealed class BenchPlanReader
             Duration = ReadTime(_duration, parsed.GetValue(_duration)!),
             WarmUp = ReadTime(_warmUp, parsed.GetValue(_warmUp)!),
             Objects = parsed.GetValue(_objects) is { } objects ? ReadNumber(_objects, objects, int.MaxValue) : null,
+            Operations = parsed.GetValue(_operations) is { } operations ? ReadNumber(_operations, operations, int.MaxValue) : null,
             Folders = ReadNumber(_folders, parsed.GetValue(_folders), int.MaxValue),
             PartSize = ReadPartSize(parsed.GetValue(_partSize)!),
             IsListingByFolder = parsed.GetValue(_byFolder),
@@ -121,9 +128,9 @@ internal sealed class BenchPlanReader
             IsReusing = parsed.GetValue(_reuse),
             IsKeeping = parsed.GetValue(_keep) || parsed.GetValue(_reuse),
         };
-        if (candidate is { Objects: not null, Mix: { Single: BenchOperation.Put } })
+        if (candidate is { Operations: not null } or { Objects: not null, Mix: { Single: BenchOperation.Put } })
         {
-            // A number of objects is a fixed piece of work: all of it is measured.
+            // A number of operations or objects is a fixed piece of work: all of it is measured.
             candidate = candidate with { WarmUp = TimeSpan.Zero };
         }
 

@@ -13,12 +13,16 @@ internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
     // Hashing and socket calls are shallow; thousands of clients must not reserve gigabytes of stack.
     private const int StackBytes = 256 * 1024;
 
-    // How late the end of a run that has nothing left to do may be noticed.
+    // How late a cancellation may be noticed.
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(100);
 
     private volatile BenchPhase _phase = BenchPhase.WarmingUp;
+    private long _begun;
 
     public BenchPhase Phase => _phase;
+
+    /// <summary>Returns false when the planned number of operations has begun. Any worker may call this.</summary>
+    public bool TryBeginOperation() => plan.Operations is not { } limit || Interlocked.Increment(ref _begun) <= limit;
 
     /// <summary>Runs to the end.</summary>
     /// <exception cref="S3Exception">The bucket cannot be used.</exception>
@@ -32,6 +36,11 @@ internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
         try
         {
             Prepare(workers); // (2)
+            if (plan is { Operations: { } count, IsPayloadSigned: true, Mix.Single: BenchOperation.Put })
+            {
+                payload.PrepareHashes(count, plan.Sizes.Largest, plan.PartSize ?? plan.Sizes.Largest);
+            }
+
             return Measure(workers, cancellationToken); // (3), (4)
         }
         finally
@@ -89,13 +98,21 @@ internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
     private BenchReport Measure(BenchWorker[] workers, CancellationToken cancellationToken)
     {
         progress.Tell($"warming up for {plan.WarmUp.TotalSeconds} s");
-        Thread[] threads = Start(workers, worker => worker.Run(this));
+
+        // Without a warm-up, the workers wait for the clock to start, or their first operations would not count.
+        using var start = new ManualResetEventSlim(plan.WarmUp > TimeSpan.Zero);
+        Thread[] threads = Start(workers, worker =>
+        {
+            start.Wait(CancellationToken.None);
+            worker.Run(this);
+        });
         cancellationToken.WaitHandle.WaitOne(plan.WarmUp);
 
         using var process = Process.GetCurrentProcess();
         TimeSpan cpuBefore = process.TotalProcessorTime;
         long began = Stopwatch.GetTimestamp();
         _phase = BenchPhase.Measuring;
+        start.Set();
         List<BenchSecond> seconds = Sample(workers, threads, began, cancellationToken);
         _phase = BenchPhase.Ended;
         TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
@@ -123,7 +140,8 @@ internal sealed class BenchRun(BenchPlan plan, BenchProgress progress)
                 left = end - Stopwatch.GetElapsedTime(began))
             {
                 TimeSpan pause = left + TimeSpan.FromMilliseconds(1);
-                if (cancellationToken.WaitHandle.WaitOne(pause < Slice ? pause : Slice))
+                Array.Find(threads, thread => thread.IsAlive)?.Join(pause < Slice ? pause : Slice);
+                if (cancellationToken.IsCancellationRequested)
                 {
                     return seconds;
                 }

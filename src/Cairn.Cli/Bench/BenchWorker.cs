@@ -71,7 +71,7 @@ internal sealed class BenchWorker(BenchPlan plan, BenchPayload payload, int inde
                 return;
             }
 
-            if (!Measure(run, operation))
+            if (!run.TryBeginOperation() || !Measure(run, operation))
             {
                 return;
             }
