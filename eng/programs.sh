@@ -1,5 +1,5 @@
 #!/bin/bash
-# Installs the third-party programs that a test suite runs: eng/programs.sh interop | release | soak | tpch | lint
+# Installs the third-party programs that a test suite runs: eng/programs.sh interop | release | soak | tpch | minio | lint
 # They come from conda-forge, into artifacts/programs, and from npm; neither needs root. What conda-forge lacks comes from Debian:
 # root installs it, and anybody else is told the command. A second run finds everything in place.
 set -euo pipefail
@@ -62,14 +62,14 @@ case ${1:-} in
     # 'npm ci' refuses this lock file, because it lacks the optional packages of other platforms.
     ensure_npm_packages "$clients/ClickHouse" install
     ;;
-  tpch)
+  tpch | minio)
     ensure_peers
     ;;
   lint)
     ensure_environment lint ruff=0.16.9
     ;;
   *)
-    echo "Usage: eng/programs.sh interop | release | soak | tpch | lint" >&2
+    echo "Usage: eng/programs.sh interop | release | soak | tpch | minio | lint" >&2
     exit 2
     ;;
 esac

@@ -88,6 +88,22 @@ internal sealed class ServerProcess : IAsyncDisposable
         string FolderOf(int node) => $"{folder}-node{Text(node + 1)}";
     }
 
+    /// <summary>Starts any S3 server without waiting for it. The caller removes its drives.</summary>
+    public static ServerProcess Launch(ProcessStartInfo start, Uri endpoint, string? certificatePath, Action<string?> onOutput)
+    {
+        start.RedirectStandardOutput = start.RedirectStandardError = true;
+        Process process = ChildProcesses.Start(start);
+        process.OutputDataReceived += (_, line) => onOutput(line.Data);
+        process.ErrorDataReceived += (_, line) => onOutput(line.Data);
+        process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+        return new ServerProcess(process, endpoint.Port, folder: null, TimeSpan.Zero)
+        {
+            Endpoint = endpoint.GetLeftPart(UriPartial.Authority),
+            CertificatePath = certificatePath,
+        };
+    }
+
     /// <summary>A fresh place for drives: on the device to be measured, or in memory.</summary>
     public static string PickFolder(HttpSettings settings, bool isInMemory) =>
         PickFolder(isInMemory ? "/dev/shm" : settings.DriveRoot);

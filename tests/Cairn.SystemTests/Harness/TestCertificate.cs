@@ -10,13 +10,19 @@ internal sealed class TestCertificate
     private readonly string _thumbprint;
 
     /// <param name="folder">Where public.crt and private.key are written.</param>
-    public TestCertificate(string folder)
+    /// <param name="otherAddress">A second address for which the certificate is valid.</param>
+    public TestCertificate(string folder, IPAddress? otherAddress = null)
     {
         FolderPath = folder;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=127.0.0.1", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(IPAddress.Loopback);
+        if (otherAddress is not null)
+        {
+            names.AddIpAddress(otherAddress);
+        }
+
         request.CertificateExtensions.Add(names.Build());
         // Clients take it as their own root, which has to be allowed to sign.
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));

@@ -1,0 +1,137 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using Cairn.Benchmarks.Drives;
+using Cairn.Benchmarks.Http;
+using Cairn.SystemTests.Harness;
+
+namespace Cairn.Benchmarks.Minio;
+
+/// <summary>Cairn or MinIO on four drives with 2+2 shards, as one node or as four. All requests go to the first node.</summary>
+/// <remarks>Ownership: disposing ends the processes. The caller removes the folder.</remarks>
+internal sealed class ComparedStore(string program, bool isMinio, bool hasTls, string folder) : IAsyncDisposable
+{
+    // A MinIO cluster can take a minute to form.
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(90);
+
+    private readonly List<ServerProcess> _nodes = [];
+    private readonly ConcurrentQueue<string?> _log = new();
+    private int _runs;
+
+    public async Task StartAsync(IPAddress host, int nodes)
+    {
+        string certificates = Path.Combine(folder, "certs");
+        Directory.CreateDirectory(certificates);
+        string? trusted = hasTls ? new TestCertificate(certificates, host).CertificatePath : null;
+        string scheme = hasTls ? "https" : "http";
+        Uri[] endpoints = [.. Enumerable.Range(0, nodes).Select(_ => new Uri($"{scheme}://{host}:{ServerProcess.FindPort()}"))];
+        string[] drives = nodes == 1
+            ? [Path.Combine(folder, "drive{1...4}")]
+            : [.. endpoints.Select((endpoint, node) => $"{scheme}://{endpoint.Authority}{folder}/drive{node + 1}")];
+        foreach (Uri endpoint in endpoints)
+        {
+            List<string> arguments = ["server", "--address", endpoint.Authority];
+            if (hasTls)
+            {
+                arguments.AddRange("--certs-dir", certificates);
+            }
+
+            if (!isMinio && nodes > 1)
+            {
+                arguments.AddRange("--node", endpoint.Authority);
+            }
+
+            ProcessStartInfo command = CreateCommand([.. arguments, .. drives]);
+            _nodes.Add(ServerProcess.Launch(command, endpoint, trusted, _log.Enqueue));
+        }
+
+        foreach (ServerProcess node in _nodes)
+        {
+            await WaitUntilWritableAsync(node);
+        }
+    }
+
+    /// <summary>Also writes the objects that the workload reads, and checks their content.</summary>
+    public Task WarmUpAsync(Workload row, int seconds) => RunAsync(row, $"--duration {seconds}s --warmup 0s --verify");
+
+    /// <summary>Returns the rate, and the CPU time of all nodes for each operation.</summary>
+    public async Task<Rate> MeasureAsync(Workload row)
+    {
+        double before = ReadCpuMicroseconds();
+        LoadReport report = await RunAsync(row, $"--operations {row.Operations} --duration 60m --reuse");
+        if (report.Operations != row.Operations)
+        {
+            throw new InvalidOperationException($"{program} completed {report.Operations} of {row.Operations} operations of {row.Name}.");
+        }
+
+        return new Rate(report.OperationsPerSecond, (ReadCpuMicroseconds() - before) / row.Operations);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (ServerProcess node in _nodes)
+        {
+            await node.DisposeAsync();
+        }
+    }
+
+    private double ReadCpuMicroseconds() => _nodes.Sum(node => node.ReadProcessorTime().TotalMicroseconds);
+
+    private Task<LoadReport> RunAsync(Workload row, string length)
+    {
+        string operation = row.IsPut
+            ? $"put --prefix run{_runs++}/ --part-size {row.PartBytes ?? 0}"
+            : $"get --objects {row.ObjectsToRead}";
+
+        // Like the AWS CLI, the client signs payloads only where TLS does not protect them.
+        string signing = hasTls ? " --unsigned-payload" : "";
+        return LoadGenerator.RunAsync(_nodes[0], $"--op {operation} --size {row.SizeBytes} -c {row.Clients} --keep {length}{signing}");
+    }
+
+    private ProcessStartInfo CreateCommand(string[] arguments)
+    {
+        ProcessStartInfo start = new(program, arguments);
+        string prefix = isMinio ? "MINIO" : "CAIRN";
+        start.Environment[$"{prefix}_ROOT_USER"] = ServerProcess.AccessKey;
+        start.Environment[$"{prefix}_ROOT_PASSWORD"] = ServerProcess.SecretKey;
+        if (isMinio)
+        {
+            start.Environment["HOME"] = folder;
+            start.Environment["MINIO_UPDATE"] = "off";
+            start.Environment["MINIO_BROWSER"] = "off";
+
+            // This setting allows drives on the root file system.
+            start.Environment["MINIO_CI_CD"] = "1";
+        }
+        else
+        {
+            start.Environment["CAIRN_TABLES"] = "off";
+            start.Environment["CAIRN_CONSOLE_ADDRESS"] = "off";
+            start.Environment["CAIRN_CLUSTER_SECRET"] = "a secret of benchmarks";
+        }
+
+        return start;
+    }
+
+    private async Task WaitUntilWritableAsync(ServerProcess node)
+    {
+        long started = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            try
+            {
+                await LoadGenerator.RunAsync(node, "--op put --operations 1 -c 1 --prefix ready/ --keep");
+                return;
+            }
+            catch (InvalidOperationException failure)
+            {
+                if (Stopwatch.GetElapsedTime(started) > StartTimeout)
+                {
+                    throw new TimeoutException($"{program} is not ready: {failure.Message}\n{string.Join('\n', _log.TakeLast(20))}");
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(500));
+            }
+        }
+    }
+}

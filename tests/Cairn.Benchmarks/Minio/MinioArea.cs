@@ -1,0 +1,113 @@
+using Cairn.Benchmarks.Drives;
+using Cairn.Benchmarks.Http;
+using Cairn.Benchmarks.Measurement;
+
+namespace Cairn.Benchmarks.Minio;
+
+/// <summary>Compares Cairn with MinIO and with the hardware's floor, and prints a Markdown table.</summary>
+/// <remarks>
+/// Method: each row starts the servers on empty drives and warms them up. In each round, they take turns at the same number of
+/// operations while the others are idle, and the order is reversed every round. A ratio is the median of the rounds' ratios to MinIO.
+/// Failure: a failed request ends the benchmark.
+/// </remarks>
+internal sealed class MinioArea(MinioOptions options)
+{
+    public static int Run(string[] arguments)
+    {
+        using ChildProcesses children = new();
+        try
+        {
+            new MinioArea(MinioOptions.Parse(arguments)).RunAsync().GetAwaiter().GetResult();
+            return 0;
+        }
+        catch (FormatException failure)
+        {
+            Console.Error.WriteLine($"{failure.Message}\n{MinioOptions.Usage}");
+            return 2;
+        }
+        catch (Exception failure)
+        {
+            Console.Error.WriteLine(failure.Message);
+            return 1;
+        }
+    }
+
+    private static string Describe(Workload row, List<Rate> rounds)
+    {
+        double rate = Spread.Of(rounds.Select(round => round.PerSecond)).Median;
+        double cpuMs = Spread.Of(rounds.Select(round => round.CpuMicroseconds / 1000)).Median;
+        string speed = row.SizeBytes < 1 << 20 ? $"{rate:N0} op/s" : $"{rate * (row.SizeBytes >> 20):N0} MiB/s";
+        return cpuMs < 100 ? $"{speed}; {cpuMs:G3} ms" : $"{speed}; {cpuMs:N0} ms";
+    }
+
+    private static string DescribeRatio(List<Rate> rounds, List<Rate> minio)
+    {
+        Spread ratio = Spread.Of(rounds.Zip(minio, (own, other) => own.PerSecond / other.PerSecond));
+        return $"{ratio.Median:F2}x ({ratio.Lowest:F2} to {ratio.Highest:F2})";
+    }
+
+    private async Task RunAsync()
+    {
+        Console.WriteLine(MachineDescription.Read());
+        Console.WriteLine($"Medians of {options.Rounds} rounds: rate; the servers' CPU time per operation; ratio to MinIO's rate.\n");
+        Console.WriteLine($"| Row | Nodes | TLS | MinIO | Cairn |{(options.Against is null ? "" : " Other build |")} Floor |");
+        Console.WriteLine($"|---|---|---|---|---|---|{(options.Against is null ? "" : "---|")}");
+        foreach ((int nodes, bool hasTls) in options.Nodes.SelectMany(nodes => options.Tls.Select(hasTls => (nodes, hasTls))))
+        {
+            foreach (Workload row in options.Rows)
+            {
+                List<Rate>[] columns = await CompareAsync(row.Scale(options.Percent), nodes, hasTls);
+                IEnumerable<string> cells = columns.Skip(1)
+                    .Select(rounds => rounds.Count == 0 ? "" : $"{Describe(row, rounds)}; {DescribeRatio(rounds, columns[0])}");
+                Console.WriteLine(
+                    $"| {row.Name} | {nodes} | {(hasTls ? "on" : "off")} | {Describe(row, columns[0])} | {string.Join(" | ", cells)} |");
+            }
+        }
+    }
+
+    /// <returns>The rounds of MinIO, of each build of Cairn, and of the floor.</returns>
+    private async Task<List<Rate>[]> CompareAsync(Workload row, int nodes, bool hasTls)
+    {
+        string folder = Directory.CreateDirectory(ServerProcess.PickFolder(options.Drives)).FullName;
+        ComparedStore[] stores =
+        [
+            .. new[] { options.Minio, ServerProcess.Cairn, options.Against }.OfType<string>()
+                .Select((program, column) => new ComparedStore(program, isMinio: column == 0, hasTls, $"{folder}/store{column}")),
+        ];
+        try
+        {
+            await Task.WhenAll(stores.Select(store => store.StartAsync(options.Host, nodes)));
+            foreach (ComparedStore store in stores)
+            {
+                await store.WarmUpAsync(row, options.WarmUpSeconds);
+            }
+
+            List<Rate>[] columns = [.. stores.Select(_ => new List<Rate>()), []];
+            int[] order = [.. Enumerable.Range(0, stores.Length)];
+            for (int round = 0; round < options.Rounds; round++)
+            {
+                foreach (int column in order)
+                {
+                    columns[column].Add(await stores[column].MeasureAsync(row));
+                }
+
+                Array.Reverse(order);
+                if (row.HasFloor)
+                {
+                    columns[^1].Add(await new HardwareFloor(row, isSigned: !hasTls, $"{folder}/floor{round}").MeasureAsync());
+                }
+            }
+
+            return columns;
+        }
+        finally
+        {
+            foreach (ComparedStore store in stores)
+            {
+                await store.DisposeAsync();
+            }
+
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Sockets;
+using Cairn.Benchmarks.Http;
+
+namespace Cairn.Benchmarks.Minio;
+
+/// <summary>The command line of the comparison with MinIO.</summary>
+internal sealed record MinioOptions
+{
+    public static string Usage => $"""
+        Usage: ./bench.sh minio [OPTION VALUE]...
+          --rows LIST     some of {string.Join(',', Workload.All.Select(row => row.Name))} (default: all)
+          --nodes LIST    1, 4 or 1,4 (default)
+          --tls LIST      off, on or off,on (default)
+          --rounds N      the number of measured rounds (default: 6)
+          --warm-up N     the seconds of load before each row, for each server (default: 10)
+          --percent N     scales the number of operations in a round (default: 100)
+          --drives PATH   the folder for the drives (default: artifacts/bench)
+          --host ADDRESS  the IPv4 address on which the servers listen (default: 127.0.0.1)
+          --minio PATH    the MinIO binary (default: the one that eng/programs.sh installs)
+          --against PATH  another build of Cairn, as a further column
+        """;
+
+    public IReadOnlyList<Workload> Rows { get; private init; } = Workload.All;
+
+    public IReadOnlyList<int> Nodes { get; private init; } = [1, 4];
+
+    public IReadOnlyList<bool> Tls { get; private init; } = [false, true];
+
+    public int Rounds { get; private init; } = 6;
+
+    public int WarmUpSeconds { get; private init; } = 10;
+
+    public int Percent { get; private init; } = 100;
+
+    public string Drives { get; private init; } = new HttpSettings().DriveRoot;
+
+    public IPAddress Host { get; private init; } = IPAddress.Loopback;
+
+    public string Minio { get; private init; } = Path.Combine(RepositoryRoot.Find(), "artifacts/programs/peers/bin/minio");
+
+    public string? Against { get; private init; }
+
+    /// <exception cref="FormatException">An option is unknown or has an invalid value.</exception>
+    public static MinioOptions Parse(string[] arguments)
+    {
+        MinioOptions options = new();
+        foreach (string[] pair in arguments.Chunk(2))
+        {
+            string value = pair.ElementAtOrDefault(1) ?? "";
+            string[] list = value.Split(',');
+            int number = int.TryParse(value, CultureInfo.InvariantCulture, out int parsed) ? parsed : 0;
+            options = pair[0] switch
+            {
+                "--rows" when list.All(name => Workload.All.Any(row => row.Name == name)) =>
+                    options with { Rows = [.. Workload.All.Where(row => list.Contains(row.Name))] },
+                "--nodes" when list.All(item => item is "1" or "4") =>
+                    options with { Nodes = [.. list.Select(item => int.Parse(item, CultureInfo.InvariantCulture))] },
+                "--tls" when list.All(item => item is "off" or "on") => options with { Tls = [.. list.Select(item => item == "on")] },
+                "--rounds" when number > 0 => options with { Rounds = number },
+                "--warm-up" when number > 0 => options with { WarmUpSeconds = number },
+                "--percent" when number > 0 => options with { Percent = number },
+                "--drives" when value.Length > 0 => options with { Drives = Path.GetFullPath(value) },
+                "--host" when IPAddress.TryParse(value, out IPAddress? host) && host.AddressFamily == AddressFamily.InterNetwork =>
+                    options with { Host = host },
+                "--minio" when File.Exists(value) => options with { Minio = Path.GetFullPath(value) },
+                "--against" when File.Exists(value) => options with { Against = Path.GetFullPath(value) },
+                _ => throw new FormatException($"{pair[0]} {value}: there is no such option, or it cannot have this value."),
+            };
+        }
+
+        if (options.Nodes.Contains(4) && IPAddress.IsLoopback(options.Host) && File.Exists("/.dockerenv"))
+        {
+            throw new FormatException(
+                "In a container, a MinIO cluster refuses loopback addresses. Pass another local address as --host, or use --nodes 1.");
+        }
+
+        return options;
+    }
+}
