@@ -3,6 +3,7 @@ using Cairn.Benchmarks.Cluster;
 using Cairn.Benchmarks.Drives;
 using Cairn.Benchmarks.Http;
 using Cairn.Benchmarks.Listing;
+using Cairn.Benchmarks.Minio;
 using Cairn.Benchmarks.Policy;
 using Cairn.Benchmarks.Replication;
 using Cairn.Benchmarks.Sites;
@@ -17,6 +18,7 @@ var areas = new SortedDictionary<string, Func<string[], int>>(StringComparer.Ord
     ["kernels"] = KernelArea.Run,
     ["http"] = HttpArea.Run,
     ["listing"] = ListingArea.Run,
+    ["minio"] = MinioArea.Run,
     ["policy"] = PolicyArea.Run,
     ["replication"] = ReplicationArea.Run,
     ["sites"] = SitesArea.Run,
