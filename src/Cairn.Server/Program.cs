@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Cairn.Cli;
 using Cairn.Cli.Commands;
-using Cairn.Cli.Commands.Migrate;
 using Cairn.Cli.Input;
 using Cairn.Server.Commands;
 using Cairn.Server.Lifecycle;
@@ -20,8 +19,4 @@ if (args is [WorkerProgram.CommandName, .. var ofWorker])
 }
 
 return await CairnCommandLine.RunAsync(
-    MinioStart.Translate(ImageCommand.Translate(args, ServerCommand.Variables), ServerCommand.Variables),
-    [
-        MigrateCommand.Build(MigrationDrives.Open),
-        ServerCommand.Build(), TablesCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build(),
-    ]);
+    MinioStart.Translate(ImageCommand.Translate(args, ServerCommand.Variables), ServerCommand.Variables), NodeCommands.All);

@@ -17,9 +17,9 @@ public static class CairnCommandLine
     /// <param name="arguments">As the process got them.</param>
     /// <param name="nodeCommands">Commands that work on drives directly and therefore cannot live in this library.</param>
     /// <returns>One of <see cref="ExitCodes"/>.</returns>
-    public static async Task<int> RunAsync(string[] arguments, IEnumerable<Command> nodeCommands)
+    public static async Task<int> RunAsync(string[] arguments, IEnumerable<LazyCommand> nodeCommands)
     {
-        RootCommand root = BuildRoot(nodeCommands);
+        RootCommand root = BuildRoot(nodeCommands, arguments);
         ParseResult parsed = Parse(root, arguments);
         IReadOnlyList<string> problems = ArgumentProblems.Find(parsed, arguments);
         if (problems.Count > 0)
@@ -58,23 +58,35 @@ public static class CairnCommandLine
     private static string NameOf(Command command) =>
         command is RootCommand ? "" : $"{command.Parents.OfType<Command>().Select(NameOf).FirstOrDefault()} {command.Name}";
 
-    internal static RootCommand BuildRoot(IEnumerable<Command> nodeCommands)
+    /// <summary>Builds the root with the commands that the arguments need. Each further command would slow down every call.</summary>
+    internal static RootCommand BuildRoot(IEnumerable<LazyCommand> nodeCommands, string[] arguments)
     {
-        var root = new RootCommand("Cairn, an S3-compatible, erasure-coded object store.");
-        foreach (Command command in nodeCommands)
+        LazyCommand[] all =
+        [
+            .. nodeCommands,
+            .. ObjectCommands.All,
+            new("bench", BenchCommand.Build),
+            new("admin", AdminCommand.Build),
+            new("apply", ProvisioningCommands.BuildApply),
+            new("export", ProvisioningCommands.BuildExport),
+            new("backup", BackupCommand.Build),
+            new("mirror", MirrorCommand.Build),
+            new("sql", SqlCommand.Build),
+            new("dev", DevCommand.Build),
+        ];
+        LazyCommand[] needed = arguments switch
         {
-            root.Add(command);
+            ["--version"] => [],
+            ["completion", ..] => all,
+            [var first, ..] when Array.Find(all, command => command.Name == first) is { } named => [named],
+            _ => all,
+        };
+        var root = new RootCommand("Cairn, an S3-compatible, erasure-coded object store.");
+        foreach (LazyCommand command in needed)
+        {
+            root.Add(command.Build());
         }
 
-        ObjectCommands.Build().ForEach(root.Add);
-        root.Add(BenchCommand.Build());
-        root.Add(AdminCommand.Build());
-        root.Add(ProvisioningCommands.BuildApply());
-        root.Add(ProvisioningCommands.BuildExport());
-        root.Add(BackupCommand.Build());
-        root.Add(MirrorCommand.Build());
-        root.Add(SqlCommand.Build());
-        root.Add(DevCommand.Build());
         HelpOption help = root.Options.OfType<HelpOption>().Single();
         help.Action = new HelpWithExamplesAction((HelpAction)help.Action!);
         return root;

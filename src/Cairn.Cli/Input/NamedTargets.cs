@@ -21,10 +21,11 @@ public static partial class NamedTargets
             variables.Add((string)entry.Key, (string?)entry.Value ?? "");
         }
 
+        // Every command comes here, so the regular expressions are loaded only if a variable can match them.
         string[] endings = [.. variables.Keys
-            .Select(name => Endpoint().Match(name))
-            .Where(match => match.Success)
-            .Select(match => match.Groups["target"].Value)
+            .Where(name => name.Contains("_AUDIT_WEBHOOK_", StringComparison.Ordinal))
+            .Select(FindEnding)
+            .OfType<string>()
             .Distinct()];
         if (endings.Length != 1 || endings[0].Length == 0)
         {
@@ -45,6 +46,9 @@ public static partial class NamedTargets
 
         return variables;
     }
+
+    private static string? FindEnding(string name) =>
+        Endpoint().Match(name) is { Success: true } match ? match.Groups["target"].Value : null;
 
     [GeneratedRegex("^(MINIO|RUSTFS)_AUDIT_WEBHOOK_ENDPOINT(?<target>(_.+)?)$")]
     private static partial Regex Endpoint();

@@ -43,7 +43,7 @@ public sealed class ArgumentProblemsTests
     private static IReadOnlyList<string> Find(string line)
     {
         string[] arguments = line.Split(' ');
-        RootCommand root = CairnCommandLine.BuildRoot([ServerCommand.Build(), InspectCommand.Build(), CertsCommand.Build()]);
+        RootCommand root = CairnCommandLine.BuildRoot(NodeCommands.All, arguments);
         return ArgumentProblems.Find(CairnCommandLine.Parse(root, arguments), arguments);
     }
 }

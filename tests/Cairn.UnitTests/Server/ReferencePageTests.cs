@@ -118,8 +118,7 @@ public sealed class ReferencePageTests
     [Fact]
     public void The_command_line_page_shows_every_command()
     {
-        RootCommand root = CairnCommandLine.BuildRoot(
-            [ServerCommand.Build(), TablesCommand.Build(), InspectCommand.Build(), DriveCommand.Build(), CertsCommand.Build()]);
+        RootCommand root = CairnCommandLine.BuildRoot(NodeCommands.All, []);
         var page = new StringBuilder("# Command line\n\nGenerated from the commands' own help; do not edit.\n");
         AppendHelp(page, root, root, []);
 

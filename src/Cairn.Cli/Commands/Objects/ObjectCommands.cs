@@ -1,15 +1,24 @@
-using System.CommandLine;
-
 namespace Cairn.Cli.Commands.Objects;
 
 /// <summary>The commands for buckets and objects, which work with any S3 server.</summary>
 internal static class ObjectCommands
 {
-    public static List<Command> Build() =>
+    public static IReadOnlyList<LazyCommand> All { get; } =
     [
-        ListCommand.BuildList(), CopyCommand.BuildCopy(), SyncCommand.BuildSync(), CopyCommand.BuildMove(), RemoveCommand.Build(),
-        CopyCommand.BuildCat(), StatCommand.Build(), BucketCommand.BuildCreate(), BucketCommand.BuildDelete(), ListCommand.BuildUsage(),
-        PresignCommand.Build(), SyncCommand.BuildDiff(), ReadyCommand.Build(), CompletionCommand.Build(),
+        new("ls", ListCommand.BuildList),
+        new("cp", CopyCommand.BuildCopy),
+        new("sync", SyncCommand.BuildSync),
+        new("mv", CopyCommand.BuildMove),
+        new("rm", RemoveCommand.Build),
+        new("cat", CopyCommand.BuildCat),
+        new("stat", StatCommand.Build),
+        new("mb", BucketCommand.BuildCreate),
+        new("rb", BucketCommand.BuildDelete),
+        new("du", ListCommand.BuildUsage),
+        new("presign", PresignCommand.Build),
+        new("diff", SyncCommand.BuildDiff),
+        new("ready", ReadyCommand.Build),
+        new("completion", CompletionCommand.Build),
     ];
 
     /// <summary>Whether the command line runs a command whose arguments include file names or patterns.</summary>

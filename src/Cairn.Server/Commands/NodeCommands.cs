@@ -1,0 +1,18 @@
+using Cairn.Cli;
+using Cairn.Cli.Commands.Migrate;
+
+namespace Cairn.Server.Commands;
+
+/// <summary>The commands that need the server's own layers.</summary>
+internal static class NodeCommands
+{
+    public static IReadOnlyList<LazyCommand> All { get; } =
+    [
+        new("migrate", () => MigrateCommand.Build(MigrationDrives.Open)),
+        new("server", ServerCommand.Build),
+        new("tables", TablesCommand.Build),
+        new("inspect", InspectCommand.Build),
+        new("drive", DriveCommand.Build),
+        new("certs", CertsCommand.Build),
+    ];
+}
