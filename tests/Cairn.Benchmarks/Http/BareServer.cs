@@ -24,7 +24,7 @@ internal static class BareServer
     /// <param name="objectBytes">What a GET answers.</param>
     public static async Task RunAsync(int port, int objectBytes)
     {
-        new Random(1).NextBytes(Content);
+        new Random(1).NextBytes(Content.AsSpan(0, objectBytes));
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {

@@ -6,6 +6,9 @@ namespace Cairn.Benchmarks.Http;
 /// <summary>Nodes from outside: <c>http [row...] [options]</c>, each row with its limit beside it.</summary>
 internal static class HttpArea
 {
+    /// <summary>In both lists, because it works with and without --against.</summary>
+    private static readonly StartupRow Startup = new();
+
     private static readonly IReadOnlyList<IHttpRow> Rows =
     [
         new RatioRow("small-put", "put", "4KiB", 64, Bar: 0.40),
@@ -24,6 +27,7 @@ internal static class HttpArea
         new ListingRow(),
         new MemoryRow(),
         new StartRow(),
+        Startup,
         new GrowthRow(),
         new ClusterRow("cluster-put", "put"),
         new ClusterRow("cluster-get", "get"),
@@ -41,6 +45,7 @@ internal static class HttpArea
         new CostRow("multipart-put", new NodeLoad("put", 64 << 20, Clients: 8, Objects: 24) { PartBytes = 16 << 20 }),
         new WarmCostRow("warm-put", "put"),
         new WarmCostRow("warm-get", "get"),
+        Startup,
     ];
 
     private static string Usage =>
@@ -69,7 +74,7 @@ internal static class HttpArea
         HttpSettings? settings = HttpSettings.Parse(args, out List<string> names);
         IReadOnlyList<IHttpRow> rows = settings is { FileSystems: not null } or { Against: not null } ? CostRows
             : names.Count > 0 ? Rows
-            : [.. Rows, .. CostRows];
+            : [.. Rows.Union(CostRows)];
         IHttpRow[] chosen = [.. rows.Where(row => names.Count == 0 || names.Contains(row.Name))];
         if (settings is null || names.Any(name => rows.All(row => row.Name != name)))
         {
