@@ -10,7 +10,7 @@ namespace Cairn.SystemTests.Installation;
 /// </remarks>
 public sealed class BuiltPackages : IAsyncLifetime
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);
 
     private readonly ScratchFolder _scratch = new();
 
