@@ -64,7 +64,7 @@ public sealed class TableSignIn(S3Services s3, AdminServices services)
         http.Response.RegisterForDispose(call);
         call.Signature = await (proof is null ? VerifySignatureAsync(call) : VerifySecretAsync(call, proof));
         call.KeyUses.Note(call.Signature.Signer, call.Time.GetTimestamp());
-        if (await RequestLimits.AdmitAsync(call) is { } refusal)
+        if (proof is not { IsRecheck: true } && await RequestLimits.AdmitAsync(call) is { } refusal)
         {
             throw new S3Exception(refusal);
         }

@@ -8,6 +8,9 @@ public sealed record KeyProof(string AccessKey, string Secret, string? SessionTo
 {
     public const string TokenHeader = "X-Amz-Security-Token";
 
+    /// <summary>The request has already been admitted, so it does not count toward the rate limits again.</summary>
+    public bool IsRecheck { get; init; }
+
     /// <summary>Omits the secrets.</summary>
     public override string ToString() => AccessKey;
 }

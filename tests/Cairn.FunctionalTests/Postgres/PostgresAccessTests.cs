@@ -76,6 +76,9 @@ public sealed class PostgresAccessTests(S3Server server)
         await using PostgresNode node = await PostgresNode.StartAsync(server);
         await using NpgsqlConnection db = await node.ConnectAsync(user.AccessKey, user.SecretKey);
         await root.Admin.SetLimitsAsync(new() { AccessKey = user.AccessKey, RequestsPerSecond = 1 }, default);
+
+        // A query counts once, although the driver both describes and executes it.
+        await db.RunAsync("SELECT 1");
         PostgresException refusal = await Assert.ThrowsAsync<PostgresException>(async () =>
         {
             for (int statement = 0; statement < 100; statement++)

@@ -26,6 +26,9 @@ internal sealed class ClientIdentity(TableCalls calls, KeyProof proof, IPAddress
         return caller;
     }
 
+    public Task RecheckAsync(CancellationToken cancellationToken) =>
+        calls.Gate.AdmitAsync(proof with { IsRecheck = true }, address, isTls, cancellationToken);
+
     /// <summary>Records a sign-in or a statement in the audit log, which describes every call as an HTTP request.</summary>
     public void Audit(string operation, string? sql, int status, long startedAt)
     {

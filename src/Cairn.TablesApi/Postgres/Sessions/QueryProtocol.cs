@@ -180,7 +180,7 @@ internal sealed class QueryProtocol(MessageChannel channel, SessionState session
         }
         else
         {
-            await runner.AdmitAsync(cancellationToken);
+            await runner.RecheckAsync(cancellationToken);
         }
 
         if (portal.Statement.DescribedShape is { } shape && shape != portal.Rows.Layout.Shape)

@@ -24,6 +24,14 @@ internal sealed class StatementRunner(TableCalls calls, ClientIdentity client, S
         return caller;
     }
 
+    /// <summary>Checks the credential again before sending the rows of a query that has already run.</summary>
+    public async Task RecheckAsync(CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        await client.RecheckAsync(cancellationToken);
+        session.Transaction.DemandUsable();
+    }
+
     public async Task<StatementDescription> DescribeAsync(PreparedStatement statement, CancellationToken cancellationToken)
     {
         long startedAt = Stopwatch.GetTimestamp();
