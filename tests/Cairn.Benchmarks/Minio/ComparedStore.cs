@@ -16,13 +16,14 @@ internal sealed class ComparedStore(string program, bool isMinio, bool hasTls, s
 
     private readonly List<ServerProcess> _nodes = [];
     private readonly ConcurrentQueue<string?> _log = new();
+    private TestCertificate? _certificate;
     private int _runs;
 
     public async Task StartAsync(IPAddress host, int nodes)
     {
         string certificates = Path.Combine(folder, "certs");
         Directory.CreateDirectory(certificates);
-        string? trusted = hasTls ? new TestCertificate(certificates, host).CertificatePath : null;
+        _certificate = hasTls ? new TestCertificate(certificates, host) : null;
         string scheme = hasTls ? "https" : "http";
         Uri[] endpoints = [.. Enumerable.Range(0, nodes).Select(_ => new Uri($"{scheme}://{host}:{ServerProcess.FindPort()}"))];
         string[] drives = nodes == 1
@@ -42,7 +43,7 @@ internal sealed class ComparedStore(string program, bool isMinio, bool hasTls, s
             }
 
             ProcessStartInfo command = CreateCommand([.. arguments, .. drives]);
-            _nodes.Add(ServerProcess.Launch(command, endpoint, trusted, _log.Enqueue));
+            _nodes.Add(ServerProcess.Launch(command, endpoint, _certificate?.CertificatePath, _log.Enqueue));
         }
 
         foreach (ServerProcess node in _nodes)
@@ -52,11 +53,16 @@ internal sealed class ComparedStore(string program, bool isMinio, bool hasTls, s
     }
 
     /// <summary>Also writes the objects that the workload reads, and checks their content.</summary>
-    public Task WarmUpAsync(Workload row, int seconds) => RunAsync(row, $"--duration {seconds}s --warmup 0s --verify");
+    public async Task WarmUpAsync(Workload row, int seconds)
+    {
+        await WaitUntilHealthyAsync();
+        await RunAsync(row, $"--duration {seconds}s --warmup 0s --verify");
+    }
 
     /// <summary>Returns the rate, and the CPU time of all nodes for each operation.</summary>
     public async Task<Rate> MeasureAsync(Workload row)
     {
+        await WaitUntilHealthyAsync();
         double before = ReadCpuMicroseconds();
         LoadReport report = await RunAsync(row, $"--operations {row.Operations} --duration 60m --reuse");
         if (report.Operations != row.Operations)
@@ -111,6 +117,31 @@ internal sealed class ComparedStore(string program, bool isMinio, bool hasTls, s
         }
 
         return start;
+    }
+
+    // While a drive is missing, Cairn writes 1+3 shards and heals them later, which would distort both reads and writes.
+    private async Task WaitUntilHealthyAsync()
+    {
+        using SocketsHttpHandler handler = new() { UseProxy = false };
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => _certificate!.Matches(shown);
+        using HttpClient client = new(handler);
+        Uri health = new(_nodes[0].Endpoint + (isMinio ? "/minio/health/cluster" : "/health/whole"));
+        long started = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            using HttpResponseMessage response = await client.GetAsync(health);
+            if (response.IsSuccessStatusCode)
+            {
+                return;
+            }
+
+            if (Stopwatch.GetElapsedTime(started) > StartTimeout)
+            {
+                throw new TimeoutException($"{program} is not healthy: {await response.Content.ReadAsStringAsync()}");
+            }
+
+            await Task.Delay(TimeSpan.FromMilliseconds(500));
+        }
     }
 
     private async Task WaitUntilWritableAsync(ServerProcess node)
