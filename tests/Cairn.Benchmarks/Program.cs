@@ -2,6 +2,7 @@ using Cairn.Benchmarks;
 using Cairn.Benchmarks.Cluster;
 using Cairn.Benchmarks.Drives;
 using Cairn.Benchmarks.Http;
+using Cairn.Benchmarks.Idle;
 using Cairn.Benchmarks.Listing;
 using Cairn.Benchmarks.Minio;
 using Cairn.Benchmarks.Policy;
@@ -17,6 +18,7 @@ var areas = new SortedDictionary<string, Func<string[], int>>(StringComparer.Ord
     ["drives"] = DriveArea.Run,
     ["kernels"] = KernelArea.Run,
     ["http"] = HttpArea.Run,
+    ["idle"] = IdleArea.Run,
     ["listing"] = ListingArea.Run,
     ["minio"] = MinioArea.Run,
     ["policy"] = PolicyArea.Run,

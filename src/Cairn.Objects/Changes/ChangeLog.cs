@@ -359,7 +359,9 @@ public sealed class ChangeLog
     private async ValueTask NoteSeenAsync(ChangeFollower? follower, CancellationToken cancellationToken)
     {
         DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
-        if (follower is not null && now - follower.Seen > SeenPrecision)
+
+        // The store's own followers do not depend on this hourly write, which would only wake idle drives.
+        if (follower is not null && follower.Since == default && now - follower.Seen > SeenPrecision)
         {
             await ChangeAsync(
                 state => state.Find(follower.Name) is { } found ? state.With(found with { Seen = now }) : null,

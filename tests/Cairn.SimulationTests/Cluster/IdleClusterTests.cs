@@ -1,0 +1,58 @@
+using Cairn.Objects.Lifecycle;
+using Cairn.Objects.Versions;
+using Cairn.Testing.Simulation;
+using Cairn.Testing.Simulation.Clusters;
+using Cairn.Testing.Simulation.Stores;
+using Cairn.Testing.Simulation.Stores.Mutations;
+using Xunit;
+
+namespace Cairn.SimulationTests.Cluster;
+
+/// <summary>An idle cluster leaves its drives alone. Membership, metrics, tables and RocksDB are not part of this simulation.</summary>
+[Trait("suite", "gate")]
+public sealed class IdleClusterTests
+{
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
+
+    // This is longer than an hour, so that hourly work falls into it.
+    private static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(62);
+
+    private readonly World _world = new(1);
+
+    [Fact]
+    public void A_cluster_with_followers_writes_nothing_and_sends_little_for_an_idle_hour() => _world.Run(async () =>
+    {
+        SimCluster cluster = new(_world, nodes: 4, drivesPerNode: 1, StoreMutation.None);
+        await cluster.StartAllAsync(Timeout);
+        Assert.True(await cluster.TryAwaitAsync(() => cluster.IsWhole, Timeout), cluster.Condition());
+        SimEventTarget target = new();
+        foreach (SimNode node in cluster.Nodes)
+        {
+            target.Attach(node.Store!);
+            node.Store!.Jobs.StartLifecycle(new LifecycleParts(_ => null));
+        }
+
+        SimNode client = cluster.Nodes[^1];
+        Assert.True((await client.CallAsync(store => store.CreateBucketAsync("bucket", default).AsTask())).IsOk);
+        Assert.Null(await client.CallAsync(store => store.Usage.KeepAsync(default).AsTask()));
+        Assert.Null(await client.CallAsync(store => store.Events.EnsureQueueAsync(target.Name, default).AsTask()));
+        await PutAsync(client, "before");
+        await _world.DelayAsync(TimeSpan.FromMinutes(1));
+
+        (long writes, long bytes) = (cluster.Disks.Sum(disk => disk.WriteCount), cluster.Network.DeliveredBytes);
+        await _world.DelayAsync(IdleTime);
+        Assert.InRange((cluster.Network.DeliveredBytes - bytes) / IdleTime.TotalSeconds / cluster.Count, 1, 3000);
+        Assert.Equal(writes, cluster.Disks.Sum(disk => disk.WriteCount));
+
+        await PutAsync(client, "after");
+        Assert.True(await cluster.TryAwaitAsync(() => target.Received.Any(told => told.Change.Key == "after"), TimeSpan.FromSeconds(5)));
+        Assert.NotEqual(writes, cluster.Disks.Sum(disk => disk.WriteCount));
+    });
+
+    private async Task PutAsync(SimNode client, string key)
+    {
+        using SimBody body = new(_world, _world.Random, new Contents().Create(100), breaks: false);
+        PutRequest request = new() { Bucket = "bucket", Key = key };
+        Assert.True((await client.CallAsync(store => store.PutAsync(request, body, default).AsTask())).IsOk);
+    }
+}
