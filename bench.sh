@@ -1,7 +1,8 @@
 #!/bin/bash
 # Builds and runs the benchmarks: ./bench.sh small-put, ./bench.sh (all rows), ./bench.sh kernels --quick, ./bench.sh policy,
 # ./bench.sh tables, ./bench.sh tables queries clickhouse postgresql, ./bench.sh sites, ./bench.sh transfers,
-# ./bench.sh minio --rows get-64m --nodes 1, ./bench.sh tpch --scale 1 --trino, ./bench.sh replication, ./bench.sh idle --nodes 4 --seconds 3600.
+# ./bench.sh minio --rows get-64m --nodes 1, ./bench.sh tpch --scale 1 --trino, ./bench.sh replication,
+# ./bench.sh idle --nodes 4 --seconds 3600.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 . eng/prerequisites.sh

@@ -82,8 +82,8 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes share the delivery of changes.</summary>
     public const byte WithSharedDelivery = 20;
 
-    /// <summary>The first version whose nodes omit unchanged state from their heartbeats.</summary>
-    public const byte WithQuietHeartbeats = 20;
+    /// <summary>The first version in which a node can ask for the version of the layout without its content.</summary>
+    public const byte WithVersionPeek = 20;
 
     /// <summary>The versions that this release speaks.</summary>
     public static ProtocolRange Current => new(1, WithLimits);

@@ -29,7 +29,7 @@ internal static class FormationMessages
     /// <summary>The newest epoch that the caller knows -> how far the node has come with the layout.</summary>
     public const byte Standing = 6;
 
-    /// <summary>The same as Agree, but the document in the reply has no content. It needs ProtocolRange.WithQuietHeartbeats.</summary>
+    /// <summary>The same as Agree, but the document in the reply has no content. It needs ProtocolRange.WithVersionPeek.</summary>
     public const byte PeekVersion = 7;
 
     private const int MaxNameBytes = 8192;

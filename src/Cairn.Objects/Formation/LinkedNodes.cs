@@ -62,7 +62,7 @@ public sealed class LinkedNodes(
 
         try
         {
-            Frame frame = !request.NeedsContent && link.Peer?.Versions.Newest >= ProtocolRange.WithQuietHeartbeats
+            Frame frame = !request.NeedsContent && link.Peer?.Versions.Newest >= ProtocolRange.WithVersionPeek
                 ? FormationMessages.EncodeVersionRequest(request)
                 : FormationMessages.EncodeRequest(request);
             using CallReply reply = await CallAsync(link, frame, cancellationToken);

@@ -81,7 +81,7 @@ public sealed class HelloTests
     [Theory]
     [InlineData(1, 1, true)]
     [InlineData(2, 3, true)]
-    [InlineData(20, 21, false)]
+    [InlineData(200, 201, false)]
     public void Release_that_is_too_new_is_refused_with_a_sentence_that_says_what_to_do(
         byte oldest, byte newest, bool isConnected)
     {
