@@ -52,6 +52,21 @@ public sealed class IdleTableTests
         await AssertQuietAsync(TimeSpan.FromMinutes(10));
     });
 
+    // Swapping the IDs changes which of the two creates the backups.
+    [Theory]
+    [InlineData("first", "second")]
+    [InlineData("second", "first")]
+    public void No_backup_is_skipped_beside_a_node_that_may_be_an_older_release(string insideId, string outsideId) => _world.Run(async () =>
+    {
+        await WriteAsync(Start(insideId), "row");
+        await _world.DelayAsync(TimeSpan.FromMinutes(5));
+        SimTableNode outside = new(_world, _bucket, new TableOptions { NodeId = outsideId });
+        await _world.DelayAsync(TimeSpan.FromHours(2.5));
+
+        IReadOnlyList<BackupDescription> backups = await outside.RunAsync(tables => tables.Backups.ListAsync(30, default));
+        Assert.Equal([2, 1, 0], backups.Select(backup => (int)(backup.Time - SimTime.Epoch).TotalHours));
+    });
+
     [Fact]
     public void A_backup_follows_each_change_and_each_midnight_and_the_state_before_a_change_is_kept() => _world.Run(async () =>
     {

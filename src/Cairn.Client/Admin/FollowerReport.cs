@@ -12,5 +12,6 @@ public sealed record FollowerReport
     public required long Position { get; init; }
 
     /// <summary>About when it was last heard of. After 7 days of silence it is given up.</summary>
+    /// <remarks>For the store's own followers, this is the time of the last confirmation, and that limit does not apply.</remarks>
     public required DateTimeOffset Seen { get; init; }
 }

@@ -81,13 +81,14 @@ public sealed class TableBackups
     }
 
     /// <summary>Makes a backup if one is due. Keeps those of a day, and then one a day.</summary>
-    internal async Task KeepAsync(CancellationToken cancellationToken)
+    /// <remarks>Do not skip backups while an older release may be running, because it would report them as overdue.</remarks>
+    internal async Task KeepAsync(bool skipsUnchanged, CancellationToken cancellationToken)
     {
         List<BackupDescription> all = await ListFilesAsync(cancellationToken);
         DateTimeOffset now = _core.Time.GetUtcNow();
         if (_core.Parts.Options.BackupInterval is { } interval
             && !all.Any(backup => (now - backup.Time).Duration() < interval)
-            && !await MaySkipAsync(all.FirstOrDefault(), now, cancellationToken))
+            && !(skipsUnchanged && await MaySkipAsync(all.FirstOrDefault(), now, cancellationToken)))
         {
             _core.Events.OnNoted($"Created the backup {(await BackUpAsync(cancellationToken)).Name}.");
         }

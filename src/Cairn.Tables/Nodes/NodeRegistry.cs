@@ -23,6 +23,7 @@ internal sealed class NodeRegistry(TableEnvironment parts)
     private readonly ConcurrentDictionary<string, long> _respondedAt = new(StringComparer.Ordinal);
     private volatile string[] _running = [];
     private volatile Tuple<DateTimeOffset, long>? _announced;
+    private volatile bool _canAskAll;
 
     public static TimeSpan Interval { get; } = TimeSpan.FromSeconds(10);
 
@@ -34,6 +35,9 @@ internal sealed class NodeRegistry(TableEnvironment parts)
 
     /// <summary>Whether the bucket has had a table.</summary>
     public bool IsInUse => _running.Length > 0;
+
+    /// <summary>Whether every running node responds to questions. If so, none is a separate process or an older release.</summary>
+    public bool CanAskAll => _canAskAll;
 
     /// <summary>Whether this node may delete by age. It may not while its clock and the store's disagree.</summary>
     /// <exception cref="TableException">Unavailable: they do.</exception>
@@ -59,7 +63,9 @@ internal sealed class NodeRegistry(TableEnvironment parts)
             _announced = Tuple.Create(listed.Find(node => node.Key == _key)?.Modified ?? parts.Time.GetUtcNow(), parts.Time.GetTimestamp());
         }
 
-        _running = [.. listed.Where(node => AgeOf(node) < Silence).Select(node => node.Key)];
+        string[] running = [.. listed.Where(node => AgeOf(node) < Silence).Select(node => node.Key)];
+        _canAskAll = running.All(key => _respondedAt.TryGetValue(key, out long at) && parts.Time.GetElapsedTime(at) < Silence);
+        _running = running;
 
         // An old object may belong to a node that was still responding when this process started.
         if (parts.AskNodesAsync is null || parts.Time.GetElapsedTime(_started) > Memory)

@@ -92,7 +92,7 @@ public sealed class TableService : IAsyncDisposable
         StartPeriodic(TableJobs.Maintenance, "Maintenance", options.MaintenanceInterval, stop =>
             _nodes.MayMaintain() ? _maintenance.RunAsync(stop) : Task.CompletedTask);
         StartPeriodic(TableJobs.Backup, "The backup", backupPause, stop =>
-            _nodes.Owns(StoreKeys.Backups) && _nodes.MayMaintain() ? Backups.KeepAsync(stop) : Task.CompletedTask);
+            _nodes.Owns(StoreKeys.Backups) && _nodes.MayMaintain() ? Backups.KeepAsync(_nodes.CanAskAll, stop) : Task.CompletedTask);
     }
 
     /// <inheritdoc cref="TableEnvironment.ReserveAsync"/>
