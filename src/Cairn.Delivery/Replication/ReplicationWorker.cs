@@ -227,6 +227,12 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
 
         if (_listTargetAfter is { } keyAtTarget)
         {
+            // A target may refuse to be listed, which fails the step. That must not hold up the keys of the source's listing.
+            if (_state.ListedKey is not null)
+            {
+                return false;
+            }
+
             await ListTargetAsync(await senders.ConnectAsync(target, stop), rules, keyAtTarget, stop);
             return true;
         }

@@ -45,9 +45,6 @@ public sealed class ChangeCursor(ChangeLog log, string follower, long? start)
         }
     }
 
-    /// <summary>Ends the idle state, for a reader that needs a fresh look at the log.</summary>
-    public void Wake() => _idleSince = null;
-
     /// <summary>Durably moves the follower up to the cursor. The log may then drop everything up to there.</summary>
     /// <returns>NoSuchDocument if the follower or the position is unknown, or a quorum error.</returns>
     public ValueTask<ObjectError> ConfirmAsync(CancellationToken cancellationToken) =>

@@ -73,7 +73,7 @@ public sealed class DeliveryPeers
                 Interlocked.Increment(ref _served);
                 return JsonSerializer.SerializeToUtf8Bytes(response, topic.Response());
             }
-            catch (Exception failure) when (failure is IOException or InvalidDataException or OperationCanceledException)
+            catch (Exception failure) when (failure is IOException or InvalidDataException or JsonException or OperationCanceledException)
             {
                 // The requesting node repeats the task itself, and reports the failure if it recurs.
                 return [];
