@@ -106,7 +106,8 @@ public sealed class HelloTests
             if (!isConnected)
             {
                 Assert.Equal(
-                    "Node scenario supports cluster protocol versions 1 to 19, but node newcomer supports versions 20 to 21. "
+                    $"Node scenario supports cluster protocol versions 1 to {ProtocolRange.Current.Newest}, "
+                    + "but node newcomer supports versions 200 to 201. "
                     + "Update scenario to a newer release; nodes may be at most one version apart.",
                     link.Problem);
             }
