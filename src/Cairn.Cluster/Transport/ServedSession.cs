@@ -186,7 +186,7 @@ internal sealed class ServedSession : IServicePeer
         catch (Exception e)
         {
             TransportLog.CallFailed(_parts.Logger, e, Identity.Name, request.Service, request.Operation);
-            _connection.TrySend(CallReply.Of(CallStatus.Failed).TakeFrame(call));
+            await SendFailureAsync(call, cancellationToken);
         }
         finally
         {
@@ -195,6 +195,19 @@ internal sealed class ServedSession : IServicePeer
         }
     }
 #pragma warning restore CA1031
+
+    // This waits for room in the outbox, because some calls have no timeout.
+    private async Task SendFailureAsync(ulong call, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _connection.SendAsync(CallReply.Of(CallStatus.Failed).TakeFrame(call), cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            // The caller has given up.
+        }
+    }
 
     private async ValueTask<CallReply> CallAsync(Frame request, CancellationToken cancellationToken)
     {

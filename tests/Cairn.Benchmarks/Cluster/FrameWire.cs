@@ -15,7 +15,7 @@ namespace Cairn.Benchmarks.Cluster;
 internal sealed class FrameWire : IWire
 {
     private const byte Service = 9;
-    private const int ChunkBytes = 128 << 10;
+    private const int ChunkBytes = 256 << 10;
 
     private readonly NodeServer _server;
     private readonly NodeLink _link;

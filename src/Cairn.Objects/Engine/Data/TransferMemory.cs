@@ -17,10 +17,12 @@ public sealed class TransferMemory
 
     private readonly StoreEngine _engine;
     private readonly int _shardBytes;
+    private readonly bool _hasOtherNodes;
 
     internal TransferMemory(StoreEngine engine, bool hasOtherNodes)
     {
         _engine = engine;
+        _hasOtherNodes = hasOtherNodes;
         _shardBytes = DriveBufferBytes + (hasOtherNodes ? engine.Environment.Memory.ShardWindowBytes : 0);
     }
 
@@ -60,7 +62,9 @@ public sealed class TransferMemory
         }
 
         // One run is read while another one is sent, and the connection holds a copy of the second.
-        return (3 * Math.Min(sizeBytes, BatchPayload)) + ((long)Code.DataShards * _shardBytes / 2);
+        // In a cluster, up to half of a run is computed from local parity, which needs buffers of its own.
+        long run = Math.Min(sizeBytes, BatchPayload);
+        return (3 * run) + (_hasOtherNodes ? run / 2 : 0) + ((long)Code.DataShards * _shardBytes / 2);
     }
 
     private bool IsInline(long size) => size <= (long)Code.DataShards * _engine.Options.InlineShardLimit;
