@@ -85,8 +85,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version in which a node can ask for the version of the layout without its content.</summary>
     public const byte WithVersionPeek = 20;
 
+    /// <summary>The first version whose nodes enforce the storage limits of access keys. It has no new messages.</summary>
+    public const byte WithKeyStorageLimits = 21;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithLimits);
+    public static ProtocolRange Current => new(1, WithKeyStorageLimits);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)
