@@ -3,7 +3,7 @@ namespace Cairn.Cluster.Transport;
 /// <summary>Which calls of a session have begun or were cancelled, so that a request that comes twice is done once.</summary>
 /// <remarks>
 /// Calls are numbered from 1 and come nearly in order. Invariants: what lies more than the window below the highest
-/// number counts as seen. A caller has fewer calls under way than the window is wide, so an honest one is never passed.
+/// number counts as seen. A new call falls that far behind only if its sender keeps losing the race for a full outbox.
 /// Concurrency: one caller.
 /// </remarks>
 internal sealed class SeenCalls
@@ -13,6 +13,9 @@ internal sealed class SeenCalls
     private readonly ulong[] _bits = new ulong[Window / 64];
     private ulong _highest;
 
+    /// <summary>Returns whether a call is too old to tell if it was seen.</summary>
+    public bool IsForgotten(ulong call) => call < _highest && _highest - call >= Window;
+
     /// <summary>False when the call was seen before.</summary>
     public bool TryAdd(ulong call)
     {
@@ -21,7 +24,7 @@ internal sealed class SeenCalls
             Clear(_highest, call);
             _highest = call;
         }
-        else if (_highest - call >= Window || (Word(call) & Bit(call)) != 0)
+        else if (IsForgotten(call) || (Word(call) & Bit(call)) != 0)
         {
             return false;
         }

@@ -6,7 +6,8 @@ namespace Cairn.Cluster.Transport;
 /// <remarks>
 /// Steps: (1) requests begin in the order in which they arrive, each once; (2) their answers go out as they come; (3) at
 /// the end, calls under way are cancelled, and what services hold for the session is let go when they have ended.
-/// Invariants: after FenceAsync no call begins any more.
+/// Invariants: after FenceAsync no call begins any more. A refusal or a failure is always reported, or else the connection ends,
+/// because some calls have no timeout.
 /// Concurrency: one loop receives and begins calls; they end anywhere.
 /// </remarks>
 internal sealed class ServedSession : IServicePeer
@@ -24,6 +25,7 @@ internal sealed class ServedSession : IServicePeer
     private volatile bool _isFenced;
     private bool _isEnded;
     private long _heardAt;
+    private int _waitingStatuses;
 
     public ServedSession(
         IFrameConnection connection,
@@ -144,6 +146,11 @@ internal sealed class ServedSession : IServicePeer
     {
         if (!_seen.TryAdd(request.Call))
         {
+            if (_seen.IsForgotten(request.Call))
+            {
+                _ = SendStatusAsync(request.Call, CallStatus.Failed);
+            }
+
             request.Dispose();
             return;
         }
@@ -162,7 +169,7 @@ internal sealed class ServedSession : IServicePeer
         if (!isAdmitted)
         {
             cancellation.Dispose();
-            _connection.TrySend(CallReply.Of(CallStatus.Busy).TakeFrame(request.Call));
+            _ = SendStatusAsync(request.Call, CallStatus.Busy);
             request.Dispose();
             return;
         }
@@ -186,7 +193,7 @@ internal sealed class ServedSession : IServicePeer
         catch (Exception e)
         {
             TransportLog.CallFailed(_parts.Logger, e, Identity.Name, request.Service, request.Operation);
-            await SendFailureAsync(call, cancellationToken);
+            await SendStatusAsync(call, CallStatus.Failed);
         }
         finally
         {
@@ -196,16 +203,27 @@ internal sealed class ServedSession : IServicePeer
     }
 #pragma warning restore CA1031
 
-    // This waits for room in the outbox, because some calls have no timeout.
-    private async Task SendFailureAsync(ulong call, CancellationToken cancellationToken)
+    /// <summary>Sends a response without a payload as soon as the outbox accepts it. If that is impossible, the connection ends.</summary>
+    private async Task SendStatusAsync(ulong call, CallStatus status)
     {
         try
         {
-            await _connection.SendAsync(CallReply.Of(CallStatus.Failed).TakeFrame(call), cancellationToken);
+            // The other node cannot be waiting for this many responses, so it keeps calling without reading them.
+            if (Interlocked.Increment(ref _waitingStatuses) > _parts.Options.MaxCalls)
+            {
+                Close();
+                return;
+            }
+
+            await _connection.SendAsync(CallReply.Of(status).TakeFrame(call), CancellationToken.None);
         }
-        catch (OperationCanceledException)
+        catch (OutOfMemoryException)
         {
-            // The caller has given up.
+            Close();
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waitingStatuses);
         }
     }
 
@@ -291,9 +309,11 @@ internal sealed class ServedSession : IServicePeer
     {
         if (_parts.Time.GetElapsedTime(Volatile.Read(ref _heardAt)) >= _parts.Options.SilenceLimit)
         {
-            _parts.Scheduler.Start(() => _connection.DisposeAsync().AsTask());
+            Close();
         }
     }
+
+    private void Close() => _parts.Scheduler.Start(() => _connection.DisposeAsync().AsTask());
 
     // (3)
     private async ValueTask EndAsync()
