@@ -49,6 +49,9 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
     private readonly MemoryShare _memory = new(ComputeMemoryBytes(target.BytesPerSecond), int.MaxValue, time);
 
+    /// <summary>The worker waits for its retries of quarantined keys, so they must not queue behind transfers that take hours.</summary>
+    private readonly MemoryShare _retryMemory = new(ComputeMemoryBytes(target.BytesPerSecond) / MaxLargeKeys, int.MaxValue, time);
+
     /// <summary>Cancellation means that the worker is stopping, which must not wait for the target.</summary>
     private readonly Transfer _transfer = new(client, target.TargetBucket, GetTimeout) { AbortsWhenCanceled = false };
 
@@ -87,8 +90,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         // An object is held twice while it is read: in the buffers of the store and in its part.
         long bytes = 2 * versions.Select(version => version.Size).Append(current?.Size ?? 0).Max();
         long asked = time.GetTimestamp();
-        using MemoryLease? lease = await _memory.TryReserveAsync(
-            Math.Min(bytes, _memory.CapacityBytes / MaxLargeKeys), Timeout.InfiniteTimeSpan, cancellationToken);
+        using MemoryLease? lease = await ReserveAsync(bytes, isRetry: change.Error is not null, cancellationToken);
         outcome.IsPostponed = time.GetElapsedTime(asked) > MaxMemoryWait;
         if (outcome.IsPostponed)
         {
@@ -152,6 +154,13 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(ResponseTimeout);
         return limit;
+    }
+
+    private async ValueTask<MemoryLease?> ReserveAsync(long bytes, bool isRetry, CancellationToken cancellationToken)
+    {
+        bytes = Math.Min(bytes, _memory.CapacityBytes / MaxLargeKeys);
+        MemoryShare fallback = isRetry ? _retryMemory : _memory;
+        return _memory.TryReserve(bytes) ?? await fallback.TryReserveAsync(bytes, Timeout.InfiniteTimeSpan, cancellationToken);
     }
 
     private async Task DeleteAsync(

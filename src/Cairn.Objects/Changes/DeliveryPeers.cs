@@ -14,8 +14,11 @@ namespace Cairn.Objects.Changes;
 /// </remarks>
 public sealed class DeliveryPeers
 {
-    /// <summary>Tasks share a connection with the calls of drives. They take at most an eighth of its call limit.</summary>
-    private const int MaxCallsPerNode = 512;
+    /// <summary>Tasks share a connection with the calls of drives. This many bytes delay those calls by 17 ms at 1 Gbit/s.</summary>
+    private const int MaxBytesPerNode = 2 << 20;
+
+    /// <summary>A smaller request counts as this size, so that tasks take at most an eighth of the connection's call limit.</summary>
+    private const int MinRequestBytes = MaxBytesPerNode / 512;
 
     /// <summary>A larger request would delay the calls of drives. Only a key with a huge number of versions or parts has one.</summary>
     private const int MaxRequestBytes = 1 << 20;
@@ -28,7 +31,7 @@ public sealed class DeliveryPeers
     private readonly StoreEngine _engine;
     private readonly Lock _gate = new();
     private readonly Dictionary<string, QuestionHandler> _handlers = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, int> _calls = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, int> _bytesInFlight = new(StringComparer.Ordinal);
     private volatile ClusterQuestions? _questions;
     private long _served;
 
@@ -83,7 +86,8 @@ public sealed class DeliveryPeers
 
     /// <summary>Returns the other nodes that can take a task now.</summary>
     internal IEnumerable<string> GetAvailable() =>
-        _questions?.GetConnected(ProtocolRange.WithSharedDelivery).Where(node => _calls.GetValueOrDefault(node) < MaxCallsPerNode) ?? [];
+        _questions?.GetConnected(ProtocolRange.WithSharedDelivery)
+            .Where(node => _bytesInFlight.GetValueOrDefault(node) < MaxBytesPerNode) ?? [];
 
     /// <summary>Runs a task on another node. There is no timeout, because a transfer can take hours and has its own timeouts.</summary>
     /// <returns>Null if the node has declined the task or is lost. It may have done any part of the task.</returns>
@@ -97,7 +101,8 @@ public sealed class DeliveryPeers
             return null;
         }
 
-        _calls.AddOrUpdate(node, 1, static (_, count) => count + 1);
+        int countedBytes = Math.Max(bytes.Length, MinRequestBytes);
+        _bytesInFlight.AddOrUpdate(node, countedBytes, (_, sum) => sum + countedBytes);
         try
         {
             NodeAnswers<byte[]> answers = await _questions!.AskAsync(topic.Name, bytes, Timeout.InfiniteTimeSpan, node, stopping);
@@ -116,7 +121,7 @@ public sealed class DeliveryPeers
         }
         finally
         {
-            _calls.AddOrUpdate(node, 0, static (_, count) => count - 1);
+            _bytesInFlight.AddOrUpdate(node, 0, (_, sum) => sum - countedBytes);
         }
     }
 }

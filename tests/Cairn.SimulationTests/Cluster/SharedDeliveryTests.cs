@@ -1,4 +1,7 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Cairn.Cluster.Transport;
+using Cairn.Objects.Changes;
 using Cairn.Objects.Events;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
@@ -61,6 +64,10 @@ public sealed class SharedDeliveryTests
     {
         await scene.StartAsync();
         Assert.Contains(scene.InFlight, send => send.Node == 2);
+
+        // One direction fails first, so the responsible node gives up the connection some seconds before the sending node does.
+        scene.Cluster.Network.Faults.Cut(scene.Cluster.Nodes[2].Address, scene.Cluster.Nodes[0].Address);
+        await scene.Cluster.World.DelayAsync(TimeSpan.FromSeconds(3));
         scene.Cluster.Network.Faults.CutBoth(scene.Cluster.Nodes[0].Address, scene.Cluster.Nodes[2].Address);
         await scene.AwaitAllAsync();
         Assert.Equal(0, scene.Overlaps);
@@ -74,6 +81,40 @@ public sealed class SharedDeliveryTests
         await scene.Cluster.Nodes[2].StopAsync();
         await scene.AwaitAllAsync();
         Assert.Equal((Keys * Rounds, 0), (scene.Received.Count, scene.Overlaps));
+    });
+
+    [Theory]
+    [InlineData(100_000, 100, 21)]
+    [InlineData(1, 2100, 512)]
+    public void The_tasks_in_flight_to_a_node_are_limited_in_size_and_number(int sizeBytes, int count, int limit) => Run(async scene =>
+    {
+        await scene.StartAsync();
+        await scene.AwaitAllAsync();
+        await scene.Cluster.World.DelayAsync(TimeSpan.FromSeconds(1));
+        var json = (JsonTypeInfo<string>)new DefaultJsonTypeInfoResolver().GetTypeInfo(typeof(string), JsonSerializerOptions.Default);
+        DeliveryTopic<string, string> topic = new("test", () => json, () => json, _ => false);
+        foreach (SimNode node in scene.Cluster.Nodes)
+        {
+            node.Store!.Changes.Peers.Serve(topic, (_, _) => RunOnAsync(node));
+        }
+
+        SimNode first = scene.Cluster.Nodes[0];
+        DeliveryDispatcher<string, string> dispatcher = new(first.Store!.Changes.Peers, topic);
+        string request = new('x', sizeBytes);
+
+        // The second round shows that finished tasks no longer count toward the limit.
+        for (int round = 0; round < 2; round++)
+        {
+            string[] runners = await first.CallAsync(_ => Task.WhenAll(
+                Enumerable.Range(0, count).Select(_ => dispatcher.RunAsync(() => request, _ => RunOnAsync(first), default))));
+            Assert.All(scene.Cluster.Nodes.Skip(1), node => Assert.Equal(limit, runners.Count(name => name == node.Name)));
+        }
+
+        static async Task<string> RunOnAsync(SimNode node)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(1), node.Process.Time);
+            return node.Name;
+        }
     });
 
     private static void Run(Func<Scene, Task> steps)
