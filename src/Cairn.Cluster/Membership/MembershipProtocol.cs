@@ -132,7 +132,7 @@ internal sealed partial class MembershipProtocol
 
         if (now.Elapsed >= _nextCall)
         {
-            _nextCall = now.Elapsed + _options.GossipPeriod;
+            _nextCall = now.Elapsed + TimerAlignment.GetAlignedDelay(now.Wall, _options.GossipPeriod);
             CallLost(now);
             ForgetPast(now);
             JudgeClocks();

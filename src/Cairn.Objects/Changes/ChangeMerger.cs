@@ -48,6 +48,9 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
     private readonly ChangeTurn<long> _removing = new(engine, "remove-segments");
     private TimeSpan _pause;
 
+    // This is set while the last state that was read had no segments to remove.
+    private (long Count, long Time)? _idleSince;
+
     // A segment that is there, or what was trimmed; and whether none was behind it.
     private long _last;
     private bool _isEnd;
@@ -117,15 +120,34 @@ internal sealed class ChangeMerger(StoreEngine engine, ChangeLog log)
 
     private async ValueTask<TimeSpan> TakeTurnAsync(CancellationToken stopping)
     {
-        ChangeLogState? state = (await log.FindStateAsync(stopping)).Value;
-        log.Own.Start(state);
-        bool hasRemoved = await RemoveAsync(state, stopping);
+        bool hasRemoved = await MaintainAsync(stopping);
         if (!await IsDueAsync())
         {
             return hasRemoved ? TimeSpan.Zero : IdleDelay;
         }
 
         return await MergeAsync(stopping) || hasRemoved ? TimeSpan.Zero : Period;
+    }
+
+    /// <summary>Starts the store's own followers and removes trimmed segments. Returns true if it has removed any.</summary>
+    private async ValueTask<bool> MaintainAsync(CancellationToken stopping)
+    {
+        // Keeping the state cached costs a quorum read every second. While the log is idle, only one node needs to pay for that.
+        bool isWorker = log.IsWorker;
+        if (!isWorker && _idleSince is { } mark && !log.News.HasAnySince(mark))
+        {
+            return false;
+        }
+
+        mark = log.News.GetMark();
+        ChangeLogState? state = (await log.FindStateAsync(stopping)).Value;
+        _idleSince = state is not null && state.Removed >= state.Trimmed ? mark : null;
+        if (isWorker)
+        {
+            log.Own.Start(state);
+        }
+
+        return await RemoveAsync(state, stopping);
     }
 
     // (1)

@@ -12,6 +12,8 @@ internal sealed class ChangeNews(StoreEngine engine, ICachePeers? peers)
 
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
+    private readonly Lock _gate = new();
+    private readonly List<TaskCompletionSource> _waiters = [];
     private long _count;
 
     /// <summary>Take this before reading the log.</summary>
@@ -21,7 +23,39 @@ internal sealed class ChangeNews(StoreEngine engine, ICachePeers? peers)
     public bool HasAnySince((long Count, long Time) mark) =>
         Interlocked.Read(ref _count) != mark.Count || engine.Environment.Time.GetElapsedTime(mark.Time) >= Patience;
 
-    public void Receive() => Interlocked.Increment(ref _count);
+    /// <summary>Waits until there is news since the mark, or until the timeout has passed.</summary>
+    public async Task WaitAsync((long Count, long Time) mark, TimeSpan timeout, CancellationToken stopping)
+    {
+        TaskCompletionSource waiter = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using ITimer timer = engine.Environment.Time.CreateTimer(_ => waiter.TrySetResult(), null, timeout, Timeout.InfiniteTimeSpan);
+        using CancellationTokenRegistration stop = stopping.Register(() => waiter.TrySetResult());
+        lock (_gate)
+        {
+            _waiters.Add(waiter);
+        }
+
+        // The waiter is registered first, so news that arrives after this check wakes it.
+        if (!HasAnySince(mark))
+        {
+            await waiter.Task;
+        }
+
+        lock (_gate)
+        {
+            _waiters.Remove(waiter);
+        }
+
+        stopping.ThrowIfCancellationRequested();
+    }
+
+    public void Receive()
+    {
+        Interlocked.Increment(ref _count);
+        lock (_gate)
+        {
+            _waiters.ForEach(static waiter => waiter.TrySetResult());
+        }
+    }
 
     public void Announce()
     {

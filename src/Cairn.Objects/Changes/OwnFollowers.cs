@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using Cairn.Objects.Engine;
+using Cairn.Primitives.Jobs;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Changes;
 
@@ -16,8 +18,8 @@ internal delegate ValueTask<TimeSpan?> FollowerStep(ChangeFollower follower, Can
 /// </remarks>
 internal sealed class OwnFollowers(StoreEngine engine, ChangeLog log)
 {
-    /// <summary>An idle job checks for notifications at this interval.</summary>
-    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
+    /// <summary>An idle job checks at this interval whether it is still responsible. A new segment wakes it at once.</summary>
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentQueue<(string Prefix, Func<FollowerStep> Create, TimeSpan Overlap)> _kinds = new();
     private readonly Dictionary<string, WantedJob> _jobs = new(StringComparer.Ordinal);
@@ -28,10 +30,10 @@ internal sealed class OwnFollowers(StoreEngine engine, ChangeLog log)
     /// <param name="overlap">How long a worker continues after another node has become responsible.</param>
     public void Add(string prefix, Func<FollowerStep> create, TimeSpan overlap = default) => _kinds.Enqueue((prefix, create, overlap));
 
-    /// <summary>Starts the jobs if this node is responsible for them. One caller at a time.</summary>
+    /// <summary>Starts the jobs. Call this only while this node is responsible for them. One caller at a time.</summary>
     public void Start(ChangeLogState? state)
     {
-        if (state is not { Followers.Count: > 0 } || !log.IsWorker)
+        if (state is not { Followers.Count: > 0 })
         {
             return;
         }
@@ -55,7 +57,11 @@ internal sealed class OwnFollowers(StoreEngine engine, ChangeLog log)
         DateTimeOffset since = default;
         TimeProvider time = engine.Environment.Time;
         long lastResponsible = time.GetTimestamp();
-        return new WantedJob(engine.Background, engine.Jobs.Add(name[ChangeLog.OwnPrefix.Length..]), async stopping =>
+        JobPolicy policy = new()
+        {
+            WaitAsync = (delay, token) => idle is { } mark ? log.News.WaitAsync(mark, delay, token) : Task.Delay(delay, time, token),
+        };
+        return new WantedJob(engine.Background, engine.Jobs.Add(name[ChangeLog.OwnPrefix.Length..], policy), async stopping =>
         {
             ChangeFollower? follower = (await log.FindStateAsync(stopping)).Value?.Find(name);
             bool isResponsible = log.IsWorker;
@@ -73,13 +79,13 @@ internal sealed class OwnFollowers(StoreEngine engine, ChangeLog log)
 
             if (idle is { } mark && !log.News.HasAnySince(mark))
             {
-                return Period;
+                return time.GetAlignedDelay(Period);
             }
 
             mark = log.News.GetMark();
             TimeSpan? pause = await step(follower, stopping);
             idle = pause is null ? mark : null;
-            return pause ?? Period;
+            return pause ?? time.GetAlignedDelay(Period);
         });
     }
 }

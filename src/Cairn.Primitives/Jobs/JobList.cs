@@ -22,6 +22,9 @@ public sealed class JobList(TimeProvider time, ILogger logger)
     /// <param name="drive">The drive that the job works on, or null if it works for the whole node.</param>
     public Job Add(string name, string? drive = null) => Register(new Job(this, name, drive, JobPolicy.Default));
 
+    /// <summary>Adds a permanent job that works for the whole node and has its own policy. The caller runs it.</summary>
+    public Job Add(string name, JobPolicy policy) => Register(new Job(this, name, drive: null, policy));
+
     /// <summary>Runs a job that is in the list only until it ends. Use this for work whose owner can stop before the node does.</summary>
     /// <param name="name">The kind of work, in one word for operators and their scripts.</param>
     /// <param name="policy">How the job waits, and who reports its failures.</param>

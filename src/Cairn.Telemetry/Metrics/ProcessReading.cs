@@ -7,6 +7,7 @@ namespace Cairn.Telemetry.Metrics;
 public sealed record ProcessReading
 {
     private const string Descriptors = "/proc/self/fd";
+    private const string Tasks = "/proc/self/task";
 
     /// <summary>In the kernel and outside.</summary>
     public required TimeSpan ProcessorTime { get; init; }
@@ -38,8 +39,10 @@ public sealed record ProcessReading
         return new ProcessReading
         {
             ProcessorTime = process.TotalProcessorTime,
-            ResidentBytes = process.WorkingSet64,
-            Threads = process.Threads.Count,
+
+            // For these two values, Process would read a file for every thread, which is a noticeable cost on an idle node.
+            ResidentBytes = Environment.WorkingSet,
+            Threads = Directory.Exists(Tasks) ? Directory.EnumerateFileSystemEntries(Tasks).Count() : process.Threads.Count,
             Started = process.StartTime,
             OpenFiles = Directory.Exists(Descriptors) ? Directory.EnumerateFileSystemEntries(Descriptors).Count() : null,
             ManagedBytes = GC.GetTotalMemory(forceFullCollection: false),

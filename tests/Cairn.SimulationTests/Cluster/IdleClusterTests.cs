@@ -1,14 +1,16 @@
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Scheduling;
 using Cairn.Testing.Simulation;
 using Cairn.Testing.Simulation.Clusters;
+using Cairn.Testing.Simulation.Members;
 using Cairn.Testing.Simulation.Stores;
 using Cairn.Testing.Simulation.Stores.Mutations;
 using Xunit;
 
 namespace Cairn.SimulationTests.Cluster;
 
-/// <summary>An idle cluster leaves its drives alone. Membership, metrics, tables and RocksDB are not part of this simulation.</summary>
+/// <summary>An idle cluster leaves its drives alone. Metrics, tables and RocksDB are not part of these simulations.</summary>
 [Trait("suite", "gate")]
 public sealed class IdleClusterTests
 {
@@ -40,13 +42,29 @@ public sealed class IdleClusterTests
         await _world.DelayAsync(TimeSpan.FromMinutes(1));
 
         (long writes, long bytes) = (cluster.Disks.Sum(disk => disk.WriteCount), cluster.Network.DeliveredBytes);
+        (long wakeUps, long messages) = (cluster.Nodes[0].Process.Time.WakeUps, cluster.Network.Delivered);
         await _world.DelayAsync(IdleTime);
+        Assert.InRange((cluster.Nodes[0].Process.Time.WakeUps - wakeUps) / IdleTime.TotalSeconds, 4, 6);
+        Assert.InRange((cluster.Network.Delivered - messages) / IdleTime.TotalSeconds / cluster.Count, 1, 19);
         Assert.InRange((cluster.Network.DeliveredBytes - bytes) / IdleTime.TotalSeconds / cluster.Count, 1, 3000);
         Assert.Equal(writes, cluster.Disks.Sum(disk => disk.WriteCount));
 
+        // The write comes just after the followers' periodic check, so only the merger's notification can wake them in time.
+        await _world.DelayAsync(client.Process.Time.GetAlignedDelay(TimeSpan.FromSeconds(1)));
         await PutAsync(client, "after");
-        Assert.True(await cluster.TryAwaitAsync(() => target.Received.Any(told => told.Change.Key == "after"), TimeSpan.FromSeconds(5)));
+        await _world.DelayAsync(TimeSpan.FromMilliseconds(600));
+        Assert.Contains(target.Received, told => told.Change.Key == "after");
         Assert.NotEqual(writes, cluster.Disks.Sum(disk => disk.WriteCount));
+    });
+
+    [Fact]
+    public void Membership_wakes_a_node_only_for_probes_and_heartbeats() => SimMembers.Run(1, 4, async members =>
+    {
+        await members.StartAllAsync();
+        await members.World.DelayAsync(TimeSpan.FromSeconds(30));
+        long wakeUps = members[0].Process.Time.WakeUps;
+        await members.World.DelayAsync(TimeSpan.FromSeconds(100));
+        Assert.InRange(members[0].Process.Time.WakeUps - wakeUps, 400, 425);
     });
 
     private async Task PutAsync(SimNode client, string key)

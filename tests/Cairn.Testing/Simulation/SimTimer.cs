@@ -39,6 +39,7 @@ internal sealed class SimTimer(SimProcess process, SimScheduler scheduler, Timer
             scheduler.SetAlarm(_period, this, _version);
         }
 
+        process.Time.NoteTimer();
         process.Post(static timer => ((SimTimer)timer!).Call(), this);
     }
 
