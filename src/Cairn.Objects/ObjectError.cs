@@ -106,4 +106,7 @@ public enum ObjectError
 
     /// <summary>The buckets of the account would together hold more than its storage limit. Nothing happened.</summary>
     AccountQuotaExceeded,
+
+    /// <summary>The bucket would hold more than the storage limit of the writer's access key. Nothing happened.</summary>
+    KeyQuotaExceeded,
 }

@@ -1,7 +1,6 @@
 using Cairn.Admin.Calls;
 using Cairn.Client.Admin;
 using Cairn.Http.Errors;
-using Cairn.Objects.Store;
 using Cairn.Security;
 using Cairn.Security.Identities;
 using Cairn.Security.Limits;
@@ -39,9 +38,10 @@ internal static class LimitOperations
             return missing.ToError();
         }
 
-        if (Change(default) != default && await call.Services.Store.RequireAsync(StoreFeature.Limits, call.Cancellation) is { } obstacle)
+        bool isOfKey = request.AccessKey is not null;
+        if (await StoredLimits.RequireAsync(call.Services.Store, Change(default), isOfKey, call.Cancellation) is { } obstacle)
         {
-            return S3Error.ServiceUnavailable.Because($"Not every node enforces limits yet. {obstacle}");
+            return S3Error.ServiceUnavailable.Because($"Not every node enforces these limits yet. {obstacle}");
         }
 
         if (request.StoredBytes > 0)
@@ -68,8 +68,6 @@ internal static class LimitOperations
         { RequestsPerSecond: < 0 or > MaxRequestsPerSecond } => "The request rate must be 1 to 1,000,000 per second, or 0 for no limit.",
         { BytesPerSecond: not 0 and < MinBytesPerSecond } => "The bandwidth must be at least 64 KiB per second, or 0 for no limit.",
         { StoredBytes: < 0 } => "The storage limit must be a number of bytes, or 0 for no limit.",
-        { StoredBytes: > 0, AccessKey: not null } =>
-            "Objects belong to accounts, not to access keys. Limit the storage of the account, or set quotas on the key's buckets.",
         _ => null,
     };
 

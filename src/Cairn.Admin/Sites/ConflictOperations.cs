@@ -17,7 +17,6 @@ using Cairn.S3.Encryption;
 using Cairn.S3.Requests;
 using Cairn.S3.Settings;
 using Cairn.Security;
-using Cairn.Security.Identities;
 using Microsoft.AspNetCore.Http;
 
 namespace Cairn.Admin.Sites;
@@ -99,10 +98,7 @@ internal static class ConflictOperations
         await DemandReadingAsync(call, bucket, entry);
         await call.DemandAsync(bucket.Name, target, version: null, "s3:PutObject");
         ObjectStore store = call.Services.Store;
-        Account owner = Account.Of(bucket.Owner);
-        WriteQuota quota = new(
-            BucketQuota.Read((await store.GetBucketSettingsAsync(bucket, call.Cancellation)).OrThrow()),
-            owner.IsStore ? 0 : (await StoredLimits.FindAsync(store.Documents, owner, call.Cancellation)).OrThrow().StoredBytes);
+        WriteQuota quota = (await WriteQuotas.FindAsync(store, bucket, call.Author, call.Cancellation)).OrThrow();
         ObjectResult<PutReceipt> copied = await store.CopyAsync(
             new CopyRequest
             {

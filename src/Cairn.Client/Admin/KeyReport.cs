@@ -22,4 +22,7 @@ public sealed record KeyReport(string AccessKey, string User, bool IsEnabled, Da
 
     /// <summary>The key's own limit on bandwidth; null if it has none.</summary>
     public long? BytesPerSecond { get; init; }
+
+    /// <summary>The size up to which the key may fill a bucket; null if it has no storage limit.</summary>
+    public long? StoredBytes { get; init; }
 }

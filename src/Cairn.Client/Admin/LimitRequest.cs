@@ -18,6 +18,6 @@ public sealed record LimitRequest
     /// <summary>The bandwidth of uploads, downloads and copies on all nodes together, at least 65,536.</summary>
     public long? BytesPerSecond { get; init; }
 
-    /// <summary>The size of all versions in the account's buckets. An access key cannot have this limit.</summary>
+    /// <summary>The size of all versions in the account's buckets, or the size up to which the key may fill a bucket.</summary>
     public long? StoredBytes { get; init; }
 }

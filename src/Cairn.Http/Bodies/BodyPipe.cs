@@ -38,7 +38,7 @@ public sealed class BodyPipe(PipeReader reader, TimeProvider time, TimeSpan pati
         ValueTask<ReadResult> pending = reader.ReadAsync(cancellationToken);
 
         // An upload form gets its throttle only after its first fields have been read.
-        if (_call?.Throttle is { Bandwidth: not null } throttle)
+        if (_call?.Throttle is { IsPaced: true } throttle)
         {
             _paced ??= new PacedReads(throttle);
             return _paced.PaceAsync(WaitAsync(pending), cancellationToken);

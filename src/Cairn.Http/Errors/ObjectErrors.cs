@@ -44,7 +44,11 @@ public static class ObjectErrors
         ObjectError.StorageFull => S3Error.StorageFull,
         ObjectError.QuotaExceeded => S3Error.QuotaExceeded,
         ObjectError.AccountQuotaExceeded => S3Error.QuotaExceeded.Because(
-            "The bucket's account would exceed its storage limit. Delete objects, or ask the store's administrator to raise the limit."),
+            "The bucket's account would exceed its storage limit. Delete objects, abort incomplete uploads, or ask the store's "
+            + "administrator to raise the limit."),
+        ObjectError.KeyQuotaExceeded => S3Error.QuotaExceeded.Because(
+            "The bucket would exceed the storage limit of this access key. Delete objects, abort incomplete uploads, or ask the store's "
+            + "administrator to raise the limit."),
         ObjectError.NodesOutdated => S3Error.ServiceUnavailable.Because(
             "Another node runs an older release that does not support this write. Upgrade that node and try again."),
         ObjectError.NoMasterKey => S3Error.NotImplemented.Because(

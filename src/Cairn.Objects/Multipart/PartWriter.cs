@@ -46,7 +46,7 @@ internal sealed class PartWriter(
         }
 
         if (request.Quota.IsSet
-            && await quotas.CheckAsync(bucket.Value, body.Length ?? 0, request.Quota) is not ObjectError.None and var refused)
+            && await quotas.CheckPartAsync(bucket.Value, body.Length ?? 0, request.Quota) is not ObjectError.None and var refused)
         {
             return refused;
         }
@@ -59,9 +59,15 @@ internal sealed class PartWriter(
             return staged.Error;
         }
 
-        ObjectResult<HeldPart> written = await CommitAsync(register, partNumber, encryption, staged.Value!);
+        ObjectResult<HeldPart> written = await quotas.WritePartAsync(
+            bucket.Value, staged.Value!.Piece.Size, request.Quota, () => CommitAsync(register, partNumber, encryption, staged.Value));
         if (!written.IsOk)
         {
+            if (written.Error != ObjectError.OutcomeUnknown)
+            {
+                await data.DiscardAsync(staged.Value);
+            }
+
             return await buckets.ExplainAsync(bucket.Value, written.Error, CancellationToken.None);
         }
 
@@ -91,11 +97,6 @@ internal sealed class PartWriter(
         if (written.Error == ObjectError.None)
         {
             return HeldPart.Of(partNumber, written.Value!.Birth, record, isSealed: encryption is not null);
-        }
-
-        if (written.Error != ObjectError.OutcomeUnknown)
-        {
-            await data.DiscardAsync(staged);
         }
 
         return written.Error;

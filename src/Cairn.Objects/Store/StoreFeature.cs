@@ -34,4 +34,7 @@ public enum StoreFeature
 
     /// <summary>Limits of accounts and access keys.</summary>
     Limits = ProtocolRange.WithLimits,
+
+    /// <summary>Storage limits of access keys.</summary>
+    KeyStorageLimits = ProtocolRange.WithKeyStorageLimits,
 }

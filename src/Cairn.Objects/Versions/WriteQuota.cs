@@ -3,7 +3,8 @@ namespace Cairn.Objects.Versions;
 /// <summary>The quotas that a write must fit into. A value of 0 means no quota.</summary>
 /// <param name="BucketBytes">The most that the bucket may hold.</param>
 /// <param name="AccountBytes">The most that all buckets of the bucket's account may hold together.</param>
-public readonly record struct WriteQuota(long BucketBytes, long AccountBytes = 0)
+/// <param name="KeyBytes">The size up to which the writer's access key may fill the bucket.</param>
+public readonly record struct WriteQuota(long BucketBytes, long AccountBytes, long KeyBytes)
 {
-    public bool IsSet => BucketBytes > 0 || AccountBytes > 0;
+    public bool IsSet => BucketBytes > 0 || AccountBytes > 0 || KeyBytes > 0;
 }

@@ -12,6 +12,7 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _waiters = new();
+    private MemoryShare? _whole;
     private long _usedBytes;
     private long _refused;
 
@@ -23,6 +24,14 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
 
     /// <summary>How many calls of <see cref="TryReserveAsync"/> got no memory.</summary>
     public long Refused => Volatile.Read(ref _refused);
+
+    /// <summary>Creates a share for one of several competing users, who must reserve in it first and then in this share.</summary>
+    /// <remarks>
+    /// A part may hold half as much as this share has free: a third of the share if it is alone, and less the more the others hold. Some
+    /// memory therefore remains for a newcomer. See Choudhury and Hahne, "Dynamic Queue Length Thresholds for Shared-Memory Packet
+    /// Switches". Unlike there, a part always gets one lease, because only the end of its own leases wakes its waiters.
+    /// </remarks>
+    public MemoryShare CreateFairPart(int maxPartWaiting) => new(capacityBytes / 3, maxPartWaiting, time) { _whole = this };
 
     /// <summary>Reserves memory if it is free now. A request for more than the capacity gets the whole share.</summary>
     public MemoryLease? TryReserve(long bytes)
@@ -108,6 +117,11 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
     {
         bytes = Math.Min(bytes, capacityBytes);
         if (_usedBytes + bytes > capacityBytes)
+        {
+            return null;
+        }
+
+        if (_whole is not null && _usedBytes > 0 && _usedBytes + bytes > (_whole.CapacityBytes - _whole.UsedBytes) / 2)
         {
             return null;
         }

@@ -159,6 +159,12 @@ internal sealed class IdentityPlanner(StoreConnection store, DeclaredItem item, 
             _change.Add(item.At("bandwidth"), token => _admin.SetLimitsAsync(
                 new() { AccessKey = item.Name, BytesPerSecond = SizeText.ToLimit((string?)item.Values["bandwidth"]) }, token));
         }
+
+        if (Compare("storage"))
+        {
+            _change.Add(item.At("storage"), token => _admin.SetLimitsAsync(
+                new() { AccessKey = item.Name, StoredBytes = SizeText.ToLimit((string?)item.Values["storage"]) }, token));
+        }
     }
 
     private async Task PlanSecretAsync(Declaration declaration, CancellationToken cancellationToken)

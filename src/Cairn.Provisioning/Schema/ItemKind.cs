@@ -19,7 +19,8 @@ internal sealed record ItemKind(string Section, Field Field)
     public static readonly ItemKind Key = new("keys", Field.Group(
         "key",
         Field.Text("user"), Field.Flag("root"), Secret, Policy.Field.OrNone(), Field.Text("description").OrNone(), Enabled, Expires,
-        Field.Number("requests").OrNone(), new Field("bandwidth", FieldKind.Size).OrNone()));
+        Field.Number("requests").OrNone(), new Field("bandwidth", FieldKind.Size).OrNone(),
+        new Field("storage", FieldKind.Size).OrNone()));
 
     /// <summary>Seed folders are listed inside their buckets, and have no section.</summary>
     public static readonly ItemKind Seed = new(

@@ -68,6 +68,7 @@ internal sealed class StoredIdentities(AdminClient admin)
         ["expires"] = FieldValues.FromTime(key.Expires),
         ["requests"] = key.RequestsPerSecond,
         ["bandwidth"] = SizeText.FromLimit(key.BytesPerSecond ?? 0),
+        ["storage"] = SizeText.FromLimit(key.StoredBytes ?? 0),
     };
 
     private static JsonObject? ToNode(JsonElement? policy) => policy is { } element ? JsonObject.Create(element) : null;

@@ -96,10 +96,17 @@ internal static class CreateBucket
         ?? call.Authorize("s3:PutBucketVersioning", call.Bucket, "")
         ?? (call.BucketModel.Owner is null ? null : S3Error.BucketAlreadyOwnedByYou);
 
-    /// <exception cref="S3Exception">Another account has the name, or the caller's gets no buckets.</exception>
+    /// <exception cref="S3Exception">Another account has the name, or the caller may not create buckets.</exception>
     private static async Task<ObjectResult<BucketDescription>> CreateAsync(
         S3Call call, Account owner, NewBucket bucket)
     {
+        // The limit applies to each bucket, so new buckets would lift it. Many tools "create" their existing bucket before they upload.
+        if (call.Quota.KeyBytes > 0 && call.BucketModel.Owner is null)
+        {
+            throw new S3Exception(S3Error.AccessDenied.Because(
+                "An access key with a storage limit cannot create buckets. Create the bucket with another key."));
+        }
+
         ObjectResult<BucketDescription> result =
             await AccountAdministration.CreateBucketAsync(call.Store, owner, bucket, call.Cancellation)
             ?? throw new S3Exception(S3Error.AccessDenied.Because("Cannot create a bucket because the account is being removed."));

@@ -44,7 +44,7 @@ public static class RequestLimits
                 rules = [new LimitRule(LimitScope.Anonymous, call.BucketOwner.Id, limits.Value)];
             }
         }
-        else if (rules is [.., var widest] && widest.Account == call.BucketOwner.Id)
+        else if (rules is [.., { Scope: LimitScope.Account } widest] && widest.Account == call.BucketOwner.Id)
         {
             call.AccountQuota = widest.Limits.StoredBytes;
         }

@@ -23,7 +23,10 @@ public sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisp
 
     private MemoryLease? _lease;
 
-    /// <summary>The same bytes in the part of the share that a bandwidth limit allows. This lease is always taken first.</summary>
+    /// <summary>The same bytes in the part of the share that the request's bandwidth limit allows. This lease is taken first.</summary>
+    private MemoryLease? _ruleLease;
+
+    /// <summary>The same bytes in the part of the share that all bandwidth limits have together. This lease is taken second.</summary>
     private MemoryLease? _limitedLease;
 
     public static long? ForDocument(S3Call call) => DocumentFactor * Math.Min(BodyClaims.FindLength(call), BufferedBody.MaxSize);
@@ -58,6 +61,8 @@ public sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisp
         _lease = null;
         _limitedLease?.Dispose();
         _limitedLease = null;
+        _ruleLease?.Dispose();
+        _ruleLease = null;
     }
 
     private async ValueTask<S3Error?> ReserveAsync(MemoryShare share, long bytes, S3Call call)
@@ -71,10 +76,19 @@ public sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisp
         Dispose();
         if (call.Throttle?.Bandwidth is { } allowance)
         {
-            _limitedLease = await allowance.GetPartOf(share).TryReserveAsync(bytes, maxWait, call.Cancellation);
-            if (_limitedLease is null)
+            MemoryShare limited = call.Allowances!.GetLimitedShare(share);
+            long started = call.Time.GetTimestamp();
+            _ruleLease = await allowance.GetPartOf(limited).TryReserveAsync(bytes, maxWait, call.Cancellation);
+            if (_ruleLease is null)
             {
                 return await RequestLimits.RefuseAsync(call, allowance);
+            }
+
+            TimeSpan left = maxWait - call.Time.GetElapsedTime(started);
+            _limitedLease = await limited.TryReserveAsync(bytes, left > TimeSpan.Zero ? left : TimeSpan.Zero, call.Cancellation);
+            if (_limitedLease is null)
+            {
+                return S3Error.NoMemory;
             }
         }
 

@@ -45,7 +45,7 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
     /// <summary>The storage limit of the addressed bucket's account in bytes; 0 if it has none.</summary>
     public long AccountQuota { private get; set; }
 
-    public WriteQuota Quota => new(BucketModel.Quota, AccountQuota);
+    public WriteQuota Quota => WriteQuotas.Combine(BucketModel.Quota, AccountQuota, Signature.Signer);
 
     /// <summary>Slows rebuilds down until the request ends.</summary>
     public ClientTime.Use UseOfDrives { private get; set; }

@@ -6,6 +6,7 @@ using Cairn.Objects.Sites;
 using Cairn.Objects.Store;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
+using Cairn.Security.Limits;
 
 namespace Cairn.Security.Identities;
 
@@ -74,6 +75,12 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
             ? Account.Of(parts[0])
             : throw new InvalidDataException($"Another site sent an item with an invalid name: {name}.");
         (string kind, string own) = parts.Length == 1 ? ("", "") : (parts[1], parts[2]);
+        if (content is not null
+            && await StoredLimits.RequireAsync(store, ParseLimits(kind, content), isOfKey: kind == Keys, cancellationToken) is not null)
+        {
+            return (ItemOutcome.Postponed, null);
+        }
+
         string? fingerprint = null;
         IdentityProblem? problem = kind.Length == 0 && content is null
             ? await new AccountAdministration(store, identities.Accounts).RemoveAsync(account, cancellationToken)
@@ -99,6 +106,13 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
             return null;
         }
     }
+
+    private static LimitRecord ParseLimits(string kind, string content) => kind switch
+    {
+        "" => JsonSerializer.Deserialize(content, Json.AccountRecord)!.Limits,
+        Keys => JsonSerializer.Deserialize(content, Json.AccessKeyRecord)!.Limits,
+        _ => default,
+    };
 
     private static SharedItem? Find(IdentityDirectory directory, string kind, string name)
     {

@@ -1,5 +1,6 @@
 using Cairn.Objects;
 using Cairn.Objects.Documents;
+using Cairn.Objects.Store;
 using Cairn.Security.Identities.Changes;
 using Cairn.Security.Identities.Records;
 using Cairn.Security.Limits;
@@ -9,10 +10,15 @@ namespace Cairn.Security.Identities;
 /// <summary>Reads and changes the limits in the identity documents.</summary>
 public static class StoredLimits
 {
-    /// <summary>Finds the limits of a tenant account, usually in memory. This needs none of the account's secrets.</summary>
+    /// <summary>Finds the limits of an account, usually in memory. This needs none of the account's secrets.</summary>
     public static async ValueTask<ObjectResult<LimitRecord>> FindAsync(
         DocumentCatalog documents, Account account, CancellationToken cancellationToken)
     {
+        if (account.IsStore)
+        {
+            return default(LimitRecord);
+        }
+
         DocumentResult found = await documents.FindAsync(AccountDirectory.Folder + account.Id, cancellationToken);
         if (found.IsOk)
         {
@@ -50,6 +56,15 @@ public static class StoredLimits
     /// <summary>Returns the account that an access key belongs to, if the key exists.</summary>
     public static Account GetAccount(string accessKey) =>
         AccountKey.TryRead(accessKey, out long number) ? AccountKey.ToAccount(number) : Account.Store;
+
+    /// <summary>Ensures that every node enforces these limits, which prevents a rollback. Call this before storing them.</summary>
+    /// <returns>Null on success; otherwise a sentence with the obstacle and the remedy.</returns>
+    public static async ValueTask<string?> RequireAsync(
+        ObjectStore store, LimitRecord limits, bool isOfKey, CancellationToken cancellationToken)
+    {
+        StoreFeature feature = isOfKey && limits.StoredBytes > 0 ? StoreFeature.KeyStorageLimits : StoreFeature.Limits;
+        return limits == default ? null : await store.RequireAsync(feature, cancellationToken);
+    }
 
     /// <summary>Changes the limits of an access key or, if the key is null, of the tenant account itself.</summary>
     public static Task<IdentityProblem?> ChangeAsync(

@@ -8,8 +8,8 @@ namespace Cairn.Security.Limits;
 /// <remarks>Concurrency: any thread.</remarks>
 public sealed class Allowance(LimitRule rule, TimeProvider time)
 {
-    /// <summary>Slowed transfers hold their buffers for long, so those of one rule get only a quarter of each memory share.</summary>
-    private const int MemoryDivisor = 4;
+    /// <summary>Without a bandwidth limit, refused bodies are read at this rate, which takes a few percent of a core.</summary>
+    private const long DiscardedBytesPerSecond = 32 << 20;
 
     /// <summary>This is more than the concurrent transfers of any common client.</summary>
     private const int MaxWaitingForMemory = 256;
@@ -26,6 +26,7 @@ public sealed class Allowance(LimitRule rule, TimeProvider time)
     private long _unreportedRequests;
     private long _unreportedBytes;
     private long _refused;
+    private int _heldRefusals;
     private long _delayTicks;
 
     public LimitRule Rule => rule;
@@ -35,11 +36,17 @@ public sealed class Allowance(LimitRule rule, TimeProvider time)
     /// <summary>The total time for which transfers were delayed.</summary>
     public TimeSpan Delay => TimeSpan.FromTicks(Volatile.Read(ref _delayTicks));
 
-    /// <summary>Returns the part of one of the node's memory shares that this rule's transfers may hold.</summary>
-    public MemoryShare GetPartOf(MemoryShare share) => _memory.GetOrAdd(
-        share, static (whole, clock) => new MemoryShare(whole.CapacityBytes / MemoryDivisor, MaxWaitingForMemory, clock), time);
+    /// <summary>Returns this rule's part of a share from <see cref="Allowances.GetLimitedShare"/>.</summary>
+    public MemoryShare GetPartOf(MemoryShare share) => _memory.GetOrAdd(share, static whole => whole.CreateFairPart(MaxWaitingForMemory));
 
-    public void NoteRefusal() => Interlocked.Increment(ref _refused);
+    /// <returns>The number of refusals that are being delayed, including this one.</returns>
+    internal int BeginRefusal()
+    {
+        Interlocked.Increment(ref _refused);
+        return Interlocked.Increment(ref _heldRefusals);
+    }
+
+    internal void EndRefusal() => Interlocked.Decrement(ref _heldRefusals);
 
     internal bool TryTakeRequest()
     {
@@ -68,7 +75,8 @@ public sealed class Allowance(LimitRule rule, TimeProvider time)
     }
 
     /// <summary>The bodies of refused uploads have their own bucket. Otherwise retries could use up all of the bandwidth.</summary>
-    internal TimeSpan ReserveDiscardedBytes(long bytes) => _discardedBytes.Reserve(bytes, rule.Limits.BytesPerSecond);
+    internal TimeSpan ReserveDiscardedBytes(long bytes) =>
+        _discardedBytes.Reserve(bytes, rule.Limits.BytesPerSecond > 0 ? rule.Limits.BytesPerSecond : DiscardedBytesPerSecond);
 
     internal Consumption TakeUnreported() =>
         new(rule, Interlocked.Exchange(ref _unreportedRequests, 0), Interlocked.Exchange(ref _unreportedBytes, 0));

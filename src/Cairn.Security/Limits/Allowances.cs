@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Cairn.Primitives.Memory;
 
 namespace Cairn.Security.Limits;
 
@@ -16,6 +17,7 @@ public sealed class Allowances(TimeProvider time)
     private static readonly TimeSpan ReportDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly ConcurrentDictionary<LimitRule, Allowance> _byRule = new();
+    private readonly ConcurrentDictionary<MemoryShare, MemoryShare> _memory = new();
     private bool _isReportScheduled;
 
     public TimeProvider Time => time;
@@ -32,6 +34,14 @@ public sealed class Allowances(TimeProvider time)
         Allowance[] applied = [.. rules.Where(rule => rule.Limits.RequestsPerSecond > 0 || rule.Limits.BytesPerSecond > 0).Select(Get)];
         return applied.Length == 0 ? null : new Throttle(this, applied);
     }
+
+    /// <summary>Returns the part of a memory share that all transfers with a bandwidth limit may hold together.</summary>
+    /// <remarks>
+    /// Slowed transfers hold their buffers for long, so a quarter is kept for other requests. The waiters need no bound here, because
+    /// each of them already has a lease in the part of its rule.
+    /// </remarks>
+    public MemoryShare GetLimitedShare(MemoryShare share) =>
+        _memory.GetOrAdd(share, static (whole, clock) => new MemoryShare(whole.CapacityBytes / 4 * 3, int.MaxValue, clock), time);
 
     /// <summary>Applies the report of another node.</summary>
     public void Apply(IEnumerable<Consumption> report)

@@ -281,7 +281,7 @@ internal sealed class Node : IAsyncDisposable
             Host = model.Address.Host,
             Https = addresses.Api.Https,
             DefaultEncryption = model.S3.DefaultEncryption,
-            ApplyBucketSettings = BucketDefaults.Apply,
+            ApplyBucketSettings = BucketDefaults.ApplyAsync,
         });
 
     private static OsDriveOptions OptionsOf(ServerModel model, StoreEnvironment environment, RememberedDriveFile known, string[] paths) =>

@@ -1,12 +1,11 @@
 using System.Net;
-using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Store;
-using Cairn.Objects.Versions;
 using Cairn.Primitives;
 using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
 using Cairn.TablesApi.Configuration;
+using Cairn.TablesApi.Stores;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.Logging;
 
@@ -41,5 +40,5 @@ public sealed record TableHostParts(ServiceModel Model, IEntropy Entropy, IWorkS
     public EncryptionRequest? DefaultEncryption { get; init; }
 
     /// <summary>Adds the default encryption and the quota of the bucket to a write. Required together with Store.</summary>
-    public Func<BucketSettings, PutRequest, PutRequest>? ApplyBucketSettings { get; init; }
+    public PutPreparation? ApplyBucketSettings { get; init; }
 }

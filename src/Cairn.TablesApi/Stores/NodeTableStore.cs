@@ -2,7 +2,6 @@ using System.IO.Pipelines;
 using System.Runtime.InteropServices;
 using Cairn.Objects;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Store;
@@ -28,7 +27,7 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
     public string Bucket => bucket;
 
     /// <summary>Adds the default encryption and the quota of the bucket to a write.</summary>
-    public required Func<BucketSettings, PutRequest, PutRequest> ApplyBucketSettings { get; init; }
+    public required PutPreparation ApplyBucketSettings { get; init; }
 
     /// <summary>As in S3Options.</summary>
     public EncryptionRequest? DefaultEncryption { get; init; }
@@ -143,8 +142,7 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
     private async Task<string?> PutAsync(string key, Stream content, PutCondition condition, CancellationToken cancellationToken)
     {
         BucketDescription found = await FindBucketAsync(cancellationToken) ?? await MakeBucketAsync(cancellationToken);
-        var settings = await store.GetBucketSettingsAsync(found, cancellationToken);
-        PutRequest request = ApplyBucketSettings(settings.IsOk ? settings.Value : throw Failed(settings.Error), new PutRequest
+        PutRequest request = new()
         {
             Encryption = DefaultEncryption,
             Bucket = bucket,
@@ -152,7 +150,9 @@ internal sealed class NodeTableStore(ObjectStore store, string bucket) : ITableS
             Condition = condition == PutCondition.None
                 ? null
                 : new WriteCondition(condition.MustBeAbsent, condition.ETag is null ? null : [condition.ETag]),
-        });
+        };
+        ObjectResult<PutRequest> prepared = await ApplyBucketSettings(store, found, request, cancellationToken);
+        request = prepared.IsOk ? prepared.Value : throw Failed(prepared.Error);
         ObjectResult<PutReceipt> result = ObjectError.Conflict;
         for (int tries = 0; tries < MaxTries && result.Error == ObjectError.Conflict; tries++)
         {

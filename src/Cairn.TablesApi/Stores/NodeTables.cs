@@ -12,7 +12,7 @@ public static class NodeTables
     {
         NodeTableStore tables = new(store, bucket)
         {
-            ApplyBucketSettings = static (_, _) => throw new InvalidOperationException("The tables were opened for reading only."),
+            ApplyBucketSettings = static (_, _, _, _) => throw new InvalidOperationException("The tables were opened for reading only."),
         };
         return new TableEnvironment(tables, new TableOptions { NodeId = "" }, environment.Time, environment.Entropy, environment.Work)
         {

@@ -6,6 +6,8 @@ using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.FunctionalTests.Sessions;
 using Cairn.FunctionalTests.Sharing;
+using Cairn.Objects.Buckets;
+using Cairn.Objects.Versions;
 using Cairn.Primitives.Memory;
 using Cairn.S3.Settings;
 using Cairn.Security.Limits;
@@ -161,7 +163,7 @@ public sealed class LimitTests(S3Server server) : IAsyncLifetime
     [InlineData("{'accessKey':'key'}", "Specify a request rate")]
     [InlineData("{'accessKey':'key','requestsPerSecond':-1}", "request rate must")]
     [InlineData("{'accessKey':'key','bytesPerSecond':50}", "64 KiB")]
-    [InlineData("{'accessKey':'key','storedBytes':1}", "belong to accounts")]
+    [InlineData("{'accessKey':'key','storedBytes':-1}", "number of bytes")]
     [InlineData("{'accessKey':'key','requestsPerSecond':1,'bandwith':1}", "bandwith")]
     public async Task Invalid_limits_are_rejected(string json, string cause)
     {
@@ -212,7 +214,7 @@ public sealed class LimitTests(S3Server server) : IAsyncLifetime
     {
         await LimitAsync(new() { BytesPerSecond = 1 << 30 });
         await _raw.SendAsync(Get);
-        MemoryShare part = Assert.Single(_allowances.All).GetPartOf(_memory.LargeRequests);
+        MemoryShare part = Assert.Single(_allowances.All).GetPartOf(_allowances.GetLimitedShare(_memory.LargeRequests));
         Assert.Equal(_memory.LargeRequests.CapacityBytes / 4, part.CapacityBytes);
         RawRequest put = new("PUT", $"/{_bucket}/large") { Body = new byte[4 << 20] };
         Assert.Equal(200, (await _raw.SendAsync(put)).Status);
@@ -221,6 +223,112 @@ public sealed class LimitTests(S3Server server) : IAsyncLifetime
         Assert.NotNull(all);
         Assert.Equal(0, await CountAdmittedAsync(put));
         Assert.Equal(200, (await _raw.SendAsync(put with { Path = $"/{await server.NewBucketAsync()}/a", Signer = server.Signer })).Status);
+    }
+
+    [Fact]
+    public async Task Many_exhausted_bandwidth_limits_leave_memory_for_other_tenants()
+    {
+        const int TransferBytes = 1 << 20;
+        await LimitAsync(new() { BytesPerSecond = 1 << 30 });
+        RawRequest put = new("PUT", $"/{_bucket}/large") { Body = new byte[4 << 20] };
+        MemoryShare limited = _allowances.GetLimitedShare(_memory.LargeRequests);
+        Exhaust(tenants: 6);
+        Assert.Equal(200, (await _raw.SendAsync(put)).Status);
+
+        // The node releases its lease only after it has responded.
+        MemoryShare own = Assert.Single(_allowances.All).GetPartOf(limited);
+        Assert.True(SpinWait.SpinUntil(() => own.UsedBytes == 0, TimeSpan.FromMinutes(1)));
+        Exhaust(tenants: 100);
+        using MemoryLease? rest = limited.TryReserve(limited.CapacityBytes - limited.UsedBytes);
+        Assert.Equal("SlowDown", (await _raw.SendAsync(put)).Code);
+        Assert.Equal(200, (await _raw.SendAsync(put with { Path = $"/{await server.NewBucketAsync()}/a", Signer = server.Signer })).Status);
+
+        void Exhaust(int tenants)
+        {
+            for (int tenant = 0; tenant < tenants; tenant++)
+            {
+                MemoryShare part = new Allowance(new(LimitScope.Account, "other", new(0, Bandwidth, 0)), _time).GetPartOf(limited);
+                while (part.TryReserve(TransferBytes) is not null && limited.TryReserve(TransferBytes) is not null)
+                {
+                    Assert.NotNull(_memory.LargeRequests.TryReserve(TransferBytes));
+                }
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Refusals_are_delayed_longer_while_many_connections_flood()
+    {
+        StoppedTime time = new() { EndsWaits = false };
+        Throttle throttle = new Allowances(time).FindThrottle([new(LimitScope.Account, _tenant.Id, new(1, 0, 0))])!;
+        Assert.Null(throttle.Admit());
+
+        // The second flood starts with short delays again.
+        for (int flood = 0; flood < 2; flood++)
+        {
+            time.Waits.Clear();
+            using CancellationTokenSource disconnect = new();
+            Task held = Task.WhenAll(Enumerable.Range(0, 1000).Select(_ => throttle.RefuseAsync(throttle.Admit()!, disconnect.Token)));
+            Assert.Equal(1000, time.Waits.Count);
+            Assert.All(time.Waits.Take(64), wait => Assert.InRange(wait.TotalSeconds, 0.2, 1));
+            Assert.All(time.Waits.Skip(640), wait => Assert.InRange(wait.TotalSeconds, 2, 10));
+            await disconnect.CancelAsync();
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => held);
+        }
+    }
+
+    [Fact]
+    public async Task Refused_bodies_are_read_slowly_without_a_bandwidth_limit()
+    {
+        await LimitAsync(new() { RequestsPerSecond = 1 });
+        await _raw.SendAsync(Get);
+
+        // Another refused request uses up the burst and five more seconds.
+        Throttle other = _allowances.FindThrottle([Assert.Single(_allowances.All).Rule])!;
+        await other.RefuseAsync(other.Admit()!, default);
+        await other.PaceAsync(6 * (32 << 20), default);
+        Assert.Equal(5, _time.Waits.Max().TotalSeconds);
+
+        Assert.Equal(0, await CountAdmittedAsync(new("PUT", $"/{_bucket}/large") { Body = new byte[1 << 20] }));
+        Assert.True(SpinWait.SpinUntil(() => _time.Waits.Max().TotalSeconds > 5, TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
+    public async Task A_write_that_bypasses_S3_gets_the_quotas_of_its_bucket_and_account()
+    {
+        await LimitAsync(new() { StoredBytes = 2500 });
+        await _root.Admin.SetQuotaAsync(_bucket, 4000, default);
+        BucketDescription bucket = (await server.Store.GetBucketAsync(_bucket, default)).Demand();
+        PutRequest put = (await BucketDefaults.ApplyAsync(server.Store, bucket, new() { Bucket = _bucket, Key = "k" }, default)).Demand();
+        Assert.Equal(new(4000, 2500, 0), put.Quota);
+    }
+
+    [Fact]
+    public async Task A_key_fills_each_bucket_up_to_its_storage_limit_and_creates_no_buckets()
+    {
+        const string Exceeded = "storage limit of this access key";
+        KeyReceipt key = await _tenant.Root.Admin.CreateKeyAsync(new(), default);
+        RawS3 limited = new(_address, new(key.AccessKey!, key.SecretKey!, "us-east-1"));
+        string[] buckets = [TestUser.NewName("empty"), TestUser.NewName("empty")];
+        await Task.WhenAll(buckets.Select(bucket => _raw.PutAsync($"/{bucket}", "")));
+        await LimitAsync(new() { AccessKey = key.AccessKey, StoredBytes = 1500 });
+        string text = new('x', 1000);
+        foreach (string bucket in buckets)
+        {
+            Assert.Equal(200, (await limited.PutAsync($"/{bucket}/a", text)).Status);
+            Assert.Contains(Exceeded, (await limited.PutAsync($"/{bucket}/b", text)).Text);
+            Assert.Equal(200, (await _raw.PutAsync($"/{bucket}/b", text)).Status);
+        }
+
+        RawUpload upload = await RawUpload.BeginAsync(limited, $"/{_bucket}/parts");
+        Assert.Equal(200, (await upload.PutAsync(1, new byte[1000])).Status);
+        Assert.Contains(Exceeded, (await upload.PutAsync(2, new byte[1000])).Text);
+        Assert.Equal(200, (await upload.CompleteAsync()).Status);
+
+        Assert.Contains("cannot create buckets", (await limited.PutAsync($"/{TestUser.NewName("more")}", "")).Text);
+        Assert.Equal(200, (await limited.PutAsync($"/{_bucket}", "")).Status);
+        await _root.Admin.SetQuotaAsync(_bucket, 500, default);
+        Assert.Contains("Bucket quota exceeded", (await limited.PutAsync($"/{_bucket}/b", text)).Text);
     }
 
     [Fact]
@@ -290,9 +398,11 @@ public sealed class LimitTests(S3Server server) : IAsyncLifetime
         return response.StatusCode;
     }
 
-    /// <summary>Records each wait, and ends it at once.</summary>
+    /// <summary>Records each wait, and ends it either at once or never.</summary>
     private sealed class StoppedTime : TimeProvider
     {
+        public bool EndsWaits { get; init; } = true;
+
         public TimeSpan Elapsed { get; set; }
 
         public ConcurrentQueue<TimeSpan> Waits { get; } = [];
@@ -304,7 +414,7 @@ public sealed class LimitTests(S3Server server) : IAsyncLifetime
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
             Waits.Enqueue(dueTime);
-            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
+            return base.CreateTimer(callback, state, EndsWaits ? TimeSpan.Zero : Timeout.InfiniteTimeSpan, period);
         }
     }
 }

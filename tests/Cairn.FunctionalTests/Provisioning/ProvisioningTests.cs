@@ -311,16 +311,17 @@ public sealed class ProvisioningTests : IAsyncLifetime
     [Fact]
     public async Task Limits_of_a_key_are_applied_exported_and_removed()
     {
-        const string Limited = "keys: {job: {root: true, secret: {env: SECRET}, requests: 1, bandwidth: 2MiB}}";
+        const string Limited = "keys: {job: {root: true, secret: {env: SECRET}, requests: 1, bandwidth: 2MiB, storage: 1GiB}}";
         using AdminClient admin = new(OptionsOf(_server));
         await ApplyAsync(Limited);
-        Assert.Equal(new("000000000000", 1, 2 << 20, 0) { AccessKey = "job" }, Assert.Single(await admin.ListLimitsAsync(default)));
+        Assert.Equal(
+            new("000000000000", 1, 2 << 20, 1 << 30) { AccessKey = "job" }, Assert.Single(await admin.ListLimitsAsync(default)));
 
         // Comparing the secret a second time exceeds the rate.
         Assert.Empty(await ApplyAsync(Limited) + await ApplyAsync(Limited));
-        Assert.Matches("requests: 1\\s+bandwidth: .?2MiB", await _provisioner.ExportAsync(default));
+        Assert.Matches("requests: 1\\s+bandwidth: .?2MiB.?\\s+storage: .?1GiB", await _provisioner.ExportAsync(default));
         Assert.Empty(await ApplyAsync("keys: {job: {root: true}}"));
-        await ApplyAsync("keys: {job: {root: true, requests: none, bandwidth: none}}");
+        await ApplyAsync("keys: {job: {root: true, requests: none, bandwidth: none, storage: none}}");
         Assert.Empty(await admin.ListLimitsAsync(default));
     }
 

@@ -75,7 +75,7 @@ internal sealed class TestTables : IAsyncDisposable
         TableHost host = new(new TableHostParts(model, new SystemEntropy(), new ThreadPoolScheduler(), Errors)
         {
             Store = server.Store, RootPassword = () => S3Server.SecretKey, StoreAddress = server.Address, Host = IPAddress.Loopback,
-            ApplyBucketSettings = BucketDefaults.Apply,
+            ApplyBucketSettings = BucketDefaults.ApplyAsync,
             Memory = memory ?? MemoryBudget.CreateAmple(TimeProvider.System),
         });
         await host.StartAsync();

@@ -26,7 +26,8 @@ internal static class LimitCommand
         };
         Option<long?> requests = new("--requests") { HelpName = "number", Description = "Requests per second." };
         Option<long?> bandwidth = Size("--bandwidth", "Bytes per second for uploads, downloads and copies together, such as 50MiB.");
-        Option<long?> storage = Size("--storage", "The total size of the account's buckets, such as 2TiB.");
+        Option<long?> storage = Size(
+            "--storage", "The total size of the account's buckets, or the size up to which the key may fill each bucket, such as 2TiB.");
         command.Add(requests);
         command.Add(bandwidth);
         command.Add(storage);

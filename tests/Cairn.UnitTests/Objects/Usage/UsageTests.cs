@@ -116,7 +116,8 @@ public sealed class UsageTests
         Assert.Equal((ObjectError.QuotaExceeded, ObjectError.None), (await PutAsync("new", 21), await PutAsync("new", 20)));
 
         async Task<ObjectError> PutAsync(string key, int size) =>
-            (await store.Store.PutAsync(StoreFixture.Request(key) with { Quota = new(100) }, new TestBody(new byte[size]), default)).Error;
+            (await store.Store.PutAsync(StoreFixture.Request(key) with { Quota = new(100, 0, 0) }, new TestBody(new byte[size]), default))
+                .Error;
     });
 
     [Fact]

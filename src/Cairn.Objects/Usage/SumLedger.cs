@@ -2,12 +2,12 @@ using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Usage;
 
-/// <summary>The bytes in all buckets of one account: their last sum, and the writes that this node has admitted since.</summary>
+/// <summary>The bytes under one storage limit: their last sum, and the writes that this node has admitted since.</summary>
 /// <remarks>
-/// Purpose: a write does not visit every bucket of its account.
+/// Purpose: a write does not visit every bucket of its account, or every part of an incomplete upload.
 /// Concurrency: any caller. A write that ends while the buckets are added up may count twice until the next sum, but is never missed.
 /// </remarks>
-internal sealed class AccountLedger(TimeProvider time)
+internal sealed class SumLedger(TimeProvider time)
 {
     /// <summary>A sum stays valid this many times as long as it took, so writes wait for sums a tenth of the time at most.</summary>
     private const int LifetimeFactor = 9;
@@ -58,7 +58,7 @@ internal sealed class AccountLedger(TimeProvider time)
         }
     }
 
-    /// <summary>Ends a reservation. The bucket's ledger must already have the write, so that the next sum includes it.</summary>
+    /// <summary>Ends a reservation. The write must already be visible to the next sum.</summary>
     public void Release(long bytes, bool isWritten)
     {
         lock (_gate)
