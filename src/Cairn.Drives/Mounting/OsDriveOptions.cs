@@ -31,8 +31,8 @@ public sealed record OsDriveOptions
     /// <summary>What the indexes hold in memory and in files.</summary>
     public RocksDbSizes Index { get; init; } = new();
 
-    /// <summary>Threads of each drive that wait for its device.</summary>
-    public int ThreadsPerDrive { get; init; } = 4;
+    /// <summary>The most threads of a drive that wait for its device at once. They are started as needed.</summary>
+    public int ThreadsPerDrive { get; init; } = 16;
 
     /// <summary>How often the presence of a drive is looked at.</summary>
     public TimeSpan ProbePeriod { get; init; } = TimeSpan.FromSeconds(1);

@@ -18,20 +18,21 @@ internal sealed class DriveThreads : IDisposable
     private readonly object _gate = new();
     private readonly Queue<Action<DriveIoException?>> _queue = new();
     private readonly int _limit;
+    private readonly string _name;
+    private int _maxThreads;
+    private int _threads;
     private int _idle;
     private bool _isStopped;
 
     /// <param name="name">Shown by debuggers and in traces.</param>
-    /// <param name="count">Threads, and so calls into the device at once.</param>
+    /// <param name="count">The most threads, and so calls into the device at once. All but the first are started as needed.</param>
     /// <param name="limit">Calls that may wait.</param>
     public DriveThreads(string name, int count, int limit)
     {
         _limit = limit;
-        for (int i = 0; i < count; i++)
-        {
-            Thread thread = new(Run, StackBytes) { IsBackground = true, Name = name };
-            thread.Start();
-        }
+        _name = name;
+        _maxThreads = count;
+        StartThread();
     }
 
     /// <summary>Runs a single call, which may hang, on a thread of its own.</summary>
@@ -111,6 +112,11 @@ internal sealed class DriveThreads : IDisposable
                 {
                     Monitor.Pulse(_gate);
                 }
+
+                if (_queue.Count > _idle && _threads < _maxThreads)
+                {
+                    AddThread();
+                }
             }
         }
 
@@ -118,6 +124,25 @@ internal sealed class DriveThreads : IDisposable
         {
             work(refusal);
         }
+    }
+
+    private void AddThread()
+    {
+        try
+        {
+            StartThread();
+        }
+        catch (OutOfMemoryException)
+        {
+            // The process may have no more threads, so the existing ones do the work.
+            _maxThreads = _threads;
+        }
+    }
+
+    private void StartThread()
+    {
+        new Thread(Run, StackBytes) { IsBackground = true, Name = _name }.UnsafeStart();
+        _threads++;
     }
 
     private void Run()

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using Cairn.Drives.Os;
 using Xunit;
 
@@ -9,9 +10,8 @@ public sealed class BulkThreadsTests
     /// <summary>Counted from 0, without the two fields before the state.</summary>
     private const int NicenessField = 16;
 
-    // The thread pool starts threads where it is given work, and those have the priority of the thread that starts them.
     [Fact]
-    public async Task Only_the_work_and_what_it_awaits_run_at_low_priority()
+    public async Task Work_and_what_it_awaits_run_on_bulk_threads_at_normal_priority()
     {
         BulkThreads threads = new();
         int own = ReadNiceness();
@@ -25,10 +25,23 @@ public sealed class BulkThreadsTests
             name = Thread.CurrentThread.Name ?? "";
         });
 
-        int low = int.Min(own + 10, 19);
-        Assert.Equal([low, low], seen);
+        Assert.Equal([own, own], seen);
         Assert.Equal("cairn-bulk", name);
-        Assert.Equal(own, ReadNiceness());
+    }
+
+    [Fact]
+    public async Task Work_gives_way_to_an_endless_backlog_but_is_not_starved()
+    {
+        int pauses = 0;
+        BulkThreads threads = new(hasBacklog: () => Interlocked.Increment(ref pauses) > 0);
+
+        // At least one thread runs twice, and has earned a pause by then.
+        for (int i = 0; i < 20 * threads.MaximumConcurrencyLevel; i++)
+        {
+            await threads.RunAsync(() => Task.FromResult(SHA256.HashData(new byte[64 << 10])));
+        }
+
+        Assert.True(pauses > 0);
     }
 
     [Fact]
