@@ -99,6 +99,9 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
         // The current version may be a replica of the target's own object. Our older versions must not overwrite that object.
         bool sparesOthers = current is not null && ReplicaMark.IsReplica(target.Bucket, current);
+
+        // Step (3) sends a current null version. Sending it in step (2) as well would cost a third round trip.
+        bool hasCurrentNull = current is { Version.IsNull: true } && versions.Remove(current);
         ExceptionDispatchInfo? refusal = null;
         foreach (ObjectDescription version in versions.OrderBy(ReplicaMark.StampOf, StringComparer.Ordinal)) // (2)
         {
@@ -116,7 +119,7 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
         {
             await DeleteAsync(rules, change.Key, isMarked: current is not null, outcome, cancellationToken);
         }
-        else if (change.HasRemoval || (current.Version.IsNull && versions.Contains(current)))
+        else if (change.HasRemoval || hasCurrentNull)
         {
             // The stamp of a null version is only a time, which can be earlier than the stamp of the version that it replaced.
             await CopyAsync(rules, current, mayGoBack: true, sparesOthers, outcome, cancellationToken);
