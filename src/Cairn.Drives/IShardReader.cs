@@ -11,4 +11,11 @@ public interface IShardReader : IAsyncDisposable
     /// Corrupt when a chunk in the range fails its checksum: then the buffer's content is undefined.
     /// </summary>
     ValueTask<DriveResult<int>> ReadAsync(long offset, Memory<byte> destination, CancellationToken cancellationToken);
+
+    /// <summary>Reads and verifies one whole chunk, if that needs no wait for a device or a network.</summary>
+    /// <returns>
+    /// False if the range is not exactly one chunk, or is not cached, or is damaged. The buffer's content is then undefined, and
+    /// <see cref="ReadAsync"/> either reads the range or reports the fault.
+    /// </returns>
+    bool TryReadCachedChunk(long offset, Span<byte> destination) => false;
 }

@@ -32,6 +32,31 @@ internal sealed class DevicePace(int limit)
     /// </summary>
     public static DevicePace ForReads() => new(Math.Max(2, Environment.ProcessorCount / 4));
 
+    /// <summary>Runs a call on the caller's thread if the device is fast, and otherwise on the drive's threads.</summary>
+    public ValueTask<T> RunAsync<T>(DriveThreads threads, Func<T> call)
+    {
+        if (!TryEnter())
+        {
+            return new ValueTask<T>(threads.RunAsync(() =>
+            {
+                long dequeued = Stopwatch.GetTimestamp();
+                T result = call();
+                Record(dequeued);
+                return result;
+            }));
+        }
+
+        long started = Stopwatch.GetTimestamp();
+        try
+        {
+            return ValueTask.FromResult(call());
+        }
+        finally
+        {
+            Exit(started);
+        }
+    }
+
     /// <summary>Admits a call to run where its caller is. Then <see cref="Exit"/> has to be called.</summary>
     public bool TryEnter()
     {

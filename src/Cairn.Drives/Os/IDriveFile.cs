@@ -15,6 +15,9 @@ public interface IDriveFile : IAsyncDisposable
     /// <summary>Fills the buffer as far as the file goes; returns how many bytes.</summary>
     ValueTask<int> ReadAsync(long offset, Memory<byte> destination, CancellationToken cancellationToken);
 
+    /// <summary>Fills both buffers with consecutive bytes from the page cache. False if that would wait, or the file ends first.</summary>
+    bool TryReadCached(long offset, Span<byte> first, Span<byte> second) => false;
+
     /// <summary>Makes content and length durable (fdatasync).</summary>
     /// <exception cref="DriveIoException">What was written since the last sync may be lost: poison.</exception>
     ValueTask SyncAsync(CancellationToken cancellationToken);

@@ -41,11 +41,6 @@ internal static unsafe partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "_exit")]
     public static partial void EndProcess(int code);
 
-    /// <summary>Gives the caller's own thread less of the processor than its process has, if the system lets it.</summary>
-    /// <remarks>Not the whole process, as POSIX means it: Linux keeps a priority for each thread.</remarks>
-    [LibraryImport("libc", EntryPoint = "nice")]
-    public static partial int LowerPriority(int steps);
-
     /// <summary>Has the C library give its free pages back to the system. Only glibc has the call.</summary>
     public static void TrimHeap()
     {
@@ -191,16 +186,16 @@ internal static unsafe partial class LinuxCalls
     /// <summary>preadv2 with RWF_NOWAIT: what the page cache has, without waiting for the device.</summary>
     /// <returns>Bytes read, perhaps fewer than asked for; -1 when it would have to wait, or the file system cannot say.</returns>
     /// <exception cref="DriveIoException">The device failed; Offline when the file is closed.</exception>
-    public static int ReadCached(SafeFileHandle handle, long offset, Span<byte> destination)
+    public static int ReadCached(SafeFileHandle handle, long offset, Span<byte> first, Span<byte> second = default)
     {
         bool isHeld = false;
         try
         {
             handle.DangerousAddRef(ref isHeld);
-            fixed (byte* start = destination)
+            fixed (byte* firstStart = first, secondStart = second)
             {
-                IoVector vector = new(start, (nuint)destination.Length);
-                nint read = ReadVector((int)handle.DangerousGetHandle(), &vector, 1, offset, WithoutWaiting);
+                IoVector* vectors = stackalloc IoVector[] { new(firstStart, (nuint)first.Length), new(secondStart, (nuint)second.Length) };
+                nint read = ReadVector((int)handle.DangerousGetHandle(), vectors, second.IsEmpty ? 1 : 2, offset, WithoutWaiting);
                 if (read >= 0)
                 {
                     return (int)read;

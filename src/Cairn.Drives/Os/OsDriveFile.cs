@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Drives.Os;
@@ -42,21 +41,16 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
     public ValueTask<int> ReadAsync(long offset, Memory<byte> destination, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
-        if (LinuxCalls.ReadCached(handle, offset, destination.Span) == destination.Length)
+        if (TryReadCached(offset, destination.Span, []))
         {
             return ValueTask.FromResult(destination.Length);
         }
 
-        return readPace.TryEnter()
-            ? ValueTask.FromResult(ReadHere(offset, destination))
-            : new ValueTask<int>(threads.RunAsync(() =>
-            {
-                long started = Stopwatch.GetTimestamp();
-                int read = OsFault.Guard(() => FileReading.Fill(handle, offset, destination.Span));
-                readPace.Record(started);
-                return read;
-            }));
+        return readPace.RunAsync(threads, () => OsFault.Guard(() => FileReading.Fill(handle, offset, destination.Span)));
     }
+
+    public bool TryReadCached(long offset, Span<byte> first, Span<byte> second) =>
+        LinuxCalls.ReadCached(handle, offset, first, second) == first.Length + second.Length;
 
     public ValueTask SyncAsync(CancellationToken cancellationToken)
     {
@@ -76,19 +70,6 @@ internal sealed class OsDriveFile(SafeFileHandle handle, DriveThreads threads, D
         {
             LinuxCalls.StartWriteOut(handle, _sentOut, written - _sentOut);
             _sentOut = written;
-        }
-    }
-
-    private int ReadHere(long offset, Memory<byte> destination)
-    {
-        long started = Stopwatch.GetTimestamp();
-        try
-        {
-            return OsFault.Guard(() => FileReading.Fill(handle, offset, destination.Span));
-        }
-        finally
-        {
-            readPace.Exit(started);
         }
     }
 }

@@ -57,10 +57,15 @@ internal sealed class LocalShardReader : IShardReader
             return 0;
         }
 
+        int filled = ReadCachedChunks(offset, destination.Span[..(int)wanted]);
+        if (filled == wanted)
+        {
+            return filled;
+        }
+
         using PooledBuffer<byte> buffer = ShardBuffer.Rent();
         try
         {
-            int filled = 0;
             while (filled < wanted)
             {
                 filled += await ReadChunksAsync(
@@ -76,7 +81,46 @@ internal sealed class LocalShardReader : IShardReader
         }
     }
 
+    public bool TryReadCachedChunk(long offset, Span<byte> destination)
+    {
+        (long chunk, long within) = Math.DivRem(offset, ShardLayout.ChunkSize);
+        if (within != 0 || destination.Length != Math.Min(ShardLayout.ChunkSize, Length - offset))
+        {
+            return false;
+        }
+
+        Span<byte> checksum = stackalloc byte[ShardLayout.ChecksumSize];
+        try
+        {
+            return _file.TryReadCached(ShardLayout.HeaderSize + chunk * ShardLayout.FrameSize, destination, checksum)
+                && ShardLayout.IsIntact(_data, chunk, destination, checksum);
+        }
+        catch (DriveIoException)
+        {
+            // The ordinary read that follows reports the fault.
+            return false;
+        }
+    }
+
     public ValueTask DisposeAsync() => _file.DisposeAsync();
+
+    // One chunk per call, so that it is verified while it is still in the processor's cache.
+    private int ReadCachedChunks(long offset, Span<byte> destination)
+    {
+        int filled = 0;
+        while (filled < destination.Length)
+        {
+            Span<byte> chunk = destination.Slice(filled, Math.Min(ShardLayout.ChunkSize, destination.Length - filled));
+            if (!TryReadCachedChunk(offset + filled, chunk))
+            {
+                break;
+            }
+
+            filled += chunk.Length;
+        }
+
+        return filled;
+    }
 
     private async ValueTask<int> ReadChunksAsync(
         long offset, Memory<byte> destination, Memory<byte> buffer, CancellationToken cancellationToken)

@@ -71,7 +71,8 @@ internal static class ShardLayout
     }
 
     public static bool IsIntact(DataId data, long chunk, ReadOnlySpan<byte> frame) =>
-        frame.Length > ChecksumSize
-        && BinaryPrimitives.ReadUInt64LittleEndian(frame[^ChecksumSize..])
-            == ShardChecksum.ComputeChunk(data, chunk, frame[..^ChecksumSize]);
+        frame.Length > ChecksumSize && IsIntact(data, chunk, frame[..^ChecksumSize], frame[^ChecksumSize..]);
+
+    public static bool IsIntact(DataId data, long chunk, ReadOnlySpan<byte> content, ReadOnlySpan<byte> checksum) =>
+        BinaryPrimitives.ReadUInt64LittleEndian(checksum) == ShardChecksum.ComputeChunk(data, chunk, content);
 }

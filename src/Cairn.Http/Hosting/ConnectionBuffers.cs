@@ -16,16 +16,20 @@ internal sealed class ConnectionBuffers : MemoryPool<byte>
     /// </summary>
     public const int BlockSize = 32 << 10;
 
+    /// <summary>A download asks for a block that holds a whole chunk of a shard.</summary>
+    private const int LargeBlockSize = 64 << 10;
+
     private const int MaxIdle = 512;
 
     private readonly PinnedBufferPool _blocks = new(BlockSize, MaxIdle);
+    private readonly PinnedBufferPool _largeBlocks = new(LargeBlockSize, MaxIdle / 4);
 
-    public override int MaxBufferSize => BlockSize;
+    public override int MaxBufferSize => LargeBlockSize;
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, BlockSize);
-        return _blocks.Rent();
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(minBufferSize, LargeBlockSize);
+        return minBufferSize <= BlockSize ? _blocks.Rent() : _largeBlocks.Rent();
     }
 
     protected override void Dispose(bool disposing)

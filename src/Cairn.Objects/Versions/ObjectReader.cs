@@ -37,6 +37,9 @@ public sealed class ObjectReader : IAsyncDisposable
             ? ValueTask.FromResult(true)
             : _data.CopyToAsync(destination, offset, length, cancellationToken);
 
+    /// <summary>Sets a callback that runs once, as soon as the first bytes of a large, unencrypted object have been verified.</summary>
+    public void WhenStreaming(Func<Task> start) => _data?.OnStreaming = start;
+
     /// <summary>Call this before reading bytes that will be stored again: a read then fails if they change in memory.</summary>
     public void CheckReads() => _data?.IsChecked = true;
 

@@ -6,11 +6,14 @@ using Cairn.Primitives.Ids;
 using Cairn.S3.Objects;
 using Cairn.S3.Replication;
 using Cairn.S3.Requests;
+using Microsoft.AspNetCore.Http;
 
 namespace Cairn.S3.Operations;
 
 internal static class GetObject
 {
+    private const int EarlyStartBytes = 128 << 10;
+
     public static async Task<S3Error?> HandleAsync(S3Call call)
     {
         if (call.ReadVersion(out VersionId? version) is { } versionError)
@@ -33,9 +36,17 @@ internal static class GetObject
             await ReplicationStatus.WriteAsync(call, reader.Description);
         }
 
+        if (range.Length > EarlyStartBytes)
+        {
+            StartEarly(reader, call.Response);
+        }
+
         return error is null
             && !await reader.CopyToAsync(call.Response.BodyWriter, range.Offset, range.Length, call.Cancellation)
             ? S3Error.ClientDisconnected
             : error;
     }
+
+    // Kestrel copies every byte that is written before the response starts. Starting any earlier would rule out an error status.
+    private static void StartEarly(ObjectReader reader, HttpResponse response) => reader.WhenStreaming(() => response.StartAsync());
 }

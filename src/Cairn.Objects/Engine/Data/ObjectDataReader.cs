@@ -12,7 +12,7 @@ namespace Cairn.Objects.Engine.Data;
 /// <remarks>
 /// Purpose: bytes from drives to a client. While one run of stripes is sent the next one is read.
 /// Shard bytes are copied once, into the pipe: a drive that was given up may still write into the memory it was given,
-/// which therefore must not be the pipe's.
+/// which therefore must not be the pipe's. Only <see cref="CachedChunks"/> avoids that copy.
 /// Invariants: only the shards of the piece that is read are open, since a node opens only so many for another one.
 /// Failure: a drive that failed is left out, until too few others answer: then all are asked again, for a while. Each node
 /// may restart during a long read, and many clients cannot go on with a body that broke off.
@@ -36,6 +36,9 @@ internal sealed class ObjectDataReader(
 
     /// <summary>The bytes will be stored again, so they are checked once more after they were copied into the pipe.</summary>
     public bool IsChecked { get; set; }
+
+    /// <inheritdoc cref="Versions.ObjectReader.WhenStreaming"/>
+    public Func<Task>? OnStreaming { get; set; }
 
     /// <summary>Takes hold of the pieces: drives may drop their shards as soon as the version is superseded.</summary>
     /// <returns>False when they cannot be had, perhaps because that has happened already.</returns>
@@ -174,6 +177,28 @@ internal sealed class ObjectDataReader(
             await CloseAsync();
         }
 
+        PieceShards shards = Open(index);
+        bool isPlain = opening is null && !IsChecked && count >= shards.Geometry.StripeSize;
+        if (isPlain && await shards.TryOpenLocalAsync() is { } readers)
+        {
+            CachedChunks chunks = new(readers, shards.Geometry, StartAsync);
+            if (await chunks.CopyToAsync(destination, offset, count, cancellationToken) is not { } sent)
+            {
+                return false;
+            }
+
+            offset += sent;
+            count -= sent;
+        }
+
+        return count == 0 || await CopyRunsAsync(destination, index, offset, count, opening, cancellationToken);
+    }
+
+    /// <returns>False when the reader of the pipe has gone away.</returns>
+    private async ValueTask<bool> CopyRunsAsync(
+        PipeWriter destination, int index, long offset, long count, PieceOpening? opening, CancellationToken cancellationToken)
+    {
+        DataPiece piece = pieces[index];
         int maxStripes = StripeBatch.StripesFor(piece.Code);
         StripeRange range = StripeRange.First(new StripeGeometry(piece.Size, piece.Code.DataShards), offset, count, maxStripes);
         Task<StripeRun?> reading = ReadAsync(index, range, cancellationToken);
@@ -189,6 +214,11 @@ internal sealed class ObjectDataReader(
             bool isHandedOn = false;
             try
             {
+                if (opening is null)
+                {
+                    await StartAsync();
+                }
+
                 // Decrypting takes about as long as sending, so that the first stripes go while the next ones are decrypted.
                 int sent = 0;
                 for (; opening is not null && sent < current.StripeCount - 1; sent++)
@@ -231,9 +261,16 @@ internal sealed class ObjectDataReader(
         return run;
     }
 
-    private Task<StripeRun?> ReadAsync(int index, StripeRange range, CancellationToken cancellationToken)
+    private Task<StripeRun?> ReadAsync(int index, StripeRange range, CancellationToken cancellationToken) =>
+        Open(index).ReadAsync(range.ColumnOffset, range.ColumnLength, range.Shards, cancellationToken).AsTask();
+
+    private Task StartAsync()
     {
-        _open ??= new PieceShards(engine, _partition, pieces[index], InlineOf(index)) { IsChecked = IsChecked };
-        return _open.ReadAsync(range.ColumnOffset, range.ColumnLength, range.Shards, cancellationToken).AsTask();
+        Func<Task>? start = OnStreaming;
+        OnStreaming = null;
+        return start?.Invoke() ?? Task.CompletedTask;
     }
+
+    private PieceShards Open(int index) =>
+        _open ??= new PieceShards(engine, _partition, pieces[index], InlineOf(index)) { IsChecked = IsChecked };
 }

@@ -2,6 +2,7 @@ using Cairn.Drives;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
 using Cairn.Primitives.Erasure;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Engine.Data;
 
@@ -134,6 +135,41 @@ internal sealed class PieceShards : IAsyncDisposable
         {
             await ReleaseAsync();
         }
+    }
+
+    /// <summary>Opens the data shards, if all of them are on responsive drives of this node. This object keeps owning the readers.</summary>
+    /// <returns>Null otherwise. Nothing is concluded from a failure here, because a read meets it again.</returns>
+    public async ValueTask<IShardReader[]?> TryOpenLocalAsync()
+    {
+        PositionSet positions = PositionSet.First(Code.DataShards);
+        foreach (int position in positions)
+        {
+            if (_failed.Contains(position) || _partition.Drives[position] is not { Distance: 0, Timing: { IsLate: false, IsAside: false } })
+            {
+                return null;
+            }
+        }
+
+        foreach (int position in positions)
+        {
+            _ = OpenAsync(position);
+        }
+
+        IShardReader[] readers = new IShardReader[Code.DataShards];
+        foreach (int position in positions)
+        {
+            Task<DriveResult<IShardReader>> opening = OpenAsync(position);
+            TimeSpan limit = _partition.Drives[position].Timing.HedgeDelayOf(DriveCall.ReadShard);
+            bool hasEnded = opening.IsCompleted || await opening.EndsWithinAsync(limit, _engine.Environment.Time);
+            if (!hasEnded || await opening is not { IsOk: true } opened || opened.Value.Length != _shardLength)
+            {
+                return null;
+            }
+
+            readers[position] = opened.Value;
+        }
+
+        return readers;
     }
 
     public ValueTask DisposeAsync() => ReleaseAsync();
