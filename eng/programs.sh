@@ -33,6 +33,9 @@ ensure_current_programs() {
 ensure_peers() {
   ensure_environment peers python=3.13 boto3=1.43.107 garage=2.2.0 minio-client=2025.08.13.08.35.41 minio-server=2025.01.20.14.49.07 \
     nginx=1.31.1 opentofu=1.11.5 pyarrow=25.0.0 pyiceberg=0.11.1 terraform-provider-aws=6.46.0
+}
+
+ensure_trino() {
   ensure_environment trino trino-server=434
 }
 
@@ -44,6 +47,7 @@ case ${1:-} in
     # The last versions that send Content-MD5 and sign the whole payload.
     ensure_environment older awscli=2.22.15 boto3=1.35.99
     ensure_peers
+    ensure_trino
     ensure_environment hugo hugo=0.162.1
     ensure_environment psycopg python=3.13 psycopg=3.2.3 sqlalchemy=2.1.4
     ensure_environment kubernetes etcd=3.4.16 kubernetes-helm=4.2.0 kubernetes-server=1.34.3
@@ -62,7 +66,11 @@ case ${1:-} in
     # 'npm ci' refuses this lock file, because it lacks the optional packages of other platforms.
     ensure_npm_packages "$clients/ClickHouse" install
     ;;
-  tpch | minio)
+  tpch)
+    ensure_peers
+    ensure_trino
+    ;;
+  minio)
     ensure_peers
     ;;
   lint)

@@ -50,7 +50,7 @@ internal static class HttpArea
 
     private static string Usage =>
         $"""
-        Usage: http [row...] [--runs 5] [--seconds 5] [--keys 1000000] [--drives folder] [--json file]
+        Usage: http [row...] [--runs 5] [--seconds 5] [--keys 1000000] [--nodes 4] [--drives folder] [--json file]
         Rows: {string.Join(", ", Rows.Select(row => row.Name))}.
         --drives is where the nodes keep their data; rows that measure the processor use /dev/shm whatever it says.
 

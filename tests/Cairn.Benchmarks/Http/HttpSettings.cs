@@ -14,6 +14,9 @@ internal sealed record HttpSettings
     /// <summary>Keys of the rows that need many.</summary>
     public int Keys { get; init; } = 1_000_000;
 
+    /// <summary>The nodes of the rows cluster-put and cluster-get.</summary>
+    public int Nodes { get; init; } = 4;
+
     /// <summary>Where nodes on a real device keep their data.</summary>
     public string DriveRoot { get; init; } = Path.Combine(RepositoryRoot.Find(), "artifacts", "bench");
 
@@ -49,6 +52,7 @@ internal sealed record HttpSettings
                 ("--runs", _, > 0) => settings with { Runs = number },
                 ("--seconds", _, > 0) => settings with { Seconds = number },
                 ("--keys", _, > 0) => settings with { Keys = number },
+                ("--nodes", _, >= 4) => settings with { Nodes = number },
                 ("--drives", not null, _) => settings with { DriveRoot = Path.GetFullPath(value) },
                 ("--json", not null, _) => settings with { JsonPath = Path.GetFullPath(value) },
                 ("--warm-up", _, > 0) => settings with { WarmUpSeconds = number },

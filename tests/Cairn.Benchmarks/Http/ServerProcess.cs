@@ -78,9 +78,9 @@ internal sealed class ServerProcess : IAsyncDisposable
 
     /// <summary>Starts four nodes with a drive each, which form one store.</summary>
     /// <returns>The nodes; each is to be disposed.</returns>
-    public static Task<ServerProcess[]> StartClusterAsync(string folder)
+    public static Task<ServerProcess[]> StartClusterAsync(string folder, int count = ClusterNodes)
     {
-        int[] ports = [.. Enumerable.Range(0, ClusterNodes).Select(_ => FindPort())];
+        int[] ports = [.. Enumerable.Range(0, count).Select(_ => FindPort())];
         string[] drives = [.. ports.Select((port, node) => $"http://127.0.0.1:{Text(port)}{FolderOf(node)}/drive")];
         return Task.WhenAll(ports.Select((port, node) => StartAsync(
             Cairn, ["server", "--address", $"127.0.0.1:{Text(port)}", .. drives], port, FolderOf(node))));

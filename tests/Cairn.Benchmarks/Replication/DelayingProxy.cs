@@ -21,6 +21,9 @@ internal sealed class DelayingProxy : IDisposable
 
     public string Endpoint => $"http://{_listener.LocalEndpoint}";
 
+    /// <summary>Nothing is forwarded until this task has completed.</summary>
+    public Task Gate { get; set; } = Task.CompletedTask;
+
     /// <summary>Stops accepting connections. An open connection ends when either side closes it.</summary>
     public void Dispose() => _listener.Dispose();
 
@@ -47,6 +50,8 @@ internal sealed class DelayingProxy : IDisposable
         _ = ReadAsync();
         await foreach ((long readAt, byte[] bytes) in line.Reader.ReadAllAsync())
         {
+            await Gate;
+
             // A timer can fire early, which would flatter the result.
             while ((_roundTrip / 2) - Stopwatch.GetElapsedTime(readAt) is { Ticks: > 0 } left)
             {

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Cairn.Benchmarks.Http.Rows;
 
-/// <summary>A small operation through one node of a cluster of four on this machine, against a node with four drives.</summary>
+/// <summary>A small operation through one node of a cluster on this machine, against a node with four drives.</summary>
 /// <remarks>
 /// All nodes share the machine, so operations are counted for each second of processor time that the server processes
 /// use, warm-up included, and not for each second of the clock. Before, each node is asked until it has compiled what it
@@ -12,17 +12,17 @@ internal sealed record ClusterRow(string Name, string Operation) : IHttpRow
 {
     private const double Bar = 0.5;
     private const int Objects = 10_000;
-    private const int FirstSeconds = 20;
 
     private static string Kept => $"--objects {Objects} --reuse";
 
-    public string Description => $"{Operation} 4KiB from 64 clients through one of four nodes, for each core, against a single node";
+    public string Description => $"{Operation} 4KiB from 64 clients through one of --nodes, for each core, against a single node";
 
     public async Task<IReadOnlyList<HttpFigure>> MeasureAsync(HttpSettings settings)
     {
         await using ServerProcess single = await ServerProcess.StartCairnAsync(
             ServerProcess.PickFolder(settings, isInMemory: false));
-        ServerProcess[] nodes = await ServerProcess.StartClusterAsync(ServerProcess.PickFolder(settings, isInMemory: false));
+        ServerProcess[] nodes = await ServerProcess.StartClusterAsync(
+            ServerProcess.PickFolder(settings, isInMemory: false), settings.Nodes);
         try
         {
             if (Operation != "put")
@@ -32,9 +32,9 @@ internal sealed record ClusterRow(string Name, string Operation) : IHttpRow
                 await LoadGenerator.RunAsync(nodes[0], fill);
             }
 
-            foreach (ServerProcess node in (ServerProcess[])[single, .. nodes])
+            foreach (ServerProcess node in (ServerProcess[])[single, .. nodes.Take(settings.Runs)])
             {
-                await LoadGenerator.RunAsync(node, Arguments(Operation == "put" ? "--prefix before/" : Kept, FirstSeconds));
+                await LoadGenerator.RunAsync(node, Arguments(Operation == "put" ? "--prefix before/" : Kept, settings.WarmUpSeconds));
             }
 
             var ours = new List<double>();

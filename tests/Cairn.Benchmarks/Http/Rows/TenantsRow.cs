@@ -28,14 +28,15 @@ internal sealed class TenantsRow : IHttpRow
             + $"--duration {LoadGenerator.Seconds(settings.Seconds + FloodMarginSeconds)}";
 
         // The first round warms the node up, and is not counted.
-        List<(double Unlimited, double Limited, double Alone)> rounds = [];
+        List<(double Limited, double Alone)> rounds = [];
         for (int round = 0; round <= settings.Runs; round++)
         {
-            rounds.Add((await BesideFloodAsync(0), await BesideFloodAsync(100), (await LoadGenerator.RunAsync(node, get)).P99Ms));
+            rounds.Add((await BesideFloodAsync(100), (await LoadGenerator.RunAsync(node, get)).P99Ms));
         }
 
+        // This flood comes last, because it leaves compactions behind.
+        Spread unlimited = Spread.Of([await BesideFloodAsync(0)]);
         Spread alone = Spread.Of(rounds.Skip(1).Select(round => round.Alone));
-        Spread unlimited = Spread.Of(rounds.Skip(1).Select(round => round.Unlimited));
         Spread limited = Spread.Of(rounds.Skip(1).Select(round => round.Limited));
         double ratio = limited.Median / alone.Median;
         return
