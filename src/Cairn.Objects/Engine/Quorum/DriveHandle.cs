@@ -123,7 +123,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
 
     public ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data) =>
         _drive is { } drive
-            ? Guard(drive.OpenShardAsync(data, timing.Deadline()), DriveCall.List)
+            ? GuardShardAsync(drive.OpenShardAsync(data, timing.Deadline()), DriveCall.List)
             : Absent<IShardReader>();
 
     public ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data) =>
@@ -132,7 +132,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
             : Absent<IShardHold>();
 
     public ValueTask<DriveResult<int>> ReadShardAsync(IShardReader reader, long offset, Memory<byte> destination) =>
-        Guard(reader.ReadAsync(offset, destination, timing.Deadline()), DriveCall.ReadShard);
+        GuardShardAsync(reader.ReadAsync(offset, destination, timing.Deadline()), DriveCall.ReadShard);
 
     public ValueTask<DriveFault> WriteShardAsync(IShardWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> runs) =>
         Guard(writer.WriteAsync(runs, timing.Deadline()), DriveCall.Write);
@@ -206,6 +206,19 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
 
     private ValueTask<DriveFault> Guard(ValueTask<DriveFault> call, DriveCall kind) =>
         call.IsCompletedSuccessfully ? call : AwaitAsync(call, kind);
+
+    // A cached shard is opened and read without a wait, but its damage still counts as an error of the drive.
+    private ValueTask<DriveResult<T>> GuardShardAsync<T>(ValueTask<DriveResult<T>> call, DriveCall kind)
+    {
+        if (!call.IsCompletedSuccessfully)
+        {
+            return AwaitAsync(call, kind);
+        }
+
+        DriveResult<T> result = call.Result;
+        timing.CountIfError(result.Fault);
+        return ValueTask.FromResult(result);
+    }
 
     private async ValueTask<DriveResult<T>> AwaitAsync<T>(ValueTask<DriveResult<T>> call, DriveCall kind)
     {

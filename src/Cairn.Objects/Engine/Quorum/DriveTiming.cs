@@ -136,11 +136,7 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         TimeSpan waited = time.GetElapsedTime(started);
         Interlocked.Increment(ref call is DriveCall.Write or DriveCall.Seal ? ref _writes : ref _reads);
         Interlocked.Add(ref _waitedTicks, waited.Ticks);
-        if (fault is DriveFault.Timeout or DriveFault.Io or DriveFault.Corrupt)
-        {
-            Interlocked.Increment(ref _errors);
-        }
-
+        CountIfError(fault);
         if (fault == DriveFault.Timeout)
         {
             int silences = Interlocked.Increment(ref _silences);
@@ -160,6 +156,14 @@ internal sealed class DriveTiming(TimeProvider time, TimeSpan deadline)
         if (call is DriveCall.Read or DriveCall.ReadShard)
         {
             (call == DriveCall.Read ? _read : _readShard).Add(waited);
+        }
+    }
+
+    public void CountIfError(DriveFault fault)
+    {
+        if (fault is DriveFault.Timeout or DriveFault.Io or DriveFault.Corrupt)
+        {
+            Interlocked.Increment(ref _errors);
         }
     }
 
