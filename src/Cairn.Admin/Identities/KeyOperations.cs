@@ -26,9 +26,9 @@ internal static class KeyOperations
                 {
                     Expires = key.Value.Expires,
                     Description = key.Value.Description,
-                    RequestsPerSecond = key.Value.Limits.RequestsPerSecond is > 0 and long requests ? requests : null,
-                    BytesPerSecond = key.Value.Limits.BytesPerSecond is > 0 and long bytes ? bytes : null,
-                    StoredBytes = key.Value.Limits.StoredBytes is > 0 and long stored ? stored : null,
+                    RequestsPerSecond = key.Value.Rates.RequestsPerSecond is > 0 and long requests ? requests : null,
+                    BytesPerSecond = key.Value.Rates.BytesPerSecond is > 0 and long bytes ? bytes : null,
+                    StoredBytes = key.Value.MaxBucketBytes is > 0 and long stored ? stored : null,
                     Policy = key.Value.Policy is { } json ? JsonElement.Parse(json) : null,
                 }),
         ];

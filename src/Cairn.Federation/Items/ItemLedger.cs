@@ -71,11 +71,21 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
             {
                 _read = null;
                 List<string> waiting = [];
+                List<string> postponed = [];
                 foreach (ItemChange change in changes)
                 {
                     // Settings stay until it is known whether their bucket does.
-                    bool isBelow = waiting.Exists(name => change.Name.StartsWith(name + "/", StringComparison.Ordinal));
-                    waiting.AddRange(!isBelow && await TryApplyAsync(change, cancellationToken) ? [] : [change.Name]);
+                    bool isBelow = postponed.Exists(name => change.Name.StartsWith(name + "/", StringComparison.Ordinal));
+                    ItemOutcome outcome = isBelow ? ItemOutcome.Postponed : await TryApplyAsync(change, cancellationToken);
+                    if (outcome is ItemOutcome.Postponed or ItemOutcome.Partial)
+                    {
+                        waiting.Add(change.Name);
+                    }
+
+                    if (outcome == ItemOutcome.Postponed)
+                    {
+                        postponed.Add(change.Name);
+                    }
                 }
 
                 // The next local change needs the fingerprints of the fields that were just put.
@@ -201,18 +211,18 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
             ? null
             : sources.FirstOrDefault(source => name.StartsWith(source.Prefix, StringComparison.Ordinal));
 
-    private async ValueTask<bool> TryApplyAsync(ItemChange change, CancellationToken cancellationToken)
+    private async ValueTask<ItemOutcome> TryApplyAsync(ItemChange change, CancellationToken cancellationToken)
     {
         Row? row = _rows.GetValueOrDefault(change.Name);
         LedgerEntry before = row?.Entry ?? new LedgerEntry(default, null, null);
         if (!change.Stamp.IsAfter(before.Stamp) || SourceOf(change.Name) is not { } source)
         {
-            return true;
+            return ItemOutcome.Done;
         }
 
         if (change.Stamp.Ticks > (site.Time.GetUtcNow() + ReplicaCatalog.MostLead).UtcTicks)
         {
-            return false;
+            return ItemOutcome.Postponed;
         }
 
         change = ItemMerge.Merge(source.FindFields(change.Name), ChangeOf(change.Name, row), change, site.Id);
@@ -228,8 +238,14 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
             {
                 // It stays pending, and holds up no other item and no object.
                 LastFailure = $"{change.Name}: {failure.Message}";
-                return false;
+                return ItemOutcome.Postponed;
             }
+        }
+
+        if (outcome == ItemOutcome.Partial && fingerprint != before.Fingerprint)
+        {
+            // The old stamp makes the site fetch the change again. The new fingerprint keeps it from counting as a local change.
+            before = before with { Fingerprint = fingerprint, Prints = null };
         }
 
         LedgerEntry after = new(change.Stamp, fingerprint, null)
@@ -244,7 +260,7 @@ internal sealed class ItemLedger(SiteContext site, IReadOnlyList<ISharedItems> s
             await RenewAsync(change, cancellationToken);
         }
 
-        return outcome != ItemOutcome.Postponed;
+        return outcome;
     }
 
     // The item itself comes last: until then, whoever goes on after a crash is refused again.

@@ -20,7 +20,7 @@ public interface ISharedItems
     /// <param name="content">Null removes it.</param>
     /// <param name="seen">The fingerprint that it had; null: it was not there.</param>
     /// <param name="cancellationToken">It may or may not have changed.</param>
-    /// <returns>With Done, the fingerprint that it has now; null when it is gone.</returns>
+    /// <returns>With Done or Partial, the fingerprint that it has now; null when it is gone.</returns>
     ValueTask<(ItemOutcome Outcome, string? Fingerprint)> PutAsync(
         string name, string? content, string? seen, CancellationToken cancellationToken);
 }

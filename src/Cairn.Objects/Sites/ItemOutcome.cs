@@ -11,4 +11,7 @@ public enum ItemOutcome
 
     /// <summary>It cannot be so here. What this site has counts as a new change, with all items below its name.</summary>
     Refused,
+
+    /// <summary>Some fields must wait and are tried again. The others were applied, and the items below its name do not wait.</summary>
+    Partial,
 }

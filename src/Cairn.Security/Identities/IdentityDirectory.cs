@@ -183,8 +183,8 @@ public sealed class IdentityDirectory
         string maker = key.MadeWith ?? "";
         LimitRule[] rules =
         [
-            new(LimitScope.Key, Account.Id, key.Limits, name),
-            new(LimitScope.Key, Account.Id, State.AccessKeys.GetValueOrDefault(maker)?.Limits ?? default, maker),
+            new(LimitScope.Key, Account.Id, key.GetLimits(), name),
+            new(LimitScope.Key, Account.Id, State.AccessKeys.GetValueOrDefault(maker)?.GetLimits() ?? default, maker),
             new(LimitScope.Account, Account.Id, State.Account?.Limits ?? default),
         ];
         rules = Array.FindAll(rules, rule => rule.Limits != default);

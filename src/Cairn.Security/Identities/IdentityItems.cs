@@ -75,19 +75,19 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
             ? Account.Of(parts[0])
             : throw new InvalidDataException($"Another site sent an item with an invalid name: {name}.");
         (string kind, string own) = parts.Length == 1 ? ("", "") : (parts[1], parts[2]);
-        if (content is not null
-            && await StoredLimits.RequireAsync(store, ParseLimits(kind, content), isOfKey: kind == Keys, cancellationToken) is not null)
-        {
-            return (ItemOutcome.Postponed, null);
-        }
 
+        // Only the limits wait for all nodes. The rest of the change may be a revocation.
+        bool keepsLimits = content is not null
+            && await StoredLimits.RequireAsync(store, ParseLimits(kind, content), isOfKey: kind == Keys, cancellationToken) is not null;
+        bool isUnchanged = false;
         string? fingerprint = null;
         IdentityProblem? problem = kind.Length == 0 && content is null
             ? await new AccountAdministration(store, identities.Accounts).RemoveAsync(account, cancellationToken)
             : await identities.Of(account).AdministerAsync(Change, isNew: kind.Length == 0 && seen is null, cancellationToken);
         return problem?.Error switch
         {
-            null => (ItemOutcome.Done, fingerprint),
+            null => (keepsLimits ? ItemOutcome.Partial : ItemOutcome.Done, fingerprint),
+            IdentityError.Conflict when isUnchanged => (ItemOutcome.Partial, seen),
             IdentityError.NoSuchAccount => (content is null ? ItemOutcome.Done : ItemOutcome.Postponed, null),
             IdentityError.AccountInUse => (ItemOutcome.Refused, null),
             IdentityError.Conflict or IdentityError.TooMany => (ItemOutcome.Postponed, null),
@@ -97,7 +97,11 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
         IdentityProblem? Change(IdentityEdit edit)
         {
             SharedItem? present = Find(edit.ToDirectory(), kind, own);
-            if (present?.Content != content && (present?.Fingerprint != seen || !TryPut(edit, kind, own, content)))
+            string? wanted = keepsLimits ? KeepLimits(kind, content!, present) : content;
+
+            // A retry must not rewrite the document.
+            isUnchanged = keepsLimits && present?.Content == wanted;
+            if (isUnchanged || (present?.Content != wanted && (present?.Fingerprint != seen || !TryPut(edit, kind, own, wanted))))
             {
                 return Wait;
             }
@@ -110,9 +114,23 @@ public sealed class IdentityItems(ObjectStore store, IdentityStore identities) :
     private static LimitRecord ParseLimits(string kind, string content) => kind switch
     {
         "" => JsonSerializer.Deserialize(content, Json.AccountRecord)!.Limits,
-        Keys => JsonSerializer.Deserialize(content, Json.AccessKeyRecord)!.Limits,
+        Keys => JsonSerializer.Deserialize(content, Json.AccessKeyRecord)!.GetLimits(),
         _ => default,
     };
+
+    /// <summary>Returns the new content of a key or an account, but with the limits that it has here.</summary>
+    private static string KeepLimits(string kind, string content, SharedItem? present)
+    {
+        LimitRecord limits = present is null ? default : ParseLimits(kind, present.Content);
+        if (kind == Keys)
+        {
+            AccessKeyRecord key = JsonSerializer.Deserialize(content, Json.AccessKeyRecord)!;
+            return JsonSerializer.Serialize(key.WithLimits(limits), Json.AccessKeyRecord);
+        }
+
+        AccountRecord account = JsonSerializer.Deserialize(content, Json.AccountRecord)!;
+        return JsonSerializer.Serialize(account with { Limits = limits }, Json.AccountRecord);
+    }
 
     private static SharedItem? Find(IdentityDirectory directory, string kind, string name)
     {

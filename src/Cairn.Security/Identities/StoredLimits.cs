@@ -76,7 +76,7 @@ public static class StoredLimits
         {
             if (accessKey is not null)
             {
-                return KeyChanges.Update(edit, accessKey, secret: null, key => key with { Limits = change(key.Limits) });
+                return KeyChanges.Update(edit, accessKey, secret: null, key => key.WithLimits(change(key.GetLimits())));
             }
 
             AccountRecord account = edit.State.Account ?? new AccountRecord();
@@ -104,7 +104,7 @@ public static class StoredLimits
     }
 
     private static IEnumerable<LimitRule> GetRules(Account account, IdentityState state) => state.AccessKeys
-        .Select(key => new LimitRule(LimitScope.Key, account.Id, key.Value.Limits, key.Key))
+        .Select(key => new LimitRule(LimitScope.Key, account.Id, key.Value.GetLimits(), key.Key))
         .Append(new LimitRule(LimitScope.Account, account.Id, state.Account?.Limits ?? default))
         .Where(rule => rule.Limits != default)
         .OrderBy(rule => rule.AccessKey, StringComparer.Ordinal);

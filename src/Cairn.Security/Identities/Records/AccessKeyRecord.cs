@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Cairn.Security.Limits;
 
 namespace Cairn.Security.Identities.Records;
@@ -28,7 +29,17 @@ public sealed record AccessKeyRecord
     /// <summary>For the key of a share link: temporary keys made the link, so it ends when they are revoked.</summary>
     public bool IsMadeInSession { get; init; }
 
-    public LimitRecord Limits { get; init; }
+    /// <summary>Only the rates. A site at wire version 20 would read a storage limit in here as that of the key's account.</summary>
+    [JsonPropertyName("limits")]
+    public LimitRecord Rates { get; init; }
+
+    /// <summary>The size up to which the key may fill a bucket; 0 if it has no storage limit.</summary>
+    public long MaxBucketBytes { get; init; }
+
+    public LimitRecord GetLimits() => Rates with { StoredBytes = MaxBucketBytes };
+
+    public AccessKeyRecord WithLimits(LimitRecord limits) =>
+        this with { Rates = limits with { StoredBytes = 0 }, MaxBucketBytes = limits.StoredBytes };
 
     public bool IsActive(DateTimeOffset now) => !IsDisabled && (Expires is not { } end || now < end);
 }

@@ -4,7 +4,9 @@ using Cairn.Objects.Multipart;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 using Cairn.Security.Identities;
+using Cairn.Security.Identities.Records;
 using Cairn.Security.Keys;
+using Cairn.Security.Limits;
 using Cairn.UnitTests.Objects.Rebalance;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
@@ -43,13 +45,14 @@ public sealed class StorageLimitTests
             seed: 1);
 
     [Theory]
-    [InlineData("210987654321", "storedBytes", ProtocolRange.WithLimits)]
-    [InlineData("000000000000/4-keys/job", "requestsPerSecond", ProtocolRange.WithLimits)]
-    [InlineData("000000000000/4-keys/job", "storedBytes", ProtocolRange.WithKeyStorageLimits)]
-    public void A_limit_from_another_site_waits_for_all_nodes_and_prevents_a_rollback(string name, string limit, byte version)
+    [InlineData("210987654321", "'limits':{'storedBytes':5}", ProtocolRange.WithLimits)]
+    [InlineData("000000000000/4-keys/job", "'limits':{'requestsPerSecond':5}", ProtocolRange.WithLimits)]
+    [InlineData("000000000000/4-keys/job", "'maxBucketBytes':5", ProtocolRange.WithKeyStorageLimits)]
+    public void A_limit_from_another_site_waits_for_all_nodes_but_a_revocation_does_not(string name, string limit, byte version)
     {
         const string Unlimited = """{"owner":"","secret":"c2VjcmV0c2VjcmV0"}""";
-        string limited = $$"""{"limits":{"{{limit}}":5},{{Unlimited[1..]}}""";
+        string json = limit.Replace('\'', '"');
+        string limited = $$"""{"isDisabled":true,{{json}},{{Unlimited[1..]}}""";
         LayoutOfOne? nodes = null;
         StoreFixture.RunSeed(
             async fixture =>
@@ -59,14 +62,28 @@ public sealed class StorageLimitTests
                 nodes!.Versions = node => node == "node2" ? (byte)(version - 1) : version;
                 (ItemOutcome outcome, string? seen) = await items.PutAsync(items.Prefix + name, Unlimited, null, default);
                 Assert.Equal(ItemOutcome.Done, outcome);
-                Assert.Equal(ItemOutcome.Postponed, (await items.PutAsync(items.Prefix + name, limited, seen, default)).Outcome);
+                (outcome, seen) = await items.PutAsync(items.Prefix + name, limited, seen, default);
+                Assert.Equal(ItemOutcome.Partial, outcome);
+                Assert.Equal((outcome, seen), await items.PutAsync(items.Prefix + name, limited, seen, default));
+                string stored = (await items.ReadAsync(default))[items.Prefix + name].Content;
+                Assert.Contains("\"isDisabled\":true", stored, StringComparison.Ordinal);
+                Assert.DoesNotContain(json, stored, StringComparison.Ordinal);
 
                 nodes.Versions = _ => version;
                 Assert.Equal(ItemOutcome.Done, (await items.PutAsync(items.Prefix + name, limited, seen, default)).Outcome);
                 Assert.Equal(version, nodes.Layout.LeastVersion);
+                Assert.Contains(json, (await items.ReadAsync(default))[items.Prefix + name].Content, StringComparison.Ordinal);
             },
             seed: 1,
             register: layout => nodes = new LayoutOfOne(layout));
+    }
+
+    [Fact]
+    public void A_key_stores_its_storage_limit_outside_the_limits_that_version_20_reads()
+    {
+        AccessKeyRecord key = new AccessKeyRecord().WithLimits(new LimitRecord(1, 2, 3));
+        Assert.Equal(new LimitRecord(1, 2, 0), key.Rates);
+        Assert.Equal(new LimitRecord(1, 2, 3), key.GetLimits());
     }
 
     private static TestBody Body(int sizeBytes) => new(new byte[sizeBytes]);
