@@ -4,8 +4,7 @@ namespace Cairn.Drives.Os;
 
 /// <summary>The files of a drive below a folder of the operating system.</summary>
 /// <remarks>
-/// Purpose: the production side of the file seam. Every call that may wait for the device runs on the drive's threads,
-/// except that <see cref="DevicePace"/> decides where a file is opened for reading.
+/// Purpose: the production side of the file seam. Every call that may wait for the device runs on the drive's threads.
 /// Failure: as the seam says; all other exceptions of the framework are turned into DriveIoException.
 /// </remarks>
 internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFiles
@@ -14,7 +13,6 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
     private const long LargeFile = 1 << 20;
 
     private readonly DevicePace _readPace = DevicePace.ForReads();
-    private readonly DevicePace _openPace = DevicePace.ForReads();
 
     private volatile bool _isDirectRefused;
 
@@ -30,11 +28,8 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
                 : CreateLarge(path, expectedLength),
             cancellationToken);
 
-    public async ValueTask<IDriveFile> OpenAsync(string path, CancellationToken cancellationToken)
-    {
-        cancellationToken.ThrowIfCancellationRequested();
-        return await _openPace.RunAsync(threads, () => OsFault.Guard(() => Open(path, FileMode.Open, FileAccess.Read)));
-    }
+    public ValueTask<IDriveFile> OpenAsync(string path, CancellationToken cancellationToken) =>
+        RunAsync<IDriveFile>(() => Open(path, FileMode.Open, FileAccess.Read), cancellationToken);
 
     public ValueTask DeleteAsync(string path, CancellationToken cancellationToken) =>
         DoAsync(() => Delete(path), cancellationToken);

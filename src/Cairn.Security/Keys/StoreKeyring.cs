@@ -146,8 +146,8 @@ public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvi
             return known;
         }
 
-        // Requests wait for this key, so it must not run on the low-priority threads of the work scheduler: a busy machine starves
-        // them. Yielding lets the caller's thread go on.
+        // Requests wait for this key, so it must not queue behind large uploads in the work scheduler.
+        // Yielding lets the caller's thread go on.
         await Task.Yield();
         byte[] key = Rfc2898DeriveBytes.Pbkdf2(
             Encoding.UTF8.GetBytes(secret), salt, iterations, HashAlgorithmName.SHA512, SecretKey.SizeBytes);

@@ -14,8 +14,8 @@ namespace Cairn.Objects.Engine.Data;
 /// <param name="onBytes">Called after each chunk.</param>
 internal sealed class CachedChunks(IShardReader[] readers, StripeGeometry geometry, Func<Task> onBytes)
 {
-    /// <summary>Each flush changes threads twice. <see cref="TransferMemory.EstimateRead"/> allows for this much.</summary>
-    private const int FlushBytes = 1 << 20;
+    /// <summary>As much as a run of stripes. Each flush changes threads, so smaller ones cost noticeably more.</summary>
+    private const int FlushBytes = 512 << 10;
 
     /// <summary>Writes the range up to the first chunk that it covers only in part, or that cannot be read this way.</summary>
     /// <returns>The number of bytes written; null if the reader of the pipe has gone away.</returns>

@@ -123,7 +123,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
 
     public ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data) =>
         _drive is { } drive
-            ? GuardShardAsync(drive.OpenShardAsync(data, timing.Deadline()), DriveCall.List)
+            ? Guard(drive.OpenShardAsync(data, timing.Deadline()), DriveCall.List)
             : Absent<IShardReader>();
 
     public ValueTask<DriveResult<IShardHold>> HoldShardsAsync(IReadOnlyList<DataId> data) =>
@@ -207,7 +207,7 @@ internal sealed class DriveHandle(int index, DriveId id, DriveTiming timing, Pro
     private ValueTask<DriveFault> Guard(ValueTask<DriveFault> call, DriveCall kind) =>
         call.IsCompletedSuccessfully ? call : AwaitAsync(call, kind);
 
-    // A cached shard is opened and read without a wait, but its damage still counts as an error of the drive.
+    // A cached shard is read without a wait, but its damage still counts as an error of the drive.
     private ValueTask<DriveResult<T>> GuardShardAsync<T>(ValueTask<DriveResult<T>> call, DriveCall kind)
     {
         if (!call.IsCompletedSuccessfully)
