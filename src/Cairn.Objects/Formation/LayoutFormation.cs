@@ -214,9 +214,9 @@ public sealed class LayoutFormation
 
         AgreedDocument first = new(DeploymentId.New(_entropy), 1, LayoutCodec.Encode(layout));
 
-        // If another node came first, the next round reads its layout.
-        _ = await _agreement!.TryChangeAsync(first, cancellationToken);
-        return null;
+        // If another node came first, the next round reads its layout. A single node needs no pause before that round.
+        ChangeResult result = await _agreement!.TryChangeAsync(first, cancellationToken);
+        return result.Outcome == ChangeOutcome.Changed && _nodes.Count == 1 ? await TryStepAsync(cancellationToken) : null;
     }
 
     private async ValueTask<NodeDescription?[]> DescribeAllAsync(CancellationToken cancellationToken) =>
