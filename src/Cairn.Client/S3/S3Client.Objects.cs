@@ -62,16 +62,9 @@ public sealed partial class S3Client
     public async Task<S3ObjectDescription?> DescribeObjectAsync(
         string bucket, string key, CancellationToken cancellationToken)
     {
-        try
-        {
-            using HttpResponseMessage response = await SendAsync(
-                new S3Request(HttpMethod.Head, bucket, key), cancellationToken);
-            return S3ObjectDescription.From(response);
-        }
-        catch (S3Exception failure) when (failure.Status == HttpStatusCode.NotFound)
-        {
-            return null;
-        }
+        using HttpResponseMessage response = await SendAsync(
+            new S3Request(HttpMethod.Head, bucket, key) { MayBeMissing = true }, cancellationToken);
+        return response.StatusCode == HttpStatusCode.NotFound ? null : S3ObjectDescription.From(response);
     }
 
     /// <summary>The tags of an object.</summary>

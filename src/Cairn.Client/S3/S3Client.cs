@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Security.Cryptography;
 
 namespace Cairn.Client.S3;
@@ -45,7 +46,7 @@ public sealed partial class S3Client(S3ClientOptions options) : IDisposable
     private async Task<HttpResponseMessage> SendOnceAsync(S3Request request, CancellationToken cancellationToken)
     {
         HttpResponseMessage response = await _http.SendAsync(request, cancellationToken);
-        if (response.IsSuccessStatusCode)
+        if (response.IsSuccessStatusCode || (request.MayBeMissing && response.StatusCode == HttpStatusCode.NotFound))
         {
             return response;
         }

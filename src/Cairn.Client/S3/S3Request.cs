@@ -32,6 +32,9 @@ public sealed class S3Request(HttpMethod method, string bucket = "", string key 
 
     public long StreamLength { get; init; }
 
+    /// <summary>Whether a 404 is returned like a success. Where it is the usual response, an exception costs too much.</summary>
+    internal bool MayBeMissing { get; init; }
+
     public S3Request WithHeaders(IEnumerable<KeyValuePair<string, string>> headers)
     {
         Headers.AddRange(headers);

@@ -16,7 +16,7 @@ internal static class ReplicationArea
 {
     private const string Bucket = "photos";
     private const int Objects = 10_000;
-    private const int WarmUpRounds = 6;
+    private const int WarmUpRounds = 9;
     private static readonly TimeSpan RoundTrip = TimeSpan.FromMilliseconds(50);
 
     public static int Run(string[] arguments)
