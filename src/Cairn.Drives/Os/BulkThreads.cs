@@ -1,38 +1,36 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Cairn.Drives.Os;
 
-/// <summary>Threads that hash and encode large bodies, and that give way while the thread pool has a backlog.</summary>
+/// <summary>Threads of one priority that hash and encode large bodies. <see cref="BulkWork"/> chooses the priority.</summary>
 /// <remarks>
-/// Purpose: a few large uploads can occupy all processors, which would starve small requests. A low priority in the kernel would prevent
-/// that too, but would also make uploads give way to every other program on the machine.
-/// Invariants: a thread with work runs for at least a tenth of the time. Whatever the work awaits also continues on these threads.
+/// Invariants: what such work awaits goes on here too, since it runs as tasks of this scheduler. Linux hands the priority of a thread
+/// on to those that it starts, and the thread pool starts its threads wherever it is given work: so no low-priority thread gives it any.
+/// A thread of normal priority completes their tasks instead.
+/// Failure: where the system refuses another priority, the work has that of all others.
 /// Concurrency: any caller; work starts in the order it came. The threads last as long as the process.
 /// </remarks>
-public sealed class BulkThreads : TaskScheduler
+internal sealed class BulkThreads : TaskScheduler
 {
-    /// <summary>A thread gives way for at most this many times as long as it has worked.</summary>
-    private const int PauseFactor = 9;
-
-    /// <summary>Bounds the pause that a thread can save up, also when it was preempted during its work.</summary>
-    private static readonly TimeSpan MaxPause = TimeSpan.FromMilliseconds(20);
+    /// <summary>That many steps are a tenth of the weight of other threads in the kernel's table.</summary>
+    private const int Steps = 10;
 
     private readonly Queue<Task> _work = new();
-    private readonly Func<bool> _hasBacklog;
+    private readonly Queue<Action> _ends = new();
+    private readonly bool _isLowPriority;
 
-    public BulkThreads()
-        : this(static () => ThreadPool.PendingWorkItemCount > 0)
+    /// <summary>To be made on a thread of normal priority.</summary>
+    public BulkThreads(bool isLowPriority)
     {
-    }
-
-    /// <param name="hasBacklog">Whether requests are waiting for a processor.</param>
-    internal BulkThreads(Func<bool> hasBacklog)
-    {
-        _hasBacklog = hasBacklog;
+        _isLowPriority = isLowPriority;
         for (int i = 0; i < MaximumConcurrencyLevel; i++)
         {
-            new Thread(Work) { IsBackground = true, Name = "cairn-bulk" }.UnsafeStart();
+            Start("cairn-bulk", Work);
+        }
+
+        if (isLowPriority)
+        {
+            Start("cairn-bulk-ends", TellEnds);
         }
     }
 
@@ -54,61 +52,80 @@ public sealed class BulkThreads : TaskScheduler
         }
     }
 
-    protected override void QueueTask(Task task)
-    {
-        lock (_work)
-        {
-            _work.Enqueue(task);
-            Monitor.Pulse(_work);
-        }
-    }
+    protected override void QueueTask(Task task) => Add(_work, task);
 
     protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
 
+    private static void Start(string name, ThreadStart run) =>
+        new Thread(run) { IsBackground = true, Name = name }.UnsafeStart();
+
+    private static void Add<T>(Queue<T> queue, T item)
+    {
+        lock (queue)
+        {
+            queue.Enqueue(item);
+            Monitor.Pulse(queue);
+        }
+    }
+
+    private static T Take<T>(Queue<T> queue)
+    {
+        lock (queue)
+        {
+            T? item;
+            while (!queue.TryDequeue(out item))
+            {
+                Monitor.Wait(queue);
+            }
+
+            return item;
+        }
+    }
+
     [SuppressMessage("Design", "CA1031", Justification = "The caller that awaits the work receives its exception.")]
-    private static async Task RunAsync(Func<Task> work, TaskCompletionSource ended)
+    private async Task RunAsync(Func<Task> work, TaskCompletionSource ended)
     {
         try
         {
             await work();
-            ended.SetResult();
+            End(ended.SetResult);
         }
         catch (Exception e)
         {
-            ended.SetException(e);
+            End(() => ended.SetException(e));
         }
     }
 
-    private Task Take()
+    private void End(Action complete)
     {
-        lock (_work)
+        if (_isLowPriority)
         {
-            Task? task;
-            while (!_work.TryDequeue(out task))
-            {
-                Monitor.Wait(_work);
-            }
-
-            return task;
+            Add(_ends, complete);
+        }
+        else
+        {
+            complete();
         }
     }
 
     private void Work()
     {
-        TimeSpan allowedPause = TimeSpan.Zero;
+        if (_isLowPriority)
+        {
+            _ = LinuxCalls.LowerPriority(Steps);
+        }
+
         while (true)
         {
-            Task task = Take();
-            long taken = Stopwatch.GetTimestamp();
-            while (Stopwatch.GetElapsedTime(taken) < allowedPause && _hasBacklog())
-            {
-                Thread.Sleep(1);
-            }
+            TryExecuteTask(Take(_work));
+        }
+    }
 
-            long started = Stopwatch.GetTimestamp();
-            TryExecuteTask(task);
-            allowedPause += (PauseFactor * Stopwatch.GetElapsedTime(started)) - Stopwatch.GetElapsedTime(taken, started);
-            allowedPause = TimeSpan.FromTicks(Math.Clamp(allowedPause.Ticks, -MaxPause.Ticks, MaxPause.Ticks));
+    private void TellEnds()
+    {
+        while (true)
+        {
+            Take(_ends)();
         }
     }
 }

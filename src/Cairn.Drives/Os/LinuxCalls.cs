@@ -41,6 +41,11 @@ internal static unsafe partial class LinuxCalls
     [LibraryImport("libc", EntryPoint = "_exit")]
     public static partial void EndProcess(int code);
 
+    /// <summary>Gives the caller's own thread less of the processor than its process has, if the system lets it.</summary>
+    /// <remarks>Not the whole process, as POSIX means it: Linux keeps a priority for each thread.</remarks>
+    [LibraryImport("libc", EntryPoint = "nice")]
+    public static partial int LowerPriority(int steps);
+
     /// <summary>Has the C library give its free pages back to the system. Only glibc has the call.</summary>
     public static void TrimHeap()
     {

@@ -41,7 +41,7 @@ internal sealed class StoreEngine : IAsyncDisposable
         Records = records;
         Environment = environment;
         Options = options;
-        Clients = new ClientTime(environment.Time);
+        Clients = new ClientTime(environment.Time, environment.Work);
         Clock = new HybridClock(environment.Time, environment.Entropy);
         Quorum = new RegisterQuorum(this);
         Jobs = new JobList(environment.Time, logger ?? NullLogger.Instance);

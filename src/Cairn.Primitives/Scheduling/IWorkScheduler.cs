@@ -21,6 +21,12 @@ public interface IWorkScheduler
         await running;
     }
 
+    /// <summary>Reports the arrival of a client's request.</summary>
+    void NoteRequest()
+    {
+        // Only a scheduler with priorities needs to know.
+    }
+
     /// <summary>Starts background work whose failures the work itself must handle.</summary>
     void Start(Func<Task> work);
 }

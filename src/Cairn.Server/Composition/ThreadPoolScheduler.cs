@@ -7,7 +7,7 @@ namespace Cairn.Server.Composition;
 /// <remarks>Failure: background work that throws is a bug and ends the process, like any unhandled exception.</remarks>
 internal sealed class ThreadPoolScheduler : IWorkScheduler
 {
-    private readonly BulkThreads _bulk = new();
+    private readonly BulkWork _bulk = new();
 
     public Task RunAsync(Action work) => _bulk.RunAsync(() =>
     {
@@ -16,6 +16,8 @@ internal sealed class ThreadPoolScheduler : IWorkScheduler
     });
 
     public Task RunAsync(Func<Task> work) => _bulk.RunAsync(work);
+
+    public void NoteRequest() => _bulk.NoteRequest();
 
     public void Start(Func<Task> work) => ThreadPool.UnsafeQueueUserWorkItem(
         static async void (start) => await start(), work, preferLocal: false);

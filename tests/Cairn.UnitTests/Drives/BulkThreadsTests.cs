@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using Cairn.Drives.Os;
 using Xunit;
 
@@ -10,10 +9,11 @@ public sealed class BulkThreadsTests
     /// <summary>Counted from 0, without the two fields before the state.</summary>
     private const int NicenessField = 16;
 
+    // The thread pool starts threads where it is given work, and those have the priority of the thread that starts them.
     [Fact]
-    public async Task Work_and_what_it_awaits_run_on_bulk_threads_at_normal_priority()
+    public async Task Only_the_work_and_what_it_awaits_run_at_low_priority()
     {
-        BulkThreads threads = new();
+        BulkThreads threads = new(isLowPriority: true);
         int own = ReadNiceness();
         List<int> seen = [];
         string name = "";
@@ -25,29 +25,47 @@ public sealed class BulkThreadsTests
             name = Thread.CurrentThread.Name ?? "";
         });
 
-        Assert.Equal([own, own], seen);
+        int low = int.Min(own + 10, 19);
+        Assert.Equal([low, low], seen);
         Assert.Equal("cairn-bulk", name);
+        Assert.Equal(own, ReadNiceness());
     }
 
     [Fact]
-    public async Task Work_gives_way_to_an_endless_backlog_but_is_not_starved()
+    public async Task Priority_is_low_only_while_requests_outnumber_the_pieces_of_work()
     {
-        int pauses = 0;
-        BulkThreads threads = new(hasBacklog: () => Interlocked.Increment(ref pauses) > 0);
+        BulkWork work = new();
+        int own = ReadNiceness();
 
-        // At least one thread runs twice, and has earned a pause by then.
-        for (int i = 0; i < 20 * threads.MaximumConcurrencyLevel; i++)
+        Assert.Equal(own, await RunAsync(requests: 1, pieces: 2));
+        Assert.Equal(int.Min(own + 10, 19), await RunAsync(requests: 100, pieces: 2));
+        Assert.Equal(own, await RunAsync(requests: 1, pieces: 2));
+
+        async Task<int> RunAsync(int requests, int pieces)
         {
-            await threads.RunAsync(() => Task.FromResult(SHA256.HashData(new byte[64 << 10])));
-        }
+            int niceness = int.MinValue;
+            for (int step = 0; step < BulkWork.MaxSurplus * (requests + pieces); step++)
+            {
+                if (step % (requests + pieces) < requests)
+                {
+                    work.NoteRequest();
+                }
+                else
+                {
+                    await work.RunAsync(() => Task.FromResult(niceness = ReadNiceness()));
+                }
+            }
 
-        Assert.True(pauses > 0);
+            return niceness;
+        }
     }
 
-    [Fact]
-    public async Task All_work_ends_with_its_own_failure()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task All_work_ends_with_its_own_failure(bool isLowPriority)
     {
-        BulkThreads threads = new();
+        BulkThreads threads = new(isLowPriority);
         int ended = 0;
         Task[] work = [.. Enumerable.Range(0, 500).Select(number => threads.RunAsync(async () =>
         {

@@ -1,3 +1,5 @@
+using Cairn.Primitives.Scheduling;
+
 namespace Cairn.Objects.Engine.Quorum;
 
 /// <summary>The time during which this node has served clients, so that work in the background can leave them their share.</summary>
@@ -5,7 +7,7 @@ namespace Cairn.Objects.Engine.Quorum;
 /// It counts while at least one request is under way, however many there are. Not known: what other nodes serve.
 /// Concurrency: any caller.
 /// </remarks>
-public sealed class ClientTime(TimeProvider time)
+public sealed class ClientTime(TimeProvider time, IWorkScheduler? work = null)
 {
     private readonly Lock _gate = new();
     private int _underWay;
@@ -27,6 +29,7 @@ public sealed class ClientTime(TimeProvider time)
     /// <summary>A client is served until the use is disposed.</summary>
     public Use Enter()
     {
+        work?.NoteRequest();
         lock (_gate)
         {
             if (_underWay++ == 0)
