@@ -137,7 +137,7 @@ internal sealed class PieceShards : IAsyncDisposable
         }
     }
 
-    /// <summary>Opens the data shards, if all of them are on responsive drives of this node. This object keeps owning the readers.</summary>
+    /// <summary>Opens the data shards, if all of them are on responsive drives of this node. The caller must not dispose them.</summary>
     /// <returns>Null otherwise. Nothing is concluded from a failure here, because a read meets it again.</returns>
     public async ValueTask<IShardReader[]?> TryOpenLocalAsync()
     {
