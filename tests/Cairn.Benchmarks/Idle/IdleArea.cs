@@ -62,7 +62,9 @@ internal static class IdleArea
         {
             long began = Stopwatch.GetTimestamp();
             nodes.AddRange(ports.Select(port => new WatchedNode(port, drives)));
-            await Task.WhenAll(nodes.Select(node => node.WaitForLineAsync(began, "Ready after")));
+
+            // A node that is ahead of the others prints "Ready, waiting for drives: ... after".
+            await Task.WhenAll(nodes.Select(node => node.WaitForLineAsync(began, "Ready", " after ")));
             await FillAsync(nodes[0]);
             Console.WriteLine($"Waiting for {warmUpSeconds} s, and then measuring for {seconds} s.");
             await nodes[0].RunForAsync(TimeSpan.FromSeconds(warmUpSeconds));
@@ -89,6 +91,7 @@ internal static class IdleArea
             Endpoint = new Uri($"http://127.0.0.1:{node.Port}"),
             AccessKey = ServerProcess.AccessKey,
             SecretKey = ServerProcess.SecretKey,
+            MaxAttempts = 8,
         });
         await client.CreateBucketAsync("idle", default);
         for (int size = 1; size <= 1 << 20; size *= 2)
