@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using Cairn.Testing.Memory;
+using Cairn.TestSupport.Memory;
 
 namespace Cairn.FunctionalTests;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Stores;
-using Cairn.Testing.Simulation.Stores.Mutations;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Stores;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
 using Xunit;
 
 namespace Cairn.SimulationTests;

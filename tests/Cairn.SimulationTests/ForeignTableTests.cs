@@ -8,8 +8,8 @@ using Cairn.Tables.IcebergRest;
 using Cairn.Tables.Maintenance;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Storage;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.SimulationTests;

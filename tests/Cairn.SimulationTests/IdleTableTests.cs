@@ -2,8 +2,8 @@ using Cairn.Tables;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.SimulationTests;

@@ -7,9 +7,9 @@ using Cairn.Objects.Locks;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Network;
-using Cairn.Testing.Simulation.Sites;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Network;
+using Cairn.TestSupport.Simulation.Sites;
 using Xunit;
 
 namespace Cairn.SimulationTests;

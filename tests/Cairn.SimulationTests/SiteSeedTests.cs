@@ -1,5 +1,5 @@
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Sites;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Sites;
 using Xunit;
 
 namespace Cairn.SimulationTests;

@@ -5,9 +5,9 @@ using Cairn.Objects.Sites;
 using Cairn.Objects.Sites.Intents;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Sites;
-using Cairn.Testing.Simulation.Stores;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Sites;
+using Cairn.TestSupport.Simulation.Stores;
 using Xunit;
 
 namespace Cairn.SimulationTests;

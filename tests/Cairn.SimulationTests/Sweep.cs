@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.SimulationTests;

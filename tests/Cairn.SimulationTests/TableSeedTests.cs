@@ -1,5 +1,5 @@
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.SimulationTests;

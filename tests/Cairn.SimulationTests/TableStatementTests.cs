@@ -4,8 +4,8 @@ using Cairn.Tables.Core;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.SimulationTests;

@@ -1,11 +1,11 @@
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Clusters;
-using Cairn.Testing.Simulation.Drives;
-using Cairn.Testing.Simulation.Members;
-using Cairn.Testing.Simulation.Sites;
-using Cairn.Testing.Simulation.Stores;
-using Cairn.Testing.Simulation.Stores.Mutations;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Drives;
+using Cairn.TestSupport.Simulation.Members;
+using Cairn.TestSupport.Simulation.Sites;
+using Cairn.TestSupport.Simulation.Stores;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
+using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.SimulationTests;

@@ -1,4 +1,4 @@
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 
 namespace Cairn.Swarm;
 

@@ -1,10 +1,10 @@
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Clusters;
-using Cairn.Testing.Simulation.Drives;
-using Cairn.Testing.Simulation.Members;
-using Cairn.Testing.Simulation.Sites;
-using Cairn.Testing.Simulation.Stores;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Drives;
+using Cairn.TestSupport.Simulation.Members;
+using Cairn.TestSupport.Simulation.Sites;
+using Cairn.TestSupport.Simulation.Stores;
+using Cairn.TestSupport.Simulation.Tables;
 
 namespace Cairn.Swarm;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using Cairn.Testing.Simulation.Sites;
-using Cairn.Testing.Simulation.Stores.Mutations;
+using Cairn.TestSupport.Simulation.Sites;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
 
 namespace Cairn.Swarm;
 

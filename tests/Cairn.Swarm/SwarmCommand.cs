@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Stores.Mutations;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
 
 namespace Cairn.Swarm;
 

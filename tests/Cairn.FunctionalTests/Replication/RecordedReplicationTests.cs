@@ -1,7 +1,7 @@
 using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.FunctionalTests.Hosting;
-using Cairn.Testing.Replication;
+using Cairn.TestSupport.Replication;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Replication;

@@ -10,7 +10,7 @@ using Cairn.Tables.Iceberg;
 using Cairn.Tables.Queries;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;

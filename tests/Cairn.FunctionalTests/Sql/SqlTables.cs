@@ -15,7 +15,7 @@ using Cairn.Tables.Schemas;
 using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
 using Cairn.Tables.Writing;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;

@@ -1,6 +1,6 @@
 using System.IO.Compression;
 using Cairn.Tables.Storage;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;

@@ -1,6 +1,6 @@
 using Cairn.Primitives.Memory;
 using Cairn.Tables;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Sql;

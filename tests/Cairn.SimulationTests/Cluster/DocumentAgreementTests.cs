@@ -1,8 +1,8 @@
 using System.Text;
 using Cairn.Cluster.Agreement;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Agreement;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Agreement;
 using Xunit;
 
 namespace Cairn.SimulationTests.Cluster;

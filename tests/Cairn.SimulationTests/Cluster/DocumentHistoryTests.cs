@@ -1,9 +1,9 @@
 using Cairn.Cluster.Transport;
 using Cairn.Objects;
 using Cairn.Objects.Documents;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Clusters;
-using Cairn.Testing.Simulation.Stores.Mutations;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
 using Xunit;
 
 namespace Cairn.SimulationTests.Cluster;

@@ -1,11 +1,11 @@
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Scheduling;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Clusters;
-using Cairn.Testing.Simulation.Members;
-using Cairn.Testing.Simulation.Stores;
-using Cairn.Testing.Simulation.Stores.Mutations;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Members;
+using Cairn.TestSupport.Simulation.Stores;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
 using Xunit;
 
 namespace Cairn.SimulationTests.Cluster;

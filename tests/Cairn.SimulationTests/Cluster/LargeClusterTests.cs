@@ -1,9 +1,9 @@
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Clusters;
-using Cairn.Testing.Simulation.Formation;
-using Cairn.Testing.Simulation.Stores.Mutations;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Formation;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
 using Xunit;
 
 namespace Cairn.SimulationTests.Cluster;

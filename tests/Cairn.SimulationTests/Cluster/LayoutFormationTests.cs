@@ -3,8 +3,8 @@ using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Formation;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Formation;
 using Xunit;
 
 namespace Cairn.SimulationTests.Cluster;

@@ -5,10 +5,10 @@ using Cairn.Objects.Listing;
 using Cairn.Objects.Usage;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Inventory;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Clusters;
-using Cairn.Testing.Simulation.Stores;
-using Cairn.Testing.Simulation.Stores.Mutations;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Stores;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
 using Xunit;
 
 namespace Cairn.SimulationTests.Cluster;

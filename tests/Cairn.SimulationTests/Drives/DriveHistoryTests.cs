@@ -1,5 +1,5 @@
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Drives;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Drives;
 using Xunit;
 
 namespace Cairn.SimulationTests.Drives;

@@ -1,8 +1,8 @@
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Transport;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Members;
-using Cairn.Testing.Simulation.Network;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Members;
+using Cairn.TestSupport.Simulation.Network;
 using Xunit;
 
 namespace Cairn.SimulationTests.Membership;

@@ -1,6 +1,6 @@
 using Cairn.Cluster.Membership;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Members;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Members;
 using Xunit;
 
 namespace Cairn.SimulationTests.Membership;

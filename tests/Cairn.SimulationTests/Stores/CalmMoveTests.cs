@@ -2,7 +2,7 @@ using Cairn.Objects;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation.Stores;
+using Cairn.TestSupport.Simulation.Stores;
 using Xunit;
 
 namespace Cairn.SimulationTests.Stores;

@@ -5,9 +5,9 @@ using Cairn.Objects.Checks;
 using Cairn.Objects.Healing;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
-using Cairn.Testing.Simulation.Disks;
-using Cairn.Testing.Simulation.Stores;
-using Cairn.Testing.Simulation.Stores.Mutations;
+using Cairn.TestSupport.Simulation.Disks;
+using Cairn.TestSupport.Simulation.Stores;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
 using Xunit;
 
 namespace Cairn.SimulationTests.Stores;

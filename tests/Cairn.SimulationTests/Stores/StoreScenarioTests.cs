@@ -1,9 +1,9 @@
 using System.Buffers;
 using Cairn.Drives.Index;
 using Cairn.Objects;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Disks;
-using Cairn.Testing.Simulation.Stores;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
+using Cairn.TestSupport.Simulation.Stores;
 using Xunit;
 
 namespace Cairn.SimulationTests.Stores;

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.SystemTests.Harness;
-using Cairn.Testing.Histories;
+using Cairn.TestSupport.Histories;
 
 namespace Cairn.SystemTests.Chaos;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Cairn.Testing.Histories;
+using Cairn.TestSupport.Histories;
 
 namespace Cairn.SystemTests.Chaos;
 

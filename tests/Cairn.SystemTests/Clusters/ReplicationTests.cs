@@ -2,7 +2,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.Primitives.SigV4;
 using Cairn.SystemTests.Harness;
-using Cairn.Testing.Replication;
+using Cairn.TestSupport.Replication;
 
 namespace Cairn.SystemTests.Clusters;
 

@@ -3,8 +3,8 @@ using Cairn.Drives.Index;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Disks;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;

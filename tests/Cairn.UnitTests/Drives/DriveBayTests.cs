@@ -2,11 +2,11 @@ using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
-using Cairn.Testing.Drives;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Disks;
+using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 using Xunit;
-using static Cairn.Testing.Drives.DriveFixture;
+using static Cairn.TestSupport.Drives.DriveFixture;
 
 namespace Cairn.UnitTests.Drives;
 

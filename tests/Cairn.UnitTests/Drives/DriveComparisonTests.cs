@@ -3,7 +3,7 @@ using Cairn.Drives.Inspection;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Drives;
+using Cairn.TestSupport.Drives;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;

@@ -3,10 +3,10 @@ using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Drives;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Simulation;
 using Xunit;
-using static Cairn.Testing.Drives.DriveFixture;
+using static Cairn.TestSupport.Drives.DriveFixture;
 
 namespace Cairn.UnitTests.Drives;
 

@@ -1,5 +1,5 @@
-using Cairn.Testing.Drives;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;

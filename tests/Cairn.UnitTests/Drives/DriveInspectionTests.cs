@@ -6,9 +6,9 @@ using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Drives;
+using Cairn.TestSupport.Drives;
 using Xunit;
-using static Cairn.Testing.Drives.DriveFixture;
+using static Cairn.TestSupport.Drives.DriveFixture;
 
 namespace Cairn.UnitTests.Drives;
 

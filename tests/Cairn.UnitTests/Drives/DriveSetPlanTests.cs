@@ -1,7 +1,7 @@
 using Cairn.Drives.Format;
 using Cairn.Drives.Os;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;

@@ -2,7 +2,7 @@ using Cairn.Drives;
 using Cairn.Drives.Index;
 using Cairn.Drives.Index.Packs;
 using Cairn.Drives.Os;
-using Cairn.Testing.Drives;
+using Cairn.TestSupport.Drives;
 using Microsoft.Win32.SafeHandles;
 using Xunit;
 

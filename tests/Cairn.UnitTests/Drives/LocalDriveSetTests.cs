@@ -9,7 +9,7 @@ using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Drives;
+using Cairn.TestSupport.Drives;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;

@@ -1,7 +1,7 @@
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Primitives.Memory;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;

@@ -2,9 +2,9 @@ using Cairn.Drives.Commit;
 using Cairn.Drives.Index;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Drives;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Disks;
+using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;

@@ -4,7 +4,7 @@ using Cairn.Drives.Os;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Drives;
+using Cairn.TestSupport.Drives;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;

@@ -2,10 +2,10 @@ using Cairn.Drives.Index;
 using Cairn.Drives.Reading;
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Disks;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 using Xunit;
-using static Cairn.Testing.Drives.DriveFixture;
+using static Cairn.TestSupport.Drives.DriveFixture;
 
 namespace Cairn.UnitTests.Drives;
 

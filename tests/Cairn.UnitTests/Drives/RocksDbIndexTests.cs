@@ -2,7 +2,7 @@ using Cairn.Drives;
 using Cairn.Drives.Index;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Drives.Os;
-using Cairn.Testing.Drives;
+using Cairn.TestSupport.Drives;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;

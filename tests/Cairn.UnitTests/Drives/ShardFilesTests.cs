@@ -1,8 +1,8 @@
 using Cairn.Drives.Os;
 using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Disks;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;

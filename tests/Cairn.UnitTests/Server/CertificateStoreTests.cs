@@ -2,7 +2,7 @@ using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Security;
 using Cairn.Cluster.Transport;
 using Cairn.Server.Commands;
-using Cairn.Testing.Links;
+using Cairn.TestSupport.Links;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

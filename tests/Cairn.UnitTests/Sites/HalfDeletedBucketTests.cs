@@ -2,8 +2,8 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects;
 using Cairn.Objects.Versions;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Sites;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Sites;
 using Cairn.UnitTests.Objects.Commit;
 using Xunit;
 

@@ -7,8 +7,8 @@ using Cairn.Tables.IcebergRest;
 using Cairn.Tables.Maintenance;
 using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
-using Cairn.Testing.Drives;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.UnitTests.Tables;

@@ -11,8 +11,8 @@ using Cairn.Tables.Log;
 using Cairn.Tables.Rows;
 using Cairn.Tables.Schemas;
 using Cairn.Tables.Syntax;
-using Cairn.Testing.Drives;
-using Cairn.Testing.Simulation.Tables;
+using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Simulation.Tables;
 using Xunit;
 
 namespace Cairn.UnitTests.Tables;

@@ -1,5 +1,5 @@
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Histories;
+using Cairn.TestSupport.Histories;
 using Cairn.UnitTests.Testing.Toy;
 using Xunit;
 
@@ -196,7 +196,7 @@ public sealed class LinearizabilityCheckerTests
     [Fact]
     public void Hundreds_of_operations_with_many_unknown_outcomes_are_decided()
     {
-        var random = new Cairn.Testing.Simulation.SimRandom(1);
+        var random = new Cairn.TestSupport.Simulation.SimRandom(1);
         var history = new List<Operation<KeyState>>();
         ObjectState state = ObjectState.Absent;
         long now = 0;

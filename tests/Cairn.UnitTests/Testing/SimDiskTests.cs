@@ -2,8 +2,8 @@ using System.Text;
 using Cairn.Drives;
 using Cairn.Drives.Index;
 using Cairn.Drives.Os;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Disks;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 using Xunit;
 
 namespace Cairn.UnitTests.Testing;

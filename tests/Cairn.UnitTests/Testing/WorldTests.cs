@@ -1,6 +1,6 @@
 using System.Threading.Channels;
 using Cairn.Primitives.Scheduling;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Testing;

@@ -1,6 +1,6 @@
 using System.Buffers;
 using Cairn.Http.Hosting;
-using Cairn.Testing.Memory;
+using Cairn.TestSupport.Memory;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Http;

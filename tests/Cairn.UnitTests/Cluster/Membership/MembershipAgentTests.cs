@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Cairn.Cluster.Membership;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.Membership;

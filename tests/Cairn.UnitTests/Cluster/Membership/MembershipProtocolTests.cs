@@ -1,7 +1,7 @@
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Membership.Messages;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using FsCheck;
 using FsCheck.Fluent;
 using Xunit;

@@ -1,6 +1,6 @@
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Membership.Messages;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using FsCheck;
 using FsCheck.Fluent;
 using Xunit;

@@ -2,7 +2,7 @@ using System.Globalization;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Membership.Messages;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 
 namespace Cairn.UnitTests.Cluster.Membership;
 

@@ -1,7 +1,7 @@
 using Cairn.Cluster.Questions;
 using Cairn.Cluster.Security;
 using Cairn.Cluster.Transport;
-using Cairn.Testing.Links;
+using Cairn.TestSupport.Links;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.Questions;

@@ -2,8 +2,8 @@ using Cairn.Cluster.RemoteDrives;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Drives;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.RemoteDrives;

@@ -4,12 +4,12 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Drives.Shards;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Drives;
-using Cairn.Testing.Links;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Network;
+using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Links;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Network;
 using Xunit;
-using static Cairn.Testing.Drives.DriveFixture;
+using static Cairn.TestSupport.Drives.DriveFixture;
 
 namespace Cairn.UnitTests.Cluster.RemoteDrives;
 

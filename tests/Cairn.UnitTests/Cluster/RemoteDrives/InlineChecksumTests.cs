@@ -2,7 +2,7 @@ using Cairn.Cluster.RemoteDrives.Messages;
 using Cairn.Cluster.Transport;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Drives;
+using Cairn.TestSupport.Drives;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.RemoteDrives;

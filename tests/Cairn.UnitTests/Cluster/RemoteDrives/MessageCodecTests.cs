@@ -3,7 +3,7 @@ using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using FsCheck;
 using FsCheck.Fluent;
 using Xunit;

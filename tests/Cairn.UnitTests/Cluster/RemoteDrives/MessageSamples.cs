@@ -4,7 +4,7 @@ using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 
 namespace Cairn.UnitTests.Cluster.RemoteDrives;
 

@@ -1,9 +1,9 @@
 using Cairn.Cluster.Security;
 using Cairn.Cluster.Transport;
-using Cairn.Testing.Drives;
-using Cairn.Testing.Links;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Network;
+using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Links;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Network;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.RemoteDrives;

@@ -3,11 +3,11 @@ using Cairn.Cluster.Transport;
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Drives;
-using Cairn.Testing.Links;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Network;
-using Cairn.Testing.Simulation.Stores.Mutations;
+using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Links;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Network;
+using Cairn.TestSupport.Simulation.Stores.Mutations;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.RemoteDrives;

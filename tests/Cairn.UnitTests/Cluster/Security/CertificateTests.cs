@@ -4,7 +4,7 @@ using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Security;
 using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Transport;
-using Cairn.Testing.Links;
+using Cairn.TestSupport.Links;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

@@ -5,7 +5,7 @@ using Cairn.Cluster.Security;
 using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Transport;
 using Cairn.Primitives.Codecs;
-using Cairn.Testing.Links;
+using Cairn.TestSupport.Links;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.Security;

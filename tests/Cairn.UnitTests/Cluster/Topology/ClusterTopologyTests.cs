@@ -1,5 +1,5 @@
 using Cairn.Cluster.Topology;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using FsCheck;
 using FsCheck.Fluent;
 using Xunit;

@@ -1,7 +1,7 @@
 using Cairn.Cluster.Transport;
-using Cairn.Testing.Links;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Network;
+using Cairn.TestSupport.Links;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Network;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

@@ -1,8 +1,8 @@
 using Cairn.Cluster.Transport;
 using Cairn.Primitives.Codecs;
-using Cairn.Testing.Links;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Network;
+using Cairn.TestSupport.Links;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Network;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Cairn.Cluster.Transport;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Cluster.Transport;

@@ -1,7 +1,7 @@
 using Cairn.Drives;
 using Cairn.Objects;
 using Cairn.Objects.Store;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

@@ -3,7 +3,7 @@ using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

@@ -2,7 +2,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Caching;
 using Cairn.Objects.Engine;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Caching;

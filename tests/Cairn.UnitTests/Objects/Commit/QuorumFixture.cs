@@ -13,8 +13,8 @@ using Cairn.Objects.Layout;
 using Cairn.Objects.Records;
 using Cairn.Primitives;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Disks;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
 
 namespace Cairn.UnitTests.Objects.Commit;
 

@@ -5,7 +5,7 @@ using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using Cairn.Objects.Engine.Data;
-using Cairn.Testing.Memory;
+using Cairn.TestSupport.Memory;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Data;

@@ -9,7 +9,7 @@ using Cairn.Objects.Records;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Rebalance;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

@@ -4,7 +4,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Data;
 using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Encryption;

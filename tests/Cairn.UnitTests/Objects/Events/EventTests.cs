@@ -3,7 +3,7 @@ using Cairn.Objects.Changes;
 using Cairn.Objects.Events;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
-using Cairn.Testing.Simulation.Stores;
+using Cairn.TestSupport.Simulation.Stores;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

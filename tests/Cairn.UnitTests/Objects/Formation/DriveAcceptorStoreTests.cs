@@ -3,10 +3,10 @@ using Cairn.Drives.Registers;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Drives;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Disks;
-using Cairn.Testing.Simulation.Drives;
+using Cairn.TestSupport.Drives;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
+using Cairn.TestSupport.Simulation.Drives;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Formation;

@@ -5,9 +5,9 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Disks;
-using Cairn.Testing.Simulation.Drives;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Disks;
+using Cairn.TestSupport.Simulation.Drives;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Formation;

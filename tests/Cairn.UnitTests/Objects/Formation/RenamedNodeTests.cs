@@ -5,8 +5,8 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Rebalance;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
-using Cairn.Testing.Simulation.Agreement;
+using Cairn.TestSupport.Simulation;
+using Cairn.TestSupport.Simulation.Agreement;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Formation;

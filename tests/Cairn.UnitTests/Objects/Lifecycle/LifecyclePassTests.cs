@@ -6,7 +6,7 @@ using Cairn.Objects.Locks;
 using Cairn.Objects.Passes;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

@@ -4,7 +4,7 @@ using Cairn.Objects.Listing;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;

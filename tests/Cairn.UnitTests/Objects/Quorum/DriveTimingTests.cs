@@ -1,6 +1,6 @@
 using Cairn.Drives;
 using Cairn.Objects.Engine.Quorum;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Quorum;

@@ -6,7 +6,7 @@ using Cairn.Objects.Changes;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Rebalance;
 using Cairn.UnitTests.Tidy;

@@ -2,7 +2,7 @@ using Cairn.Objects;
 using Cairn.Objects.Encryption;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Records;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Records;

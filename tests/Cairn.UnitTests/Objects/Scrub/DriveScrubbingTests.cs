@@ -1,7 +1,7 @@
 using Cairn.Drives.Bays;
 using Cairn.Drives.Mounting;
 using Cairn.Objects.Scrub;
-using Cairn.Testing.Drives;
+using Cairn.TestSupport.Drives;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 

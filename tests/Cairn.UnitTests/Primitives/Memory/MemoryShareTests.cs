@@ -1,5 +1,5 @@
 using Cairn.Primitives.Memory;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Primitives.Memory;

@@ -1,6 +1,6 @@
 using Cairn.Primitives.Memory;
-using Cairn.Testing.Memory;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Memory;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Primitives.Memory;

@@ -1,7 +1,7 @@
 using Cairn.Objects.Engine;
 using Cairn.Primitives.Scheduling;
 using Cairn.Security.Keys;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Security.Keys;

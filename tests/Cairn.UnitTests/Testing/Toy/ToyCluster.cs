@@ -1,5 +1,5 @@
-using Cairn.Testing.Histories;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Histories;
+using Cairn.TestSupport.Simulation;
 
 namespace Cairn.UnitTests.Testing.Toy;
 

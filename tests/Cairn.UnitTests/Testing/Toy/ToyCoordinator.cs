@@ -1,4 +1,4 @@
-using Cairn.Testing.Histories;
+using Cairn.TestSupport.Histories;
 
 namespace Cairn.UnitTests.Testing.Toy;
 

@@ -5,7 +5,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Buckets.Settings;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Store;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Store;
 using Xunit;
 

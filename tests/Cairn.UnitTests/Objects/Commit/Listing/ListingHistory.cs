@@ -4,7 +4,7 @@ using Cairn.Objects;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Primitives.Ids;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Commit.Listing;

@@ -1,5 +1,5 @@
 using Cairn.Drives.Registers;
-using Cairn.Testing.Simulation;
+using Cairn.TestSupport.Simulation;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Commit.Listing;

@@ -1,0 +1,24 @@
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.TestSupport.Simulation;
+
+/// <summary>The log of a simulated store. A warning ends the run: a job failed that should not.</summary>
+/// <remarks>Scenarios that make a job fail say so in <see cref="World.ExpectsFailure"/>.</remarks>
+internal sealed class SimLog(World world) : ILogger
+{
+    public void Log<TState>(
+        LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        string text = formatter(state, exception);
+        world.Record("log", text);
+        if (logLevel >= LogLevel.Warning && !(exception is not null && world.ExpectsFailure(exception)))
+        {
+            world.Fail(text, exception);
+        }
+    }
+
+    public bool IsEnabled(LogLevel logLevel) => true;
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+}

@@ -1,0 +1,116 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using Cairn.Primitives;
+using Cairn.Tables;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Engine;
+using Cairn.Tables.Iceberg;
+using Cairn.Tables.Log;
+using Cairn.Tables.Schemas;
+using Cairn.Tables.Storage;
+
+namespace Cairn.TestSupport.Simulation.Tables;
+
+/// <summary>Stands in for DuckDB. Its files are JSON lines, and a statement selects all rows of table t, or those with the id $1.</summary>
+internal sealed class ModelEngine(ITableStore store, IEntropy entropy) : ISqlEngine
+{
+    public Task<Statement> InspectAsync(string sql, CancellationToken cancellationToken) =>
+        Task.FromResult(new Statement(sql, [new TableReference("t", "default.t", null, null, [])], null, IsRepeatable: true));
+
+    public async Task<QueryOutput> QueryAsync(QueryJob job, CancellationToken cancellationToken)
+    {
+        IEnumerable<JsonNode> rows = (await SelectAsync(job)).Select(row => row.Values.DeepClone()).Select(row =>
+        {
+            row["timestamp"] = TimeText.FromMicroseconds((long)row["timestamp"]!)!.Value.ToString("O", CultureInfo.InvariantCulture);
+            return row;
+        });
+        return new QueryOutput([], new MemoryStream(Encode(rows)), IsCut: false);
+    }
+
+    public async Task<IReadOnlyList<DataFile>> WriteAsync(WriteJob job, CancellationToken cancellationToken)
+    {
+        JsonNode[] rows = [.. (await ReadAsync(job.Rows)).Select(row => row.Values)];
+        HashSet<string> ids = [.. rows.Select(IdOf)];
+        List<DataFile> files = await WriteDeletesAsync(
+            job.Target, (await ReadAsync(job.Rows with { Files = job.Replaced, Log = [] })).Where(row => ids.Contains(IdOf(row.Values))));
+        foreach (var day in rows.GroupBy(row => TimeText.ToDay(TimeText.FromMicroseconds((long)row["timestamp"]!)!.Value)))
+        {
+            files.Add(await PutAsync(job.Target, [.. day]) with { Day = day.Key, Partition = job.Target.Partition });
+        }
+
+        return files;
+    }
+
+    public Task<QueryShape> DescribeAsync(QueryJob job, CancellationToken cancellationToken) =>
+        Task.FromResult(new QueryShape([.. job.Scans[0].Columns.Select(column => new ResultColumn(column.Name, column.Type))], []));
+
+    public async Task<ChangeResult> ChangeAsync(ChangeJob job, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<DataFile> files = job.Kind == ChangeKind.Insert
+            ? await WriteAsync(new WriteJob(job.Query.Scans[0], job.Target, []), cancellationToken)
+            : await WriteDeletesAsync(job.Target, await SelectAsync(job.Query));
+        return new ChangeResult(files, files.Sum(file => file.Rows));
+    }
+
+    public Task<ParquetUpload> DescribeParquetAsync(string path, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("The model reads no Parquet.");
+
+    public Task<QueryOutput> ReadParquetAsync(ParquetUpload file, long rows, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("The model reads no Parquet.");
+
+    private static string IdOf(JsonNode row) => (string)row["id"]!;
+
+    private static byte[] Encode(IEnumerable<JsonNode> rows) =>
+        Encoding.UTF8.GetBytes(string.Concat(rows.Select(r => r.ToJsonString() + "\n")));
+
+    private async Task<IEnumerable<(DataFile? File, int Position, JsonNode Values)>> SelectAsync(QueryJob job) =>
+        (await ReadAsync(job.Scans[0])).Where(row => job.Parameters is not [var id] || id.GetString() == IdOf(row.Values));
+
+    private async Task<List<(DataFile? File, int Position, JsonNode Values)>> ReadAsync(TableScan scan)
+    {
+        List<(DataFile? File, int Position, JsonNode Values)> rows = [];
+        foreach ((ScanFile file, JsonNode[][] read) in await StoreCalls.MapAsync(
+            scan.Files, async file => (file, await Task.WhenAll(file.Deletes.Prepend(file.File).Select(ReadAsync)))))
+        {
+            HashSet<int> deleted = [.. read.Skip(1).SelectMany(deletes => deletes).Select(position => (int)position)];
+            rows.AddRange(
+                read[0].Index().Where(row => !deleted.Contains(row.Index)).Select(row => ((DataFile?)file.File, row.Index, row.Item)));
+        }
+
+        foreach (LogObject item in scan.Log.OrderBy(item => item.Written))
+        {
+            item.ForEachRow(new RowShape(scan.Columns), line =>
+            {
+                JsonNode values = JsonNode.Parse(line.Span)!;
+                rows.RemoveAll(row => scan.HasUniqueIds && IdOf(row.Values) == IdOf(values));
+                rows.Add((null, 0, values));
+            });
+        }
+
+        return rows;
+    }
+
+    private async Task<JsonNode[]> ReadAsync(DataFile file) =>
+    [
+        .. Encoding.UTF8.GetString(
+            (await store.ReadAsync(file.Key, CancellationToken.None) ?? throw new FileGoneException(file.Key)).Content)
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!),
+    ];
+
+    private Task<List<DataFile>> WriteDeletesAsync(FileTarget target, IEnumerable<(DataFile? File, int Position, JsonNode Values)> rows) =>
+        StoreCalls.MapAsync(rows.GroupBy(row => row.File!), async file => await PutAsync(target, [.. file.Select(row => row.Position)]) with
+        {
+            IsDeletes = true,
+            Day = file.Key.Day,
+            ReferencedPath = file.Key.Path,
+        });
+
+    private async Task<DataFile> PutAsync(FileTarget target, JsonNode[] rows)
+    {
+        byte[] content = Encode(rows);
+        DataFile file = new($"{target.Location}/data/{entropy.NextUInt64():x16}.parquet", rows.Length, content.Length);
+        await store.PutAsync(file.Key, content, PutCondition.None, CancellationToken.None);
+        return file;
+    }
+}

@@ -1,0 +1,74 @@
+using System.Text.Json.Nodes;
+using Cairn.Tables;
+using Cairn.Tables.Catalog;
+using Cairn.Tables.Queries;
+using Cairn.Tables.Service;
+using Cairn.Tables.Storage;
+
+namespace Cairn.TestSupport.Simulation.Tables;
+
+/// <summary>A node that serves tables. Each start is a new process with empty caches.</summary>
+internal sealed class SimTableNode
+{
+    private readonly World _world;
+    private readonly ITableStore _store;
+    private readonly TableOptions _options;
+    private readonly IEnumerable<string>? _responding;
+    private TableService _service;
+    private int _starts;
+
+    /// <summary>Starts the node. If it is given the IDs of the responding nodes, it acts as a node of the store.</summary>
+    public SimTableNode(World world, ITableStore store, TableOptions options, IEnumerable<string>? responding = null)
+    {
+        (_world, _store, _options, _responding) = (world, store, options, responding);
+        (Process, _service) = Start();
+    }
+
+    public SimProcess Process { get; private set; }
+
+    public void Restart()
+    {
+        Process.Kill();
+        (Process, _service) = Start();
+    }
+
+    public Task<T> RunAsync<T>(Func<TableService, Task<T>> call)
+    {
+        TableService service = _service;
+        return Process.RunAsync(() => call(service));
+    }
+
+    public Task RunAsync(Func<TableService, Task> call)
+    {
+        TableService service = _service;
+        return Process.RunAsync(() => call(service));
+    }
+
+    /// <summary>The ids and values of all rows of table t.</summary>
+    public Task<List<(string Id, int Value)>> ReadAllAsync() => RunAsync(async tables =>
+    {
+        QueryPage page = await tables.Queries.QueryAsync(
+            new("SELECT * FROM t", TableAccess.Full) { Limit = TableLimits.PageRows }, CancellationToken.None);
+        return page.Rows.Select(row => JsonNode.Parse(row.Span)!).Select(row => ((string)row["id"]!, (int)row["value"]!)).ToList();
+    });
+
+    private (SimProcess, TableService) Start()
+    {
+        SimProcess process = new(_world, $"{_options.NodeId} start {++_starts}");
+        TableService service =
+            new(new(_store, new ModelEngine(_store, process.Entropy), _options, process.Time, process.Entropy, process.Work)
+            {
+                AskNodesAsync = _responding is { } ids ? _ => Task.FromResult(ids) : null,
+            });
+        service.Events.Failed += (step, failure) =>
+        {
+            if (failure is not (TableException { Error: TableError.Unavailable or TableError.Busy or TableError.NotFound }
+                or FileGoneException))
+            {
+                _world.Fail($"{step} failed: {failure.Message}", failure);
+            }
+        };
+        service.Start();
+        return (process, service);
+    }
+}
