@@ -33,6 +33,7 @@ if has 'stack of Swarm' docker; then
 fi
 if has 'chart' helm; then
   helm lint --quiet --strict deploy/helm/cairn
+  helm lint --quiet --strict deploy/helm/cairn --values deploy/helm/example-values.yaml
   if [ "${CAIRN_UPDATE_DOCS:-}" = 1 ]; then
     eng/packaging/manifests.sh >deploy/kubernetes/cairn.yaml
   fi

@@ -42,7 +42,7 @@ ensure_trino() {
 case ${1:-} in
   interop)
     # The conda-forge packages of OpenLDAP and Prometheus have neither slapd nor promtool.
-    ensure_packages curl chromium default-jdk-headless haproxy libpostgresql-jdbc-java nats-server openssl prometheus slapd
+    ensure_packages curl chromium default-jdk-headless haproxy iproute2 libpostgresql-jdbc-java nats-server openssl prometheus slapd
     ensure_current_programs
     # The last versions that send Content-MD5 and sign the whole payload.
     ensure_environment older awscli=2.22.15 boto3=1.35.99
@@ -50,7 +50,7 @@ case ${1:-} in
     ensure_trino
     ensure_environment hugo hugo=0.162.1
     ensure_environment psycopg python=3.13 psycopg=3.2.3 sqlalchemy=2.1.4
-    ensure_environment kubernetes etcd=3.4.16 kubernetes-helm=4.2.0 kubernetes-server=1.34.3
+    ensure_environment kubernetes etcd=3.4.16 kubernetes-client=1.34.3 kubernetes-helm=4.2.0 kubernetes-server=1.34.3
     ensure_npm_packages "$clients/JavaScript"
     ;;
   release)

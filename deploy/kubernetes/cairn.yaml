@@ -49,6 +49,7 @@ metadata:
   labels:
     app.kubernetes.io/name: cairn
     app.kubernetes.io/instance: cairn
+    app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -62,6 +63,9 @@ spec:
     - name: cluster
       port: 9002
       targetPort: cluster
+    - name: tables-metrics
+      port: 9090
+      targetPort: tables-metrics
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -152,12 +156,14 @@ spec:
             httpGet:
               path: /health/live
               port: s3
+              scheme: HTTP
             periodSeconds: 2
             failureThreshold: 43200
           livenessProbe:
             httpGet:
               path: /health/live
               port: s3
+              scheme: HTTP
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -165,6 +171,7 @@ spec:
             httpGet:
               path: /health/ready
               port: s3
+              scheme: HTTP
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 2

@@ -28,8 +28,11 @@ until_true() {
   done
 }
 namespace=$(field "statefulset/$name" .metadata.namespace)
+# Each pod has its own scheme, because an upgrade can turn TLS on or off.
 answers() {
-  kube get --raw "/api/v1/namespaces/$namespace/pods/$1:9000/proxy$2" >/dev/null 2>&1
+  local scheme
+  scheme=$(field "pod/$1" '.spec.containers[?(@.name=="cairn")].readinessProbe.httpGet.scheme' 2>/dev/null | tr A-Z a-z) || return 1
+  kube get --raw "/api/v1/namespaces/$namespace/pods/${scheme:-http}:$1:9000/proxy$2" >/dev/null 2>&1
 }
 # Prints True or False.
 readiness() { field "pod/$1" '.status.conditions[?(@.type=="Ready")].status' 2>/dev/null; }

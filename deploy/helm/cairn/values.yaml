@@ -38,3 +38,38 @@ resources:
     cpu: 250m
   limits:
     memory: 2Gi
+
+# Buckets to create, each only once, such as [uploads, "assets:download"].
+buckets: []
+
+# The content of the file for --init: buckets with settings, users, policies and keys. See docs/operating/provisioning.md. Write each
+# secret as {env: NAME}, and put NAME into the Secret.
+init: {}
+
+tls:
+  # A Secret with tls.crt and tls.key. If it is set, all client ports use TLS. The certificate must cover RELEASE.NAMESPACE.svc.
+  secret: ""
+
+ingress:
+  # The host names of the S3 API and of the console. The chart creates an Ingress if at least one is set.
+  host: ""
+  consoleHost: ""
+  className: ""
+  # The Secret with the certificate that the Ingress controller presents for these names.
+  tlsSecret: ""
+  annotations: {}
+
+# Annotations of the Service for clients. Some Ingress controllers read their backend settings there.
+serviceAnnotations: {}
+
+# Lets the Prometheus Operator scrape every node.
+serviceMonitor:
+  enabled: false
+  # A Secret whose key "token" holds the bearer token. It is required unless environment has CAIRN_METRICS_ACCESS: public.
+  tokenSecret: ""
+  # The labels by which your Prometheus selects ServiceMonitors.
+  labels: {}
+  # If it is empty, Prometheus uses its own scrape interval.
+  interval: ""
+  # Replaces the default, which trusts ca.crt in tls.secret and expects the name RELEASE.NAMESPACE.svc.
+  tlsConfig: {}

@@ -17,6 +17,7 @@ public sealed class PeerTests
     [Theory]
     [InlineData("garage.py")]
     [InlineData("helm.py")]
+    [InlineData("helm_pods.py")]
     [InlineData("in_place.py")]
     [InlineData("metrics.py")]
     [InlineData("minio_drives.py")]

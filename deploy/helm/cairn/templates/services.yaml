@@ -5,6 +5,10 @@ metadata:
   name: {{ .Release.Name }}
   labels:
     {{- include "cairn.labels" . | nindent 4 }}
+  {{- with .Values.serviceAnnotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   selector:
     {{- include "cairn.labels" . | nindent 4 }}
@@ -12,9 +16,15 @@ spec:
     - name: s3
       port: 9000
       targetPort: s3
+      {{- if (.Values.tls).secret }}
+      appProtocol: https
+      {{- end }}
     - name: console
       port: 9001
       targetPort: console
+      {{- if (.Values.tls).secret }}
+      appProtocol: https
+      {{- end }}
     {{- if .Values.tables }}
     - name: tables
       port: 8081
@@ -31,6 +41,7 @@ metadata:
   name: {{ .Release.Name }}-nodes
   labels:
     {{- include "cairn.labels" . | nindent 4 }}
+    app.kubernetes.io/component: nodes
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -43,3 +54,8 @@ spec:
     - name: cluster
       port: 9002
       targetPort: cluster
+    {{- if .Values.tables }}
+    - name: tables-metrics
+      port: 9090
+      targetPort: tables-metrics
+    {{- end }}

@@ -30,6 +30,11 @@ spec:
     metadata:
       labels:
         {{- include "cairn.labels" . | nindent 8 }}
+      {{- with .Values.init }}
+      # Unlike a ConfigMap, an annotation changes one pod at a time, so an invalid file cannot keep the other pods from restarting.
+      annotations:
+        cairn/init: {{ toPrettyJson . | quote }}
+      {{- end }}
     spec:
       automountServiceAccountToken: false
       # Otherwise Kubernetes sets variables such as CAIRN_PORT, which look like settings of the store.
@@ -65,7 +70,7 @@ spec:
           image: {{ .Values.image }}
           args:
             - server
-            - http://{{ .Release.Name }}-{{ $nodes }}.{{ .Release.Name }}-nodes:9000/data{{ $drives }}
+            - {{ include "cairn.scheme" . }}://{{ .Release.Name }}-{{ $nodes }}.{{ .Release.Name }}-nodes:9000/data{{ $drives }}
           envFrom:
             - secretRef:
                 name: {{ .Values.secret | default .Release.Name }}
@@ -78,9 +83,9 @@ spec:
               value: $(POD_NAME).{{ .Release.Name }}-nodes
             - name: CAIRN_TABLES
               value: {{ ternary "off" "on" (empty .Values.tables) | quote }}
-            {{- range $name, $value := .Values.environment }}
+            {{- range $name, $value := include "cairn.environment" . | fromJson }}
             - name: {{ $name }}
-              value: {{ ternary $value (toJson $value) (kindIs "string" $value) | quote }}
+              value: {{ quote $value }}
             {{- end }}
           ports:
             - name: s3
@@ -102,12 +107,14 @@ spec:
             httpGet:
               path: /health/live
               port: s3
+              scheme: {{ include "cairn.scheme" . | upper }}
             periodSeconds: 2
             failureThreshold: 43200
           livenessProbe:
             httpGet:
               path: /health/live
               port: s3
+              scheme: {{ include "cairn.scheme" . | upper }}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -115,6 +122,7 @@ spec:
             httpGet:
               path: /health/ready
               port: s3
+              scheme: {{ include "cairn.scheme" . | upper }}
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 2
@@ -136,10 +144,39 @@ spec:
               mountPath: /var/lib/cairn
             - name: cache
               mountPath: /tmp
+            {{- if (.Values.tls).secret }}
+            # Kubernetes would not deliver a renewed certificate to a mount with subPath.
+            - name: certs
+              mountPath: /etc/cairn/certs
+              readOnly: true
+            {{- end }}
+            {{- if .Values.init }}
+            - name: init
+              mountPath: /etc/cairn/init
+              readOnly: true
+            {{- end }}
       volumes:
         # The query cache for table files.
         - name: cache
           emptyDir: {}
+        {{- with (.Values.tls).secret }}
+        - name: certs
+          secret:
+            secretName: {{ quote . }}
+            items:
+              - key: tls.crt
+                path: public.crt
+              - key: tls.key
+                path: private.key
+        {{- end }}
+        {{- if .Values.init }}
+        - name: init
+          downwardAPI:
+            items:
+              - path: init.json
+                fieldRef:
+                  fieldPath: metadata.annotations['cairn/init']
+        {{- end }}
   volumeClaimTemplates:
     {{- range $drive := untilStep 1 (int (add .Values.drivesPerNode 1)) 1 }}
     - metadata:

@@ -1,4 +1,4 @@
-"""Helm installs and upgrades the chart at a real API server of Kubernetes. No pod runs, because there is no kubelet."""
+"""Helm installs and upgrades the chart at a real API server of Kubernetes. helm_pods.py also runs the pods."""
 
 import json
 import os
@@ -10,12 +10,17 @@ from pathlib import Path
 from servers import Workspace, find_port, is_listening
 
 PROGRAMS = Path(os.environ["KUBERNETES_HOME"]) / "bin"
-CHART = Path(__file__).parents[4] / "deploy/helm/cairn"
+REPOSITORY = Path(__file__).resolve().parents[4]
+CHART = REPOSITORY / "deploy/helm/cairn"
 TOKEN = "peer-token"
 
 
 def helm(workspace: Workspace, *arguments: str | Path, exit_codes: tuple[int, ...] = (0,)) -> str:
     return workspace.run([PROGRAMS / "helm", *arguments], exit_codes)
+
+
+def kubectl(workspace: Workspace, *arguments: str) -> str:
+    return workspace.run([PROGRAMS / "kubectl", *arguments])
 
 
 @contextmanager
@@ -40,11 +45,11 @@ def start_kubernetes(workspace: Workspace) -> Iterator[None]:
         "service-account-signing-key-file": "accounts.key",
     }
     server: list[str | Path] = [PROGRAMS / "kube-apiserver", *(f"--{name}={value}" for name, value in options.items())]
-    workspace.environment |= {
-        "HELM_KUBEAPISERVER": f"https://127.0.0.1:{port}",
-        "HELM_KUBETOKEN": TOKEN,
-        "HELM_KUBEINSECURE_SKIP_TLS_VERIFY": "true",
-    }
+    workspace.environment["KUBECONFIG"] = str(workspace.folder / "kubeconfig")
+    kubectl(workspace, "config", "set-cluster", "test", f"--server=https://127.0.0.1:{port}", "--insecure-skip-tls-verify")
+    kubectl(workspace, "config", "set-credentials", "test", f"--token={TOKEN}")
+    kubectl(workspace, "config", "set-context", "test", "--cluster=test", "--user=test")
+    kubectl(workspace, "config", "use-context", "test")
 
     def is_ready() -> bool:
         return "Error" not in helm(workspace, "install", "probe", CHART, "--dry-run=server", exit_codes=(0, 1))
@@ -69,9 +74,34 @@ def check(workspace: Workspace) -> None:
     assert "replicas: 4" in helm(workspace, "get", "manifest", "cairn")
 
 
+def check_values(workspace: Workspace) -> None:
+    for values, expected in {
+        "tls.secret=tls": 'value: "https://cairn.default.svc:9000"',
+        "ingress.host=s3.test": 'value: "http://s3.test"',
+        "ingress.host=s3.test,ingress.tlsSecret=tls": 'value: "https://s3.test"',
+        "ingress.host=s3.test,environment.CAIRN_SERVER_URL=https://other.test": 'value: "https://other.test"',
+        "ingress.consoleHost=console.test,tls.secret=tls": "backend-protocol: HTTPS",
+        "serviceMonitor.enabled=true,environment.CAIRN_METRICS_ACCESS=public": "kind: ServiceMonitor",
+    }.items():
+        assert expected in helm(workspace, "template", "cairn", CHART, "--set", values), values
+
+    for values, expected in {
+        "buckets={My_Photos}": "/buckets/0",
+        "init.bucket.logs.quota=1GiB": "'bucket' not allowed",
+        "init.keys.app.secret=visible-to-all": "/init/keys/app/secret",
+        "ingress.host=https://s3.test": "/ingress/host",
+        "ingress.host=s3.test,ingress.consoleHost=s3.test": "must differ",
+        "serviceMonitor.enabled=true": "Set serviceMonitor.tokenSecret",
+        "tls.secret=tls,environment.CAIRN_CERTS_DIR=/certs": "Remove environment.CAIRN_CERTS_DIR",
+    }.items():
+        refusal = helm(workspace, "template", "cairn", CHART, "--set", values, exit_codes=(1,))
+        assert expected in refusal, refusal
+
+
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder:
         workspace = Workspace(Path(folder))
+        check_values(workspace)
         with start_kubernetes(workspace):
             check(workspace)
     print("ok")
