@@ -2,7 +2,7 @@
 # Builds and runs the benchmarks: ./bench.sh small-put, ./bench.sh (all rows), ./bench.sh kernels --quick, ./bench.sh policy,
 # ./bench.sh tables, ./bench.sh tables queries clickhouse postgresql, ./bench.sh sites, ./bench.sh transfers,
 # ./bench.sh minio --rows get-64m --nodes 1, ./bench.sh tpch --scale 1 --trino, ./bench.sh replication,
-# ./bench.sh idle --nodes 4 --seconds 3600.
+# ./bench.sh idle --nodes 4 --seconds 3600, ./bench.sh in-process.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")"
 . eng/prerequisites.sh
@@ -16,7 +16,7 @@ elif [ "${1:-}" = tpch ] || [ "${1:-}" = minio ]; then
   area=$1
   shift
   eng/programs.sh "$area" >&2
-elif [[ ${1:-} =~ ^(idle|policy|tables|sites|transfers|replication)$ ]]; then
+elif [[ ${1:-} =~ ^(idle|in-process|policy|tables|sites|transfers|replication)$ ]]; then
   area=$1
   shift
 fi

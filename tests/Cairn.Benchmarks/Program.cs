@@ -3,6 +3,7 @@ using Cairn.Benchmarks.Cluster;
 using Cairn.Benchmarks.Drives;
 using Cairn.Benchmarks.Http;
 using Cairn.Benchmarks.Idle;
+using Cairn.Benchmarks.InProcess;
 using Cairn.Benchmarks.Listing;
 using Cairn.Benchmarks.Minio;
 using Cairn.Benchmarks.Policy;
@@ -19,6 +20,7 @@ var areas = new SortedDictionary<string, Func<string[], int>>(StringComparer.Ord
     ["kernels"] = KernelArea.Run,
     ["http"] = HttpArea.Run,
     ["idle"] = IdleArea.Run,
+    ["in-process"] = InProcessArea.Run,
     ["listing"] = ListingArea.Run,
     ["minio"] = MinioArea.Run,
     ["policy"] = PolicyArea.Run,

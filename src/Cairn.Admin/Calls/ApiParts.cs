@@ -2,6 +2,7 @@ using System.Reflection;
 using Cairn.Admin.Status;
 using Cairn.Admin.Sts.OpenId;
 using Cairn.Federation.Running;
+using Cairn.Http.Authentication;
 using Cairn.Http.Calls;
 using Cairn.Http.Tables;
 using Cairn.Objects.Store;
@@ -68,6 +69,9 @@ public sealed record ApiParts
     public bool IsSiteStatusOpen { get; init; }
 
     public required TimeProvider Time { get; init; }
+
+    /// <summary>Checks the dates of signatures. If it is null, they are compared with <see cref="Time"/>.</summary>
+    public SignatureClock? SignatureClock { get; init; }
 
     public required ILoggerFactory Logs { get; init; }
 }

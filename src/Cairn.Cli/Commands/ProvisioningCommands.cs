@@ -1,11 +1,11 @@
 using System.CommandLine;
 using Cairn.Cli.Commands.Admin;
-using Cairn.Cli.Input;
 using Cairn.Cli.Output;
 using Cairn.Client.S3;
 using Cairn.Provisioning;
 using Cairn.Provisioning.Applying;
 using Cairn.Provisioning.Declarations;
+using Cairn.Provisioning.Files;
 using Cairn.Provisioning.Planning;
 
 namespace Cairn.Cli.Commands;

@@ -1,4 +1,4 @@
-using Cairn.Cli.Input;
+using Cairn.Provisioning.Files;
 
 namespace Cairn.Cli.Credentials;
 

@@ -1,4 +1,5 @@
 using System.Collections;
+using Cairn.Provisioning.Files;
 
 namespace Cairn.Cli.Input;
 

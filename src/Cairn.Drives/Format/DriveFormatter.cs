@@ -1,6 +1,7 @@
 using Cairn.Drives.Index;
 using Cairn.Drives.Os;
 using Cairn.Drives.Records;
+using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Format;
 
@@ -33,15 +34,22 @@ public static class DriveFormatter
         ArgumentNullException.ThrowIfNull(files);
         ArgumentNullException.ThrowIfNull(index);
         ArgumentNullException.ThrowIfNull(format);
-        IndexBatch batch = new();
-        byte[] identity = SystemRow.EncodeIdentity(format.Drive, isRecovering);
-        batch.Put(IndexFamily.System, SystemRow.IdentityKey, identity);
-        batch.Put(IndexFamily.System, SystemRow.CleanKey, SystemRow.EncodeMark(SystemRow.CleanKey));
-        await index.WriteAsync(batch); // (2)
+        await FormatIndexAsync(index, format.Drive, isRecovering); // (2)
         byte[] json = DriveFormatCodec.Encode(format);
         await DriveDocuments.WriteAsync(files, DriveFormat.FileName, json, cancellationToken); // (3)
         await files.DeleteAsync(MarkName, cancellationToken); // (4)
         await files.SyncDirectoryAsync(string.Empty, cancellationToken);
+    }
+
+    /// <summary>Step 2. A drive that is never looked for in a folder needs no other step.</summary>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public static ValueTask FormatIndexAsync(IDriveIndex index, DriveId drive, bool isRecovering)
+    {
+        IndexBatch batch = new();
+        byte[] identity = SystemRow.EncodeIdentity(drive, isRecovering);
+        batch.Put(IndexFamily.System, SystemRow.IdentityKey, identity);
+        batch.Put(IndexFamily.System, SystemRow.CleanKey, SystemRow.EncodeMark(SystemRow.CleanKey));
+        return index.WriteAsync(batch);
     }
 
     /// <summary>Begins the index of a drive anew, after its index was lost: it has to be rebuilt from the others.</summary>

@@ -12,10 +12,10 @@ namespace Cairn.Http.Authentication;
 /// <see cref="IdentitiesNotLoaded"/>, and the request goes on after <see cref="LoadIdentitiesAsync"/>: so no request of root ever waits.
 /// Concurrency: any thread.
 /// </remarks>
-public sealed class Authenticator(ApiOptions options, CredentialDirectory directory, TimeProvider time)
+public sealed class Authenticator(ApiOptions options, CredentialDirectory directory, SignatureClock clock)
 {
-    private readonly SigV4Verifier _v4 = new(options, directory, new SignatureClock(time));
-    private readonly SigV2Verifier _v2 = new(directory, new SignatureClock(time));
+    private readonly SigV4Verifier _v4 = new(options, directory, clock);
+    private readonly SigV2Verifier _v2 = new(directory, clock);
 
     /// <summary>Where it is set, nothing else counts: signatures are for the port of the S3 API.</summary>
     public SessionCookie? Cookie { get; init; }

@@ -65,7 +65,7 @@ internal sealed class SigV2Verifier(CredentialDirectory directory, SignatureCloc
             return S3Error.AccessDenied.Because("Invalid date (should be seconds since epoch): " + expires);
         }
 
-        return clock.CheckLifetime(DateTimeOffset.UnixEpoch, TimeSpan.FromSeconds(seconds))
+        return clock.CheckLifetime(call.Query, DateTimeOffset.UnixEpoch, TimeSpan.FromSeconds(seconds))
             ?? Verify(call, accessKey, claimed, (expires, SignatureMechanism.QueryV2), out signature);
     }
 

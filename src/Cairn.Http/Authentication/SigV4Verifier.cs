@@ -93,7 +93,7 @@ internal sealed class SigV4Verifier(ApiOptions options, CredentialDirectory dire
                 "X-Amz-Expires must be a number of seconds from 0 to 604800");
         }
 
-        S3Error? error = clock.CheckLifetime(time, TimeSpan.FromSeconds(seconds))?.With("X-Amz-Expires", expires)
+        S3Error? error = clock.CheckLifetime(call.Query, time, TimeSpan.FromSeconds(seconds))?.With("X-Amz-Expires", expires)
             ?? CheckScope(call, claim, time, SignatureMechanism.QueryV4);
         if (error is not null)
         {

@@ -1,31 +1,32 @@
 using System.Globalization;
 using Cairn.Http.Errors;
+using Cairn.Http.Targets;
 
 namespace Cairn.Http.Authentication;
 
-/// <summary>Decides whether a signature is of now.</summary>
-internal sealed class SignatureClock(TimeProvider time)
+/// <summary>Checks that a signature is current. A server on a test's clock overrides these checks.</summary>
+public class SignatureClock(TimeProvider time)
 {
     /// <summary>AWS's own figure: bounds how long a captured request can be repeated.</summary>
     public static readonly TimeSpan MaxSkew = TimeSpan.FromMinutes(15);
 
     /// <summary>The error for a signed request whose time is too far from now; null when it is near enough.</summary>
-    public S3Error? CheckSkew(DateTimeOffset signed)
+    public virtual S3Error? CheckSkew(DateTimeOffset signedAt)
     {
         DateTimeOffset now = time.GetUtcNow();
-        if ((now - signed).Duration() <= MaxSkew)
+        if ((now - signedAt).Duration() <= MaxSkew)
         {
             return null;
         }
 
         return S3Error.RequestTimeTooSkewed
-            .With("RequestTime", Format(signed))
+            .With("RequestTime", Format(signedAt))
             .With("ServerTime", Format(now))
             .With("MaxAllowedSkewMilliseconds", "900000");
     }
 
     /// <summary>The error for a link used before or after its time.</summary>
-    public S3Error? CheckLifetime(DateTimeOffset from, TimeSpan lifetime)
+    public virtual S3Error? CheckLifetime(S3Query query, DateTimeOffset from, TimeSpan lifetime)
     {
         // The end of a link that is still good may lie behind the last date that there is.
         DateTimeOffset now = time.GetUtcNow();

@@ -17,4 +17,8 @@ public record ApiOptions
 
     /// <summary>How long an upload may be idle before it fails with RequestTimeout.</summary>
     public TimeSpan UploadPatience { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Whether a text is valid as the name of a region.</summary>
+    public static bool IsRegion(string text) =>
+        text.Length is > 0 and <= 64 && text.All(letter => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '-');
 }

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Cairn.Http.Calls;
 
 /// <summary>Sends the body of a response through a writer that wraps the inner feature's writer.</summary>
-internal sealed class WrappedResponse(IHttpResponseBodyFeature inner, PipeWriter writer) : IHttpResponseBodyFeature
+public sealed class WrappedResponse(IHttpResponseBodyFeature inner, PipeWriter writer) : IHttpResponseBodyFeature
 {
     private Stream? _stream;
 

@@ -48,9 +48,17 @@ public sealed class HttpEndpoint : IAsyncDisposable
         RequestDelegate handler,
         ILoggerFactory logs,
         Action<ListenOptions>? prepare = null,
-        int readAheadBytes = 1 << 20)
+        int readAheadBytes = 1 << 20,
+        bool ownsProcess = true)
     {
         ArgumentNullException.ThrowIfNull(reserved);
+        if (ownsProcess)
+        {
+            // Servers disagree on whether a bare line feed ends a line, so a proxy might see two requests where this server sees one.
+            // Kestrel has only a switch for this, which affects every server in the process.
+            AppContext.SetSwitch("Microsoft.AspNetCore.Server.Kestrel.DisableHttp1LineFeedTerminators", isEnabled: true);
+        }
+
         // The host is built for its container alone, and never started: Kestrel finds its buffers, its TLS services and
         // its counters there, and falls back to poorer ones, or fails, without.
         List<Socket> listening = [];
@@ -94,10 +102,11 @@ public sealed class HttpEndpoint : IAsyncDisposable
         await _server.StopAsync(deadline.Token);
     }
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
+        // Disposing the host would stop the server too, but would block a thread meanwhile.
+        await _server.StopAsync(new CancellationToken(canceled: true));
         _host.Dispose();
-        return ValueTask.CompletedTask;
     }
 
     private static void Listen(

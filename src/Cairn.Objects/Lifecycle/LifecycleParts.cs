@@ -8,6 +8,9 @@ public sealed record LifecycleParts(Func<BucketSettings, LifecycleRules?> Read)
 {
     public LifecycleDay Day { get; init; } = LifecycleDay.Real;
 
+    /// <summary>Whether the rules run every night. If not, the host runs them through JobControl.ApplyLifecycleAsync.</summary>
+    public bool IsScheduled { get; init; } = true;
+
     /// <summary>
     /// How far this node's clock is from the median of all nodes. Until it says so (null), a node that has others takes no part. By
     /// default nobody compares clocks.

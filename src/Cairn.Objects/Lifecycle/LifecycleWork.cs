@@ -35,8 +35,15 @@ internal sealed class LifecycleWork
         RulesCatalog rules = new(parts, settings);
         ClockGuard clock = new(engine, parts.ClockDeviation);
         _pass = addPass(new LifecycleVisitor(parts.Day, rules, expiry, uploads, clock, engine.Environment.Time));
-        _ = new LifecycleCalendar(engine, parts.Day, _pass, catalog, rules, clock);
+        if (parts.IsScheduled)
+        {
+            _ = new LifecycleCalendar(engine, parts.Day, _pass, catalog, rules, clock);
+        }
     }
+
+    /// <returns>The number of versions and uploads that were examined.</returns>
+    public async ValueTask<long> ApplyAsync(DateTimeOffset midnight, CancellationToken cancellationToken) =>
+        (await _pass.RunAloneAsync(LifecycleVisitor.RunOf(midnight), cancellationToken)).Seen;
 
     /// <param name="bucket">The bucket.</param>
     /// <param name="from">What the last part said; empty for the first one.</param>

@@ -151,6 +151,22 @@ internal sealed class VersionPass
         return walk.Share;
     }
 
+    /// <summary>Runs a whole pass for the caller, without checkpoints and without other nodes.</summary>
+    /// <exception cref="IOException">Too few drives respond.</exception>
+    public async ValueTask<PassCounts> RunAloneAsync(string run, CancellationToken cancellationToken)
+    {
+        ShareWalk walk = new(_engine, _catalog, _visitor, NewWorkers(1), _job, partitions: null, run, new PassShare())
+        {
+            Before = _engine.Clock.Next(),
+        };
+        while (!walk.Share.IsDone)
+        {
+            await walk.StepAsync(cancellationToken);
+        }
+
+        return walk.Share.Counts;
+    }
+
     /// <summary>Writes down a pass, unless one goes on or the last one was the same run.</summary>
     private ValueTask<DocumentResult> BeginAsync(PassCheckpoint pass, CancellationToken cancellationToken) => _documents.UpdateAsync(
         Document,

@@ -71,9 +71,13 @@ public sealed class JobControl
     /// <exception cref="FormatException">The position was not returned by an earlier page.</exception>
     /// <exception cref="IOException">Too few drives respond.</exception>
     public ValueTask<ObjectResult<LifecycleForecast>> ForecastLifecycleAsync(
-        BucketRef bucket, string from, LifecycleRules? draft, CancellationToken cancellationToken) => _lifecycle is { } lifecycle
-            ? lifecycle.ForecastAsync(bucket, from, draft, cancellationToken)
-            : throw new InvalidOperationException("Lifecycle processing was not started.");
+        BucketRef bucket, string from, LifecycleRules? draft, CancellationToken cancellationToken) =>
+        Lifecycle.ForecastAsync(bucket, from, draft, cancellationToken);
+
+    /// <summary>Applies the lifecycle rules for a past midnight. Unlike the nightly run, it trusts a clock that has jumped.</summary>
+    /// <returns>The number of versions and uploads that were examined.</returns>
+    public ValueTask<long> ApplyLifecycleAsync(DateTimeOffset midnight, CancellationToken cancellationToken) =>
+        Lifecycle.ApplyAsync(midnight, cancellationToken);
 
     /// <summary>Lets this node work on master key rotations, including one that is already running.</summary>
     /// <param name="clockDeviation">See LifecycleParts.ClockDeviation.</param>
@@ -108,6 +112,8 @@ public sealed class JobControl
     }
 
     internal VersionPass? FindPass(string name) => Array.Find(_passes, pass => pass.Name == name);
+
+    private LifecycleWork Lifecycle => _lifecycle ?? throw new InvalidOperationException("Lifecycle processing was not started.");
 
     private VersionPass Rotations => _rotations ?? throw new InvalidOperationException("This node does not take part in key rotations.");
 

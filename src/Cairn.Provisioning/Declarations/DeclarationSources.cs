@@ -1,6 +1,6 @@
 namespace Cairn.Provisioning.Declarations;
 
-/// <summary>Resolves what a declaration refers to. This project reads neither the environment nor the file system itself.</summary>
+/// <summary>Resolves what a declaration refers to. A declaration has no other access to the environment or to files.</summary>
 /// <remarks>
 /// Secrets and folders are resolved only for items that are being planned, so they can be taken away once --init has used them.
 /// Failure: the functions throw an IOException or an UnauthorizedAccessException.

@@ -18,7 +18,7 @@ namespace Cairn.Security.Keys;
 public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvironment environment)
 {
     /// <summary>OWASP's figure for PBKDF2 with HMAC-SHA-512; about a tenth of a second.</summary>
-    private const int Iterations = 210_000;
+    private const int DefaultIterations = 210_000;
 
     /// <summary>More than this from a damaged or forged record would keep a processor busy for minutes.</summary>
     private const int MostIterations = 10_000_000;
@@ -36,6 +36,9 @@ public sealed class StoreKeyring(string password, string? oldPassword, StoreEnvi
     private readonly Dictionary<string, SecretKey> _derived = new(StringComparer.Ordinal);
 
     private volatile RootPasswords _passwords = new(password, oldPassword is null ? [] : [oldPassword]);
+
+    /// <summary>The cost of the derivation for new keys. Only a store that never reaches a device may lower it.</summary>
+    public int Iterations { get; init; } = DefaultIterations;
 
     /// <summary>The present password of root.</summary>
     internal string RootPassword => _passwords.Present;

@@ -1,5 +1,5 @@
 using Cairn.Cluster.Security;
-using Cairn.Server.Composition;
+using Cairn.Hosting;
 
 namespace Cairn.Server.Commands;
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Cairn.Cli;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
+using Cairn.Hosting;
 using Cairn.Objects.Formation;
 using Cairn.Server.Composition;
 using Cairn.Server.Inspection;

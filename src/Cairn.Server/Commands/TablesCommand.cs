@@ -2,6 +2,7 @@ using System.CommandLine;
 using Cairn.Cli;
 using Cairn.Cluster.Security;
 using Cairn.Drives.Os;
+using Cairn.Hosting;
 using Cairn.Primitives.Memory;
 using Cairn.Server.Composition;
 using Cairn.Server.Diagnostics;

@@ -7,6 +7,7 @@ using Cairn.Drives.Bays;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Federation.Running;
+using Cairn.Hosting;
 using Cairn.Objects;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
@@ -122,7 +123,7 @@ internal sealed class Node : IAsyncDisposable
             await StartAsync(
                 WatchOf(model, masterKeys, formation, environment, logger), store, () => ClockDeviationOf(own, formation), stop);
             StoreKeyring keyring = new(root.Password, model.OldRootPassword, environment);
-            IdentityStore identities = IdentitiesOf(model, store, environment, keyring, root);
+            IdentityStore identities = StoreIdentities.Create(store, environment, keyring, root.User, model.S3);
             CredentialDirectory credentials = new(new(root.User, root.Password), identities) { IsRootAllowed = model.IsRootAllowed };
             Site? site = model.Site is null ? null : await SiteOpening.StartAsync(model.Site, credentials, store, environment, logs);
             RootPasswordRenewal.Start(model, root, credentials, store.Jobs, logger, stop);
@@ -324,14 +325,6 @@ internal sealed class Node : IAsyncDisposable
             }
         }
     }
-
-    private static IdentityStore IdentitiesOf(
-        ServerModel model, ObjectStore store, StoreEnvironment environment, StoreKeyring keyring, RootCredential root) =>
-        new(store.Documents, environment, keyring, root.User)
-        {
-            TablesBucket = model.S3.TablesBucket,
-            FindBucketPolicyAsync = (bucket, token) => StoredBucketPolicy.FindAsync(store, bucket, token),
-        };
 
     private static StoreFormationParts PartsOf(
         ServerModel model, TopologyNode own, LocalDriveSet drives, StoreEnvironment environment, ILoggerFactory logs) => new()

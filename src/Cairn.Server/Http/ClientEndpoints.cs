@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Cairn.Hosting;
 using Cairn.Http.Hosting;
 using Cairn.Primitives.Memory;
 using Cairn.Server.Diagnostics;

@@ -1,10 +1,9 @@
-using System.Net;
 using System.Security.Cryptography;
 using Cairn.Admin.Calls;
 using Cairn.Client.S3;
+using Cairn.Hosting;
 using Cairn.Http.Hosting;
 using Cairn.Security.Identities;
-using Microsoft.AspNetCore.Http;
 
 namespace Cairn.Server.Http;
 
@@ -17,15 +16,12 @@ namespace Cairn.Server.Http;
 /// </remarks>
 internal sealed class OwnApi : IAsyncDisposable
 {
-    /// <summary>Identifies the node's own requests in the audit log, where they have the access key of root.</summary>
-    private const string UserAgent = "cairn-node";
-
     private readonly Lazy<Task<InProcessEndpoint>> _endpoint;
 
     public OwnApi(ApiEndpoint api, ApiParts parts)
     {
         Credential credential = new(parts.Credentials.Root.AccessKey, RandomNumberGenerator.GetHexString(64));
-        _endpoint = new(() => InProcessEndpoint.StartAsync(AsSecure(api.CreateOwnHandler(credential)), parts.Logs));
+        _endpoint = new(() => InProcessEndpoint.StartAsync(api.CreateOwnHandler(credential), parts.Logs));
         Options = new S3ClientOptions
         {
             Endpoint = new Uri("http://own-node.invalid"),
@@ -46,13 +42,4 @@ internal sealed class OwnApi : IAsyncDisposable
             await (await _endpoint.Value).DisposeAsync();
         }
     }
-
-    // The requests never leave the process, so they satisfy a bucket policy that requires TLS.
-    private static RequestDelegate AsSecure(RequestDelegate handler) => context =>
-    {
-        context.Request.IsHttps = true;
-        context.Request.Headers.UserAgent = UserAgent;
-        context.Connection.RemoteIpAddress = IPAddress.Loopback;
-        return handler(context);
-    };
 }

@@ -3,10 +3,10 @@ using System.Net;
 using Cairn.Drives;
 using Cairn.Drives.Bays;
 using Cairn.Drives.Os;
+using Cairn.Hosting;
 using Cairn.Objects;
 using Cairn.Objects.Layout;
 using Cairn.Server.Composition;
-using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;
 
 namespace Cairn.Server.Lifecycle;

@@ -1,6 +1,6 @@
-using Cairn.Cli.Input;
 using Cairn.Provisioning;
 using Cairn.Provisioning.Declarations;
+using Cairn.Provisioning.Files;
 
 namespace Cairn.Server.Options;
 

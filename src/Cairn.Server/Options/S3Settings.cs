@@ -59,7 +59,7 @@ internal static class S3Settings
             return options[setting];
         }
 
-        string? region = Check(ServerSettings.Region, text => text.Length is > 0 and <= 64 && text.All(IsOfRegion));
+        string? region = Check(ServerSettings.Region, ApiOptions.IsRegion);
         string? domains = Check(ServerSettings.Domain, text => text.Split(',').All(IsHostName));
         string? websiteDomains = Check(WebsiteSettings.Domain, text => text.Split(',').All(IsHostName));
         if (websiteDomains is not null && options[WebsiteSettings.Address] is null)
@@ -85,8 +85,6 @@ internal static class S3Settings
                 validator.ReadNumber(ServerSettings.LifecycleDay, 1, ServerLimits.MaxLifecycleDaySeconds))),
         };
     }
-
-    private static bool IsOfRegion(char letter) => char.IsAsciiLetterLower(letter) || char.IsAsciiDigit(letter) || letter == '-';
 
     private static bool IsHostName(string name) => Uri.CheckHostName(name.Trim()) == UriHostNameType.Dns;
 

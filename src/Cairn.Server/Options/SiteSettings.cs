@@ -2,8 +2,8 @@ using System.Globalization;
 using Cairn.Admin.Sites;
 using Cairn.Cluster.Transport;
 using Cairn.Federation;
+using Cairn.Hosting;
 using Cairn.Http.Hosting;
-using Cairn.Server.Diagnostics;
 
 namespace Cairn.Server.Options;
 

@@ -6,9 +6,9 @@ using Cairn.Admin.Routing;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Hosting;
 using Cairn.Objects;
 using Cairn.Objects.Encryption;
-using Cairn.Server.Diagnostics;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Admin;

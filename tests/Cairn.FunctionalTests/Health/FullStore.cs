@@ -1,6 +1,7 @@
 using Cairn.Admin.Status;
 using Cairn.Drives;
 using Cairn.Drives.Mounting;
+using Cairn.Hosting;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Store;

@@ -6,6 +6,7 @@ using Amazon.S3;
 using Amazon.S3.Model;
 using Cairn.Admin.Calls;
 using Cairn.Admin.Sts.OpenId;
+using Cairn.Hosting;
 using Cairn.Http.Calls;
 using Cairn.Http.Hosting;
 using Cairn.Objects.Engine;
@@ -16,9 +17,9 @@ using Cairn.S3.Settings;
 using Cairn.Security.Identities;
 using Cairn.Security.Keys;
 using Cairn.Server.Composition;
-using Cairn.Server.Http;
 using Cairn.Server.Options;
 using Cairn.Telemetry.Audit;
+using Cairn.Testing;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -29,6 +30,9 @@ using Xunit;
 namespace Cairn.FunctionalTests.Hosting;
 
 /// <summary>The same node that <c>cairn server</c> starts, on four temporary drives. Tests share it, each with its own bucket.</summary>
+/// <remarks>
+/// With CAIRN_TEST_DRIVES=memory it is the node of Cairn.Testing instead. That run omits the tests that have the trait drives=files.
+/// </remarks>
 public sealed class S3Server : IAsyncLifetime
 {
     public const string AccessKey = "functionaltestkey";
@@ -42,6 +46,7 @@ public sealed class S3Server : IAsyncLifetime
 
     private readonly ConcurrentQueue<HttpEndpoint> _endpoints = [];
     private readonly string _root = Directory.CreateTempSubdirectory("cairn-functional-").FullName;
+    private IAsyncDisposable _node = null!;
     private int _lastBucket;
 
     /// <summary>Where the API listens.</summary>
@@ -55,15 +60,15 @@ public sealed class S3Server : IAsyncLifetime
     /// <summary>Raw requests, signed unless a test says otherwise.</summary>
     public RawS3 Raw { get; private set; } = null!;
 
-    internal ObjectStore Store => Node.Parts.Store;
+    internal ObjectStore Store => Parts.Store;
 
-    internal string NodeName => Node.Parts.Cluster.OwnNode;
+    internal string NodeName => Parts.Cluster.OwnNode;
 
-    internal Client.S3.S3ClientOptions OwnApi => Node.OwnApi.Options;
+    internal Client.S3.S3ClientOptions OwnApi => ((Node)_node).OwnApi.Options;
 
     internal string MasterKeyFile => Path.Combine(_root, "master-keys");
 
-    private Node Node { get; set; } = null!;
+    private ApiParts Parts { get; set; } = null!;
 
     public ValueTask InitializeAsync() => InitializeAsync([]);
 
@@ -89,8 +94,19 @@ public sealed class S3Server : IAsyncLifetime
 
         // The tests of tables start their own host, with a bucket and settings of their own.
         model = model! with { EventTargets = targets, Tables = null };
-        Node = await Node.StartAsync(model, model.RootCredential!, NullLoggerFactory.Instance, CancellationToken.None);
-        Address = new Uri(Node.Addresses.First());
+        if (Environment.GetEnvironmentVariable("CAIRN_TEST_DRIVES") == "memory")
+        {
+            Address = await ListenAsync(context => ((MemoryNode)_node).TryHandleAsync(context, isForConsole: false));
+            MemoryNodeModel memory = new(new(AccessKey, SecretKey), model.S3, MasterKeyNames) { HasConsole = true, RecordsRequests = true };
+            MemoryNode node = await MemoryNode.StartAsync(memory, Address, CancellationToken.None);
+            (_node, Parts) = (node, node.Parts);
+        }
+        else
+        {
+            Node node = await Node.StartAsync(model, model.RootCredential!, NullLoggerFactory.Instance, CancellationToken.None);
+            (_node, Parts, Address) = (node, node.Parts, new Uri(node.Addresses.First()));
+        }
+
         Client = CreateClient(Address);
         Raw = new RawS3(Address, Signer);
     }
@@ -118,14 +134,14 @@ public sealed class S3Server : IAsyncLifetime
         Func<ApiEndpoint, RequestDelegate>? port = null)
     {
         StoreEnvironment environment = new(identityTime ?? TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler());
-        ApiParts parts = Node.Parts with
+        ApiParts parts = Parts with
         {
             Options = options,
             Serving = serving ?? new ServingState(),
             Credentials = new CredentialDirectory(
                 new Credential(AccessKey, SecretKey),
                 new IdentityStore(Store.Documents, environment, new StoreKeyring(SecretKey, null, environment), AccessKey)),
-            Cluster = Node.Parts.Cluster with { Questions = null, AutoDrainAfter = TimeSpan.Zero },
+            Cluster = Parts.Cluster with { Questions = null, AutoDrainAfter = TimeSpan.Zero },
             Audit = audit,
             OpenId = openId ?? [],
         };
@@ -211,7 +227,7 @@ public sealed class S3Server : IAsyncLifetime
             await endpoint.DisposeAsync();
         }
 
-        await Node.DisposeAsync();
+        await _node.DisposeAsync();
         Directory.Delete(_root, recursive: true);
     }
 }

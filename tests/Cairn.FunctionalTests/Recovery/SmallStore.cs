@@ -3,6 +3,7 @@ using Cairn.Backup;
 using Cairn.Backup.Format;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Hosting;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Engine;
 using Cairn.Recovery;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.FunctionalTests.Hosting;
+using Cairn.Hosting;
 using Cairn.Primitives.Memory;
 using Cairn.S3.Settings;
 using Cairn.Server.Composition;

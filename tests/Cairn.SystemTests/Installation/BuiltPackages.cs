@@ -47,7 +47,7 @@ public sealed class BuiltPackages : IAsyncLifetime
         Assert.Single(Directory.Exists(folder) ? Directory.GetFiles(folder, pattern) : []);
 
     // Packages of NuGet that are there already are used again: the environment is that of whoever runs the tests.
-    private static async Task CallAsync(string script, params string[] arguments)
+    internal static async Task CallAsync(string script, params string[] arguments)
     {
         Dictionary<string, string> environment = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
             .ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "");

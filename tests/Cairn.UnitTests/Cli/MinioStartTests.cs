@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Text;
 using Cairn.Cli.Input;
+using Cairn.Provisioning.Files;
 using Xunit;
 
 namespace Cairn.UnitTests.Cli;

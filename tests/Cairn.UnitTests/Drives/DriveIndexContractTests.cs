@@ -4,7 +4,7 @@ using Xunit;
 
 namespace Cairn.UnitTests.Drives;
 
-// Runs every case of the index contract against both indexes, so that the simulated one may stand in for RocksDB.
+// Runs every case of the index contract against all indexes, so that the others may stand in for RocksDB.
 public sealed class DriveIndexContractTests
 {
     public static TheoryData<string> Cases => [.. ContractSuite.CasesOf(typeof(DriveIndexContract))];
@@ -22,6 +22,14 @@ public sealed class DriveIndexContractTests
                 await ContractSuite.RunAsync(typeof(DriveIndexContract), name, fixture);
             });
         }
+    }
+
+    [Theory]
+    [MemberData(nameof(Cases))]
+    public async Task In_memory(string name)
+    {
+        await using MemoryIndexFixture fixture = new();
+        await ContractSuite.RunAsync(typeof(DriveIndexContract), name, fixture);
     }
 
     [Theory]

@@ -5,7 +5,7 @@ using Xunit;
 namespace Cairn.UnitTests.Drives;
 
 // Runs every case of the drive's contract against LocalDrive, once on a simulated disk (three seeds, so that the
-// interleavings differ) and once on RocksDB and real files.
+// interleavings differ), once on RocksDB and real files, and once in memory.
 public sealed class LocalDriveContractTests
 {
     private static readonly Type[] Contracts =
@@ -56,6 +56,14 @@ public sealed class LocalDriveContractTests
     public async Task On_rocksdb_and_files(string contract, string name)
     {
         await using OsDriveFixture fixture = await OsDriveFixture.StartAsync();
+        await ContractSuite.RunAsync(ContractNamed(contract), name, fixture);
+    }
+
+    [Theory]
+    [MemberData(nameof(Cases))]
+    public async Task In_memory(string contract, string name)
+    {
+        await using MemoryDriveFixture fixture = await MemoryDriveFixture.StartAsync();
         await ContractSuite.RunAsync(ContractNamed(contract), name, fixture);
     }
 

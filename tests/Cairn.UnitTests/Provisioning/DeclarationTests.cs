@@ -1,7 +1,7 @@
 using System.Text;
-using Cairn.Cli.Input;
 using Cairn.Provisioning;
 using Cairn.Provisioning.Declarations;
+using Cairn.Provisioning.Files;
 using Cairn.UnitTests.Tidy;
 using Xunit;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Cairn.Server.Composition;
+using Cairn.Hosting;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using Cairn.Server.Composition;
+using Cairn.Hosting;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Iceberg;
 using Cairn.Tables.IcebergRest;

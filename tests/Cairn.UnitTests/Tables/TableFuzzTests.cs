@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using System.Text.Json;
-using Cairn.Server.Composition;
+using Cairn.Hosting;
 using Cairn.Sql.Parquet;
 using Cairn.Tables;
 using Cairn.Tables.Avro;

@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
 using Cairn.Cli.Commands.Admin.Identities;
-using Cairn.Cli.Input;
 using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Provisioning.Files;
 
 namespace Cairn.Cli.Commands.Admin;
 

@@ -1,4 +1,4 @@
-using Cairn.Cli.Remote;
+using Cairn.Provisioning.Files;
 using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.Cli.Transfers.Local;

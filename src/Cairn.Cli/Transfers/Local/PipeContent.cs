@@ -1,4 +1,4 @@
-using Cairn.Cli.Remote;
+using Cairn.Provisioning.Files;
 
 namespace Cairn.Cli.Transfers.Local;
 

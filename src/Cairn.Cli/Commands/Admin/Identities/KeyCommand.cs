@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
-using Cairn.Cli.Input;
 using Cairn.Client.Admin;
+using Cairn.Provisioning.Files;
 
 namespace Cairn.Cli.Commands.Admin.Identities;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using Cairn.Cli.Input;
 using Cairn.Client.Admin;
+using Cairn.Provisioning.Files;
 
 namespace Cairn.Cli.Commands.Admin.Identities;
 

@@ -1,8 +1,6 @@
-using Cairn.Cli.Remote;
-using Cairn.Provisioning;
 using Cairn.Provisioning.Declarations;
 
-namespace Cairn.Cli.Input;
+namespace Cairn.Provisioning.Files;
 
 /// <summary>Loads a declaration whose secrets, policies and seed folders are on this machine.</summary>
 public static class DeclarationFile

@@ -1,3 +1,4 @@
+using System.Net;
 using Cairn.Admin.Calls;
 using Cairn.Admin.Health;
 using Cairn.Admin.Minio;
@@ -30,7 +31,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 
-namespace Cairn.Server.Http;
+namespace Cairn.Hosting;
 
 /// <summary>The one way in: hands each request to health, the admin APIs, metrics, the token service or S3.</summary>
 /// <remarks>
@@ -39,6 +40,10 @@ namespace Cairn.Server.Http;
 /// </remarks>
 public sealed class ApiEndpoint
 {
+    /// <summary>Identifies the node's own requests in the audit log, where they have the access key of root.</summary>
+    private const string OwnUserAgent = "cairn-node";
+
+    private readonly SignatureClock _clock;
     private readonly ServingState _serving;
     private readonly TrustedProxies _proxies;
     private readonly HealthEndpoint _health;
@@ -59,7 +64,8 @@ public sealed class ApiEndpoint
     {
         ArgumentNullException.ThrowIfNull(parts);
         (_serving, _proxies, _logs) = (parts.Serving, parts.Options.TrustedProxies, parts.Logs);
-        S3Services services = _services = CreateServices(parts);
+        _clock = parts.SignatureClock ?? new SignatureClock(parts.Time);
+        S3Services services = _services = CreateServices(parts, _clock);
         if (services.Audit is { } audit)
         {
             parts.Tables?.UseAudit(audit.End);
@@ -113,7 +119,7 @@ public sealed class ApiEndpoint
             : null);
         S3Services ofConsole = services with
         {
-            Authenticator = new Authenticator(parts.Options, parts.Credentials, parts.Time) { Cookie = cookie },
+            Authenticator = new Authenticator(parts.Options, parts.Credentials, _clock) { Cookie = cookie },
         };
         _console = new ConsoleEndpoint(
             new RequestPipeline(ofConsole, parts.Logs.CreateLogger<RequestPipeline>()),
@@ -124,6 +130,9 @@ public sealed class ApiEndpoint
 
     /// <summary>The host starts and disposes it.</summary>
     public NodeTelemetry Telemetry { get; }
+
+    /// <summary>Wraps the protocol that serves a client's request. Null in production.</summary>
+    public Func<IRequestEndpoint, IRequestEndpoint>? Intercept { get; init; }
 
     /// <summary>Answers one request.</summary>
     public Task HandleAsync(HttpContext context)
@@ -143,7 +152,7 @@ public sealed class ApiEndpoint
         }
 
         return RefuseDuringStartup(context)
-            ?? (_sites?.Matches(context) == true ? HandleSitesAsync(_sites, context) : _requests.HandleAsync(context, Choose(context)));
+            ?? (_sites?.Matches(context) == true ? HandleSitesAsync(_sites, context) : HandleProtocolAsync(context));
     }
 
     /// <summary>Answers one request that came to the port for metrics, where there is nothing else.</summary>
@@ -171,11 +180,24 @@ public sealed class ApiEndpoint
     }
 
     /// <summary>Creates the handler for the node's own requests. It knows only the given credential, and treats it as root.</summary>
-    internal RequestDelegate CreateOwnHandler(Credential credential)
+    public RequestDelegate CreateOwnHandler(Credential credential)
     {
-        Authenticator authenticator = new(_services.Options, new CredentialDirectory(credential), _services.Time);
+        Authenticator authenticator = new(_services.Options, new CredentialDirectory(credential), _clock);
         RequestPipeline requests = new(_services with { Authenticator = authenticator }, _logs.CreateLogger<RequestPipeline>());
-        return context => requests.HandleAsync(context, Choose(context));
+        return context =>
+        {
+            // The requests never leave the machine, so they satisfy a bucket policy that requires TLS.
+            context.Request.IsHttps = true;
+            context.Request.Headers.UserAgent = OwnUserAgent;
+            context.Connection.RemoteIpAddress = IPAddress.Loopback;
+            return requests.HandleAsync(context, Choose(context));
+        };
+    }
+
+    private Task HandleProtocolAsync(HttpContext context)
+    {
+        IRequestEndpoint protocol = Choose(context);
+        return _requests.HandleAsync(context, Intercept?.Invoke(protocol) ?? protocol);
     }
 
     private IRequestEndpoint Choose(HttpContext context) =>
@@ -215,11 +237,11 @@ public sealed class ApiEndpoint
         return Task.CompletedTask;
     }
 
-    private static S3Services CreateServices(ApiParts parts) => new(
+    private static S3Services CreateServices(ApiParts parts, SignatureClock clock) => new(
         parts.Options,
         parts.Store,
         parts.Time,
-        new Authenticator(parts.Options, parts.Credentials, parts.Time),
+        new Authenticator(parts.Options, parts.Credentials, clock),
         new HostStyle(parts.Options.Domains))
     {
         Memory = parts.Memory,

@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.StaticFiles;
 
-namespace Cairn.Cli.Remote;
+namespace Cairn.Provisioning.Files;
 
 /// <summary>Chooses the Content-Type of an upload from the extension of its file name.</summary>
-internal static class ContentTypes
+public static class ContentTypes
 {
     /// <summary>The table of ASP.NET Core, with the common types that it lacks or has in an outdated form.</summary>
     private static readonly FileExtensionContentTypeProvider Table = new()

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.RegularExpressions;
 
-namespace Cairn.Cli.Input;
+namespace Cairn.Provisioning.Files;
 
 /// <summary>Reads a document that a person hands to a command, however an editor or a shell has saved it.</summary>
 public static partial class TextInput

@@ -1,9 +1,9 @@
 using System.Reflection;
 
-namespace Cairn.Server.Diagnostics;
+namespace Cairn.Hosting;
 
 /// <summary>The version of this build.</summary>
-internal static class ProgramVersion
+public static class ProgramVersion
 {
     /// <summary>Without the commit it was built from.</summary>
     public static string Text { get; } = typeof(ProgramVersion).Assembly

@@ -6,7 +6,7 @@ using Cairn.Admin.Status;
 using Cairn.Telemetry.History;
 using Cairn.Telemetry.Otlp;
 
-namespace Cairn.Server.Http;
+namespace Cairn.Hosting;
 
 /// <summary>What a node does with its metrics without being asked: it records their history, and sends them to a collector.</summary>
 public sealed class NodeTelemetry : IAsyncDisposable

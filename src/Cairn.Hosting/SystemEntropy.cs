@@ -1,14 +1,14 @@
 using System.Security.Cryptography;
 using Cairn.Primitives;
 
-namespace Cairn.Server.Composition;
+namespace Cairn.Hosting;
 
 /// <summary>Chance from the operating system.</summary>
 /// <remarks>
 /// Purpose: each request draws a few small ids; fetching a stock per thread saves it a system call for each.
 /// Concurrency: any thread. What was handed out is wiped from the stock.
 /// </remarks>
-internal sealed class SystemEntropy : IEntropy
+public sealed class SystemEntropy : IEntropy
 {
     private const int StockBytes = 1024;
 

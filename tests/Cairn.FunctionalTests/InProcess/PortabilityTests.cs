@@ -1,0 +1,102 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using Cairn.Admin.Minio;
+using Cairn.Admin.Routing;
+using Cairn.FunctionalTests.Hosting;
+using Cairn.Primitives.SigV4;
+using Cairn.Testing;
+using Microsoft.Extensions.Logging;
+using Xunit;
+
+namespace Cairn.FunctionalTests.InProcess;
+
+/// <summary>Cairn.Testing must run wherever .NET does. These tests run on Linux, so they cannot find differences within .NET.</summary>
+public sealed class PortabilityTests
+{
+    [Fact]
+    public void No_native_or_Linux_call_is_reachable_from_the_package()
+    {
+        using ReachableCode code = new("Cairn.Testing");
+        Assert.True(code.Reaches("Cairn.S3.Operations.PutObject"));
+        Assert.True(code.Reaches("Cairn.Drives.Shards.LocalShardWriter"));
+
+        // These types feed the metrics and the doctor. They omit a value if its file in /proc is missing.
+        string[] tolerant = ["MachineReading", "MachineSurvey", "ProcessReading"];
+        string[] found = [.. code.FindUnportable().Where(use => !tolerant.Contains(use.Type)).Select(use => use.Path)];
+        Assert.True(found.Length == 0, string.Join('\n', found));
+    }
+
+    [Fact]
+    public void The_search_finds_the_native_calls_of_real_drives()
+    {
+        using ReachableCode code = new("Cairn.Objects");
+        Assert.Contains(code.FindUnportable(), use => use.Type == "LinuxCalls");
+    }
+
+    [Fact]
+    public async Task Every_API_responds_without_native_libraries_and_without_the_omitted_packages()
+    {
+        PackageContext context = new();
+        using ErrorLog log = new();
+        Type server = context.LoadFromAssemblyName(new AssemblyName("Cairn.Testing")).GetType(typeof(CairnServer).FullName!)!;
+        Action<dynamic> configure = options => (options.ConsolePort, options.LoggerFactory) = (0, (ILoggerFactory)log);
+        MethodInfo start = server.GetMethod(nameof(CairnServer.StartAsync))!;
+        dynamic started = await (dynamic)start.Invoke(null, [configure, CancellationToken.None])!;
+        await using ((IAsyncDisposable)started)
+        {
+            await CallEverythingAsync(new RawS3(started.Endpoint, new SigV4Signer(started.AccessKey, started.SecretKey, "us-east-1")));
+        }
+
+        Assert.Empty(context.RefusedLibraries);
+        Assert.True(log.Errors.IsEmpty, string.Join('\n', log.Errors));
+    }
+
+    private static async Task CallEverythingAsync(RawS3 raw)
+    {
+        string body = new('x', 3 << 20);
+        await raw.PutAsync("/photos", "");
+        await raw.PutAsync("/photos/key", body, ("x-amz-server-side-encryption", "AES256"));
+        Assert.Equal(body, (await raw.GetAsync("/photos/key")).Text);
+        string[] signIns = ["WebIdentity&WebIdentityToken=a.b.c", "LDAPIdentity&LDAPUsername=ann&LDAPPassword=password"];
+        foreach (string signIn in signIns)
+        {
+            RawRequest request = new("POST", "/") { Query = $"Version=2011-06-15&Action=AssumeRoleWith{signIn}", IsSigned = false };
+            Assert.Contains("NotImplemented", (await raw.SendAsync(request)).Text);
+        }
+
+        // The omitted operations stream their responses without end.
+        foreach (var row in AdminTable.Rows.Concat(MinioTable.Rows).Concat(MetricsTable.Rows).Where(row => !IsEndless(row.Path)))
+        {
+            RawResponse response = await raw.SendAsync(new RawRequest(row.Method, row.Path));
+            Assert.True(response.Status is < 500 or 501, $"{row.Name}: {response.Text}");
+            Assert.True(row.Action != "admin:ServiceRestart" || response.Status == 501, row.Name);
+        }
+    }
+
+    private static bool IsEndless(string path) => path is "/minio/admin/v3/trace" or "/minio/admin/v3/log";
+
+    private sealed class ErrorLog : ILoggerFactory, ILogger
+    {
+        public ConcurrentQueue<string> Errors { get; } = [];
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            if (IsEnabled(logLevel) && exception is not null)
+            {
+                Errors.Enqueue($"{formatter(state, exception)} {exception}");
+            }
+        }
+
+        public void Dispose() => Errors.Clear();
+    }
+}

@@ -1,0 +1,10 @@
+buckets:
+  images:
+    encryption: AES256
+    quota: 1GiB
+    lifecycle:
+      - {id: DAILY, expiration: {days: 1}}
+users:
+  IRIS: {policies: [readwrite]}
+keys:
+  IRIS-key: {user: IRIS, secret: {value: the secret of Iris}}
