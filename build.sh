@@ -4,6 +4,7 @@
 #   artifacts/packages/cairn-VERSION-linux-x64.tar.gz   the same folder
 #   artifacts/packages/cairn_VERSION_amd64.deb          where dpkg-deb is installed
 #   artifacts/packages/cairn-VERSION-linux-x64.oci.tar  a container image, with the argument "--image"
+#   artifacts/packages/Cairn.*.VERSION.nupkg            the libraries for .NET, which suit every processor
 # With the argument "folder" only the first. Needs the .NET SDK, neither root nor other packages. What fails leaves the
 # results of an earlier build as they were.
 set -euo pipefail
@@ -78,6 +79,11 @@ if [ "${1:-}" != folder ]; then
   else
     echo "No Debian package: dpkg-deb is not installed" >&2
   fi
+  dotnet pack src/Cairn.Testing --nologo -v quiet -p:RunAnalyzers=false -p:ArtifactsPath="$PWD/artifacts/pack" -o "$unfinished"
+  for package in "$unfinished"/*.nupkg; do
+    mv "$package" artifacts/packages/
+    echo "artifacts/packages/$(basename "$package")"
+  done
 fi
 if [ "${1:-}" = --image ]; then
   image=cairn-$version-linux-$platform.oci.tar

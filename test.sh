@@ -17,6 +17,7 @@ gate    Cairn.SimulationTests  100
 gate    Cairn.SystemTests        5
 gate    console                100
 sim     Cairn.SimulationTests  125
+sim     memory-drives         1100
 system  Cairn.SystemTests      100
 interop Cairn.SystemTests      145
 interop console                 20
@@ -109,11 +110,19 @@ prepare_suite() {
 
 # Runs the tests of one part of a suite, and writes a JUnit report: run_tests SUITE PART REPORT
 run_tests() {
-  local suite=$1 part=$2 report=$3 command other
+  local suite=$1 part=$2 report=$3 command other folder
   if [ "$part" = console ] && [ "$suite" = gate ]; then
     command=(eng/console.sh check "$PWD/$report")
   elif [ "$part" = console ]; then
     command=(eng/console.sh journeys "$PWD/$report")
+  elif [ "$part" = memory-drives ]; then
+    # The functional tests of S3, IAM and STS, on the node of Cairn.Testing.
+    command=(env CAIRN_TEST_DRIVES=memory artifacts/bin/Cairn.FunctionalTests/release/Cairn.FunctionalTests)
+    command+=(-noLogo -noColor -longRunning 120 -junit "$report" -trait- drives=files)
+    for folder in Authentication Buckets Copies Encryption Http Identities Lifecycle Listings Locks Multipart Objects Replication \
+      Security Sessions Sharing Versions Websites; do
+      command+=(-namespace "Cairn.FunctionalTests.$folder")
+    done
   else
     command=("artifacts/bin/$part/release/$part" -noLogo -noColor -longRunning 120 -junit "$report")
     if [ "$suite" = gate ]; then

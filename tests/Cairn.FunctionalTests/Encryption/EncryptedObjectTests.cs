@@ -251,6 +251,7 @@ public sealed class EncryptedObjectTests(S3Server server)
     [Theory]
     [InlineData(1_000)]
     [InlineData(6_000_000)]
+    [Trait("drives", "files")]
     public async Task Text_of_encrypted_objects_is_in_no_file_of_the_drives(int size)
     {
         string word = $"known text {Guid.NewGuid()} ";

@@ -281,6 +281,7 @@ public sealed class ConnectionTests(S3Server server)
     [Theory]
     [InlineData("GET")]
     [InlineData("HEAD")]
+    [Trait("drives", "files")]
     public async Task Wholeness_is_told_without_a_path(string method)
     {
         RawResponse got = await server.Raw.SendAsync(new RawRequest(method, "/health/whole") { IsSigned = false });

@@ -124,7 +124,11 @@ public sealed class FakeClockTests : InProcessTest
     public async Task A_quota_follows_writes_and_deletions_while_the_clock_stands_still_or_jumps()
     {
         await StartOnClockAsync();
-        RawRequest quota = new("PUT", "/minio/admin/v3/set-bucket-quota") { Query = "bucket=photos" };
+        RawRequest quota = new("PUT", "/minio/admin/v3/set-bucket-quota")
+        {
+            Query = "bucket=photos",
+            Signer = new(Running.AccessKey, Running.SecretKey, ""),
+        };
         Assert.Equal(200, (await Raw.SendAsync(quota.WithText("""{"quota":1000,"quotatype":"hard"}"""))).Status);
         string body = new('x', 600);
         for (int round = 0; round < 2; round++)

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using Cairn.Admin.Calls;
 using Cairn.Admin.Minio;
 using Cairn.Admin.Routing;
+using Cairn.Client.Admin;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Primitives.SigV4;
 using Cairn.Testing;
@@ -44,14 +46,21 @@ public sealed class PortabilityTests
         dynamic started = await (dynamic)start.Invoke(null, [configure, CancellationToken.None])!;
         await using ((IAsyncDisposable)started)
         {
-            await CallEverythingAsync(new RawS3(started.Endpoint, new SigV4Signer(started.AccessKey, started.SecretKey, "us-east-1")));
+            RawS3 raw = new((Uri)started.Endpoint, new SigV4Signer((string)started.AccessKey, (string)started.SecretKey, "us-east-1"));
+            await CallS3AndStsAsync(raw);
+            await CallOperationsAsync(raw, AdminPaths.Root, AdminTable.Rows);
+            await CallOperationsAsync(raw, "", MetricsTable.Rows.Take(1));
+
+            // MinIO's admin clients sign without a region. The two omitted operations stream their responses without end.
+            RawS3 minio = new((Uri)started.Endpoint, new SigV4Signer((string)started.AccessKey, (string)started.SecretKey, ""));
+            await CallOperationsAsync(minio, "/minio/admin/v3/", MinioTable.Rows.Where(row => row.Path is not ("trace" or "log")));
         }
 
         Assert.Empty(context.RefusedLibraries);
         Assert.True(log.Errors.IsEmpty, string.Join('\n', log.Errors));
     }
 
-    private static async Task CallEverythingAsync(RawS3 raw)
+    private static async Task CallS3AndStsAsync(RawS3 raw)
     {
         string body = new('x', 3 << 20);
         await raw.PutAsync("/photos", "");
@@ -63,17 +72,21 @@ public sealed class PortabilityTests
             RawRequest request = new("POST", "/") { Query = $"Version=2011-06-15&Action=AssumeRoleWith{signIn}", IsSigned = false };
             Assert.Contains("NotImplemented", (await raw.SendAsync(request)).Text);
         }
-
-        // The omitted operations stream their responses without end.
-        foreach (var row in AdminTable.Rows.Concat(MinioTable.Rows).Concat(MetricsTable.Rows).Where(row => !IsEndless(row.Path)))
-        {
-            RawResponse response = await raw.SendAsync(new RawRequest(row.Method, row.Path));
-            Assert.True(response.Status is < 500 or 501, $"{row.Name}: {response.Text}");
-            Assert.True(row.Action != "admin:ServiceRestart" || response.Status == 501, row.Name);
-        }
     }
 
-    private static bool IsEndless(string path) => path is "/minio/admin/v3/trace" or "/minio/admin/v3/log";
+    private static async Task CallOperationsAsync(RawS3 raw, string root, IEnumerable<AdminOperation> operations)
+    {
+        int succeeded = 0;
+        foreach (AdminOperation operation in operations)
+        {
+            RawResponse response = await raw.SendAsync(new RawRequest(operation.Method, root + operation.Path));
+            Assert.True(response.Status is < 500 or 501, $"{operation.Name}: {response.Text}");
+            Assert.True(operation.Action != "admin:ServiceRestart" || response.Status == 501, operation.Name);
+            succeeded += response.Status == 200 ? 1 : 0;
+        }
+
+        Assert.NotEqual(0, succeeded);
+    }
 
     private sealed class ErrorLog : ILoggerFactory, ILogger
     {

@@ -14,6 +14,7 @@ public sealed class ReplicationRuleTests(S3Server server) : IClassFixture<S3Serv
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("drives", "files")]
     public async Task Only_an_administrator_names_a_target_for_one_bucket_and_its_secret_is_not_stored_in_clear()
     {
         (string bucket, string other) = (await server.NewBucketAsync(), await server.NewBucketAsync());
