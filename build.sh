@@ -79,7 +79,9 @@ if [ "${1:-}" != folder ]; then
   else
     echo "No Debian package: dpkg-deb is not installed" >&2
   fi
-  dotnet pack src/Cairn.Testing --nologo -v quiet -p:RunAnalyzers=false -p:ArtifactsPath="$PWD/artifacts/pack" -o "$unfinished"
+  for library in Cairn.Testing Cairn.Aspire.Hosting; do
+    dotnet pack "src/$library" --nologo -v quiet -p:RunAnalyzers=false -p:ArtifactsPath="$PWD/artifacts/pack" -o "$unfinished"
+  done
   for package in "$unfinished"/*.nupkg; do
     mv "$package" artifacts/packages/
     echo "artifacts/packages/$(basename "$package")"

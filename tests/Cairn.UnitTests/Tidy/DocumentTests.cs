@@ -40,6 +40,13 @@ public sealed partial class DocumentTests
         Assert.Contains($"appVersion: {version}\n", Repository.Read("deploy/helm/cairn/Chart.yaml"), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_samples_use_the_packages_of_this_version()
+    {
+        string version = ProjectVersion().Match(Repository.Read("Directory.Build.props")).Groups[1].Value;
+        Assert.Contains($"<CairnVersion>{version}<", Repository.Read("samples/Directory.Build.props"), StringComparison.Ordinal);
+    }
+
     private static IEnumerable<string> Mentions(string document, string text)
     {
         foreach (Match match in BacktickedPath().Matches(text))

@@ -7,11 +7,13 @@ namespace Cairn.UnitTests.Tidy;
 /// <summary>Projects are built, run and layered, or they rot.</summary>
 public sealed class ProjectTests
 {
+    /// <summary>The samples need the packed packages, so AspirePackageTests builds and runs them instead.</summary>
     [Fact]
     public void Every_project_is_in_the_solution()
     {
         string solution = Repository.Read("Cairn.slnx");
         TidyAssert.None(Repository.Files(".csproj")
+            .Where(path => !path.StartsWith("samples/", StringComparison.Ordinal))
             .Where(path => !solution.Contains($"\"{path}\"", StringComparison.Ordinal))
             .Select(path => $"{path} is not in Cairn.slnx"));
     }
@@ -22,6 +24,7 @@ public sealed class ProjectTests
     {
         string script = Repository.Read("test.sh");
         TidyAssert.None(Repository.Files("Tests.csproj")
+            .Where(path => !path.StartsWith("samples/", StringComparison.Ordinal))
             .Select(path => Path.GetFileNameWithoutExtension(path))
             .Where(project => !Regex.IsMatch(script, $@"\b{Regex.Escape(project)} +[1-9][0-9]*\b"))
             .Select(project => $"{project} is not in test.sh with the least number of tests it must run"));

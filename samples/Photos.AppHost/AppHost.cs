@@ -1,0 +1,11 @@
+var builder = DistributedApplication.CreateBuilder(args);
+
+var s3 = builder.AddCairn("s3").AddBucket("photos");
+
+builder.AddProject<Projects.Photos_Web>("web")
+    .WithHttpEndpoint()
+    .WithHttpHealthCheck("/")
+    .WithReference(s3)
+    .WaitFor(s3);
+
+builder.Build().Run();

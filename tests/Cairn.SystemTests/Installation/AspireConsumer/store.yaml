@@ -1,0 +1,2 @@
+buckets:
+  declared: {anonymous: download}
