@@ -1,4 +1,5 @@
 using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
 
 namespace Cairn.Client.S3;
 
@@ -32,6 +33,9 @@ public sealed record S3ClientOptions
     /// <summary>Accept any certificate, as of a test endpoint that signs its own.</summary>
     public bool AcceptsAnyCertificate { get; init; }
 
+    /// <summary>The only certificate authorities to trust, or null to trust those of the system. The caller keeps ownership.</summary>
+    public X509Certificate2Collection? TrustedAuthorities { get; init; }
+
     /// <summary>
     /// Opens the connections of S3Client and AdminClient, which then use neither the network nor a proxy, and dispose each stream.
     /// If it is null, they connect to the endpoint.
@@ -51,6 +55,16 @@ public sealed record S3ClientOptions
     internal SslClientAuthenticationOptions BuildTls(string? host)
     {
         var tls = new SslClientAuthenticationOptions { TargetHost = host };
+        if (TrustedAuthorities is not null)
+        {
+            tls.CertificateChainPolicy = new X509ChainPolicy
+            {
+                TrustMode = X509ChainTrustMode.CustomRootTrust,
+                RevocationMode = X509RevocationMode.NoCheck,
+            };
+            tls.CertificateChainPolicy.CustomTrustStore.AddRange(TrustedAuthorities);
+        }
+
         if (AcceptsAnyCertificate)
         {
 #pragma warning disable CA5359 // The caller asked for it in so many words.

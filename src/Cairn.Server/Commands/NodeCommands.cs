@@ -14,5 +14,6 @@ internal static class NodeCommands
         new("inspect", InspectCommand.Build),
         new("drive", DriveCommand.Build),
         new("certs", CertsCommand.Build),
+        new("operator", OperatorCommand.Build),
     ];
 }

@@ -1,0 +1,69 @@
+using Cairn.Operator.Control;
+using Cairn.Operator.Resources;
+using k8s;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.Operator;
+
+/// <summary>Runs the Kubernetes operator.</summary>
+/// <remarks>See: docs/design/operator.md.</remarks>
+public static class OperatorHost
+{
+    // The API server accepts 10,000 levels. With a lower limit, one deeply nested resource would break the watch for all others.
+    private const int MaxJsonDepth = 10_100;
+
+    /// <summary>Runs until it is canceled, also while the API server is unavailable.</summary>
+    /// <exception cref="InvalidOperationException">The options are invalid.</exception>
+    public static async Task RunAsync(OperatorOptions options, ILogger logger, CancellationToken cancellationToken)
+    {
+        KubernetesJson.AddJsonOptions(json => json.MaxDepth = MaxJsonDepth);
+        KubernetesClientConfiguration configuration = ReadConfiguration(options.Kubeconfig);
+        using Kubernetes client = new(configuration);
+        await using WebApplication? health = options.HealthUrl is null ? null : await ServeHealthAsync(options.HealthUrl);
+        ResourceClient resources = new(client, options.Namespaces);
+        IReconciler[] reconcilers =
+        [
+        ];
+        LeaderLease lease = new(client, configuration.Namespace ?? "default", options.LeaseDuration, logger);
+        await lease.RunAsync(term => new Controller(resources, reconcilers, logger).RunAsync(term), cancellationToken);
+    }
+
+    private static KubernetesClientConfiguration ReadConfiguration(string? kubeconfig)
+    {
+        if (kubeconfig is null)
+        {
+            return KubernetesClientConfiguration.IsInCluster()
+                ? KubernetesClientConfiguration.InClusterConfig()
+                : throw new InvalidOperationException("This process has no Kubernetes service account. Outside a pod, pass --kubeconfig.");
+        }
+
+        try
+        {
+            return KubernetesClientConfiguration.BuildConfigFromConfigFile(new FileInfo(kubeconfig));
+        }
+        catch (Exception failure)
+        {
+            // The library passes on the exceptions of its YAML, Base64 and certificate parsers.
+            throw new InvalidOperationException($"--kubeconfig: '{kubeconfig}' is not a usable kubeconfig file. {failure.Message}");
+        }
+    }
+
+    // The probe ignores the API server, because restarting the operator would not bring that back.
+    private static async Task<WebApplication> ServeHealthAsync(string url)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore();
+        WebApplication server = builder.Build();
+        server.Urls.Add(url);
+        server.Run(context =>
+        {
+            context.Response.StatusCode = context.Request.Path == "/health/live" ? StatusCodes.Status200OK : StatusCodes.Status404NotFound;
+            return Task.CompletedTask;
+        });
+        await server.StartAsync();
+        return server;
+    }
+}
