@@ -1,4 +1,7 @@
+using Cairn.Operator.Buckets;
+using Cairn.Operator.Connections;
 using Cairn.Operator.Control;
+using Cairn.Operator.Keys;
 using Cairn.Operator.Resources;
 using k8s;
 using Microsoft.AspNetCore.Builder;
@@ -26,6 +29,9 @@ public static class OperatorHost
         ResourceClient resources = new(client, options.Namespaces);
         IReconciler[] reconcilers =
         [
+            new ExternalStoreReconciler(),
+            new BucketReconciler(),
+            new AccessKeyReconciler(),
         ];
         LeaderLease lease = new(client, configuration.Namespace ?? "default", options.LeaseDuration, logger);
         await lease.RunAsync(term => new Controller(resources, reconcilers, logger).RunAsync(term), cancellationToken);

@@ -20,7 +20,7 @@ public static class SizeText
     }
 
     /// <summary>Writes a limit in the largest unit that keeps it exact. Zero means no limit, and becomes null.</summary>
-    internal static string? FromLimit(long bytes)
+    public static string? FromLimit(long bytes)
     {
         (string suffix, long unit) = Units.First(known => bytes % known.Bytes == 0);
         return bytes == 0 ? null : $"{bytes / unit}{suffix}";

@@ -1,0 +1,8 @@
+namespace Cairn.Operator.Buckets;
+
+internal enum AccessLevel
+{
+    ReadOnly,
+    WriteOnly,
+    ReadWrite,
+}

@@ -1,0 +1,32 @@
+using Cairn.Client.Admin;
+using Cairn.Operator.Control;
+using Cairn.Operator.Resources;
+
+namespace Cairn.Operator.Connections;
+
+/// <summary>Reports whether an ExternalStore is reachable and accepts its credentials.</summary>
+internal sealed class ExternalStoreReconciler : IReconciler
+{
+    public ResourceKind Kind => ResourceKind.ExternalStore;
+
+    public async Task<TimeSpan> ReconcileAsync(Reconciliation pass, CancellationToken cancellationToken)
+    {
+        StoreAddress address = pass.Resource.ReadSpec<StoreAddress>();
+        using AdminClient admin = new(await address.ReadOptionsAsync(pass.Kubernetes, pass.Resource.Namespace, cancellationToken));
+        try
+        {
+            await admin.ListUsersAsync(cancellationToken);
+        }
+        catch (AdminException failure) when (failure.Status == System.Net.HttpStatusCode.Forbidden)
+        {
+            throw new ResourceException("CredentialsRefused", $"spec.credentialsSecret: The store responded with {failure.Code}.");
+        }
+        catch (Exception failure) when (failure is HttpRequestException or AdminException)
+        {
+            throw new ResourceException("Unreachable", $"spec.endpoint: {ApiCalls.Describe(failure)}");
+        }
+
+        pass.SetCondition(Condition.Ready, isTrue: true, "Connected", "The store accepts the credentials.");
+        return Reconciliation.Resync;
+    }
+}
