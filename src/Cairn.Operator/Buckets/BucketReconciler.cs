@@ -71,7 +71,8 @@ internal sealed class BucketReconciler : IReconciler
         V1Secret? variables = null;
         if (spec.VariablesSecret is { } name)
         {
-            variables = await pass.Kubernetes.CoreV1.ReadNamespacedSecretAsync(name, space, cancellationToken: cancellationToken).OrNullAsync()
+            variables = await pass.Kubernetes.CoreV1
+                .ReadNamespacedSecretAsync(name, space, cancellationToken: cancellationToken).OrNullAsync()
                 ?? throw new ResourceException("SecretNotFound", $"spec.variablesSecret: This namespace has no Secret {name}.");
         }
 
@@ -91,7 +92,8 @@ internal sealed class BucketReconciler : IReconciler
         pass.SetCondition(Condition.Ready, isTrue: true, "Provisioned", $"The bucket {claim.Bucket} has the declared settings.");
     }
 
-    private static async Task EnsureClaimAsync(Reconciliation pass, ConnectedStore store, BucketClaim claim, CancellationToken cancellationToken)
+    private static async Task EnsureClaimAsync(
+        Reconciliation pass, ConnectedStore store, BucketClaim claim, CancellationToken cancellationToken)
     {
         Dictionary<string, string>? tags = await BucketTags.ReadAsync(store.S3, claim.Bucket, cancellationToken);
         if (claim.Holds(tags))

@@ -21,6 +21,8 @@ internal sealed record BucketSpec(StoreReference Store)
     internal sealed record Grant(string Namespace, AccessLevel Access, string Prefix = "")
     {
         public bool Covers(string space, AccessLevel access, string prefix) =>
-            space == Namespace && (Access == access || Access == AccessLevel.ReadWrite) && prefix.StartsWith(Prefix, StringComparison.Ordinal);
+            space == Namespace
+            && (Access == access || Access == AccessLevel.ReadWrite)
+            && prefix.StartsWith(Prefix, StringComparison.Ordinal);
     }
 }

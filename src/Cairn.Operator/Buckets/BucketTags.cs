@@ -31,7 +31,8 @@ internal static class BucketTags
     }
 
     /// <summary>Creates a bucket and its tags atomically. It fails if the bucket exists.</summary>
-    public static async Task CreateAsync(S3Client client, string bucket, Dictionary<string, string> tags, CancellationToken cancellationToken)
+    public static async Task CreateAsync(
+        S3Client client, string bucket, Dictionary<string, string> tags, CancellationToken cancellationToken)
     {
         S3Request request = new(HttpMethod.Put, bucket) { Body = Render("CreateBucketConfiguration", "Tags", tags) };
         using HttpResponseMessage response = await client.SendRequestAsync(request, cancellationToken);

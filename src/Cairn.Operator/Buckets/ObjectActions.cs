@@ -16,7 +16,8 @@ internal static class ObjectActions
         "s3:GetObjectVersionTagging", "s3:GetObjectRetention", "s3:GetObjectLegalHold",
     ];
 
-    public static readonly string[] Upload = ["s3:PutObject", "s3:PutObjectTagging", "s3:AbortMultipartUpload", "s3:ListMultipartUploadParts"];
+    public static readonly string[] Upload =
+        ["s3:PutObject", "s3:PutObjectTagging", "s3:AbortMultipartUpload", "s3:ListMultipartUploadParts"];
 
     public static readonly string[] Change =
     [

@@ -6,7 +6,7 @@ using Cairn.Provisioning.Schema;
 
 namespace Cairn.Operator.Buckets;
 
-/// <summary>Reads the settings of a Bucket, and refuses those that reach beyond the bucket without the consent of the store's owner.</summary>
+/// <summary>Reads the settings of a Bucket, and refuses those that reach beyond the bucket without the store owner's consent.</summary>
 /// <remarks>
 /// Purpose: the operator applies settings as an administrator, so the store itself would accept all of them.
 /// Invariants: the checks see the same canonical values as the planner. A setting that this class does not know is refused.
@@ -109,12 +109,13 @@ internal sealed class TenantSettings(BucketClaim claim, NamespaceAccess access)
         {
             bool isPlain = statement is JsonObject parts && parts.All(part =>
                 part.Key is "Sid" or "Effect" or "Principal" or "NotPrincipal" or "Action" or "Resource" or "NotResource" or "Condition");
-            Require(isPlain, field, "A statement can have Sid, Effect, Principal, NotPrincipal, Action, Resource, NotResource and Condition.");
+            Require(isPlain, field, "A statement can have only Sid, Effect, (Not)Principal, Action, (Not)Resource and Condition.");
             bool isDeny = statement!["Effect"]?.ToString() == "Deny";
             RequireConsent(isDeny || _rule.AllowPublic, field, "allowPublic");
 
             // A denial also binds the operator, which could then no longer find the bucket to correct its policy.
-            string[] accepted = isDeny ? [.. ObjectActions.All.Except([ObjectActions.ListBucket, .. ObjectActions.Describe])] : ObjectActions.All;
+            string[] accepted =
+                isDeny ? [.. ObjectActions.All.Except([ObjectActions.ListBucket, .. ObjectActions.Describe])] : ObjectActions.All;
             Require(
                 AsList(statement["Action"]).All(action => accepted.Contains(action?.ToString() ?? "")),
                 field,

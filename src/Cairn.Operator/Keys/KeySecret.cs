@@ -54,7 +54,8 @@ internal sealed class KeySecret(Reconciliation pass, V1Secret secret)
             return;
         }
 
-        secret.Data = values.Where(pair => pair.Value is not null).ToDictionary(pair => pair.Key, pair => Encoding.UTF8.GetBytes(pair.Value!));
+        secret.Data = values.Where(pair => pair.Value is not null)
+            .ToDictionary(pair => pair.Key, pair => Encoding.UTF8.GetBytes(pair.Value!));
         secret.SetAnnotation(PreviousAnnotation, state.PreviousId);
         secret.SetAnnotation(RevisionAnnotation, state.Revision.ToString(CultureInfo.InvariantCulture));
         string space = pass.Resource.Namespace;

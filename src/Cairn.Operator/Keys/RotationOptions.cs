@@ -24,8 +24,9 @@ internal sealed record RotationOptions(string? Every = null, string Overlap = "2
     private static TimeSpan ParseDuration(string text, string field)
     {
         long unitSeconds = text.LastOrDefault() switch { 's' => 1, 'm' => 60, 'h' => 3600, 'd' => 86_400, _ => 0 };
-        return unitSeconds > 0 && text.Length <= 6 && int.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out int count)
+        return unitSeconds > 0 && text.Length <= 6
+            && int.TryParse(text[..^1], NumberStyles.None, CultureInfo.InvariantCulture, out int count)
             ? TimeSpan.FromSeconds(count * unitSeconds)
-            : throw ResourceException.Invalid($"spec.rotation.{field}", "Expected up to five digits and a unit, such as 90s, 15m, 12h or 30d.");
+            : throw ResourceException.Invalid($"spec.rotation.{field}", "Expected up to five digits and a unit, such as 15m, 12h or 30d.");
     }
 }

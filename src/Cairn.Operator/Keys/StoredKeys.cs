@@ -51,7 +51,8 @@ internal sealed class StoredKeys(AdminClient admin, Resource resource)
     {
         try
         {
-            await admin.AddUserAsync(new UserRequest { Name = IssuedKeys.User, Policies = ["readwrite"], HasNoKey = true }, cancellationToken);
+            await admin.AddUserAsync(
+                new UserRequest { Name = IssuedKeys.User, Policies = ["readwrite"], HasNoKey = true }, cancellationToken);
         }
         catch (AdminException failure) when (failure.Status == HttpStatusCode.Conflict)
         {

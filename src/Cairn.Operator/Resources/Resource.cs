@@ -54,7 +54,8 @@ internal sealed class Resource(ResourceKind kind, JsonElement json)
     {
         try
         {
-            return JsonSerializer.Deserialize<T>(json.TryGetProperty(section, out JsonElement part) ? part.GetRawText() : "{}", JsonOptions)!;
+            string text = json.TryGetProperty(section, out JsonElement part) ? part.GetRawText() : "{}";
+            return JsonSerializer.Deserialize<T>(text, JsonOptions)!;
         }
         catch (JsonException failure)
         {

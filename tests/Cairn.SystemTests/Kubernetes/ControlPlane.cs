@@ -56,7 +56,7 @@ internal sealed class ControlPlane : IAsyncDisposable
         _servers.Add(new LoggedProcess(
             Program("kube-controller-manager"),
             "--kubeconfig=admin.yaml", "--secure-port=0", "--leader-elect=false",
-            "--controllers=statefulset,garbagecollector,namespace,serviceaccount,disruption,pvc-protection,clusterrole-aggregation"));
+            "--controllers=statefulset,garbagecollector,namespace,serviceaccount,disruption,endpointslice,clusterrole-aggregation"));
         ProgramResult token = await Kubectl.CallAsync("create", "token", Release, "--namespace", OperatorNamespace);
         WriteKubeconfig("operator", token.Output.Trim(), OperatorNamespace);
         V1Deployment deployment = await Client.AppsV1.ReadNamespacedDeploymentAsync(Release, OperatorNamespace);

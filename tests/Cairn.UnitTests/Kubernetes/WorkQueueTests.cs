@@ -1,0 +1,61 @@
+using Cairn.Operator.Control;
+using Cairn.Operator.Resources;
+
+namespace Cairn.UnitTests.Kubernetes;
+
+public sealed class WorkQueueTests
+{
+    private static readonly ResourceKey Key = new(ResourceKind.Bucket, "shop", "photos");
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Changes_during_a_pass_cause_one_more_pass_after_it()
+    {
+        ResourceKey other = Key with { Name = "other" };
+        WorkQueue queue = new(new RecordedTime());
+        queue.Add(Key);
+        await queue.TakeAsync(Token);
+        queue.Add(Key);
+        queue.Add(Key);
+        queue.Add(other);
+        queue.Complete(Key, delay: null);
+
+        Assert.Equal(other, await queue.TakeAsync(Token));
+        Assert.Equal(Key, await queue.TakeAsync(Token));
+        Assert.False(queue.TakeAsync(Token).IsCompleted);
+    }
+
+    [Fact]
+    public async Task The_backoff_grows_to_its_limit_and_a_success_resets_it()
+    {
+        RecordedTime time = new();
+        WorkQueue queue = new(time);
+        queue.Add(Key);
+        for (int failure = 0; failure < 9; failure++)
+        {
+            queue.Fail(await queue.TakeAsync(Token));
+            time.Fire!(null);
+        }
+
+        queue.Complete(await queue.TakeAsync(Token), TimeSpan.FromMinutes(1));
+        time.Fire!(null);
+        queue.Fail(await queue.TakeAsync(Token));
+
+        Assert.Equal([0.25, 0.5, 1, 2, 4, 8, 16, 30, 30, 60, 0.25], time.Seconds);
+    }
+
+    private sealed class RecordedTime : TimeProvider
+    {
+        public List<double> Seconds { get; } = [];
+
+        public TimerCallback? Fire { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Seconds.Add(dueTime.TotalSeconds);
+            Fire = callback;
+            return base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+        }
+    }
+}
