@@ -11,7 +11,8 @@ public sealed partial class OperatorTests
     public async Task A_grant_limits_a_key_and_its_withdrawal_revokes_even_an_invalid_one()
     {
         const string Access = "ReadOnly, prefix: public/";
-        await Plane.ApplyAsync(Bucket("shop", "shared", $"grants: [{{namespace: blog, access: {Access}}}]") + Key("blog", "shared", Access));
+        await Plane.ApplyAsync(
+            Bucket("shop", "shared", $"grants: [{{namespace: blog, access: {Access}}}]") + Key("blog", "shared", Access));
         using S3Client client = await store.ConnectAsync("blog", "shared");
         await store.Root.PutObjectAsync("shared", "public/a", Content, Token);
         Assert.NotNull(await client.DescribeObjectAsync("shared", "public/a", Token));
@@ -108,7 +109,8 @@ public sealed partial class OperatorTests
         await Plane.ApplyAsync(Bucket("shop", "taken") + Key("shop", "taken"));
 
         await Plane.WaitForAsync("accesskeys", "shop", "taken", "SecretTaken", seconds: 15);
-        Assert.Equal("{\"a\":\"Yg==\"}", (await Plane.Kubectl.CallAsync("-n", "shop", "get", "secret/taken", "-o=jsonpath={.data}")).Output);
+        ProgramResult content = await Plane.Kubectl.CallAsync("-n", "shop", "get", "secret/taken", "-o=jsonpath={.data}");
+        Assert.Equal("""{"a":"Yg=="}""", content.Output);
         Assert.Empty(await store.ListKeysAsync("shop", "taken"));
     }
 }

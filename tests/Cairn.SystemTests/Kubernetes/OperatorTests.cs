@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Text.RegularExpressions;
 using Cairn.Client.S3;
 using Cairn.SystemTests.Harness;
 using static Cairn.SystemTests.Kubernetes.SharedStore;
@@ -123,6 +124,21 @@ public sealed partial class OperatorTests(SharedStore store) : IClassFixture<Sha
         Assert.NotNull(await store.Root.DescribeObjectAsync("full", "a", Token));
     }
 
+    [Fact]
+    public async Task The_examples_of_the_manual_work()
+    {
+        string manual = await File.ReadAllTextAsync(Path.Combine(RepositoryFolder.Root, "docs/operating/operator.md"), Token);
+        await Plane.ApplyAsync(string.Join("---\n", YamlBlock().Matches(manual).Select(block => block.Groups[1].Value))
+            .Replace("https://s3.example.com", store.Node.Endpoint.ToString(), StringComparison.Ordinal)
+            .Replace("main-root", "root", StringComparison.Ordinal)
+            .Replace("main-ca", "root", StringComparison.Ordinal)
+            .Replace("name: main", "name: manual", StringComparison.Ordinal)
+            .Replace("name: photos", "name: manual", StringComparison.Ordinal));
+
+        using S3Client client = await store.ConnectAsync("shop", "web");
+        Assert.True(await client.HasBucketSettingAsync("shop-photos", "versioning", Token));
+    }
+
     [Theory]
     [InlineData("get secrets -n shop", "yes")]
     [InlineData("get secrets -n default", "no")]
@@ -133,6 +149,9 @@ public sealed partial class OperatorTests(SharedStore store) : IClassFixture<Sha
         string account = $"--as=system:serviceaccount:{ControlPlane.OperatorNamespace}:cairn-operator";
         Assert.Equal([expected], (await Plane.Kubectl.RunAsync(["auth", "can-i", account, .. request.Split(' ')])).Lines);
     }
+
+    [GeneratedRegex("```yaml\n([^`]+)```")]
+    private static partial Regex YamlBlock();
 
     private Task<ProgramResult> SetFinalizersAsync(string space, string name, string json) =>
         Plane.Kubectl.CallAsync("-n", space, "patch", name, "--type=merge", $"--patch={{\"metadata\": {{\"finalizers\": {json}}}}}");

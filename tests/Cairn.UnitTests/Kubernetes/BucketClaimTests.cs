@@ -1,6 +1,7 @@
 using Cairn.Operator.Buckets;
 using Cairn.Operator.Connections;
 using Cairn.Operator.Resources;
+using Xunit;
 
 namespace Cairn.UnitTests.Kubernetes;
 

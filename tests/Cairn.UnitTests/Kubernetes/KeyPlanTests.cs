@@ -2,6 +2,7 @@ using Cairn.Client.Admin;
 using Cairn.Operator.Connections;
 using Cairn.Operator.Keys;
 using Cairn.Operator.Resources;
+using Xunit;
 
 namespace Cairn.UnitTests.Kubernetes;
 

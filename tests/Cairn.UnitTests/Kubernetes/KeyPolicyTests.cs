@@ -3,6 +3,7 @@ using Cairn.Operator.Buckets;
 using Cairn.Operator.Connections;
 using Cairn.Operator.Keys;
 using Cairn.Operator.Resources;
+using Xunit;
 
 namespace Cairn.UnitTests.Kubernetes;
 

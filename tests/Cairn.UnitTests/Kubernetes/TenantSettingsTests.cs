@@ -3,6 +3,7 @@ using Cairn.Operator.Buckets;
 using Cairn.Operator.Connections;
 using Cairn.Operator.Resources;
 using Cairn.Provisioning;
+using Xunit;
 
 namespace Cairn.UnitTests.Kubernetes;
 

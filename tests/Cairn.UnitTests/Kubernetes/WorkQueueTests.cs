@@ -1,5 +1,6 @@
 using Cairn.Operator.Control;
 using Cairn.Operator.Resources;
+using Xunit;
 
 namespace Cairn.UnitTests.Kubernetes;
 
