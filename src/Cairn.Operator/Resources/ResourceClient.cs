@@ -41,11 +41,16 @@ internal sealed class ResourceClient(IKubernetes client, IReadOnlyList<string> n
         // A connection that died silently would never deliver the server's end of the watch.
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(TimeSpan.FromSeconds(WatchSeconds * 1.1));
+
+        // Version 0 starts from the server's cache, which also works with an etcd that cannot confirm that the cache is current.
+        // Without onError, the library would drop the server's errors.
         IAsyncEnumerable<(WatchEventType, object)> events = scope is null
             ? client.CustomObjects.WatchListClusterCustomObjectAsync(
-                Group, Version, kind.Plural, timeoutSeconds: WatchSeconds, cancellationToken: limit.Token)
+                Group, Version, kind.Plural,
+                resourceVersion: "0", timeoutSeconds: WatchSeconds, onError: failure => throw failure, cancellationToken: limit.Token)
             : client.CustomObjects.WatchListNamespacedCustomObjectAsync(
-                Group, Version, scope, kind.Plural, timeoutSeconds: WatchSeconds, cancellationToken: limit.Token);
+                Group, Version, scope, kind.Plural,
+                resourceVersion: "0", timeoutSeconds: WatchSeconds, onError: failure => throw failure, cancellationToken: limit.Token);
         await foreach ((WatchEventType type, object json) in events)
         {
             if (type is WatchEventType.Added or WatchEventType.Modified or WatchEventType.Deleted)

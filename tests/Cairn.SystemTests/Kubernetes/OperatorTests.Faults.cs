@@ -63,6 +63,24 @@ public sealed partial class OperatorTests
         Assert.Equal(secret, await store.ReadSecretAsync("shop", "before"));
     }
 
+    [Fact]
+    public async Task A_leader_that_was_frozen_steps_down_and_a_terminated_one_exits()
+    {
+        LoggedProcess first = store.Leader;
+        await using LoggedProcess second = Plane.StartOperator();
+        int seen = first.Log.Length;
+        ProcessSignals.Send(first.Process, ProcessSignals.Stop);
+        await second.WaitForLogAsync("now the leader");
+        ProcessSignals.Send(first.Process, ProcessSignals.Continue);
+        await Eventually.HoldsAsync(() => first.Log[seen..].Contains("no longer the leader", StringComparison.Ordinal));
+
+        ProcessSignals.Send(second.Process, ProcessSignals.Terminate);
+        await Eventually.HoldsAsync(() => second.Process.HasExited);
+        Assert.Equal(0, second.Process.ExitCode);
+        await Plane.ApplyAsync(Bucket("shop", "thawed"));
+        await Plane.WaitForAsync("buckets", "shop", "thawed", "Provisioned");
+    }
+
     [Theory]
     [InlineData("--namespace=shop", 1, "pass --kubeconfig")]
     [InlineData("--kubeconfig=missing.yaml", 1, "not a usable kubeconfig")]
