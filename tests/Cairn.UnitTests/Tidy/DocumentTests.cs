@@ -34,7 +34,7 @@ public sealed partial class DocumentTests
         string[] files =
         [
             "deploy/compose/single.yml", "deploy/compose/cluster.yml", "deploy/swarm/stack.yml", "deploy/helm/cairn/values.yaml",
-            "deploy/kubernetes/cairn.yaml",
+            "deploy/kubernetes/cairn.yaml", "deploy/helm/cairn-operator/values.yaml",
         ];
         TidyAssert.None(files.Where(file => !Regex.IsMatch(Repository.Read(file), $@"\bcairn:{Regex.Escape(version)}\b")));
         Assert.Contains($"appVersion: {version}\n", Repository.Read("deploy/helm/cairn/Chart.yaml"), StringComparison.Ordinal);
