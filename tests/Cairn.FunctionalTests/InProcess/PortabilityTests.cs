@@ -51,13 +51,31 @@ public sealed class PortabilityTests
             await CallOperationsAsync(raw, AdminPaths.Root, AdminTable.Rows);
             await CallOperationsAsync(raw, "", MetricsTable.Rows.Take(1));
 
-            // MinIO's admin clients sign without a region. The two omitted operations stream their responses without end.
+            // MinIO's admin clients sign without a region.
             RawS3 minio = new((Uri)started.Endpoint, new SigV4Signer((string)started.AccessKey, (string)started.SecretKey, ""));
-            await CallOperationsAsync(minio, "/minio/admin/v3/", MinioTable.Rows.Where(row => row.Path is not ("trace" or "log")));
+            await CallOperationsAsync(minio, "/minio/admin/v3/", MinioTable.Rows);
         }
 
         Assert.Empty(context.RefusedLibraries);
         Assert.True(log.Errors.IsEmpty, string.Join('\n', log.Errors));
+    }
+
+    /// <summary>Applications often scan all loaded assemblies, for example to register their handlers.</summary>
+    [Fact]
+    public void Every_type_can_be_loaded_without_the_omitted_packages()
+    {
+        PackageContext context = new();
+        List<string> failures = [];
+        foreach (string name in PackageContext.BundledAssemblies)
+        {
+            Module bundled = context.LoadFromAssemblyName(new AssemblyName(name)).ManifestModule;
+            failures.AddRange(
+                from type in Assembly.Load(name).GetTypes()
+                where Record.Exception(() => bundled.ResolveType(type.MetadataToken)) is not null
+                select type.ToString());
+        }
+
+        Assert.True(failures.Count == 0, string.Join('\n', failures));
     }
 
     private static async Task CallS3AndStsAsync(RawS3 raw)
@@ -77,7 +95,9 @@ public sealed class PortabilityTests
     private static async Task CallOperationsAsync(RawS3 raw, string root, IEnumerable<AdminOperation> operations)
     {
         int succeeded = 0;
-        foreach (AdminOperation operation in operations)
+
+        // The omitted operations stream their responses without end.
+        foreach (AdminOperation operation in operations.Where(row => row.Name is not ("GetTrace" or "GetLog")))
         {
             RawResponse response = await raw.SendAsync(new RawRequest(operation.Method, root + operation.Path));
             Assert.True(response.Status is < 500 or 501, $"{operation.Name}: {response.Text}");
