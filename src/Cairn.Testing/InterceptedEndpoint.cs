@@ -1,3 +1,4 @@
+using Cairn.Admin.Calls;
 using Cairn.Http.Errors;
 using Cairn.S3.Requests;
 using Microsoft.AspNetCore.Http.Features;
@@ -21,7 +22,7 @@ internal sealed class InterceptedEndpoint(IRequestEndpoint inner, FaultList faul
 
     public async Task<S3Error?> RunAsync(S3Call call)
     {
-        if (call.OperationName is "RestartNode" or "RestartInTurn")
+        if (call.Row is AdminOperation { Action: "admin:ServiceRestart" })
         {
             return S3Error.NotImplemented.Because("A test server cannot restart. Call ResetAsync to start again with an empty store.");
         }

@@ -66,9 +66,6 @@ internal static class MemoryStore
             Time = environment.Time,
             SignatureClock = model.TestClock is { } clock ? new TestSignatureClock(clock) : null,
             Logs = model.Logs,
-
-            // The package does not depend on the library that reads bearer tokens.
-            AreMetricsOpen = true,
         };
     }
 

@@ -1,4 +1,4 @@
-using Cairn.Delivery.Brokers;
+using Cairn.Brokers;
 using Cairn.Delivery.Events;
 using Cairn.Http.Calls;
 using Cairn.Objects.Events;

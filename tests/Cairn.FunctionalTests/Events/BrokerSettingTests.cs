@@ -1,4 +1,4 @@
-using Cairn.Delivery.Brokers;
+using Cairn.Brokers;
 using Cairn.Server.Options;
 using Xunit;
 

@@ -9,7 +9,11 @@ namespace Cairn.FunctionalTests.InProcess;
 /// <summary>Loads fresh copies of the assemblies of Cairn.Testing, and refuses native libraries and what the package omits.</summary>
 internal sealed class PackageContext : AssemblyLoadContext
 {
-    private static readonly string[] IndirectDependencies = ["AWSSDK.Core", "Konscious.Security.Cryptography.Blake2"];
+    private static readonly string[] IndirectDependencies =
+    [
+        "AWSSDK.Core", "Konscious.Security.Cryptography.Blake2", "Microsoft.Bcl.Cryptography", "Microsoft.IdentityModel.Abstractions",
+        "Microsoft.IdentityModel.Logging", "Microsoft.IdentityModel.Protocols", "Microsoft.IdentityModel.Tokens",
+    ];
 
     private readonly string[] _available = [.. BundledAssemblies, .. ReadItems("PackageReference"), .. IndirectDependencies];
 

@@ -35,7 +35,10 @@ public sealed class TestingPackageTests
         using ZipArchive package = ZipFile.OpenRead($"{folder}/feed/Cairn.Testing.{Version}.nupkg");
         using Stream manifest = package.GetEntry("Cairn.Testing.nuspec")!.Open();
         Assert.Equal(
-            ["AWSSDK.Core", "AWSSDK.S3", "Konscious.Security.Cryptography.Argon2", "System.IO.Hashing", "YamlDotNet"],
+            [
+                "AWSSDK.Core", "AWSSDK.S3", "Konscious.Security.Cryptography.Argon2", "Microsoft.IdentityModel.JsonWebTokens",
+                "Microsoft.IdentityModel.Protocols.OpenIdConnect", "System.IO.Hashing", "YamlDotNet",
+            ],
             XDocument.Load(manifest).Descendants().Attributes("id").Select(id => id.Value).Order(StringComparer.Ordinal));
         Assert.Equal(
             ["Cairn.Testing.dll", "Cairn.Testing.xml"],

@@ -19,7 +19,7 @@ public sealed class OpenIdProviders(IReadOnlyList<OpenIdOptions> options, TimePr
 
     /// <summary>Finds out whose a token is.</summary>
     /// <exception cref="S3Exception">It is not good, or its provider cannot be asked.</exception>
-    public Task<FederatedUser> VerifyAsync(string text, CancellationToken cancellationToken)
+    public async Task<FederatedUser> VerifyAsync(string text, CancellationToken cancellationToken)
     {
         if (_providers.Length == 0)
         {
@@ -27,12 +27,6 @@ public sealed class OpenIdProviders(IReadOnlyList<OpenIdOptions> options, TimePr
                 "This server has no identity provider. Configure one with CAIRN_IDENTITY_OPENID_CONFIG_URL."));
         }
 
-        return AskProvidersAsync(text, cancellationToken);
-    }
-
-    // This is a separate method so that a server without providers never loads the token library.
-    private async Task<FederatedUser> AskProvidersAsync(string text, CancellationToken cancellationToken)
-    {
         JsonWebToken token = Read(text);
         S3Error problem = StsErrors.InvalidIdentityToken.Because(
             $"The token is for the audience {string.Join(", ", token.Audiences)}, which this store does not accept.");

@@ -9,6 +9,7 @@
     <NuGetAudit>false</NuGetAudit>
   </PropertyGroup>
   <ItemGroup>
+    <None Update="store.yaml" CopyToOutputDirectory="PreserveNewest" />
     <PackageReference Include="Cairn.Testing" Version="$(CairnVersion)" />
     <PackageReference Include="Microsoft.Extensions.TimeProvider.Testing" Version="10.11.1" />
     <PackageReference Include="Minio" Version="7.0.0" />

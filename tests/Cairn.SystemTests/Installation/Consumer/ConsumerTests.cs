@@ -35,10 +35,8 @@ public sealed class ConsumerTests
     [Fact]
     public async Task The_Minio_client_stores_lists_and_shares_an_object()
     {
-        // This client formats dates in its caller's calendar. The server still has the culture of the process.
         FakeTimeProvider clock = new();
         await using var cairn = await CairnServer.StartAsync(o => o.TimeProvider = clock);
-        CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         using var minio = new MinioClient().WithEndpoint(cairn.Endpoint).WithCredentials(cairn.AccessKey, cairn.SecretKey).Build();
         await minio.MakeBucketAsync(new MakeBucketArgs().WithBucket("photos"));
         await minio.PutObjectAsync(new PutObjectArgs()

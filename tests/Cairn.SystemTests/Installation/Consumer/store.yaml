@@ -7,4 +7,4 @@ buckets:
 users:
   IRIS: {policies: [readwrite]}
 keys:
-  IRIS-key: {user: IRIS, secret: {value: the secret of Iris}}
+  IRIS-key: {user: IRIS, secret: "the secret of Iris"}

@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Cairn.Delivery.Brokers;
+namespace Cairn.Brokers;
 
 /// <summary>What the operator has set for one broker, checked.</summary>
 internal sealed class BrokerOptions(IReadOnlyDictionary<string, string> values)

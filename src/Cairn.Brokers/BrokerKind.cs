@@ -1,6 +1,6 @@
 using Cairn.Objects.Events;
 
-namespace Cairn.Delivery.Brokers;
+namespace Cairn.Brokers;
 
 /// <summary>A kind of message broker or database that can receive events.</summary>
 public sealed class BrokerKind

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Cairn.Delivery.Brokers;
+namespace Cairn.Brokers;
 
 /// <summary>Reads a connection string as libpq has it, without loading the client library.</summary>
 public static partial class PostgresAddress

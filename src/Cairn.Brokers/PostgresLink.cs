@@ -3,7 +3,7 @@ using Cairn.Delivery.Events;
 using Cairn.Objects.Events;
 using Npgsql;
 
-namespace Cairn.Delivery.Brokers;
+namespace Cairn.Brokers;
 
 /// <summary>Keeps a table with a row for each object, or for each event. What users wrote goes in parameters only.</summary>
 internal sealed class PostgresLink(BrokerOptions options) : IBrokerLink

@@ -1,6 +1,6 @@
 using Cairn.Objects.Events;
 
-namespace Cairn.Delivery.Brokers;
+namespace Cairn.Brokers;
 
 /// <summary>A connection to a broker or database. Only these types name a client library, which is loaded with the first one.</summary>
 /// <remarks>Failure: any exception; the link is then disposed. Concurrency: several events at once.</remarks>

@@ -3,7 +3,7 @@ using Cairn.Delivery.Events;
 using Cairn.Objects.Events;
 using StackExchange.Redis;
 
-namespace Cairn.Delivery.Brokers;
+namespace Cairn.Brokers;
 
 /// <summary>Keeps a hash with a field for each object, or a list of all events.</summary>
 internal sealed class RedisLink(BrokerOptions options) : IBrokerLink

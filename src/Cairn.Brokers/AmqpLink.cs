@@ -4,7 +4,7 @@ using Cairn.Delivery.Events;
 using Cairn.Objects.Events;
 using RabbitMQ.Client;
 
-namespace Cairn.Delivery.Brokers;
+namespace Cairn.Brokers;
 
 /// <summary>Publishes events to an exchange, and waits for the broker's confirmation of each.</summary>
 internal sealed class AmqpLink(BrokerOptions options) : IBrokerLink

@@ -2,7 +2,7 @@ using Cairn.Objects.Events;
 using Cairn.Primitives.Jobs;
 using Cairn.Telemetry;
 
-namespace Cairn.Delivery.Brokers;
+namespace Cairn.Brokers;
 
 /// <summary>Sends events over a link to a broker: opens it with the first event, and again after each failure.</summary>
 /// <remarks>Invariants: a link is disposed only while no event uses it. No reason has a secret in it.</remarks>

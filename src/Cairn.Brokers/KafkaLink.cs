@@ -2,7 +2,7 @@ using Cairn.Delivery.Events;
 using Cairn.Objects.Events;
 using Confluent.Kafka;
 
-namespace Cairn.Delivery.Brokers;
+namespace Cairn.Brokers;
 
 /// <summary>Produces events with bucket and key as the message's key, and waits until all replicas in sync have each.</summary>
 internal sealed class KafkaLink(BrokerOptions options) : IBrokerLink

@@ -4,7 +4,7 @@ using Cairn.Objects.Events;
 using Microsoft.Extensions.Logging;
 using NATS.Client.Core;
 
-namespace Cairn.Delivery.Brokers;
+namespace Cairn.Brokers;
 
 /// <summary>Publishes events to a subject. A stream confirms each; without JetStream, the answer to a ping behind it does.</summary>
 internal sealed class NatsLink(BrokerOptions options) : IBrokerLink
