@@ -185,6 +185,7 @@ public sealed class CompletionTests(S3Server server)
 
     // C2 71: after white space it is too late for another status; the document says what happened.
     [Fact]
+    [Trait("drives", "files")] // A memory drive fails this request without ever waiting.
     public async Task Failure_after_white_space_is_in_the_document()
     {
         Uri address = await server.StartAsync(new S3Options { KeepAliveInterval = TimeSpan.Zero });

@@ -37,6 +37,9 @@ public sealed class ConsumerTests
     {
         FakeTimeProvider clock = new();
         await using var cairn = await CairnServer.StartAsync(o => o.TimeProvider = clock);
+
+        // This client signs with the year of its caller's calendar, which is wrong in Thai. The process keeps its culture.
+        CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
         using var minio = new MinioClient().WithEndpoint(cairn.Endpoint).WithCredentials(cairn.AccessKey, cairn.SecretKey).Build();
         await minio.MakeBucketAsync(new MakeBucketArgs().WithBucket("photos"));
         await minio.PutObjectAsync(new PutObjectArgs()
