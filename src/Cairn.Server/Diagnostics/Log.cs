@@ -81,6 +81,9 @@ internal static partial class Log
     [LoggerMessage(9035, LogLevel.Warning, "The web console is not available on this node. {Reason}")]
     public static partial void NoConsole(ILogger logger, string reason);
 
+    [LoggerMessage(9036, LogLevel.Warning, "Erased the drive at {Path}, because --erase-drives lists it")]
+    public static partial void DriveErased(ILogger logger, string path);
+
     [LoggerMessage(9010, LogLevel.Information, "Cannot determine yet which of the listed nodes this one is: {Reason}")]
     public static partial void NodeUnknown(ILogger logger, string reason);
 

@@ -3,6 +3,7 @@ using Cairn.Backup;
 using Cairn.Cli;
 using Cairn.Cli.Credentials;
 using Cairn.Cluster.Security;
+using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Objects.Formation;
 using Cairn.Primitives.SelfChecks;
@@ -39,6 +40,7 @@ internal static class NodeProcess
             Log.KernelsChecked(logs.CreateLogger("Cairn.Server"), KernelSelfCheck.Run()); // (1)
             await NodeRecovery.RestoreRootAsync(model, signals.Token);
             model = await InPlaceStart.PrepareAsync(model, logs, signals.Token);
+            await EraseDrainedDrivesAsync(model, logs.CreateLogger("Cairn.Server"));
             (RootCredential Credential, bool IsNew) root = model.RootCredential is { } given // (2)
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
@@ -73,6 +75,23 @@ internal static class NodeProcess
         {
             await Console.Error.WriteLineAsync($"cairn server: {failure.Message}");
             return failure is IncompleteConversionException ? ExitCodes.Findings : ExitCodes.Unavailable;
+        }
+    }
+
+    // The paths of other nodes do no harm here, because only a drive with a listed ID is erased.
+    private static async Task EraseDrainedDrivesAsync(ServerModel model, ILogger logger)
+    {
+        if (model.ErasedDrives.Count == 0)
+        {
+            return;
+        }
+
+        foreach (string path in model.Topology.AsGiven.Select(endpoint => endpoint.Path).Distinct())
+        {
+            if (await DriveEraser.TryEraseAsync(path, model.ErasedDrives, TimeProvider.System))
+            {
+                Log.DriveErased(logger, path);
+            }
         }
     }
 }

@@ -97,6 +97,9 @@ internal sealed record ServerModel
     /// <summary>The store that the operator gives up; null: none.</summary>
     public required DeploymentId? ForgottenStore { get; init; }
 
+    /// <summary>The drained drives that are erased before the node opens its drives.</summary>
+    public IReadOnlyList<DriveId> ErasedDrives { get; init; } = [];
+
     public string? StoreName { get; init; }
 
     public required string? WalDirectory { get; init; }

@@ -81,6 +81,7 @@ internal sealed class ServerOptionsValidator
                 ? Path.GetDirectoryName(Path.GetFullPath(file))
                 : _options.ServiceFolder,
             ForgottenStore = ReadForgottenStore(),
+            ErasedDrives = ReadErasedDrives(),
             StoreName = _options[ServerSettings.StoreName],
             WalDirectory = ReadWalDirectory(drives),
             StandardParity = standard,
@@ -310,6 +311,22 @@ internal sealed class ServerOptionsValidator
         }
 
         return new DeploymentId(store);
+    }
+
+    private List<DriveId> ReadErasedDrives()
+    {
+        List<DriveId> drives = [];
+        foreach (string given in _options[ServerSettings.EraseDrives]?.Split(',') ?? [])
+        {
+            if (!Guid.TryParseExact(given, "N", out Guid drive))
+            {
+                Refuse(ServerSettings.EraseDrives, $"'{given}' is not a valid drive ID", ServerSettings.EraseDrives.Accepted);
+            }
+
+            drives.Add(new DriveId(drive));
+        }
+
+        return drives;
     }
 
     private string? ReadWalDirectory(string[] drives)

@@ -236,6 +236,13 @@ internal static class ServerSettings
             + "look empty waits for them, because they are probably not mounted.",
         "the store ID that the node reports while it waits");
 
+    public static readonly Setting EraseDrives = new(
+        "ERASE_DRIVES",
+        "ids",
+        "Erases these drives of this node at startup, so that they can be added as new drives. List only drives that "
+            + "'cairn admin layout show' reports as left; the node does not check this. IDs that are not found are ignored.",
+        "drive IDs separated by commas");
+
     public static readonly Setting StoreName = new(
         "STORE_NAME", "text", "The name that the console shows for this store, including on the sign-in page.", "any text")
     {
@@ -445,7 +452,7 @@ internal static class ServerSettings
         ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode,
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, AutoDrainSeconds,
         RootUser, RootPassword, RootAccess, OldRootPassword, CredentialsFile, InitSettings.Buckets, InitSettings.File,
-        MasterKeyFile, MasterKey, ForgetStore, StoreName, Region, Domain, WalDirectory, ConversionSettings.Mode,
+        MasterKeyFile, MasterKey, ForgetStore, EraseDrives, StoreName, Region, Domain, WalDirectory, ConversionSettings.Mode,
         StandardClass, ReducedClass, CertificateDirectory, SignatureV2, PlainCustomerKeys, ObjectOwnership, LeaveSeconds, DrainSeconds,
         S3Settings.Proxies, S3Settings.CorsOrigins, S3Settings.ConsolePath, S3Settings.AutoEncryption,
         .. BackupSettings.All,

@@ -1,0 +1,41 @@
+using Cairn.Drives.Format;
+using Cairn.Drives.Os;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Drives.Mounting;
+
+/// <summary>Empties a drive that has left its store, so that it can be formatted under a new ID.</summary>
+/// <remarks>Failure: the file with the drive's ID is deleted last, so the next call completes an interrupted one.</remarks>
+public static class DriveEraser
+{
+    /// <summary>Erases the drive at a path if it has one of the IDs, and returns whether it did. The result is durable on return.</summary>
+    /// <exception cref="DriveIoException">The drive is in use, or its device failed.</exception>
+    public static async Task<bool> TryEraseAsync(string path, IReadOnlyList<DriveId> drives, TimeProvider time)
+    {
+        if ((await DriveProber.ProbeAsync(path, time)).Format is not { } format || !drives.Contains(format.Drive))
+        {
+            return false;
+        }
+
+        using DriveLock held = DriveLock.Take(path, token: []);
+        OsFault.Guard(() =>
+        {
+            foreach (FileSystemInfo entry in new DirectoryInfo(path).GetFileSystemInfos())
+            {
+                if (entry is DirectoryInfo { Name: not DriveFolders.LostAndFound } folder)
+                {
+                    folder.Delete(recursive: true);
+                }
+                else if (entry is FileInfo { Name: not (DriveFormat.FileName or DriveLock.FileName) })
+                {
+                    entry.Delete();
+                }
+            }
+
+            LinuxCalls.SyncDirectory(path);
+            File.Delete(Path.Combine(path, DriveFormat.FileName));
+            LinuxCalls.SyncDirectory(path);
+        });
+        return true;
+    }
+}
