@@ -3,6 +3,7 @@ using Cairn.Operator.Connections;
 using Cairn.Operator.Control;
 using Cairn.Operator.Keys;
 using Cairn.Operator.Resources;
+using Cairn.Operator.Stores;
 using k8s;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -29,6 +30,7 @@ public static class OperatorHost
         ResourceClient resources = new(client, options.Namespaces);
         IReconciler[] reconcilers =
         [
+            new StoreReconciler(),
             new ExternalStoreReconciler(),
             new BucketReconciler(),
             new AccessKeyReconciler(),

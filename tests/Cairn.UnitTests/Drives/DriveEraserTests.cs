@@ -2,6 +2,7 @@ using Cairn.Drives.Format;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Drives;
 using Xunit;
 
 namespace Cairn.UnitTests.Drives;

@@ -1,0 +1,223 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
+using Cairn.Operator.Resources;
+using Cairn.Operator.Stores.Planning;
+using k8s.Models;
+
+namespace Cairn.Operator.Stores;
+
+/// <summary>Builds the StatefulSet of one node.</summary>
+/// <remarks>Invariants: every pod meets the Pod Security Standard "restricted" and has no service account token.</remarks>
+internal sealed partial class NodeManifest(StoreNames names, StoreSpec spec, PodSettings settings)
+{
+    private const string TemplateAnnotation = $"{ResourceKind.Group}/template";
+    private const string CertificateFolder = "/etc/cairn/certs";
+    private const long ImageUser = 10001;
+
+    private static readonly JsonSerializerOptions Strict = new() { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
+
+    public static IReadOnlyList<(string Name, int Number)> ClientPorts { get; } =
+        [("s3", StoreNames.Port), ("console", 9001), ("tables", 8081), ("tables-grpc", 8080)];
+
+    private IEnumerable<string> Drives => Enumerable.Range(1, spec.DrivesPerNode).Select(drive => $"data{drive}");
+
+    /// <summary>Reads the template of a pod. A pod that has lost its annotation is reported as outdated.</summary>
+    public static NodeTemplate ReadTemplate(V1ObjectMeta pod) =>
+        pod.Annotations is { } annotations && annotations.TryGetValue(TemplateAnnotation, out string? json)
+            ? JsonSerializer.Deserialize<NodeTemplate>(json, Resource.JsonOptions)!
+            : new("unknown", StoreNames.MaxNodes);
+
+    /// <summary>Rejects variables that would contradict the operator or lock it out.</summary>
+    public static void CheckVariables(string field, IEnumerable<string>? variables)
+    {
+        if (variables?.FirstOrDefault(name => ReservedVariable().IsMatch(name)) is { } reserved)
+        {
+            throw ResourceException.Invalid(field, $"The operator controls {reserved}. Remove this variable.");
+        }
+    }
+
+    /// <exception cref="ResourceException">The settings are invalid.</exception>
+    public void Validate()
+    {
+        CheckVariables("spec.environment", settings.Environment?.Keys);
+        _ = BuildAffinity();
+    }
+
+    public V1StatefulSetSpec Build(int node, NodeTemplate template)
+    {
+        Dictionary<string, string> labels = new(names.Labels) { [$"{ResourceKind.Group}/node"] = $"{node}" };
+        return new()
+        {
+            ServiceName = names.NodesService,
+            Replicas = 1,
+            UpdateStrategy = new() { Type = "OnDelete" },
+            Selector = new() { MatchLabels = labels },
+            Template = new()
+            {
+                Metadata = new()
+                {
+                    Labels = labels,
+                    Annotations = new Dictionary<string, string>
+                    {
+                        [TemplateAnnotation] = JsonSerializer.Serialize(template, Resource.JsonOptions),
+                    },
+                },
+                Spec = BuildPod(BuildContainer(node, template)),
+            },
+            VolumeClaimTemplates = [.. Drives.Select(drive => BuildClaim(drive, spec.DriveSize)), BuildClaim("state", "1Gi")],
+        };
+    }
+
+    private V1PodSpec BuildPod(V1Container container)
+    {
+        List<V1Volume> volumes = [new() { Name = "cache", EmptyDir = new() }];
+        if (spec.TlsSecret is not null)
+        {
+            V1KeyToPath[] files = [new() { Key = "tls.crt", Path = "public.crt" }, new() { Key = "tls.key", Path = "private.key" }];
+            volumes.Add(new() { Name = "certs", Secret = new() { SecretName = spec.TlsSecret, Items = files } });
+            container.VolumeMounts.Add(new() { Name = "certs", MountPath = CertificateFolder, ReadOnlyProperty = true });
+        }
+
+        return new()
+        {
+            AutomountServiceAccountToken = false,
+
+            // Service links are variables such as CAIRN_PORT, which look like settings.
+            EnableServiceLinks = false,
+
+            // A node serves for 5 s, waits up to 30 s for requests in flight, and then closes its drives.
+            TerminationGracePeriodSeconds = 60,
+            SecurityContext = new()
+            {
+                RunAsNonRoot = true,
+                RunAsUser = ImageUser,
+                RunAsGroup = ImageUser,
+                FsGroup = ImageUser,
+                FsGroupChangePolicy = "OnRootMismatch",
+                SeccompProfile = new() { Type = "RuntimeDefault" },
+            },
+            ImagePullSecrets = settings.ImagePullSecrets?.Select(name => new V1LocalObjectReference { Name = name }).ToList(),
+            NodeSelector = settings.NodeSelector,
+            Tolerations = Parse<List<V1Toleration>>("spec.tolerations", settings.Tolerations),
+            Affinity = BuildAffinity(),
+            TopologySpreadConstraints =
+            [
+                new()
+                {
+                    TopologyKey = "topology.kubernetes.io/zone",
+                    MaxSkew = 1,
+                    WhenUnsatisfiable = "ScheduleAnyway",
+                    LabelSelector = new() { MatchLabels = names.Labels },
+                },
+            ],
+            Containers = [container],
+            Volumes = volumes,
+        };
+    }
+
+    private V1Affinity BuildAffinity()
+    {
+        V1PodAffinityTerm machine = new() { TopologyKey = "kubernetes.io/hostname", LabelSelector = new() { MatchLabels = names.Labels } };
+        return new()
+        {
+            NodeAffinity = Parse<V1NodeAffinity>("spec.nodeAffinity", settings.NodeAffinity),
+            PodAntiAffinity = settings.ShareMachines == true ? null : new() { RequiredDuringSchedulingIgnoredDuringExecution = [machine] },
+        };
+    }
+
+    private V1Container BuildContainer(int node, NodeTemplate template) => new()
+    {
+        Name = "cairn",
+        Image = settings.Image,
+        Args = ["server", names.Drives(template.Nodes, spec.DrivesPerNode)],
+        EnvFrom =
+        [
+            .. new[] { settings.EnvironmentSecret, names.RootSecret }.OfType<string>()
+                .Select(secret => new V1EnvFromSource { SecretRef = new() { Name = secret } }),
+        ],
+        Env = BuildVariables(node, template),
+        Ports = [.. ClientPorts.Select(port => new V1ContainerPort { Name = port.Name, ContainerPort = port.Number })],
+
+        // A node listens only once it is in the layout and has found the other nodes, which may take hours.
+        StartupProbe = BuildProbe("/health/live", periodSeconds: 2, failures: 43200),
+        LivenessProbe = BuildProbe("/health/live", periodSeconds: 10, failures: 6),
+        ReadinessProbe = BuildProbe("/health/ready", periodSeconds: 2, failures: 2),
+        TerminationMessagePolicy = "FallbackToLogsOnError",
+        SecurityContext = new()
+        {
+            AllowPrivilegeEscalation = false,
+            ReadOnlyRootFilesystem = true,
+            Capabilities = new() { Drop = ["ALL"] },
+        },
+        Resources = new() { Requests = ReadQuantities("requests"), Limits = ReadQuantities("limits") },
+        VolumeMounts =
+        [
+            .. Drives.Select(drive => new V1VolumeMount { Name = drive, MountPath = $"/{drive}" }),
+            new() { Name = "state", MountPath = "/var/lib/cairn" },
+            new() { Name = "cache", MountPath = "/tmp" },
+        ],
+    };
+
+    private List<V1EnvVar> BuildVariables(int node, NodeTemplate template)
+    {
+        Dictionary<string, string> variables = new(settings.Environment ?? [])
+        {
+            ["CAIRN_NODE"] = names.Node(node),
+            ["CAIRN_REGION"] = spec.Region ?? "",
+            ["CAIRN_CERTS_DIR"] = spec.TlsSecret is null ? "" : CertificateFolder,
+            ["CAIRN_ERASE_DRIVES"] = template.ErasedDrives,
+        };
+
+        // The removal of an endpoint takes a few seconds to reach every kube-proxy.
+        variables.TryAdd("CAIRN_LEAVE_SECONDS", "5");
+
+        // Kubernetes would expand $(NAME) in a value.
+        return
+        [
+            .. from variable in variables
+               where variable.Value.Length > 0
+               select new V1EnvVar { Name = variable.Key, Value = variable.Value.Replace("$", "$$", StringComparison.Ordinal) },
+        ];
+    }
+
+    private V1Probe BuildProbe(string path, int periodSeconds, int failures) => new()
+    {
+        HttpGet = new() { Path = path, Port = StoreNames.Port, Scheme = spec.TlsSecret is null ? "HTTP" : "HTTPS" },
+        PeriodSeconds = periodSeconds,
+        TimeoutSeconds = 5,
+        FailureThreshold = failures,
+    };
+
+    private V1PersistentVolumeClaim BuildClaim(string name, string size) => new()
+    {
+        Metadata = new() { Name = name },
+        Spec = new()
+        {
+            AccessModes = ["ReadWriteOnce"],
+            StorageClassName = spec.StorageClass,
+            Resources = new() { Requests = new Dictionary<string, ResourceQuantity> { ["storage"] = new(size) } },
+        },
+    };
+
+    private Dictionary<string, ResourceQuantity>? ReadQuantities(string kind) =>
+        settings.Resources?.GetValueOrDefault(kind)?.ToDictionary(pair => pair.Key, pair => new ResourceQuantity(pair.Value.ToString()));
+
+    private static T? Parse<T>(string field, JsonElement? json)
+        where T : class
+    {
+        try
+        {
+            return json?.Deserialize<T>(Strict);
+        }
+        catch (JsonException failure)
+        {
+            throw ResourceException.Invalid(field + failure.Path?.TrimStart('$'), "The field is unknown, incomplete or of the wrong type.");
+        }
+    }
+
+    [GeneratedRegex(
+        "^(CAIRN|MINIO|RUSTFS)_(VOLUMES|ADDRESS|NODE|(SITE_)?REGION(_NAME)?|CERTS_DIR|TLS_PATH|CLUSTER_.*|ROOT_(USER|PASSWORD)(_FILE)?"
+            + "|(API_)?ROOT_ACCESS|MASTER_KEY(_FILE)?|WAL_DIR|AUTO_DRAIN_SECONDS|ERASE_DRIVES|FORGET_STORE)$")]
+    private static partial Regex ReservedVariable();
+}
