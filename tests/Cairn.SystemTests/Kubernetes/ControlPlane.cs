@@ -80,11 +80,14 @@ internal sealed class ControlPlane : IAsyncDisposable
     public ValueTask KillApiServerAsync() => _apiServer!.DisposeAsync();
 
     /// <summary>Starts one more operator. Disposing the result kills it.</summary>
-    public LoggedProcess StartOperator(Dictionary<string, string>? environment = null, int healthPort = 0, int leaseSeconds = 4)
+    public LoggedProcess StartOperator(string? hostsEntry = null, int healthPort = 0, int leaseSeconds = 4)
     {
+        const string WithOwnHosts = "echo \"$0\" >hosts.$$; mount --bind hosts.$$ /etc/hosts; exec \"$@\"";
+        string[] wrapper = hostsEntry is null ? [] : ["unshare", "--mount", "sh", "-ec", WithOwnHosts, hostsEntry];
         LoggedProcess process = new(
-            new ForeignProgram(CairnExecutable.FilePath, _folder.Location, environment ?? []),
+            new ForeignProgram("/usr/bin/env", _folder.Location, new Dictionary<string, string>()),
             [
+                .. wrapper, CairnExecutable.FilePath,
                 .. _operatorArguments.Select(argument => argument.Replace("*:8080", $"127.0.0.1:{healthPort}", StringComparison.Ordinal)),
                 "--kubeconfig=operator.yaml", $"--lease-seconds={leaseSeconds}",
             ]);

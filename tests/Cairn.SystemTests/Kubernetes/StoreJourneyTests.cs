@@ -180,8 +180,8 @@ public sealed class StoreJourneyTests : IAsyncLifetime
         spec: {image: 'cairn:1', minReadySeconds: 1, {{fields}} }
         """;
 
-    // The operator runs outside the pods' network and cannot resolve the Service's name, so a node serves as its HTTP proxy.
-    private LoggedProcess StartOperator() => _plane.StartOperator(new() { ["http_proxy"] = $"http://{Kubelet.FirstAddress}:9000" });
+    // There is no cluster DNS, so the operator gets a hosts file in which the Service's name leads to the first node.
+    private LoggedProcess StartOperator() => _plane.StartOperator(hostsEntry: $"{Kubelet.FirstAddress} main.{Space}.svc");
 
     private async Task<string> WaitForAsync(string reason)
     {
