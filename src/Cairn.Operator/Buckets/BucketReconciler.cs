@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.Operator.Connections;
@@ -83,6 +84,15 @@ internal sealed class BucketReconciler : IReconciler
         {
             // The credentials of targets cannot be compared, so every pass would set them again.
             bucket.Settings.Remove("replicationTargets");
+        }
+
+        if (bucket.Settings["replication"] is JsonObject)
+        {
+            RemoteTargetReport[] targets = await store.Admin.ListRemoteTargetsAsync(cancellationToken);
+            foreach (RemoteTargetReport target in targets.Where(target => target.Bucket == claim.Bucket))
+            {
+                settings.CheckExistingTarget(target.Address);
+            }
         }
 
         using Provisioner provisioner = new(store.Options);

@@ -38,6 +38,16 @@ internal sealed class TenantSettings(BucketClaim claim, NamespaceAccess access)
         return bucket;
     }
 
+    /// <summary>Refuses a target that replication rules could use although it is not allowed, such as one of an earlier owner.</summary>
+    public void CheckExistingTarget(string address)
+    {
+        if (!IsAllowedTarget(address))
+        {
+            throw new ResourceException(
+                "Forbidden", $"{Path}.replication: The bucket has a target that spec.access does not allow. Ask the store's owner.");
+        }
+    }
+
     private static void Require(bool isValid, string field, string problem)
     {
         if (!isValid)
@@ -89,15 +99,17 @@ internal sealed class TenantSettings(BucketClaim claim, NamespaceAccess access)
         }
     }
 
+    private bool IsAllowedTarget(string? address) =>
+        Uri.TryCreate(address, UriKind.Absolute, out Uri? url)
+        && url.UserInfo.Length == 0
+        && access.Matches(_rule.ReplicationTargets, url.AbsoluteUri);
+
     private void CheckTargets(JsonArray targets)
     {
         foreach ((int index, JsonNode? target) in targets.Index())
         {
             string field = $"replicationTargets[{index}]";
-            bool isListed = Uri.TryCreate((string?)target!["address"], UriKind.Absolute, out Uri? url)
-                && url.UserInfo.Length == 0
-                && access.Matches(_rule.ReplicationTargets, url.AbsoluteUri);
-            RequireConsent(isListed, $"{field}.address", "replicationTargets");
+            RequireConsent(IsAllowedTarget((string?)target!["address"]), $"{field}.address", "replicationTargets");
             Require(target["secret"]?["env"] is not null, $"{field}.secret", "Expected {env: KEY}, with a key of spec.variablesSecret.");
         }
     }

@@ -83,9 +83,9 @@ internal sealed class AccessKeyReconciler : IReconciler
         }
 
         pass.SetStatus(new { AccessKeyId = current.AccessKey, IssuedAt = current.Created, PreviousKeyExpiresAt = plan.OverlapEnd });
-        if (policy.Refusal is not null || !current.IsEnabled)
+        if (policy.Refusal is not null)
         {
-            throw policy.Refusal ?? new ResourceException("KeyDisabled", "An administrator of the store has disabled the key.");
+            throw policy.Refusal;
         }
 
         pass.SetCondition(Condition.Ready, isTrue: true, "Issued", $"The Secret {secret.Name} holds the key.");

@@ -1,5 +1,6 @@
 using Cairn.Client.Admin;
 using Cairn.Operator.Connections;
+using Cairn.Operator.Resources;
 
 namespace Cairn.Operator.Keys;
 
@@ -18,6 +19,13 @@ internal sealed record KeyPlan(KeyReport? Current, KeyReport? Previous, DateTime
     public static KeyPlan Compute(string uid, KeyReport[] keys, SecretState secret, RotationOptions rotation, DateTimeOffset now)
     {
         (TimeSpan every, TimeSpan overlap) = rotation.Parse();
+
+        // Otherwise a tenant could undo an administrator's decision by a rotation, or by deleting the Secret.
+        if (keys.Any(key => key is { IsEnabled: false, Expires: null }))
+        {
+            throw new ResourceException("KeyDisabled", "An administrator of the store has disabled the key, and must enable or remove it.");
+        }
+
         if (Array.Find(keys, key => key.AccessKey == IssuedKeys.ComputeId(uid, secret.SecretKey)) is not { Expires: null } current)
         {
             return new KeyPlan(null, null, null, NeedsNewKey: true);

@@ -42,5 +42,18 @@ public sealed class KeyPlanTests
         Assert.Throws<ResourceException>(() => new RotationOptions(every, overlap).Parse()).Message,
         StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("current")]
+    [InlineData("")]
+    public void A_disabled_key_is_not_replaced(string secretKey)
+    {
+        KeyReport[] keys = [Current with { IsEnabled = false }];
+
+        ResourceException refusal = Assert.Throws<ResourceException>(
+            () => KeyPlan.Compute("1", keys, new(secretKey, ""), new("1d", "1h", 1), Start));
+
+        Assert.Equal("KeyDisabled", refusal.Reason);
+    }
+
     private static KeyReport Key(string secretKey) => new(IssuedKeys.ComputeId("1", secretKey), IssuedKeys.User, true, Start);
 }

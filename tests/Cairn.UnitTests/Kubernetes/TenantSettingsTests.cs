@@ -69,6 +69,16 @@ public sealed class TenantSettingsTests
         """{"tags":{"cairn.storage/owner":"shop/photos","cairn.storage/uid":"1"},"quota":"1GiB"}""",
         Read("{'tags': 'none'}", Strict).ToJsonString());
 
+    [Fact]
+    public void Replication_may_not_use_a_target_of_an_earlier_owner()
+    {
+        BucketClaim claim = new("photos", new(ResourceKind.Bucket, "shop", "photos"), "1", Adopts: true, HasOwned: false);
+        TenantSettings settings = new(claim, new NamespaceAccess([Generous], "shop"));
+
+        settings.CheckExistingTarget("https://s3.test/shop-a");
+        Assert.Equal("Forbidden", Assert.Throws<ResourceException>(() => settings.CheckExistingTarget("https://s3.test/blog")).Reason);
+    }
+
     private static JsonObject Read(string settings, AccessRule rule)
     {
         BucketClaim claim = new("photos", new(ResourceKind.Bucket, "shop", "photos"), "1", Adopts: false, HasOwned: false);
