@@ -67,6 +67,9 @@ chmod -R u=rwX,go=rX "$folder"
 find "$folder" -exec touch --no-dereference --date "@$SOURCE_DATE_EPOCH" {} +
 
 if [ "${1:-}" != folder ]; then
+  for library in Cairn.Testing Cairn.Aspire.Hosting; do
+    dotnet pack "src/$library" --nologo -v quiet -p:RunAnalyzers=false -p:ArtifactsPath="$PWD/artifacts/pack" -o "$unfinished"
+  done
   tarball=cairn-$version-linux-$platform.tar.gz
   tar -C "$unfinished" --sort=name --owner=0 --group=0 --numeric-owner -c cairn | gzip -n >"$unfinished/$tarball"
   mv "$unfinished/$tarball" artifacts/packages/
@@ -79,9 +82,6 @@ if [ "${1:-}" != folder ]; then
   else
     echo "No Debian package: dpkg-deb is not installed" >&2
   fi
-  for library in Cairn.Testing Cairn.Aspire.Hosting; do
-    dotnet pack "src/$library" --nologo -v quiet -p:RunAnalyzers=false -p:ArtifactsPath="$PWD/artifacts/pack" -o "$unfinished"
-  done
   for package in "$unfinished"/*.nupkg; do
     mv "$package" artifacts/packages/
     echo "artifacts/packages/$(basename "$package")"

@@ -96,7 +96,7 @@ public sealed class S3Server : IAsyncLifetime
         model = model! with { EventTargets = targets, Tables = null };
         if (Environment.GetEnvironmentVariable("CAIRN_TEST_DRIVES") == "memory")
         {
-            Address = await ListenAsync(context => ((MemoryNode)_node).TryHandleAsync(context, isForConsole: false));
+            Address = await ListenAsync(async context => await ((MemoryNode)_node).TryHandleAsync(context, isForConsole: false));
             MemoryNodeModel memory = new(new(AccessKey, SecretKey), model.S3, MasterKeyNames) { HasConsole = true, RecordsRequests = true };
             MemoryNode node = await MemoryNode.StartAsync(memory, Address, CancellationToken.None);
             (_node, Parts) = (node, node.Parts);
