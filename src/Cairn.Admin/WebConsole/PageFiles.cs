@@ -29,7 +29,7 @@ internal sealed class PageFiles
     public PageFiles(Assembly? assembly, ConsoleRoot root) => _files = (assembly?.GetManifestResourceNames() ?? [])
         .Where(name => !name.EndsWith(PageFile.CompressedEnding, StringComparison.Ordinal))
         .ToFrozenDictionary(
-            name => name, name => new PageFile(assembly!, name, name == Index ? root : ConsoleRoot.Top), StringComparer.Ordinal);
+            UrlPathOf, name => new PageFile(assembly!, name, name == Index ? root : ConsoleRoot.Top), StringComparer.Ordinal);
 
     /// <summary>Answers with a file, or with the page.</summary>
     public Task AnswerAsync(HttpContext context)
@@ -59,6 +59,9 @@ internal sealed class PageFiles
         response.Headers.CacheControl = isAsset ? "public, max-age=31536000, immutable" : "no-cache";
         return file.AnswerAsync(context);
     }
+
+    // A build on Windows puts backslashes into the names of resources.
+    private static string UrlPathOf(string resourceName) => resourceName.Replace('\\', '/');
 
     // Buckets and keys are parts of the page's own addresses, and may look like files.
     private static bool IsFile(string path) =>
