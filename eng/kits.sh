@@ -34,6 +34,7 @@ fi
 if has 'chart' helm; then
   helm lint --quiet --strict deploy/helm/cairn
   helm lint --quiet --strict deploy/helm/cairn --values deploy/helm/example-values.yaml
+  helm lint --quiet --strict deploy/helm/cairn-operator
   if [ "${CAIRN_UPDATE_DOCS:-}" = 1 ]; then
     eng/packaging/manifests.sh >deploy/kubernetes/cairn.yaml
   fi
