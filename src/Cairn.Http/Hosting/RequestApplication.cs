@@ -1,3 +1,4 @@
+using Cairn.Http.Targets;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Abstractions;
 using Microsoft.AspNetCore.Http;
@@ -29,7 +30,18 @@ internal sealed class RequestApplication(RequestDelegate handler) : IHttpApplica
         return connection.HostContext = new DefaultHttpContext(contextFeatures);
     }
 
-    public Task ProcessRequestAsync(DefaultHttpContext context) => handler(context);
+    public Task ProcessRequestAsync(DefaultHttpContext context)
+    {
+        // A server must accept the absolute form (RFC 9112, section 3.2.2), but handlers choose an API by the start of the target.
+        // Kestrel has already checked that the host in the target matches the Host header.
+        IHttpRequestFeature request = context.Features.GetRequiredFeature<IHttpRequestFeature>();
+        if (!request.RawTarget.StartsWith('/') && RawTarget.TryParse(request.RawTarget, out RawTarget target))
+        {
+            request.RawTarget = target.ToOriginForm();
+        }
+
+        return handler(context);
+    }
 
     public void DisposeContext(DefaultHttpContext context, Exception? exception) => context.Uninitialize();
 }

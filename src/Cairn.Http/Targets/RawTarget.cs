@@ -45,4 +45,7 @@ public readonly struct RawTarget
         target = new RawTarget(text, start, question < 0 ? text.Length : question);
         return true;
     }
+
+    /// <summary>Returns the path and the query, without a scheme or a host. An empty path becomes a slash.</summary>
+    internal string ToOriginForm() => Path.IsEmpty ? string.Concat("/", _text.AsSpan(_pathStart)) : _text[_pathStart..];
 }
