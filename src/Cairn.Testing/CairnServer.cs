@@ -73,7 +73,16 @@ public sealed class CairnServer : IAsyncDisposable
     {
         ArgumentNullException.ThrowIfNull(credentials);
         ObjectDisposedException.ThrowIf(_node is null, this);
-        AmazonS3Config config = new() { ServiceURL = Endpoint.ToString(), AuthenticationRegion = Region, ForcePathStyle = true };
+        AmazonS3Config config = new()
+        {
+            ServiceURL = Endpoint.ToString(),
+            AuthenticationRegion = Region,
+            ForcePathStyle = true,
+
+            // The SDK refuses a custom endpoint if a variable or the user's AWS profile turns on one of these.
+            UseDualstackEndpoint = false,
+            UseFIPSEndpoint = false,
+        };
 
         // A proxy from the environment could not reach this machine's loopback interface.
         config.SetWebProxy(new WebProxy());
