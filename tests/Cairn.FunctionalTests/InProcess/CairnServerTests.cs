@@ -129,6 +129,21 @@ public sealed class CairnServerTests : InProcessTest
         Assert.StartsWith("aws-sdk-dotnet", Running.Requests[0].Headers["user-agent"]);
     }
 
+    [Theory]
+    [InlineData("/cairn/admin/v1/capacity", "GetCapacity")]
+    [InlineData("/photos/a%20b?tagging", "GetObjectTagging")]
+    public async Task A_request_in_the_form_for_a_proxy_reaches_its_operation(string target, string operation)
+    {
+        await StartAsync();
+        using HttpClient client = new(new SocketsHttpHandler { Proxy = new WebProxy(Running.Endpoint) });
+        using HttpResponseMessage response = await client.GetAsync(new Uri(Running.Endpoint, target), Token);
+
+        Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
+        RecordedRequest request = Assert.Single(Running.Requests);
+        Assert.Equal(operation, request.Operation);
+        Assert.Equal(target, request.PathAndQuery);
+    }
+
     private async Task StartWithFileAsync(string yaml)
     {
         await File.WriteAllTextAsync(InitPath, yaml, Token);

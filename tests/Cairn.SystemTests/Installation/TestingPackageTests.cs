@@ -26,7 +26,7 @@ public sealed class TestingPackageTests
             find . >../before
             export HOME=$1/home TMPDIR=$1/home
             LC_ALL=tr_TR TZ=America/St_Johns out/Consumer
-            LC_ALL=th_TH TZ=Pacific/Kiritimati out/Consumer
+            LC_ALL=th_TH TZ=Pacific/Kiritimati AWS_USE_DUALSTACK_ENDPOINT=true AWS_USE_FIPS_ENDPOINT=true out/Consumer
             find . | diff ../before -
             """,
             folder,
