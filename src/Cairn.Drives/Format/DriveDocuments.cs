@@ -10,6 +10,8 @@ namespace Cairn.Drives.Format;
 /// </remarks>
 public static class DriveDocuments
 {
+    internal const string TemporarySuffix = ".new";
+
     private const int MaxBytes = 16 << 20;
 
     /// <summary>The bytes, or null when there is no such document.</summary>
@@ -39,7 +41,7 @@ public static class DriveDocuments
         IDriveFiles files, string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(files);
-        string temporary = name + ".new";
+        string temporary = name + TemporarySuffix;
         await files.DeleteAsync(temporary, cancellationToken);
         await using (IDriveFile file = await files.CreateAsync(temporary, content.Length, cancellationToken))
         {

@@ -8,8 +8,16 @@ namespace Cairn.Drives.Mounting;
 /// <remarks>Failure: the file with the drive's ID is deleted last, so the next call completes an interrupted one.</remarks>
 public static class DriveEraser
 {
+    private static readonly string[] Documents = [DriveFormat.FileName, DriveFormatter.MarkName, WalLocation.DocumentName];
+
+    private static readonly string[] KnownNames =
+    [
+        DriveFolders.Index, DriveFolders.Shards, DriveFolders.Documents, DriveFolders.LostAndFound, DriveLock.FileName, DriveLock.TokenName,
+        .. Documents, .. Documents.Select(name => name + DriveDocuments.TemporarySuffix),
+    ];
+
     /// <summary>Erases the drive at a path if it has one of the IDs, and returns whether it did. The result is durable on return.</summary>
-    /// <exception cref="DriveIoException">The drive is in use, or its device failed.</exception>
+    /// <exception cref="DriveIoException">The drive is in use, its folder holds other files, or its device failed.</exception>
     public static async Task<bool> TryEraseAsync(string path, IReadOnlyList<DriveId> drives, TimeProvider time)
     {
         if ((await DriveProber.ProbeAsync(path, time)).Format is not { } format || !drives.Contains(format.Drive))
@@ -20,7 +28,15 @@ public static class DriveEraser
         using DriveLock held = DriveLock.Take(path, token: []);
         OsFault.Guard(() =>
         {
-            foreach (FileSystemInfo entry in new DirectoryInfo(path).GetFileSystemInfos())
+            // Skipping other files would not help, because only an empty folder is formatted.
+            FileSystemInfo[] entries = new DirectoryInfo(path).GetFileSystemInfos();
+            if (entries.FirstOrDefault(found => !KnownNames.Contains(found.Name)) is { } foreign)
+            {
+                throw new DriveIoException(
+                    DriveFault.Io, $"The drive at {path} was not erased, because '{foreign.Name}' is not part of it. Move that elsewhere.");
+            }
+
+            foreach (FileSystemInfo entry in entries)
             {
                 if (entry is DirectoryInfo { Name: not DriveFolders.LostAndFound } folder)
                 {

@@ -56,6 +56,22 @@ public static class DriveProber
         }
     }
 
+    /// <summary>Reads a document of a drive that is not open. Returns null if it is missing or cannot be read in time.</summary>
+    public static Task<byte[]?> TryReadDocumentAsync(string path, string name, TimeProvider time) =>
+        DriveThreads.RunOnceAsync<byte[]?>(() => TryRead(Path.Combine(path, DriveFolders.DocumentPath(name))), null, AnswerLimit, time);
+
+    private static byte[]? TryRead(string file)
+    {
+        try
+        {
+            return File.ReadAllBytes(file);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>A nested drive that does not exist yet may be created in an empty folder, or beside the files of another store.</summary>
     private static DriveProbe ProbeRoot(string root)
     {

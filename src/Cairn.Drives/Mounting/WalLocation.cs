@@ -16,7 +16,7 @@ namespace Cairn.Drives.Mounting;
 /// <param name="token">Never used before.</param>
 internal sealed class WalLocation(OsDriveFiles files, string index, string token)
 {
-    private const string DocumentName = "wal-location";
+    public const string DocumentName = "wal-location";
     private const string MarkName = "cairn-log";
 
     /// <summary>Where the last opening wrote its log; null: with the index.</summary>

@@ -163,7 +163,7 @@ public sealed class DriveAcceptorStore(IReadOnlyList<DriveBay> bays) : IAcceptor
     }
 
     // A damaged copy is no answer; the others have it, too.
-    private static bool TryDecode(byte[]? document, out AcceptorState? state)
+    internal static bool TryDecode(byte[]? document, out AcceptorState? state)
     {
         state = null;
         try

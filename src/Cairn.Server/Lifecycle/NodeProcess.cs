@@ -86,7 +86,9 @@ internal static class NodeProcess
             return;
         }
 
-        foreach (string path in model.Topology.AsGiven.Select(endpoint => endpoint.Path).Distinct())
+        string[] paths = [.. model.Topology.AsGiven.Select(endpoint => endpoint.Path).Distinct()];
+        await EraseCheck.RunAsync(paths, model.ErasedDrives, TimeProvider.System);
+        foreach (string path in paths)
         {
             if (await DriveEraser.TryEraseAsync(path, model.ErasedDrives, TimeProvider.System))
             {

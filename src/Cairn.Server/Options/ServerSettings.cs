@@ -240,7 +240,7 @@ internal static class ServerSettings
         "ERASE_DRIVES",
         "ids",
         "Erases these drives of this node at startup, so that they can be added as new drives. List only drives that "
-            + "'cairn admin layout show' reports as left; the node does not check this. IDs that are not found are ignored.",
+            + "'cairn admin layout show' reports as left; only a single-node store checks this. IDs that are not found are ignored.",
         "drive IDs separated by commas");
 
     public static readonly Setting StoreName = new(
