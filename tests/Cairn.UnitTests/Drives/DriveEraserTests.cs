@@ -20,7 +20,8 @@ public sealed class DriveEraserTests
             await Assert.ThrowsAsync<DriveIoException>(() => DriveEraser.TryEraseAsync(scratch.Paths[0], listed, TimeProvider.System));
         }
 
-        Directory.CreateSymbolicLink(Path.Combine(scratch.Paths[0], "link"), scratch.Paths[1]);
+        Directory.CreateSymbolicLink(Path.Combine(scratch.Paths[0], "index", "link"), scratch.Paths[1]);
+        await File.WriteAllTextAsync(Path.Combine(scratch.Paths[0], "format.json.new"), "{", TestContext.Current.CancellationToken);
         Assert.True(await DriveEraser.TryEraseAsync(scratch.Paths[0], listed, TimeProvider.System));
         Assert.False(await DriveEraser.TryEraseAsync(scratch.Paths[1], listed, TimeProvider.System));
         Assert.Equal([DriveFinding.Empty, DriveFinding.Formatted], scratch.Paths.Select(path => DriveProber.Probe(path).Finding));
@@ -28,5 +29,22 @@ public sealed class DriveEraserTests
         await (await scratch.OpenAsync()).DisposeAsync();
         Assert.False(await DriveEraser.TryEraseAsync(scratch.Paths[0], listed, TimeProvider.System));
         Assert.Equal(DriveFinding.Formatted, DriveProber.Probe(scratch.Paths[0]).Finding);
+    }
+
+    [Fact]
+    public async Task Drive_whose_folder_holds_other_files_is_not_erased()
+    {
+        using ScratchDrives scratch = new(1);
+        await (await scratch.OpenAsync()).DisposeAsync();
+        string path = scratch.Paths[0];
+        DriveId[] listed = [DriveProber.Probe(path).Format!.Drive];
+        Directory.CreateDirectory(Path.Combine(path, "photos"));
+        int entries = Directory.GetFileSystemEntries(path).Length;
+
+        DriveIoException refusal =
+            await Assert.ThrowsAsync<DriveIoException>(() => DriveEraser.TryEraseAsync(path, listed, TimeProvider.System));
+
+        Assert.Contains("'photos'", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(entries, Directory.GetFileSystemEntries(path).Length);
     }
 }
