@@ -30,12 +30,38 @@ internal sealed class BucketReconciler : IReconciler
 
     public async Task<TimeSpan> ReconcileAsync(Reconciliation pass, CancellationToken cancellationToken)
     {
-        Resource resource = pass.Resource;
-        BucketSpec spec = resource.ReadSpec<BucketSpec>();
-        bool hasOwned = resource.ReadStatus<BucketStatus>().BucketName is not null;
-        BucketClaim claim = new(spec.BucketName ?? resource.Name, resource.Key, resource.Uid, spec.Adopt, hasOwned);
+        BucketSpec spec = pass.Resource.ReadSpec<BucketSpec>();
         using ConnectedStore? store = await ConnectedStore.OpenAsync(pass, spec.Store, cancellationToken);
         if (store is null)
+        {
+            await pass.RemoveFinalizerAsync(cancellationToken);
+            return Reconciliation.Resync;
+        }
+
+        return await ApplyAsync(pass, store, spec, cancellationToken);
+    }
+
+    /// <summary>Runs a pass against a store that exists, and returns the time until the next one.</summary>
+    public async Task<TimeSpan> ApplyAsync(Reconciliation pass, ConnectedStore store, BucketSpec spec, CancellationToken cancellationToken)
+    {
+        Resource resource = pass.Resource;
+        bool hasOwned = resource.ReadStatus<BucketStatus>().BucketName is not null;
+        BucketClaim claim = new(spec.BucketName ?? resource.Name, resource.Key, resource.Uid, spec.Adopt, hasOwned);
+        bool isAllowed = store.GetAccess(resource.Namespace).FindRule(claim.Bucket) is not null;
+
+        // A bucket that is no longer allowed can still have keys. This step precedes the lock, so that a hanging store does not hold it.
+        if (isAllowed || hasOwned)
+        {
+            await RemoveAbandonedKeysAsync(pass, store, cancellationToken);
+        }
+
+        if (!isAllowed && !resource.IsDeleted)
+        {
+            throw claim.Forbid("create or adopt");
+        }
+
+        // A tenant can add the finalizer to any Bucket, so only the tags show whether there is something to release.
+        if (resource.IsDeleted && !claim.Holds(await BucketTags.ReadAsync(store.S3, claim.Bucket, cancellationToken)))
         {
             await pass.RemoveFinalizerAsync(cancellationToken);
             return Reconciliation.Resync;
@@ -48,7 +74,6 @@ internal sealed class BucketReconciler : IReconciler
 
         try
         {
-            await RemoveAbandonedKeysAsync(pass, store, cancellationToken);
             await (resource.IsDeleted
                 ? ReleaseAsync(pass, store, spec, claim, cancellationToken)
                 : ProvisionAsync(pass, store, spec, claim, cancellationToken));
@@ -79,20 +104,20 @@ internal sealed class BucketReconciler : IReconciler
 
         BucketDeclaration bucket = settings.Read(spec.Settings, key => variables?.FindText(key));
         await EnsureClaimAsync(pass, store, claim, cancellationToken);
-        BucketStatus applied = new(claim.Bucket, Bound: true, $"{pass.Resource.Generation}/{variables?.Metadata.ResourceVersion}");
-        if (pass.Resource.IsReady && pass.Resource.ReadStatus<BucketStatus>() == applied)
-        {
-            // The credentials of targets cannot be compared, so every pass would set them again.
-            bucket.Settings.Remove("replicationTargets");
-        }
-
         if (bucket.Settings["replication"] is JsonObject)
         {
             RemoteTargetReport[] targets = await store.Admin.ListRemoteTargetsAsync(cancellationToken);
             foreach (RemoteTargetReport target in targets.Where(target => target.Bucket == claim.Bucket))
             {
-                settings.CheckExistingTarget(target.Address);
+                TenantSettings.CheckExistingTarget(bucket.Settings, target.Address);
             }
+        }
+
+        BucketStatus applied = new(claim.Bucket, Bound: true, $"{pass.Resource.Generation}/{variables?.Metadata.ResourceVersion}");
+        if (pass.Resource.IsReady && pass.Resource.ReadStatus<BucketStatus>() == applied)
+        {
+            // The credentials of targets cannot be compared, so every pass would set them again.
+            bucket.Settings.Remove("replicationTargets");
         }
 
         using Provisioner provisioner = new(store.Options);

@@ -38,15 +38,31 @@ internal sealed class TenantSettings(BucketClaim claim, NamespaceAccess access)
         return bucket;
     }
 
-    /// <summary>Refuses a target that replication rules could use although it is not allowed, such as one of an earlier owner.</summary>
-    public void CheckExistingTarget(string address)
+    /// <summary>Refuses rules that could use an undeclared target, which may hold the credentials of an earlier owner.</summary>
+    /// <param name="settings">The checked settings. Applying them replaces the credentials of each target that they declare.</param>
+    /// <param name="address">The address of a target that the bucket has in the store.</param>
+    public static void CheckExistingTarget(JsonObject settings, string address)
     {
-        if (!IsAllowedTarget(address))
+        bool isDeclared = settings["replicationTargets"] is JsonArray targets
+            && targets.Any(target => new Uri((string)target!["address"]!).AbsoluteUri.TrimEnd('/') == address);
+
+        // A target is selected by an ARN in a destination or in the role. Each form of that ARN ends with the target's bucket.
+        if (!isDeclared && HasValueEndingWith(settings["replication"], $":{address.Split('/')[^1]}"))
         {
             throw new ResourceException(
-                "Forbidden", $"{Path}.replication: The bucket has a target that spec.access does not allow. Ask the store's owner.");
+                "Forbidden",
+                $"{Path}.replication: A rule matches an existing target that is not in replicationTargets. "
+                + "Declare it there with your own credentials, or ask the store's owner to remove it.");
         }
     }
+
+    private static bool HasValueEndingWith(JsonNode? node, string suffix) => node switch
+    {
+        null => false,
+        JsonObject fields => fields.Any(pair => HasValueEndingWith(pair.Value, suffix)),
+        JsonArray items => items.Any(item => HasValueEndingWith(item, suffix)),
+        _ => node.ToString().TrimEnd().EndsWith(suffix, StringComparison.Ordinal),
+    };
 
     private static void Require(bool isValid, string field, string problem)
     {
