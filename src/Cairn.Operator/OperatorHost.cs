@@ -19,12 +19,16 @@ public static class OperatorHost
     // The API server accepts 10,000 levels. With a lower limit, one deeply nested resource would break the watch for all others.
     private const int MaxJsonDepth = 10_100;
 
+    // A healthy API server accepts a connection or answers a ping much sooner, even under load.
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(10);
+
     /// <summary>Runs until it is canceled, also while the API server is unavailable.</summary>
     /// <exception cref="InvalidOperationException">The options are invalid.</exception>
     public static async Task RunAsync(OperatorOptions options, ILogger logger, CancellationToken cancellationToken)
     {
         KubernetesJson.AddJsonOptions(json => json.MaxDepth = MaxJsonDepth);
         KubernetesClientConfiguration configuration = ReadConfiguration(options.Kubeconfig);
+        configuration.FirstMessageHandlerSetup = DetectDeadConnections;
         using Kubernetes client = new(configuration);
         await using WebApplication? health = options.HealthUrl is null ? null : await ServeHealthAsync(options.HealthUrl);
         ResourceClient resources = new(client, options.Namespaces);
@@ -37,6 +41,15 @@ public static class OperatorHost
         ];
         LeaderLease lease = new(client, configuration.Namespace ?? "default", options.LeaseDuration, logger);
         await lease.RunAsync(term => new Controller(resources, reconcilers, logger).RunAsync(term), cancellationToken);
+    }
+
+    // The lease, the watches and the passes share an HTTP/2 connection, which stays in use after a request has timed out.
+    private static void DetectDeadConnections(SocketsHttpHandler handler)
+    {
+        handler.ConnectTimeout = MaxSilence;
+        handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always;
+        handler.KeepAlivePingDelay = MaxSilence;
+        handler.KeepAlivePingTimeout = MaxSilence;
     }
 
     private static KubernetesClientConfiguration ReadConfiguration(string? kubeconfig)

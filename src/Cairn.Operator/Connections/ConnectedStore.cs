@@ -32,7 +32,7 @@ internal sealed class ConnectedStore(ResourceKey key, S3ClientOptions options, A
             return null;
         }
 
-        // Requests to an external store that hangs would occupy all workers. A Store also serves while it is not ready.
+        // An ExternalStore that is not ready cannot be used, whereas a Store also serves while it is not ready.
         bool isExternal = key.Kind == ResourceKind.ExternalStore;
         StoreAddress address = isExternal ? store.ReadSpec<StoreAddress>() : store.ReadStatus<StoreAddress>();
         if (address.Endpoint is null || (isExternal && !store.IsReady))

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Cairn.Operator.Connections;
 using Cairn.Operator.Resources;
 using Microsoft.Extensions.Logging;
 
@@ -8,7 +9,8 @@ namespace Cairn.Operator.Control;
 /// <remarks>Failure: every watch begins with all existing resources, so a change during an outage is not missed.</remarks>
 internal sealed class Controller(ResourceClient resources, IReadOnlyList<IReconciler> reconcilers, ILogger logger)
 {
-    private const int WorkersPerKind = 8;
+    // This leaves workers for the other stores even while three stores hang.
+    private const int WorkersPerKind = 4 * WorkQueue.MaxPassesPerStore;
 
     private static readonly TimeSpan PassTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan WatchPause = TimeSpan.FromSeconds(2);
@@ -59,7 +61,7 @@ internal sealed class Controller(ResourceClient resources, IReadOnlyList<IReconc
                 bool hasChanged = !seen.Remove(resource.Uid, out var before) || isGone || before.Generation != resource.Generation;
                 if (hasChanged)
                 {
-                    _queues[kind].Add(key);
+                    _queues[kind].Add(key, StoreReference.Find(resource));
                 }
 
                 if (hasChanged || before.IsReady != resource.IsReady)

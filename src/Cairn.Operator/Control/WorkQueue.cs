@@ -6,10 +6,14 @@ namespace Cairn.Operator.Control;
 /// <summary>Schedules the passes over the resources of one kind.</summary>
 /// <remarks>
 /// Invariants: a resource is queued at most once, which bounds the queue, and at most one worker has it. A resource that is added
-/// while a worker has it gets another pass afterwards.
+/// while a worker has it gets another pass afterwards. The resources of one store get only a few workers at a time, so that a store
+/// that hangs does not delay the others.
 /// </remarks>
 internal sealed class WorkQueue(TimeProvider time)
 {
+    // More would gain little, because all changes of keys rewrite one document of the store.
+    public const int MaxPassesPerStore = 4;
+
     private static readonly TimeSpan FirstBackoff = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(30);
 
@@ -17,11 +21,17 @@ internal sealed class WorkQueue(TimeProvider time)
     private readonly Dictionary<ResourceKey, Entry> _entries = [];
     private readonly Channel<ResourceKey> _due = Channel.CreateUnbounded<ResourceKey>();
 
-    public void Add(ResourceKey key)
+    // The store of each running pass, and the due resources that wait for such a pass to end.
+    private readonly Dictionary<ResourceKey, ResourceKey> _running = [];
+    private readonly List<(ResourceKey Key, ResourceKey Store)> _deferred = [];
+
+    /// <summary>Makes a resource due. If the store is omitted, the resource keeps the one that it had.</summary>
+    public void Add(ResourceKey key, ResourceKey? store = null)
     {
         lock (_gate)
         {
             Entry entry = _entries[key] = _entries.GetValueOrDefault(key) ?? new Entry();
+            entry.Store = store ?? entry.Store;
             entry.Timer?.Dispose();
             if (!entry.IsDue && !entry.IsTaken)
             {
@@ -35,14 +45,14 @@ internal sealed class WorkQueue(TimeProvider time)
     /// <summary>Waits for a resource, which the caller returns with Complete or Fail.</summary>
     public async Task<ResourceKey> TakeAsync(CancellationToken cancellationToken)
     {
-        ResourceKey key = await _due.Reader.ReadAsync(cancellationToken);
-        lock (_gate)
+        while (true)
         {
-            _entries[key].IsDue = false;
-            _entries[key].IsTaken = true;
+            ResourceKey key = await _due.Reader.ReadAsync(cancellationToken);
+            if (TryTake(key))
+            {
+                return key;
+            }
         }
-
-        return key;
     }
 
     /// <summary>Schedules the next pass, or forgets the resource if the delay is null.</summary>
@@ -65,8 +75,40 @@ internal sealed class WorkQueue(TimeProvider time)
         }
     }
 
+    private bool TryTake(ResourceKey key)
+    {
+        lock (_gate)
+        {
+            Entry entry = _entries[key];
+            if (entry.Store is { } store)
+            {
+                if (_running.Values.Count(other => other == store) >= MaxPassesPerStore)
+                {
+                    _deferred.Add((key, store));
+                    return false;
+                }
+
+                _running[key] = store;
+            }
+
+            entry.IsDue = false;
+            entry.IsTaken = true;
+            return true;
+        }
+    }
+
     private void Release(ResourceKey key, TimeSpan? delay)
     {
+        if (_running.Remove(key, out ResourceKey? store))
+        {
+            foreach ((ResourceKey next, _) in _deferred.Where(waiting => waiting.Store == store))
+            {
+                _due.Writer.TryWrite(next);
+            }
+
+            _deferred.RemoveAll(waiting => waiting.Store == store);
+        }
+
         Entry entry = _entries[key];
         entry.IsTaken = false;
         if (entry.IsDue)
@@ -85,6 +127,8 @@ internal sealed class WorkQueue(TimeProvider time)
 
     private sealed class Entry
     {
+        public ResourceKey? Store { get; set; }
+
         public bool IsDue { get; set; }
 
         public bool IsTaken { get; set; }
