@@ -69,14 +69,28 @@ public sealed class TenantSettingsTests
         """{"tags":{"cairn.storage/owner":"shop/photos","cairn.storage/uid":"1"},"quota":"1GiB"}""",
         Read("{'tags': 'none'}", Strict).ToJsonString());
 
-    [Fact]
-    public void Replication_may_not_use_a_target_of_an_earlier_owner()
+    [Theory]
+    [InlineData("https://s3.test/shop-declared", null)]
+    [InlineData("https://s3.test/shop-unused", null)]
+    [InlineData("https://s3.test/shop-earlier", "Forbidden")]
+    [InlineData("https://s3.test/shop-role", "Forbidden")]
+    [InlineData("https://other.test/shop-declared", "Forbidden")]
+    public void Replication_may_not_use_a_target_of_an_earlier_owner(string address, string? reason)
     {
-        BucketClaim claim = new("photos", new(ResourceKind.Bucket, "shop", "photos"), "1", Adopts: true, HasOwned: false);
-        TenantSettings settings = new(claim, new NamespaceAccess([Generous], "shop"));
+        const string Written = """
+            {
+              'replicationTargets': {'address': 'https://s3.test/shop-declared/', 'secret': {'env': 'A'}},
+              'replication': {
+                'role': 'arn:minio:replication::1:shop-role',
+                'rules': [{'id': 'a', 'destination': 'arn:aws:s3:::shop-declared'}, {'id': 'b', 'destination': 'arn:aws:s3:::shop-earlier'}]
+              }
+            }
+            """;
+        JsonObject settings = Read(Written, Generous);
 
-        settings.CheckExistingTarget("https://s3.test/shop-a");
-        Assert.Equal("Forbidden", Assert.Throws<ResourceException>(() => settings.CheckExistingTarget("https://s3.test/blog")).Reason);
+        var refusal = (ResourceException?)Record.Exception(() => TenantSettings.CheckExistingTarget(settings, address));
+
+        Assert.Equal(reason, refusal?.Reason);
     }
 
     private static JsonObject Read(string settings, AccessRule rule)

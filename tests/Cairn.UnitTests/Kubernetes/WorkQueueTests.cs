@@ -46,6 +46,29 @@ public sealed class WorkQueueTests
         Assert.Equal([0.25, 0.5, 1, 2, 4, 8, 16, 30, 30, 60, 0.25], time.Seconds);
     }
 
+    [Fact]
+    public async Task A_store_that_hangs_leaves_workers_for_the_others()
+    {
+        ResourceKey hanging = new(ResourceKind.Store, "storage", "hanging");
+        ResourceKey waiting = Key with { Name = "waiting" };
+        WorkQueue queue = new(new RecordedTime());
+        for (int index = 0; index < WorkQueue.MaxPassesPerStore; index++)
+        {
+            queue.Add(Key with { Name = $"stuck-{index}" }, hanging);
+            await queue.TakeAsync(Token);
+        }
+
+        queue.Add(waiting, hanging);
+        queue.Add(waiting);
+        queue.Add(Key, hanging with { Name = "healthy" });
+        Assert.Equal(Key, await queue.TakeAsync(Token));
+
+        queue.Fail(Key with { Name = "stuck-0" });
+        Task<ResourceKey> next = queue.TakeAsync(Token);
+        Assert.True(next.IsCompleted);
+        Assert.Equal(waiting, await next);
+    }
+
     private sealed class RecordedTime : TimeProvider
     {
         public List<double> Seconds { get; } = [];
