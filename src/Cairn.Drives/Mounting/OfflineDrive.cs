@@ -12,7 +12,7 @@ namespace Cairn.Drives.Mounting;
 public sealed class OfflineDrive : IAsyncDisposable
 {
     private readonly IDisposable _lock;
-    private readonly RocksDbEnvironment _environment = new(new RocksDbSizes { CacheBytes = 32 << 20 });
+    private readonly RocksDbEnvironment _environment = new(new RocksDbSizes { CacheBytes = 32 << 20, MaxCacheBytes = 32 << 20 });
     private readonly DriveThreads _threads = new("cairn-inspect", 2, 64);
     private readonly OsDriveFiles _files;
 

@@ -56,6 +56,7 @@ public sealed record OsDriveOptions
             Index = Index with
             {
                 CacheBytes = Math.Min(memory.IndexBytes / 2, Index.CacheBytes),
+                MaxCacheBytes = Math.Min(memory.IndexBytes / 2, Index.MaxCacheBytes),
                 WriteBufferBytes = writeBuffer,
                 BufferBytes = Math.Min(writeBuffer / 4, Index.BufferBytes),
             },

@@ -58,7 +58,8 @@ public sealed class MemoryLimitTests : IDisposable
     {
         MemoryBudget budget = new(Cgroup(mebibytes), hasTables, TimeProvider.System);
         OsDriveOptions options = Options().FitInto(budget, drives);
-        Assert.InRange(options.Index.CacheBytes + (drives * options.Index.WriteBufferBytes), MiB, budget.IndexBytes);
+        Assert.InRange(options.Index.CacheBytes, MiB, options.Index.MaxCacheBytes);
+        Assert.InRange(options.Index.MaxCacheBytes + (drives * options.Index.WriteBufferBytes), MiB, budget.IndexBytes);
         Assert.InRange(budget.IndexBytes + budget.HeapBytes + budget.Queries.CapacityBytes, MiB, (mebibytes - 64) * MiB);
         Assert.InRange(budget.RequestBytes + budget.CacheBytes + budget.IdleBufferBytes, MiB, budget.HeapBytes * 2 / 3);
     }

@@ -21,11 +21,14 @@ internal sealed unsafe class RocksDbHandle
     private readonly nint _kept;
     private readonly nint _withoutLog;
     private readonly Action<RocksDbHandle> _whenUnused;
+    private readonly RocksDbEnvironment _environment;
+    private long _tableBytes;
     private volatile bool _isClosing;
     private int _users = 1;
 
-    private RocksDbHandle(nint database, nint[] families, Action<RocksDbHandle> whenUnused)
+    private RocksDbHandle(nint database, nint[] families, RocksDbEnvironment environment, Action<RocksDbHandle> whenUnused)
     {
+        _environment = environment;
         Database = database;
         _families = families;
         _whenUnused = whenUnused;
@@ -36,6 +39,7 @@ internal sealed unsafe class RocksDbHandle
         RocksDbNative.ReadOptionsSetReadTier(_cacheOnly, CacheOnlyTier);
         _withoutLog = RocksDbNative.WriteOptionsCreate();
         RocksDbNative.WriteOptionsDisableLog(_withoutLog, 1);
+        ReportTableBytes(ReadTableBytes());
     }
 
     public nint Database { get; }
@@ -57,7 +61,7 @@ internal sealed unsafe class RocksDbHandle
 
             nint[] families = new nint[FamilyNames.Length];
             nint database = Open(settings, options, familyOptions, families);
-            return new RocksDbHandle(database, families, whenUnused);
+            return new RocksDbHandle(database, families, settings.Environment, whenUnused);
         }
         catch
         {
@@ -237,6 +241,8 @@ internal sealed unsafe class RocksDbHandle
                 RocksDbNative.Flush(Database, options, family, &error);
                 RocksDbStatus.ThrowOn(error);
             }
+
+            ReportTableBytes(ReadTableBytes());
         }
         finally
         {
@@ -267,6 +273,24 @@ internal sealed unsafe class RocksDbHandle
         RocksDbNative.ReadOptionsDestroy(_notKept);
         RocksDbNative.ReadOptionsDestroy(_cacheOnly);
         RocksDbNative.WriteOptionsDestroy(_withoutLog);
+        ReportTableBytes(0);
+    }
+
+    private void ReportTableBytes(long bytes) => _environment.AddTableBytes(bytes - Interlocked.Exchange(ref _tableBytes, bytes));
+
+    private long ReadTableBytes()
+    {
+        long total = 0;
+        foreach (nint family in _families)
+        {
+            long bytes;
+            if (RocksDbNative.GetIntegerProperty(Database, family, "rocksdb.live-sst-files-size", &bytes) == 0)
+            {
+                total += bytes;
+            }
+        }
+
+        return total;
     }
 
     private nint OptionsFor(BlockUse use) => use switch

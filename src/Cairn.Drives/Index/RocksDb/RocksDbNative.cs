@@ -137,6 +137,15 @@ internal static unsafe partial class RocksDbNative
     [LibraryImport(Library, EntryPoint = "rocksdb_cache_create_lru")]
     public static partial nint CacheCreateLru(nuint capacity);
 
+    [LibraryImport(Library, EntryPoint = "rocksdb_cache_get_capacity")]
+    public static partial nuint CacheGetCapacity(nint cache);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_cache_set_capacity")]
+    public static partial void CacheSetCapacity(nint cache, nuint capacity);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_property_int_cf", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int GetIntegerProperty(nint database, nint family, string name, long* value);
+
     [LibraryImport(Library, EntryPoint = "rocksdb_cache_destroy")]
     public static partial void CacheDestroy(nint cache);
 

@@ -4,8 +4,11 @@ namespace Cairn.Drives.Index.RocksDb;
 /// <remarks>The defaults are the full sizes. A node with little memory lowers them to fit its budget.</remarks>
 public sealed record RocksDbSizes
 {
-    /// <summary>Blocks of tables in memory, all drives together.</summary>
+    /// <summary>The size of the block cache that all drives share, while their indexes are small.</summary>
     public long CacheBytes { get; init; } = 256L << 20;
+
+    /// <summary>The size to which the block cache grows with the indexes.</summary>
+    public long MaxCacheBytes { get; init; } = 768L << 20;
 
     /// <summary>What RocksDB may hold for a drive before it goes into sorted files.</summary>
     public long WriteBufferBytes { get; init; } = 24L << 20;
