@@ -11,7 +11,7 @@ internal sealed record MinioOptions
     public static string Usage => $"""
         Usage: ./bench.sh minio [OPTION VALUE]...
           --rows LIST     some of {string.Join(',', Workload.All.Select(row => row.Name))} (default: all)
-          --nodes LIST    1, 4 or 1,4 (default)
+          --nodes LIST    any of 1, 4 and 16 (default: 1,4)
           --tls LIST      off, on or off,on (default)
           --rounds N      the number of measured rounds (default: 6)
           --warm-up N     the seconds of load before each row, for each server (default: 10)
@@ -55,7 +55,7 @@ internal sealed record MinioOptions
             {
                 "--rows" when list.All(name => Workload.All.Any(row => row.Name == name)) =>
                     options with { Rows = [.. Workload.All.Where(row => list.Contains(row.Name))] },
-                "--nodes" when list.All(item => item is "1" or "4") =>
+                "--nodes" when list.All(item => item is "1" or "4" or "16") =>
                     options with { Nodes = [.. list.Select(item => int.Parse(item, CultureInfo.InvariantCulture))] },
                 "--tls" when list.All(item => item is "off" or "on") => options with { Tls = [.. list.Select(item => item == "on")] },
                 "--rounds" when number > 0 => options with { Rounds = number },
@@ -70,7 +70,7 @@ internal sealed record MinioOptions
             };
         }
 
-        if (options.Nodes.Contains(4) && IPAddress.IsLoopback(options.Host) && File.Exists("/.dockerenv"))
+        if (options.Nodes.Any(count => count > 1) && IPAddress.IsLoopback(options.Host) && File.Exists("/.dockerenv"))
         {
             throw new FormatException(
                 "In a container, a MinIO cluster refuses loopback addresses. Pass another local address as --host, or use --nodes 1.");
