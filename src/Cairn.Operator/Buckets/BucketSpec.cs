@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Cairn.Operator.Connections;
+using Cairn.Operator.Resources;
 
 namespace Cairn.Operator.Buckets;
 

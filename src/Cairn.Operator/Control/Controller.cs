@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Cairn.Operator.Connections;
 using Cairn.Operator.Resources;
 using Microsoft.Extensions.Logging;
 

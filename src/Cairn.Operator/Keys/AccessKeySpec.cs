@@ -1,5 +1,5 @@
 using Cairn.Operator.Buckets;
-using Cairn.Operator.Connections;
+using Cairn.Operator.Resources;
 
 namespace Cairn.Operator.Keys;
 

@@ -1,6 +1,4 @@
-using Cairn.Operator.Resources;
-
-namespace Cairn.Operator.Connections;
+namespace Cairn.Operator.Resources;
 
 /// <summary>The field spec.store of a Bucket or an AccessKey.</summary>
 internal sealed record StoreReference(string Name, string? Namespace = null, string? Kind = null)
