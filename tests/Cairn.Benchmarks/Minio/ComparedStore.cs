@@ -7,7 +7,7 @@ using Cairn.SystemTests.Harness;
 
 namespace Cairn.Benchmarks.Minio;
 
-/// <summary>Cairn or MinIO on four drives with 2+2 shards, as one node or as four. All requests go to the first node.</summary>
+/// <summary>Cairn or MinIO as one node with four drives, or as a cluster with one drive per node. Requests go to the first node.</summary>
 /// <remarks>Ownership: disposing ends the processes. The caller removes the folder.</remarks>
 internal sealed class ComparedStore(string program, bool isMinio, bool hasTls, string folder) : IAsyncDisposable
 {

@@ -92,7 +92,9 @@ internal sealed class MinioArea(MinioOptions options)
                 }
 
                 Array.Reverse(order);
-                if (row.HasFloor)
+
+                // The floor writes 2+2 shards, which larger clusters do not use.
+                if (row.HasFloor && nodes <= 4)
                 {
                     columns[^1].Add(await new HardwareFloor(row, isSigned: !hasTls, $"{folder}/floor{round}").MeasureAsync());
                 }
