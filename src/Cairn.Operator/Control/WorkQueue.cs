@@ -21,9 +21,9 @@ internal sealed class WorkQueue(TimeProvider time)
     private readonly Dictionary<ResourceKey, Entry> _entries = [];
     private readonly Channel<ResourceKey> _due = Channel.CreateUnbounded<ResourceKey>();
 
-    // The store of each running pass, and the due resources that wait for such a pass to end.
+    // The store of each pass that is running or about to, and for each store, the due resources that wait for such a pass to end.
     private readonly Dictionary<ResourceKey, ResourceKey> _running = [];
-    private readonly List<(ResourceKey Key, ResourceKey Store)> _deferred = [];
+    private readonly Dictionary<ResourceKey, Queue<ResourceKey>> _deferred = [];
 
     /// <summary>Makes a resource due. If the store is omitted, the resource keeps the one that it had.</summary>
     public void Add(ResourceKey key, ResourceKey? store = null)
@@ -80,11 +80,12 @@ internal sealed class WorkQueue(TimeProvider time)
         lock (_gate)
         {
             Entry entry = _entries[key];
-            if (entry.Store is { } store)
+            if (entry.Store is { } store && !_running.ContainsKey(key))
             {
                 if (_running.Values.Count(other => other == store) >= MaxPassesPerStore)
                 {
-                    _deferred.Add((key, store));
+                    _deferred.TryAdd(store, []);
+                    _deferred[store].Enqueue(key);
                     return false;
                 }
 
@@ -99,14 +100,16 @@ internal sealed class WorkQueue(TimeProvider time)
 
     private void Release(ResourceKey key, TimeSpan? delay)
     {
-        if (_running.Remove(key, out ResourceKey? store))
+        if (_running.Remove(key, out ResourceKey? store) && _deferred.TryGetValue(store, out Queue<ResourceKey>? waiting))
         {
-            foreach ((ResourceKey next, _) in _deferred.Where(waiting => waiting.Store == store))
+            // The slot is handed over, so that a resource that became due later cannot take it.
+            ResourceKey next = waiting.Dequeue();
+            _running[next] = store;
+            _due.Writer.TryWrite(next);
+            if (waiting.Count == 0)
             {
-                _due.Writer.TryWrite(next);
+                _deferred.Remove(store);
             }
-
-            _deferred.RemoveAll(waiting => waiting.Store == store);
         }
 
         Entry entry = _entries[key];

@@ -63,10 +63,16 @@ public sealed class WorkQueueTests
         queue.Add(Key, hanging with { Name = "healthy" });
         Assert.Equal(Key, await queue.TakeAsync(Token));
 
+        ResourceKey later = Key with { Name = "later" };
+        queue.Add(later, hanging);
         queue.Fail(Key with { Name = "stuck-0" });
-        Task<ResourceKey> next = queue.TakeAsync(Token);
-        Assert.True(next.IsCompleted);
-        Assert.Equal(waiting, await next);
+        foreach (ResourceKey expected in new[] { waiting, later })
+        {
+            Task<ResourceKey> next = queue.TakeAsync(Token);
+            Assert.True(next.IsCompleted);
+            Assert.Equal(expected, await next);
+            queue.Complete(expected, delay: null);
+        }
     }
 
     private sealed class RecordedTime : TimeProvider
