@@ -23,12 +23,15 @@ public sealed class IndexCacheTests
         using RocksDbEnvironment environment = new(new RocksDbSizes { CacheBytes = Smallest, MaxCacheBytes = limit });
         RocksDbHandle handle = RocksDbHandle.Open(new RocksDbSettings { Environment = environment, Path = fixture.Folder }, h => h.Close());
         long afterOpening = environment.CacheCapacityBytes;
+        batch.Clear();
+        batch.Put(IndexFamily.Heads, "b"u8.ToArray(), new byte[1_000_000]);
+        handle.Write(new WriteBatchEncoder(handle.FamilyIds()).Encode(batch.Changes).Span);
         handle.Flush();
         long afterFlush = environment.CacheCapacityBytes;
         handle.BeginClose();
 
         Assert.InRange(afterOpening, low, high);
-        Assert.Equal(afterOpening, afterFlush);
+        Assert.InRange(afterFlush, Math.Min(2 * low, limit), Math.Min(2 * high, limit));
         Assert.Equal(Smallest, environment.CacheCapacityBytes);
     }
 }
