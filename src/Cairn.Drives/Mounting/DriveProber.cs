@@ -1,5 +1,6 @@
 using Cairn.Drives.Format;
 using Cairn.Drives.Os;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Mounting;
 
@@ -56,19 +57,19 @@ public static class DriveProber
         }
     }
 
-    /// <summary>Reads a document of a drive that is not open. Returns null if it is missing or cannot be read in time.</summary>
-    public static Task<byte[]?> TryReadDocumentAsync(string path, string name, TimeProvider time) =>
-        DriveThreads.RunOnceAsync<byte[]?>(() => TryRead(Path.Combine(path, DriveFolders.DocumentPath(name))), null, AnswerLimit, time);
-
-    private static byte[]? TryRead(string file)
+    /// <summary>Reads a document of a drive that is not open. The value is null if the document does not exist.</summary>
+    public static async Task<DriveResult<byte[]?>> ReadDocumentAsync(string path, string name, TimeProvider time)
     {
+        using DriveThreads threads = new("cairn-probe", count: 1, limit: 1);
+        OsDriveFiles files = new(Path.GetFullPath(path), threads);
         try
         {
-            return File.ReadAllBytes(file);
+            Task<byte[]?> reading = DriveDocuments.ReadAsync(files, DriveFolders.DocumentPath(name), CancellationToken.None).AsTask();
+            return await reading.EndsWithinAsync(AnswerLimit, time) ? await reading : DriveFault.Timeout;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (DriveIoException e)
         {
-            return null;
+            return e.Fault;
         }
     }
 

@@ -1,4 +1,5 @@
 using Cairn.Cluster.Agreement;
+using Cairn.Drives.Format;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
@@ -17,8 +18,8 @@ public sealed class EraseCheckTests
     public async Task Sole_voter_erases_only_a_drive_that_has_left_its_newest_layout(string firstNode, LayoutDuty duty, bool isRefused)
     {
         using ScratchDrives scratch = new(3);
-        LayoutDrive first = new(new DriveId(Guid.NewGuid()), firstNode);
-        LayoutDrive listed = new(new DriveId(Guid.NewGuid()), "own");
+        LayoutDrive first = new(Format(scratch.Paths[0]), firstNode);
+        LayoutDrive listed = new(Format(scratch.Paths[1]), "own");
         WriteLayout(scratch.Paths[0], version: 2, [first, listed with { Duty = duty }]);
         WriteLayout(scratch.Paths[1], version: 1, [first, listed]);
 
@@ -27,6 +28,46 @@ public sealed class EraseCheckTests
         Assert.Equal(isRefused ? typeof(FormationException) : null, failure?.GetType());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Unreadable_layout_prevents_the_erase_until_another_copy_shows_that_the_drive_has_left(bool isDamaged)
+    {
+        using ScratchDrives scratch = new(2);
+        LayoutDrive first = new(Format(scratch.Paths[0]), "own");
+        LayoutDrive listed = new(Format(scratch.Paths[1]), "own") { Duty = LayoutDuty.Left };
+        string copy = LayoutPath(scratch.Paths[1]);
+        if (isDamaged)
+        {
+            await File.WriteAllTextAsync(copy, "damaged", TestContext.Current.CancellationToken);
+        }
+        else
+        {
+            File.CreateSymbolicLink(copy, copy);
+        }
+
+        FormationException refusal =
+            await Assert.ThrowsAsync<FormationException>(() => EraseCheck.RunAsync(scratch.Paths, [listed.Id], TimeProvider.System));
+        Assert.Contains($"{scratch.Paths[1]} cannot be read", refusal.Message, StringComparison.Ordinal);
+
+        // The option may still list a drive that an earlier start has erased.
+        await EraseCheck.RunAsync(scratch.Paths, [new DriveId(Guid.NewGuid())], TimeProvider.System);
+
+        WriteLayout(scratch.Paths[0], version: 1, [first, listed]);
+        await EraseCheck.RunAsync(scratch.Paths, [listed.Id], TimeProvider.System);
+    }
+
+    private static DriveId Format(string path)
+    {
+        DriveId id = new(Guid.NewGuid());
+        DriveFormat format = new() { Deployment = new(Guid.NewGuid()), Drive = id, Drives = [id], Epoch = 1 };
+        Directory.CreateDirectory(Path.Combine(path, "documents"));
+        File.WriteAllBytes(Path.Combine(path, DriveFormat.FileName), DriveFormatCodec.Encode(format));
+        return id;
+    }
+
+    private static string LayoutPath(string path) => Path.Combine(path, "documents", DriveAcceptorStore.Document);
+
     private static void WriteLayout(string path, long version, LayoutDrive[] drives)
     {
         StoreLayout layout = new(version, drives, width: 1, standardParity: 0, reducedParity: 0, new ushort[StoreLayout.PartitionCount])
@@ -34,7 +75,6 @@ public sealed class EraseCheckTests
             Progress = new() { HasBegun = true },
         };
         AcceptorState state = AcceptorState.Empty with { Document = new(default, version, LayoutCodec.Encode(layout)) };
-        string folder = Directory.CreateDirectory(Path.Combine(path, "documents")).FullName;
-        File.WriteAllBytes(Path.Combine(folder, DriveAcceptorStore.Document), AgreementCodec.Encode(state));
+        File.WriteAllBytes(LayoutPath(path), AgreementCodec.Encode(state));
     }
 }
