@@ -9,6 +9,9 @@ namespace Cairn.SystemTests.Harness;
 /// </remarks>
 internal sealed class OtherVersion : IDisposable
 {
+    // The assembly from which ProgramVersion reads the version.
+    private const string VersionAssembly = "Cairn.Hosting.dll";
+
     private readonly ScratchFolder _scratch = new();
 
     private OtherVersion(string version) => Version = version;
@@ -20,7 +23,7 @@ internal sealed class OtherVersion : IDisposable
     public static OtherVersion Create()
     {
         string source = Path.GetDirectoryName(CairnExecutable.FilePath)!;
-        string program = Path.Combine(source, "cairn.dll");
+        string program = Path.Combine(source, VersionAssembly);
         string current = System.Diagnostics.FileVersionInfo.GetVersionInfo(program).ProductVersion!.Split('+')[0];
         string version = current[..^1] + (current[^1] == '9' ? '8' : '9');
         OtherVersion other = new(version);
@@ -31,7 +34,7 @@ internal sealed class OtherVersion : IDisposable
             File.Copy(file, copy);
         }
 
-        string assembly = other._scratch.Combine("cairn.dll");
+        string assembly = other._scratch.Combine(VersionAssembly);
         byte[] bytes = File.ReadAllBytes(assembly);
         byte[] text = Encoding.UTF8.GetBytes(current);
         int found = 0;
