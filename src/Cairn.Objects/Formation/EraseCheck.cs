@@ -10,8 +10,9 @@ namespace Cairn.Objects.Formation;
 /// <remarks>Only a sole voter takes part in every layout change. Any other node may have been drained without recording it.</remarks>
 public static class EraseCheck
 {
+    /// <returns>The drives that may be erased. A drive that could not be probed is left out, because it was not checked.</returns>
     /// <exception cref="FormationException">The store still uses one of the drives, or an unreadable layout may say so.</exception>
-    public static async Task RunAsync(IReadOnlyList<string> paths, IReadOnlyList<DriveId> drives, TimeProvider time)
+    public static async Task<DriveId[]> RunAsync(IReadOnlyList<string> paths, IReadOnlyList<DriveId> drives, TimeProvider time)
     {
         AgreedDocument newest = AgreedDocument.None;
         string? unreadablePath = null;
@@ -36,10 +37,13 @@ public static class EraseCheck
         }
 
         StoreLayout? layout = newest.Version == 0 ? null : LayoutFormation.Decode(newest);
-        foreach (DriveId drive in present.Intersect(drives))
+        DriveId[] erasable = [.. present.Intersect(drives)];
+        foreach (DriveId drive in erasable)
         {
             Check(drive, layout, unreadablePath);
         }
+
+        return erasable;
     }
 
     private static void Check(DriveId id, StoreLayout? layout, string? unreadablePath)

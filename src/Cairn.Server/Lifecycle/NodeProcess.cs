@@ -6,6 +6,7 @@ using Cairn.Cluster.Security;
 using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Objects.Formation;
+using Cairn.Primitives.Ids;
 using Cairn.Primitives.SelfChecks;
 using Cairn.Server.Composition;
 using Cairn.Server.Conversion;
@@ -87,10 +88,10 @@ internal static class NodeProcess
         }
 
         string[] paths = [.. model.Topology.AsGiven.Select(endpoint => endpoint.Path).Distinct()];
-        await EraseCheck.RunAsync(paths, model.ErasedDrives, TimeProvider.System);
+        DriveId[] erasable = await EraseCheck.RunAsync(paths, model.ErasedDrives, TimeProvider.System);
         foreach (string path in paths)
         {
-            if (await DriveEraser.TryEraseAsync(path, model.ErasedDrives, TimeProvider.System))
+            if (await DriveEraser.TryEraseAsync(path, erasable, TimeProvider.System))
             {
                 Log.DriveErased(logger, path);
             }

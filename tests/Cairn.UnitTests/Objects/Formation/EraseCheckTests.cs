@@ -50,11 +50,11 @@ public sealed class EraseCheckTests
             await Assert.ThrowsAsync<FormationException>(() => EraseCheck.RunAsync(scratch.Paths, [listed.Id], TimeProvider.System));
         Assert.Contains($"{scratch.Paths[1]} cannot be read", refusal.Message, StringComparison.Ordinal);
 
-        // The option may still list a drive that an earlier start has erased.
-        await EraseCheck.RunAsync(scratch.Paths, [new DriveId(Guid.NewGuid())], TimeProvider.System);
+        // The option may still list a drive that an earlier start has erased, or one that is not responding.
+        Assert.Empty(await EraseCheck.RunAsync(scratch.Paths, [new DriveId(Guid.NewGuid())], TimeProvider.System));
 
         WriteLayout(scratch.Paths[0], version: 1, [first, listed]);
-        await EraseCheck.RunAsync(scratch.Paths, [listed.Id], TimeProvider.System);
+        Assert.Equal(listed.Id, Assert.Single(await EraseCheck.RunAsync(scratch.Paths, [listed.Id], TimeProvider.System)));
     }
 
     private static DriveId Format(string path)
