@@ -69,8 +69,9 @@ internal sealed class VersionPass
         _besideClients = healPace.BesideClients;
         _workers = NewWorkers(Concurrency);
         _job = engine.Jobs.Add(visitor.Name);
-        _job.Measure = Measure;
-        _run = new WantedJob(engine.Background, _job, StepAsync);
+        QuorumWait quorum = new(engine, StepAsync);
+        _job.Measure = () => quorum.Status is { } waiting ? Measure() with { Text = waiting } : Measure();
+        _run = new WantedJob(engine.Background, _job, quorum.StepAsync);
     }
 
     public string Name => _visitor.Name;

@@ -24,34 +24,38 @@ public sealed class VerdictTests
     {
         await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(nodes: 4, drivesPerNode: 1);
         ProcessNode[] nodes = [.. cluster.Nodes];
-        VerdictReport well = await WaitAsync(nodes[0], "well");
-        Assert.Equal((2, 2, 0), (well.SpareShards, well.ParityShards, well.Advice.Count));
-
         using AdminClient admin = new(TestEndpoint.Of(nodes[0]).ToOptions());
         await Eventually.HoldsAsync(async () => (await admin.GetClusterWithJobsAsync(default)).Nodes
             .All(node => node.Jobs?.Single(job => job.Name == "layout").State == "idle"));
+        VerdictReport well = await WaitAsync(nodes[0], "well", missingNodes: 0);
+        Assert.Equal((2, 2), (well.SpareShards, well.ParityShards));
+        Assert.Empty(GetAdviceExceptJobs(well));
 
         await nodes[3].KillAsync();
-        VerdictReport atRisk = await WaitAsync(nodes[0], "writesAtRisk");
+        VerdictReport atRisk = await WaitAsync(nodes[0], "writesAtRisk", missingNodes: 1);
         Assert.Equal((1, 1_024, 0), (atRisk.SpareShards, atRisk.PartitionsAtRisk, atRisk.PartitionsWithoutWrites));
         Assert.NotNull(atRisk.Since);
-        Advice advice = Assert.Single(atRisk.Advice);
+        Advice advice = Assert.Single(GetAdviceExceptJobs(atRisk));
         Assert.Equal(("nodeAway", "warn", Assert.Single(atRisk.Missing)), (advice.Code, advice.Urgency, advice.Subject));
 
         await nodes[2].KillAsync();
-        VerdictReport refused = await WaitAsync(nodes[0], "writesFail");
+        VerdictReport refused = await WaitAsync(nodes[0], "writesFail", missingNodes: 2);
         Assert.Equal((0, 1_024, 0), (refused.SpareShards, refused.PartitionsWithoutWrites, refused.PartitionsWithoutReads));
-        Assert.All(refused.Advice, found => Assert.Equal("bad", found.Urgency));
+        Assert.Equal(["nodeAway bad", "nodeAway bad"], GetAdviceExceptJobs(refused).Select(found => $"{found.Code} {found.Urgency}"));
 
         // Nobody can read the users any more; root is signed in to the console, and sees it there.
         using var browser = new HttpClient { BaseAddress = nodes[0].ConsoleEndpoint };
         browser.DefaultRequestHeaders.Add("X-Cairn-Console", "1");
         await SignInAsync(browser, nodes[0]);
         await nodes[1].KillAsync();
-        await WaitAsync(nodes[0], "readsFail");
+        await WaitAsync(nodes[0], "readsFail", missingNodes: 3);
         Assert.Contains("readsFail", await browser.GetStringAsync("/cairn/admin/v1/verdict"), StringComparison.Ordinal);
         await SignInAsync(browser, nodes[0]);
     }
+
+    // Whether a background job was in the middle of a step when a node started or died is a matter of chance.
+    private static IEnumerable<Advice> GetAdviceExceptJobs(VerdictReport verdict) =>
+        verdict.Advice.Where(advice => advice.Code != "jobFailing");
 
     private static async Task SignInAsync(HttpClient browser, ProcessNode node)
     {
@@ -60,7 +64,7 @@ public sealed class VerdictTests
         Assert.True(answer.IsSuccessStatusCode, await answer.Content.ReadAsStringAsync());
     }
 
-    private static async Task<VerdictReport> WaitAsync(ProcessNode node, string code)
+    private static async Task<VerdictReport> WaitAsync(ProcessNode node, string code, int missingNodes)
     {
         using var client = new AdminClient(
             new S3ClientOptions { Endpoint = node.Endpoint, AccessKey = node.AccessKey, SecretKey = node.SecretKey });
@@ -69,7 +73,7 @@ public sealed class VerdictTests
         {
             VerdictReport verdict = await client.GetVerdictAsync(limit.Token);
             // A node's drives stop answering a moment before the others find the node itself silent, and know since when.
-            if (verdict.Code == code && (code == "well" || verdict.Since is not null))
+            if (verdict.Code == code && verdict.Missing.Count == missingNodes && (code == "well" || verdict.Since is not null))
             {
                 return verdict;
             }

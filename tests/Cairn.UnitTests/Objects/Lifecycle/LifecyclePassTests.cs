@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cairn.Drives;
 using Cairn.Objects;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Lifecycle;
@@ -6,8 +7,10 @@ using Cairn.Objects.Locks;
 using Cairn.Objects.Passes;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Jobs;
 using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Store;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Lifecycle;
@@ -124,6 +127,40 @@ public sealed class LifecyclePassTests
         Assert.NotNull(pass.Value!.Ended);
         Assert.Equal(new PassCounts(2, 0, 0), pass.Value.Counts);
     });
+
+    [Fact]
+    public void Jobs_that_start_before_the_quorum_wait_for_it_without_failing() => StoreFixture.Run(async store =>
+    {
+        await store.PutAsync("old");
+        await SetRuleAsync(store, days: 1);
+        await store.DelayAsync(2.1 * Day);
+        Array.ForEach(store.Drives, drive => drive.IsOffline = true);
+        await StartAsync(store);
+        await store.DelayAsync(TimeSpan.FromSeconds(70.5));
+        Assert.All(GetJobs(store), job => Assert.Equal((null, "waiting for a read quorum"), (job.Error, job.Progress.Text)));
+
+        Array.ForEach(store.Drives, drive => drive.IsOffline = false);
+        await store.DelayAsync(TimeSpan.FromSeconds(10));
+        Assert.False(await IsThereAsync(store, "old"));
+        Assert.All(GetJobs(store), job => Assert.Equal((null, null), (job.Error, job.Progress.Text)));
+    });
+
+    [Fact]
+    public void Jobs_fail_if_drives_that_are_online_cannot_be_read() => StoreFixture.Run(async store =>
+    {
+        store.Logger = NullLogger.Instance;
+        await store.ReopenAsync();
+        Array.ForEach(store.Drives, drive => drive.Refuse = _ => DriveFault.Io);
+        await StartAsync(store);
+        await store.DelayAsync(TimeSpan.FromMinutes(1));
+        Assert.All(GetJobs(store), job => Assert.Equal(JobState.Failing, job.State));
+    });
+
+    private static JobStatus[] GetJobs(StoreFixture store)
+    {
+        IReadOnlyList<JobStatus> jobs = store.Store.Jobs.GetStatus();
+        return [jobs.Single(job => job.Name == "calendar"), jobs.Single(job => job.Name == "lifecycle")];
+    }
 
     private static async Task SetRuleAsync(StoreFixture store, int days, string prefix = "")
     {
