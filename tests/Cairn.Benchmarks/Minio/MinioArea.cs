@@ -14,6 +14,12 @@ internal sealed class MinioArea(MinioOptions options)
 {
     public static int Run(string[] arguments)
     {
+        if (arguments is ["--help"])
+        {
+            Console.WriteLine(MinioOptions.Usage);
+            return 0;
+        }
+
         using ChildProcesses children = new();
         try
         {
