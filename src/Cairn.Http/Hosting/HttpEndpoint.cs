@@ -118,6 +118,7 @@ public sealed class HttpEndpoint : IAsyncDisposable
             prepare?.Invoke(listen);
             if (https is not null)
             {
+                listen.Use(TlsRecordWriter.AttachAsync);
                 listen.UseHttps(https);
             }
         }
