@@ -7,6 +7,7 @@ using Cairn.Http.Calls;
 using Cairn.Http.Tables;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Memory;
+using Cairn.Primitives.Resources;
 using Cairn.S3.Settings;
 using Cairn.Security.Identities;
 using Cairn.Security.Ldap;
@@ -29,6 +30,9 @@ public sealed record ApiParts
 
     /// <summary>The memory budget of the node.</summary>
     public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(TimeProvider.System);
+
+    /// <summary>The node's bounded resources.</summary>
+    public NodeResources Resources { get; init; } = new();
 
     public ServingState Serving { get; init; } = new();
 

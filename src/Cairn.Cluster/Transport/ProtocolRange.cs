@@ -88,8 +88,11 @@ public readonly record struct ProtocolRange(byte Oldest, byte Newest)
     /// <summary>The first version whose nodes enforce the storage limits of access keys. It has no new messages.</summary>
     public const byte WithKeyStorageLimits = 21;
 
+    /// <summary>The first version whose nodes report what the safety model needs to know about them.</summary>
+    public const byte WithSafety = 22;
+
     /// <summary>The versions that this release speaks.</summary>
-    public static ProtocolRange Current => new(1, WithKeyStorageLimits);
+    public static ProtocolRange Current => new(1, WithSafety);
 
     /// <summary>Null when there is no common version.</summary>
     public byte? Agree(ProtocolRange other)

@@ -1,5 +1,6 @@
 using Cairn.Primitives;
 using Cairn.Primitives.Memory;
+using Cairn.Primitives.Resources;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Engine;
@@ -9,4 +10,7 @@ public sealed record StoreEnvironment(TimeProvider Time, IEntropy Entropy, IWork
 {
     /// <summary>The memory budget of the node.</summary>
     public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(Time);
+
+    /// <summary>The node's bounded resources, which report their shortages here.</summary>
+    public NodeResources Resources { get; init; } = new();
 }

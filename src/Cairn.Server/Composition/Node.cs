@@ -131,6 +131,7 @@ internal sealed class Node : IAsyncDisposable
             ApiParts parts = new()
             {
                 Memory = environment.Memory,
+                Resources = environment.Resources,
                 Options = model.S3,
                 Store = store,
                 Credentials = credentials,
