@@ -20,14 +20,36 @@ groups:
           summary: "Cairn is rejecting writes, and possibly reads."
           description: "Too many drives are offline or full. Run 'cairn admin status' to see which."
 
+      # The second half of the expression is for nodes of older releases, which do not export the verdict.
       - alert: QuorumAtRisk
-        expr: max(cairn_drives_absent) > 0 and max(cairn_drives_absent) >= min(cairn_layout_width - cairn_write_quorum)
+        expr: >-
+          max(cairn_verdict{code="writesAtRisk"}) == 1
+          or (max(cairn_drives_absent) > 0 and max(cairn_drives_absent) >= min(cairn_layout_width - cairn_write_quorum)
+          unless count(cairn_verdict))
         for: 5m
         labels:
           severity: critical
         annotations:
           summary: "Writes may fail if one more drive goes offline."
-          description: "Offline drives: {{ $value }}. Bring them back online, or replace them."
+          description: "Run 'cairn admin verdict' to see which drives are offline, full or not responding."
+
+      - alert: StoreUnsafe
+        expr: max by (code) (cairn_verdict{code=~"dataLost|readsFail|writesFail|keyMissing|resourceExhausted|noRedundancy"}) == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The verdict of the store is {{ $labels.code }}."
+          description: "Run 'cairn admin verdict' to see the cause and the remedy."
+
+      - alert: StoreNotHealthy
+        expr: min(cairn_verdict{code="well"}) == 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "The store has not been healthy for an hour."
+          description: "Run 'cairn admin verdict' to see the cause and the remedy."
 
       - alert: DriveFailed
         expr: max by (node, drive, state) (cairn_drive_state{state=~"offline|poisoned"}) == 1

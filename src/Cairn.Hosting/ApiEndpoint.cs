@@ -71,7 +71,7 @@ public sealed class ApiEndpoint
             parts.Tables?.UseAudit(audit.End);
         }
 
-        ReadinessCheck readiness = new(parts.Store, parts.Cluster, parts.Serving, parts.Time);
+        ReadinessCheck readiness = new(parts.Store, parts.Cluster, parts.Serving, parts.Time) { Resources = parts.Resources };
         _health = new HealthEndpoint(parts.Store, parts.Cluster, parts.Serving, services.Hosts, readiness, parts.Site);
         _requests = new RequestPipeline(services, parts.Logs.CreateLogger<RequestPipeline>());
         _s3 = new S3Endpoint(services.Hosts);

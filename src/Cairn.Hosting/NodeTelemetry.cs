@@ -1,8 +1,8 @@
 using Cairn.Admin.Calls;
+using Cairn.Admin.Doctor;
 using Cairn.Admin.Metrics;
 using Cairn.Admin.Metrics.History;
 using Cairn.Admin.Operations;
-using Cairn.Admin.Status;
 using Cairn.Telemetry.History;
 using Cairn.Telemetry.Otlp;
 
@@ -12,15 +12,15 @@ namespace Cairn.Hosting;
 public sealed class NodeTelemetry : IAsyncDisposable
 {
     private readonly ApiParts _parts;
-    private readonly MetricSource _source;
+    private readonly AdminServices _services;
     private readonly HistoryRecorder _history;
     private OtlpExport? _export;
 
     internal NodeTelemetry(ApiParts parts, AdminServices services)
     {
         _parts = parts;
-        _source = services.Metrics;
-        _history = new HistoryRecorder(_source, parts.Store.GetNodeDocument(SavedHistory.FileName), parts.Time);
+        _services = services;
+        _history = new HistoryRecorder(services.Metrics, parts.Store.GetNodeDocument(SavedHistory.FileName), parts.Time);
         GetMetricHistory.Topic.Answer(services.Questions, async (range, token) => await Task.Run(() => _history.Rings.Get(range), token));
     }
 
@@ -31,8 +31,9 @@ public sealed class NodeTelemetry : IAsyncDisposable
         if (otlp is not null)
         {
             _export = new OtlpExport(otlp, _parts.Cluster.OwnNode, _parts.Cluster.Version, _parts.Logs);
-            _export.Instruments.Observe(() => _source.ReadAsync(CancellationToken.None), CairnExposition.Write);
-            _source.Requests.Otlp = _export;
+            _export.Instruments.Observe(
+                () => VerdictSource.ReadWithMetricsAsync(_services, _parts.Time, CancellationToken.None), CairnExposition.Write);
+            _services.Metrics.Requests.Otlp = _export;
         }
     }
 

@@ -17,9 +17,6 @@ public sealed record QuorumStatus(int ReadQuorum, int WriteQuorum, int Partition
     /// <summary>Parity shards of an object of the class STANDARD.</summary>
     public int ParityShards { get; init; }
 
-    /// <summary>How many drives of the weakest partition may fail for good without losing data.</summary>
-    public int SpareShards { get; init; }
-
     /// <summary>The drives of the weakest partition that vote.</summary>
     public int FewestDrives { get; init; }
 

@@ -2,6 +2,7 @@ using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Drives;
 using Cairn.TestSupport.Simulation.Members;
+using Cairn.TestSupport.Simulation.Safety;
 using Cairn.TestSupport.Simulation.Sites;
 using Cairn.TestSupport.Simulation.Stores;
 using Cairn.TestSupport.Simulation.Stores.Mutations;
@@ -50,6 +51,9 @@ public sealed class WorkloadTests
     [Fact]
     public void A_cluster_with_documents_passes() =>
         Sweep.Pass(2, seed => ClusterRun.Run(new World(seed), StoreMutation.None, hasDocuments: true));
+
+    [Fact]
+    public void The_claims_of_the_safety_model_hold() => Sweep.Pass(6, seed => SafetyRun.Run(new World(seed), StoreMutation.None));
 
     [Fact]
     public void Sites_pass() => Sweep.Pass(2, seed => SitesRun.Run(new World(seed), SiteMutation.None));

@@ -2,6 +2,7 @@ using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Drives;
 using Cairn.TestSupport.Simulation.Members;
+using Cairn.TestSupport.Simulation.Safety;
 using Cairn.TestSupport.Simulation.Sites;
 using Cairn.TestSupport.Simulation.Stores;
 using Cairn.TestSupport.Simulation.Tables;
@@ -37,19 +38,22 @@ internal static class SeedRunner
         }
         else
         {
-            OutcomeCounts outcomes = arguments.Workload is "cluster" or "elastic-cluster" or "documents"
-                ? ClusterRun.Run(
+            OutcomeCounts outcomes = arguments.Workload switch
+            {
+                "safety" => SafetyRun.Run(world, arguments.Mutation),
+                "cluster" or "elastic-cluster" or "documents" => ClusterRun.Run(
                     world,
                     arguments.Mutation,
                     isElastic: arguments.Workload == "elastic-cluster",
-                    hasDocuments: arguments.Workload == "documents")
-                : StoreRun.Run(
+                    hasDocuments: arguments.Workload == "documents"),
+                _ => StoreRun.Run(
                     world,
                     arguments.Mutation,
                     isLinked: arguments.Workload is "links" or "memory-links",
                     isElastic: arguments.Workload == "elastic",
                     hasOrigins: arguments.Workload == "origins",
-                    hasMemoryFaults: arguments.Workload is "memory" or "memory-links");
+                    hasMemoryFaults: arguments.Workload is "memory" or "memory-links"),
+            };
             lock (Outcomes)
             {
                 Outcomes.Add(outcomes);

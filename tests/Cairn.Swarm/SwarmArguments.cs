@@ -40,7 +40,8 @@ internal sealed record SwarmArguments
                 "--start" when isNumber => arguments with { Start = (ulong)number },
                 "--trace" when isNumber && number > 0 => arguments with { Trace = number },
                 "--workload" when value is "store" or "origins" or "links" or "elastic" or "drive" or "members" or "cluster"
-                    or "elastic-cluster" or "documents" or "tables" or "sites" or "cluster-sites" or "memory" or "memory-links" =>
+                    or "elastic-cluster" or "documents" or "tables" or "sites" or "cluster-sites" or "memory" or "memory-links"
+                    or "safety" =>
                     arguments with { Workload = value },
                 "--mutation" when StoreMutation.Find(value) is { } mutation => arguments with { Mutation = mutation },
                 "--mutation" when Enum.TryParse(value, out SiteMutation mutation) => arguments with { SiteMutation = mutation },

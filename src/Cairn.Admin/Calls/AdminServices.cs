@@ -1,4 +1,5 @@
 using Cairn.Admin.Status;
+using Cairn.Client.Admin;
 using Cairn.Cluster.Questions;
 using Cairn.Delivery.Replication;
 using Cairn.Federation.Running;
@@ -36,6 +37,9 @@ public sealed record AdminServices(
 
     /// <summary>How the node and its cluster are doing, for monitors.</summary>
     public required MetricSource Metrics { get; init; }
+
+    /// <summary>The verdict that recent scrapes of the metrics share.</summary>
+    internal SharedReading<VerdictReport> Verdicts { get; } = new();
 
     /// <summary>Of replication rules.</summary>
     public required RemoteTargets Targets { get; init; }

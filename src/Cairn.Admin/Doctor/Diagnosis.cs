@@ -26,25 +26,39 @@ internal static class Diagnosis
 
     private const double OpenFileShare = 0.8;
 
+    /// <param name="machines">What each node reports about itself.</param>
+    /// <param name="settings">The settings of each node.</param>
+    /// <param name="missing">The nodes that could not be examined.</param>
+    /// <param name="verdict">The advice of the verdict, which adds the findings about the store as a whole.</param>
     public static DoctorCheck[] Compute(
-        IReadOnlyList<MachineReport> machines, IReadOnlyList<NodeSettings> settings, IReadOnlyList<MissingNode> missing)
+        IReadOnlyList<MachineReport> machines,
+        IReadOnlyList<NodeSettings> settings,
+        IReadOnlyList<MissingNode> missing,
+        IReadOnlyList<Advice> verdict)
     {
-        ILookup<string, Advice> told = machines.SelectMany(machine => machine.Advice).Distinct().ToLookup(advice => advice.Code switch
+        // The doctor has its own, more detailed findings about nodes, links and clocks.
+        IEnumerable<Advice> ofStore = verdict.Where(advice => advice.Code is not ("nodeAway" or "linkDown" or "clock")
+            && !(advice.Code == SafetyAdvice.Unknown && missing.Any(node => node.Node == advice.Subject)));
+        IEnumerable<Advice> all = machines.SelectMany(machine => machine.Advice).Concat(ofStore);
+        ILookup<string, Advice> told = all.Distinct().ToLookup(advice => advice.Code switch
         {
             "certificate" => "certificates",
             "driveFailing" or "driveFull" or "dataLost" => "drives",
             "replicationFailing" or "eventsFailing" or "tablesFailing" or "backupFailing" => "services",
+            "resourceLow" or "resourceExhausted" => "limits",
+            SafetyAdvice.NoRedundancy or SafetyAdvice.Unknown or "keyMissing" or "healing" => "safety",
             _ => "nodes",
         });
         return
         [
+            new("safety", [.. told["safety"]]),
             new("nodes", [.. missing.Select(Describe), .. FindVersions(machines), .. told["nodes"]]),
             new("clocks", [.. machines.SelectMany(FindClock)]),
             new("network", [.. machines.SelectMany(machine => FindLinks(machine, missing))]),
             new("drives", [.. told["drives"]]),
             new("mounts", [.. machines.SelectMany(MountRules.FindInMounts)]),
             new("file systems", [.. machines.SelectMany(MountRules.FindInFileSystems)]),
-            new("limits", [.. machines.SelectMany(FindLimits)]),
+            new("limits", [.. machines.SelectMany(FindLimits), .. told["limits"]]),
             new("memory", [.. machines.SelectMany(FindMemory)]),
             new("certificates", [.. told["certificates"]]),
             new("services", [.. told["services"]]),

@@ -19,10 +19,9 @@ internal sealed class MachineSurvey(ApiParts parts, AdminServices services)
     public async ValueTask<MachineReport> ReadAsync(CancellationToken cancellationToken)
     {
         MetricReading reading = await services.Metrics.ReadAsync(cancellationToken);
-        reading = await ServiceAdvice.AddAsync(reading, services, cancellationToken);
+        NodeAdvice own = await VerdictSource.ReadOwnAsync(services, parts.Time, cancellationToken);
         string[] paths = [.. (reading.Own?.Drives ?? []).Select(drive => drive.Path).OfType<string>().Order(StringComparer.Ordinal)];
         DriveMount?[] mounts = await Task.WhenAll(paths.Select(path => FindMountAsync(path, cancellationToken)));
-        MetricReading own = reading with { Cluster = reading.Cluster with { Nodes = reading.Own is { } self ? [self] : [] } };
         return new MachineReport
         {
             Node = reading.Node,
@@ -40,7 +39,7 @@ internal sealed class MachineSurvey(ApiParts parts, AdminServices services)
             Mounts = [.. mounts.OfType<DriveMount>()],
             UnknownMounts = [.. paths.Where((_, index) => mounts[index] is null)],
             // The doctor judges clocks itself, and names their nodes.
-            Advice = [.. ClusterAdvice.Find(own, waiting: [], parts.Time.GetUtcNow()).Where(advice => advice.Code != "clock")],
+            Advice = [.. own.Advice.Where(advice => advice.Code != "clock")],
         };
     }
 

@@ -8,37 +8,51 @@ using Cairn.Objects.Events;
 namespace Cairn.Admin.Doctor;
 
 /// <summary>Finds what fails beside the drives and nodes: tables, the backup, replication targets and event targets.</summary>
+/// <remarks>Without a quorum all of them fail, so they are not examined then.</remarks>
 internal static class ServiceAdvice
 {
     private const string Bad = "bad";
 
-    /// <summary>The reading with its failing services. Without a quorum all of them fail, and nobody is asked.</summary>
-    public static async Task<MetricReading> AddAsync(MetricReading reading, AdminServices services, CancellationToken cancellationToken)
+    /// <summary>Examines the tables, which each node serves by itself.</summary>
+    public static async Task<Advice[]> FindOwnAsync(MetricReading reading, AdminServices services)
+    {
+        if (reading.Quorum is { CanRead: true, CanWrite: true }
+            && services.Tables is { } tables
+            && await tables.FindProblemAsync() is { } problem)
+        {
+            return [new Advice("tablesFailing", $"Tables on {reading.Node}", problem, Bad)];
+        }
+
+        return [];
+    }
+
+    /// <summary>Examines the services whose state is in the store, and therefore the same on every node.</summary>
+    public static async Task<(BackupReport? Backup, IReadOnlyList<Advice> Advice)> FindSharedAsync(
+        MetricReading reading, AdminServices services, CancellationToken cancellationToken)
     {
         if (reading.Quorum is not { CanRead: true, CanWrite: true })
         {
-            return reading;
+            return (reading.Backup, []);
         }
 
         // The metrics give up on slow drives, but the verdict must not miss a failing backup.
         BackupReport? backup = await services.Metrics.ReadBackupAsync(cancellationToken);
-        List<Advice> failing = await FindAsync(services, reading.Node, cancellationToken);
-        if (backup?.Problem is { } problem)
+        List<Advice> failing = await FindFailingTargetsAsync(services, cancellationToken);
+        if (backup is null)
+        {
+            failing.Add(new Advice(SafetyAdvice.Unknown, "Backup", "The state of the backup cannot be read.", ClusterAdvice.Warn));
+        }
+        else if (backup.Problem is { } problem)
         {
             failing.Add(new Advice("backupFailing", "Backup", problem, Bad));
         }
 
-        return reading with { Backup = backup, FailingServices = failing };
+        return (backup, failing);
     }
 
-    private static async Task<List<Advice>> FindAsync(AdminServices services, string node, CancellationToken cancellationToken)
+    private static async Task<List<Advice>> FindFailingTargetsAsync(AdminServices services, CancellationToken cancellationToken)
     {
         List<Advice> found = [];
-        if (services.Tables is { } tables && await tables.FindProblemAsync() is { } problem)
-        {
-            found.Add(new Advice("tablesFailing", $"Tables on {node}", problem, Bad));
-        }
-
         try
         {
             foreach (RemoteTarget target in (await RemoteTargets.FindAllAsync(services.Store, cancellationToken)).OrThrow())

@@ -21,6 +21,7 @@ namespace Cairn.Admin.Live;
 [JsonSerializable(typeof(TraceQuestion))]
 [JsonSerializable(typeof(TraceAnswer))]
 [JsonSerializable(typeof(MachineReport))]
+[JsonSerializable(typeof(NodeAdvice))]
 [JsonSerializable(typeof(NodeSettings))]
 [JsonSerializable(typeof(NoFields))]
 [JsonSerializable(typeof(UptimeAnswer))]

@@ -22,6 +22,8 @@ internal static class Topics
 
     public static JsonTopic<NoFields, MachineReport> Machine { get; } = new("machine", () => (Json.NoFields, Json.MachineReport));
 
+    public static JsonTopic<NoFields, NodeAdvice> Advice { get; } = new("advice", () => (Json.NoFields, Json.NodeAdvice));
+
     public static JsonTopic<NoFields, UptimeAnswer> Uptime { get; } = new("uptime", () => (Json.NoFields, Json.UptimeAnswer));
 
     public static JsonTopic<NoFields, NoFields> Restart { get; } = new("restart", () => (Json.NoFields, Json.NoFields));

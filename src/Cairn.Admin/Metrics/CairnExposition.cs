@@ -33,6 +33,17 @@ public static class CairnExposition
         writer.Write(CairnMetrics.MachineMemory, reading.Machine?.MemoryBytes);
         writer.Write(CairnMetrics.MachineAvailable, reading.Machine?.AvailableBytes);
         LimitExposition.Write(writer, reading.Allowances);
+        writer.Begin(CairnMetrics.Exhausted);
+        foreach (string resource in reading.Shortages.Where(found => found.IsExhausted).Select(found => found.Resource).Distinct())
+        {
+            writer.Add(1, ("resource", resource));
+        }
+
+        if (reading.Verdict is { } verdict)
+        {
+            VerdictExposition.Write(writer, verdict);
+        }
+
         if (reading.Memory is { } memory)
         {
             MemoryExposition.Write(writer, memory);

@@ -43,19 +43,21 @@ internal static class DoctorOperations
 
     public static async Task<S3Error?> ExamineAsync(AdminCall call)
     {
+        Task<VerdictReport> judging = VerdictSource.ReadAsync(call.Services, call.Request.Time, call.Cancellation);
         NodeAnswers<NodeSettings> settings = await Topics.Settings.AskAsync(call);
         NodeAnswers<MachineReport> answers = await Topics.Machine.AskAsync(
             call.Services.Questions, new NoFields(), LiveLimits.SearchTime, onlyNode: null, call.Cancellation);
         MachineReport[] machines = [.. answers.Given.Select(given => given.Answer)];
         MissingNode[] missing = [.. answers.Missing.UnionBy(settings.Missing, node => node.Node)];
-        DoctorCheck[] checks = Diagnosis.Compute(machines, [.. settings.Given.Select(given => given.Answer)], missing);
+        VerdictReport verdict = await judging;
+        DoctorCheck[] checks = Diagnosis.Compute(machines, [.. settings.Given.Select(given => given.Answer)], missing, verdict.Advice);
         if (await TablesBucketAdvice.FindAsync(call) is { Length: > 0 } open)
         {
             checks = [.. checks, new DoctorCheck("tables", open)];
         }
 
         return await call.AnswerAsync(
-            new DoctorReport(checks, machines, [.. missing.Select(node => node.Node)], call.Request.Time.GetUtcNow()),
+            new DoctorReport(checks, machines, [.. missing.Select(node => node.Node)], call.Request.Time.GetUtcNow()) { Verdict = verdict },
             DiagnosticJson.Default.DoctorReport);
     }
 }

@@ -23,6 +23,8 @@ public static class TopicHandlers
         AuditSearch audit = new(parts.Audit?.File, node);
         MachineSurvey machine = new(parts, services);
         RunningSettings settings = new(setup, node);
+        parts.Store.Safety.Serve(questions);
+        Topics.Advice.Answer(questions, (_, cancellationToken) => VerdictSource.ReadOwnAsync(services, parts.Time, cancellationToken));
         parts.Store.Changes.Peers.Start(questions);
         Topics.Trace.Answer(questions, (question, _) => new(tracer.Collect(question)));
         Topics.Log.Answer(questions, (question, _) => new(setup.Log.Find(question, node)));

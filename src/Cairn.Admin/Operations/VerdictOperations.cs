@@ -7,27 +7,24 @@ using Cairn.Objects.Formation;
 
 namespace Cairn.Admin.Operations;
 
-/// <summary>Says whether all is well, and how much room there is. Any number of pages may ask: they share one reading a second.</summary>
+/// <summary>Reports the health and the capacity of the store.</summary>
 internal static class VerdictOperations
 {
     public static async Task<S3Error?> GetAsync(AdminCall call)
     {
         AdminServices services = call.Services;
-        MetricReading reading = await services.Metrics.ReadAsync(call.Cancellation);
-        reading = await ServiceAdvice.AddAsync(reading, services, call.Cancellation);
-        ClusterStatus cluster = reading.Cluster;
-        if (reading.Drives.Any(pair => pair.Node.Name != reading.Node && ClusterAdvice.IsFailing(pair.Node, pair.Drive)))
+        VerdictReport verdict = await VerdictSource.ReadAsync(services, call.Request.Time, call.Cancellation);
+
+        // Finding the nodes that wait to join takes a majority of the nodes, and they do not affect the store's health.
+        if (services.Layout is not null && verdict is { Missing.Count: 0, PartitionsAtRisk: 0, PartitionsWithoutWrites: 0 })
         {
-            // Only their own nodes know where drives are, and what is wrong with them.
-            cluster = services.Cluster.Create(await services.Jobs.AskAsync(call.Cancellation), reading.Readiness);
+            LayoutState? layout = await services.Layout.GetAsync(call.Cancellation);
+            IEnumerable<Advice> waiting = (layout?.Candidates ?? []).Select(candidate => new Advice(
+                "drivesWait", candidate.Name, "This node is waiting to join the store. Add it to the layout, or stop it.", ClusterAdvice.Warn));
+            verdict = verdict with { Advice = [.. verdict.Advice, .. waiting] };
         }
 
-        LayoutState? layout = services.Layout is null || reading.Quorum.AbsentDrives > 0
-            ? null
-            : await services.Layout.GetAsync(call.Cancellation);
-        string[] waiting = [.. layout?.Candidates.Select(candidate => candidate.Name) ?? []];
-        return await call.AnswerAsync(
-            ClusterVerdict.Of(reading with { Cluster = cluster }, waiting, call.Request.Time.GetUtcNow()), AdminJson.Default.VerdictReport);
+        return await call.AnswerAsync(verdict, AdminJson.Default.VerdictReport);
     }
 
     public static async Task<S3Error?> GetCapacityAsync(AdminCall call)

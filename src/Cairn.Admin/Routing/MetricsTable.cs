@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Admin.Calls;
+using Cairn.Admin.Doctor;
 using Cairn.Admin.Metrics;
 using Cairn.Admin.Status;
 using Cairn.Http.Errors;
@@ -23,8 +24,8 @@ public static class MetricsTable
 
     public static readonly AdminOperation[] Rows =
     [
-        Row(OwnPath, CairnExposition.Write),
-        Row(PlainPath, CairnExposition.Write),
+        new("GetMetrics", "GET", OwnPath, Action, AnswerOwnAsync),
+        new("GetMetrics", "GET", PlainPath, Action, AnswerOwnAsync),
         .. new[]
         {
             MinioMetrics.ClusterCollection, MinioMetrics.NodeCollection, MinioMetrics.BucketCollection, MinioMetrics.ResourceCollection,
@@ -50,12 +51,15 @@ public static class MetricsTable
     }
 
     private static AdminOperation Row(string path, Action<MetricText, MetricReading> write) =>
-        new("GetMetrics", "GET", path, Action, call => AnswerAsync(call, write));
+        new("GetMetrics", "GET", path, Action, call => AnswerAsync(call, write, call.Services.Metrics.ReadAsync(call.Cancellation)));
 
-    private static async Task<S3Error?> AnswerAsync(AdminCall call, Action<MetricText, MetricReading> write)
+    private static Task<S3Error?> AnswerOwnAsync(AdminCall call) =>
+        AnswerAsync(call, CairnExposition.Write, VerdictSource.ReadWithMetricsAsync(call.Services, call.Request.Time, call.Cancellation));
+
+    private static async Task<S3Error?> AnswerAsync(AdminCall call, Action<MetricText, MetricReading> write, Task<MetricReading> reading)
     {
         MetricText text = new();
-        write(text, await call.Services.Metrics.ReadAsync(call.Cancellation));
+        write(text, await reading);
         return await call.AnswerAsync(Encoding.UTF8.GetBytes(text.ToString()), MetricText.ContentType);
     }
 }

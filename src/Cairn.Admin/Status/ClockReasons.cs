@@ -11,7 +11,7 @@ namespace Cairn.Admin.Status;
 /// </remarks>
 internal static class ClockReasons
 {
-    private static readonly TimeSpan NamedSkew = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan NamedSkew = TimeSpan.FromSeconds(10);
 
     /// <summary>Signatures are refused from 15 minutes on, and clients' clocks are off too.</summary>
     private static readonly TimeSpan BlockingSkew = TimeSpan.FromMinutes(5);
@@ -27,13 +27,17 @@ internal static class ClockReasons
         {
             TimeSpan deviation = clock.ClockDeviation!.Value;
             bool isOwn = clock.Member.Address == ownAddress;
-            string seconds = deviation.Duration().TotalSeconds.ToString("F0", CultureInfo.InvariantCulture);
             yield return new ReadinessReason(
                 "clockSkew",
                 isOwn && deviation.Duration() > BlockingSkew && right * 2 > clocks.Length,
-                $"The clock of {(isOwn ? "this node" : "another node")} is {seconds} s "
-                + $"{(deviation > TimeSpan.Zero ? "ahead of" : "behind")} the median of all clocks. Correct the clock. "
-                + "The skew does not affect the order of writes.");
+                Describe(isOwn ? "this node" : "another node", deviation));
         }
+    }
+
+    public static string Describe(string node, TimeSpan deviation)
+    {
+        string seconds = deviation.Duration().TotalSeconds.ToString("F0", CultureInfo.InvariantCulture);
+        return $"The clock of {node} is {seconds} s {(deviation > TimeSpan.Zero ? "ahead of" : "behind")} the median of all clocks. "
+            + "Correct the clock. The skew does not affect the order of writes.";
     }
 }

@@ -4,11 +4,11 @@ using Cairn.Federation.Reporting;
 
 namespace Cairn.Admin.Status;
 
-/// <summary>Finds what an operator should see to. What the store mends by itself is not among it.</summary>
+/// <summary>Finds the problems of nodes and their drives that need an operator.</summary>
 internal static class ClusterAdvice
 {
-    private const string Bad = "bad";
-    private const string Warn = "warn";
+    public const string Bad = "bad";
+    public const string Warn = "warn";
 
     /// <summary>Of a drive's file system. Writes go on to the end, but drives take time to buy.</summary>
     private const double FullShare = 0.9;
@@ -23,38 +23,53 @@ internal static class ClusterAdvice
     public static bool IsFailing(NodeStatus node, DriveStatus drive) =>
         node.State == "active" && !IsAway(node) && drive is { State: "offline" or "poisoned", IsFull: false };
 
-    /// <summary>
-    /// An object of which too few shards are left, though every drive is there: a rebuild met it and went on without it. Null: there is
-    /// none.
-    /// </summary>
-    public static string? FindLost(MetricReading reading) => reading.Quorum.AbsentDrives > 0
-        ? null
-        : reading.Drives
-            .Where(pair => pair.Drive.HealFailures == 0) // What failed for now is tried again.
-            .Select(pair => pair.Drive.Unhealed)
-            .FirstOrDefault(unhealed => unhealed is not null);
-
-    public static IEnumerable<Advice> Find(MetricReading reading, IReadOnlyList<string> waiting, DateTimeOffset now) =>
+    /// <summary>Finds the problems of the node that took the reading. Other nodes know little or nothing about them.</summary>
+    public static IEnumerable<Advice> FindOwn(MetricReading reading, DateTimeOffset now) =>
     [
-        .. FindLost(reading) is { } lost
-            ? [new Advice("dataLost", lost, "Too few shards remain to rebuild this object. Restore it from a backup, or delete it.", Bad)]
-            : Array.Empty<Advice>(),
-        .. reading.Cluster.Nodes.Where(IsAway).Select(node => Describe(node, reading)),
-        .. reading.Drives.SelectMany(pair => Describe(pair.Node, pair.Drive)),
-        .. reading.Readiness.Reasons.Where(reason => reason.Code == "clockSkew")
-            .Select(reason => new Advice("clock", "Clocks", reason.Message, reason.IsBlocking ? Bad : Warn)),
+        .. FindLost(reading),
+        .. reading.Own is { } own ? FindInDrives(own) : [],
+        .. FindClock(reading),
         .. Describe("The certificate for clients", reading.CertificateEnd, reading, now),
         .. Describe("The certificate for other nodes", reading.ClusterCertificateEnd, reading, now),
         .. Describe(reading.Site),
-        .. reading.FailingServices,
-        .. waiting.Select(name => new Advice(
-            "drivesWait", name, "This node is waiting to join the store. Add it to the layout, or stop it.", Warn)),
+        .. reading.Shortages.Select(shortage => new Advice(
+            shortage.IsExhausted ? "resourceExhausted" : "resourceLow",
+            $"{reading.Node} {shortage.Resource}",
+            shortage.Message,
+            shortage.IsExhausted ? Bad : Warn)),
         .. reading.Own?.Jobs?.Where(job => job.State == "failing").Select(job => new Advice(
             "jobFailing",
             $"{reading.Node} {job.Name}{(job.Drive is null ? "" : " " + job.Drive)}",
             $"This background job is failing and will be retried: {job.Error}",
             Warn)) ?? [],
     ];
+
+    public static IEnumerable<Advice> FindInDrives(NodeStatus node) => node.Drives.SelectMany(drive => Describe(node, drive));
+
+    /// <summary>Finds an object that a rebuild could not restore, although every drive responds.</summary>
+    private static IEnumerable<Advice> FindLost(MetricReading reading)
+    {
+        // A rebuild with failures is tried again.
+        string? lost = reading.Drives
+            .Where(pair => pair.Drive.HealFailures == 0)
+            .Select(pair => pair.Drive.Unhealed)
+            .FirstOrDefault(unhealed => unhealed is not null);
+        if (lost is not null && reading.Quorum.AbsentDrives == 0)
+        {
+            yield return new Advice(
+                "dataLost", lost, "Too few shards remain to rebuild this object. Restore it from a backup, or delete it.", Bad);
+        }
+    }
+
+    private static IEnumerable<Advice> FindClock(MetricReading reading)
+    {
+        TimeSpan deviation = TimeSpan.FromSeconds(reading.Own?.ClockDeviationSeconds ?? 0);
+        if (deviation.Duration() > ClockReasons.NamedSkew)
+        {
+            bool isBlocking = reading.Readiness.Reasons.Any(reason => reason is { Code: "clockSkew", IsBlocking: true });
+            yield return new Advice("clock", "Clocks", ClockReasons.Describe(reading.Node, deviation), isBlocking ? Bad : Warn);
+        }
+    }
 
     private static IEnumerable<Advice> Describe(SiteStatus? site)
     {
@@ -78,14 +93,6 @@ internal static class ClusterAdvice
             yield return new Advice("siteProblem", subject, problem, Warn);
         }
     }
-
-    private static Advice Describe(NodeStatus node, MetricReading reading) => new(
-        "nodeAway",
-        node.Name,
-        node.IsUnreachable && node.State == "active" && !node.IsSuspect
-            ? $"{reading.Node} cannot reach this node, but other nodes can. Check the network between the two."
-            : "The node is not responding. Start it, or check its power and network.",
-        reading.Quorum is { CanRead: true, CanWrite: true } ? Warn : Bad);
 
     private static IEnumerable<Advice> Describe(NodeStatus node, DriveStatus drive)
     {

@@ -48,6 +48,7 @@ internal static class LayoutReports
             FailureUnit.Drive => "drive",
             _ => "nothing",
         },
+        Warning = SafetyAdvice.DescribeWeakPoint(plan.Layout),
         Drives =
         [
             .. plan.Layout.Drives.Zip(plan.Shares, (drive, share) => Describe(drive) with

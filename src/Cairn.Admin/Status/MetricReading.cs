@@ -6,6 +6,7 @@ using Cairn.Objects;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Usage;
+using Cairn.Primitives.Resources;
 using Cairn.Security.Limits;
 using Cairn.Telemetry.Metrics;
 
@@ -57,8 +58,11 @@ public sealed record MetricReading(
     /// <summary>The targets of replication rules.</summary>
     public TargetMetrics Targets { get; init; } = TargetMetrics.None;
 
-    /// <summary>As ServiceAdvice finds it. It costs reads, so only the verdict and the doctor fill it in.</summary>
-    public IReadOnlyList<Advice> FailingServices { get; init; } = [];
+    /// <summary>The resources that this node has run out of, or is about to run out of.</summary>
+    public IReadOnlyList<ResourceShortage> Shortages { get; init; } = [];
+
+    /// <summary>It takes a question to every node, so it is filled in only for the monitors that show it.</summary>
+    public VerdictReport? Verdict { get; init; }
 
     /// <summary>Null if the status of the scheduled backup could not be read.</summary>
     public BackupReport? Backup { get; init; }

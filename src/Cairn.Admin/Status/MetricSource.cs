@@ -26,15 +26,11 @@ namespace Cairn.Admin.Status;
 public sealed class MetricSource(
     RequestMeter requests, ObjectStore store, ClusterJobs jobs, ClusterReport cluster, ReadinessCheck readiness, TimeProvider time)
 {
-    private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(1);
-
     /// <summary>Drives that hang must not delay the metrics that report them.</summary>
     private static readonly TimeSpan BackupTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly Lock _gate = new();
     private readonly BucketFigures _buckets = new(store.Usage, time);
-    private Task<MetricReading>? _last;
-    private long _readAt;
+    private readonly SharedReading<MetricReading> _shared = new();
 
     public RequestMeter Requests => requests;
 
@@ -59,18 +55,7 @@ public sealed class MetricSource(
     /// <summary>Of replication rules.</summary>
     public RemoteTargets? Targets { get; init; }
 
-    public Task<MetricReading> ReadAsync(CancellationToken cancellationToken)
-    {
-        lock (_gate)
-        {
-            if (_last is null || (_last.IsCompleted && (!_last.IsCompletedSuccessfully || time.GetElapsedTime(_readAt) >= Freshness)))
-            {
-                _last = ReadAsync();
-            }
-
-            return _last.WaitAsync(cancellationToken);
-        }
-    }
+    public Task<MetricReading> ReadAsync(CancellationToken cancellationToken) => _shared.GetAsync(ReadAsync, time, cancellationToken);
 
     /// <summary>Reads the state of the scheduled backup; null if too few drives respond.</summary>
     public async Task<BackupReport?> ReadBackupAsync(CancellationToken cancellationToken) =>
@@ -97,13 +82,11 @@ public sealed class MetricSource(
         ClusterStatus status = cluster.Create([jobs.Own], ready);
         Dictionary<string, string> devices = await Devices.FindAsync(status.Nodes.SelectMany(node => node.Drives));
         BackupReport? backup = quorum.CanRead ? await TryReadBackupAsync() : null;
-
-        // The age counts from here. Otherwise a slow reading would be too old for the very next caller.
-        _readAt = time.GetTimestamp();
         return new MetricReading(status, ready, quorum, store.Healing.GetStatus(), ProcessReading.Take())
         {
             Requests = requests,
             Devices = devices,
+            Shortages = readiness.Resources.FindShortages(),
             Backup = backup,
             Memory = MemoryExposition.Read(Memory),
             Allowances = [.. Allowances?.All ?? []],

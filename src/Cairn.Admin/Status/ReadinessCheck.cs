@@ -4,6 +4,7 @@ using Cairn.Objects;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Store;
+using Cairn.Primitives.Resources;
 
 namespace Cairn.Admin.Status;
 
@@ -18,6 +19,9 @@ public sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, Se
 {
     /// <summary>A probe that waits longer has its answer.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    /// <summary>The node's bounded resources.</summary>
+    public NodeResources Resources { get; init; } = new();
 
     public async Task<ReadinessReport> RunAsync(CancellationToken cancellationToken)
     {
@@ -70,6 +74,13 @@ public sealed class ReadinessCheck(ObjectStore store, ClusterSources cluster, Se
         foreach (ReadinessReason reason in FindDriveReasons(quorum).Concat(FindSkews()).Concat(FindLayoutReasons()))
         {
             yield return reason;
+        }
+
+        // The message of a shortage may name a path, which anonymous users must not learn.
+        foreach (string name in Resources.FindShortages().Where(found => found.IsExhausted).Select(found => found.Resource).Distinct())
+        {
+            yield return new ReadinessReason(
+                "resource", false, $"The node has reached its limit of {name}. \"cairn admin verdict\" says what to do.");
         }
     }
 

@@ -8,6 +8,12 @@ internal static class DoctorText
 {
     public static void Write(DoctorReport report, TextWriter output)
     {
+        if (report.Verdict is { } verdict)
+        {
+            output.WriteLine(VerdictText.Summarize(verdict));
+            output.WriteLine();
+        }
+
         foreach (DoctorCheck check in report.Checks)
         {
             string state = check.Findings.Count == 0 ? "ok" : check.Findings.Any(found => found.Urgency == "bad") ? "bad" : "warn";

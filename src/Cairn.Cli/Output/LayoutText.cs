@@ -54,6 +54,11 @@ internal static class LayoutText
                 : $"Reads and writes continue if one {SafeText.Of(unit)} fails during the move");
         }
 
+        if (plan.Warning is { } warning)
+        {
+            output.WriteLine($"Warning: {SafeText.Of(warning)}");
+        }
+
         output.WriteLine();
         Write(plan.Drives, hasFair: true, output);
         if (plan.Transfers.Count > 0)

@@ -6,22 +6,38 @@ namespace Cairn.Cli.Output;
 /// <summary>Whether all is well, for people.</summary>
 internal static class VerdictText
 {
+    /// <summary>The verdict in one sentence.</summary>
+    public static string Summarize(VerdictReport verdict) => verdict.Code switch
+    {
+        "well" when verdict.ParityShards == 0 => "The store works, but it keeps one copy of each object: one lost drive loses data.",
+        "well" when verdict.Advice.Count > 0 => "The store is healthy, but there are warnings.",
+        "well" => "All is well.",
+        "degraded" => "Objects can be read and written, but the store is degraded.",
+        "unknown" => "The health of a part of the store is unknown.",
+        "serviceFailing" => "Objects can be read and written, but tables, replication, events or backups are failing.",
+        "noRedundancy" => $"The store works, but one lost {FindWeakUnit(verdict.Safety)} loses data.",
+        "resourceExhausted" => "A node has run out of a resource and is refusing some work.",
+        "writesAtRisk" => $"If one more drive fails, writes to {Count(verdict.PartitionsAtRisk, verdict)} will stop.",
+        "keyMissing" => "Some encrypted objects cannot be read, because a master key is missing.",
+        "writesFail" => $"Writes to {Count(verdict.PartitionsWithoutWrites, verdict)} are refused. "
+            + (verdict.Safety is { Reads: null } ? "Some reads may fail too." : "All reads still work."),
+        "siteQuorumLost" => "Writes are refused, because too few of the other sites are connected.",
+        "readsFail" => $"{Count(verdict.PartitionsWithoutReads, verdict)} cannot be read: too few drives are responding.",
+        "dataLost" => "Some data cannot be rebuilt.",
+        _ => $"Not healthy: {SafeText.Of(verdict.Code)}.",
+    };
+
     public static void Write(VerdictReport verdict, TextWriter output)
     {
-        output.WriteLine(verdict.Code switch
-        {
-            "well" => "All is well.",
-            "serviceFailing" => "Objects can be read and written, but tables, replication, events or backups are failing.",
-            "writesAtRisk" => $"If one more drive fails, writes to {Count(verdict.PartitionsAtRisk, verdict)} will stop.",
-            "writesFail" => $"Writes to {Count(verdict.PartitionsWithoutWrites, verdict)} are refused. All reads still work.",
-            "siteQuorumLost" => "Writes are refused, because too few of the other sites are connected.",
-            "readsFail" => $"{Count(verdict.PartitionsWithoutReads, verdict)} cannot be read: too few drives are responding.",
-            "dataLost" => "Some data cannot be rebuilt.",
-            _ => $"Not healthy: {verdict.Code}.",
-        });
+        output.WriteLine(Summarize(verdict));
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{verdict.SpareShards} of {verdict.ParityShards} redundant shards are available for the least protected data."));
+        if (verdict.Safety is { } safety)
+        {
+            Write(safety, output);
+        }
+
         if (verdict.DrivesOnOneDevice is { } shared)
         {
             output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{shared} drives share one disk and would fail together."));
@@ -44,6 +60,67 @@ internal static class VerdictText
             output.WriteLine($"{advice.Urgency}: {SafeText.Of(advice.Subject)}: {SafeText.Of(advice.Message)}{deadline}");
         }
     }
+
+    private static void Write(SafetyReport safety, TextWriter output)
+    {
+        output.WriteLine($"Reads {Describe(safety.Reads, safety)}.");
+        if (safety.ReducedReads != safety.Reads)
+        {
+            output.WriteLine($"Reads of REDUCED_REDUNDANCY objects {Describe(safety.ReducedReads, safety)}.");
+        }
+
+        output.WriteLine($"Writes {Describe(safety.Writes, safety)}.");
+        if (safety.Accepts is { Standard: false, Deletes: true })
+        {
+            output.WriteLine("Deletes work.");
+        }
+
+        if (safety.Accepts is { Standard: true, ReducedRedundancy: false })
+        {
+            output.WriteLine("Writes of REDUCED_REDUNDANCY objects may fail now.");
+        }
+
+        if (safety.Accepts is { Standard: true, Encrypted: false })
+        {
+            output.WriteLine("Writes with server-side encryption may fail, because a node has no master key.");
+        }
+    }
+
+    private static string Describe(FailureMargin? margin, SafetyReport safety)
+    {
+        if (margin is null)
+        {
+            return "may fail now";
+        }
+
+        if (margin.Drives == 0)
+        {
+            return "do not survive the loss of a drive";
+        }
+
+        List<string> units = [Count(margin.Drives, "drive")];
+        if (safety.Nodes > 1)
+        {
+            units.Add(Count(margin.Nodes, "node"));
+        }
+
+        if (safety.Zones > 1)
+        {
+            units.Add(Count(margin.Zones, "zone"));
+        }
+
+        return $"survive the loss of {string.Join(", or ", units)}";
+    }
+
+    private static string FindWeakUnit(SafetyReport? safety) => safety switch
+    {
+        { Reads: { Drives: > 0, Nodes: 0 }, Nodes: > 1 } => "node",
+        { Reads.Drives: > 0 } => "zone",
+        _ => "drive",
+    };
+
+    private static string Count(int number, string unit) =>
+        string.Create(CultureInfo.InvariantCulture, $"{number} {unit}{(number == 1 ? "" : "s")}");
 
     private static string FormatAge(double seconds) => TimeSpan.FromSeconds(seconds) switch
     {

@@ -6,4 +6,8 @@ namespace Cairn.Client.Admin;
 /// <param name="Missing">Nodes that could not be examined.</param>
 /// <param name="AsOf">When the nodes were asked.</param>
 public sealed record DoctorReport(
-    IReadOnlyList<DoctorCheck> Checks, IReadOnlyList<MachineReport> Machines, IReadOnlyList<string> Missing, DateTimeOffset AsOf);
+    IReadOnlyList<DoctorCheck> Checks, IReadOnlyList<MachineReport> Machines, IReadOnlyList<string> Missing, DateTimeOffset AsOf)
+{
+    /// <summary>The health of the store; null from older releases.</summary>
+    public VerdictReport? Verdict { get; init; }
+}

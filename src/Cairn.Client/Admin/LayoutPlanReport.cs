@@ -21,6 +21,9 @@ public sealed record LayoutPlanReport
     /// </summary>
     public string? MayFail { get; init; }
 
+    /// <summary>Says which single drive, node or zone the store will not survive losing after the change; null if there is none.</summary>
+    public string? Warning { get; init; }
+
     /// <summary>Null in the answer to a change that is applied, and while the size of a drive that gives shards is unknown.</summary>
     public MoveEstimate? Estimate { get; init; }
 }

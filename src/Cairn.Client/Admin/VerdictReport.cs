@@ -1,14 +1,19 @@
 namespace Cairn.Client.Admin;
 
-/// <summary>Whether all is well in a cluster, as one of its nodes sees it.</summary>
+/// <summary>The health of a store, computed from the reports of all its nodes.</summary>
 public sealed record VerdictReport
 {
     /// <summary>
-    /// The first that is true: dataLost (something cannot be rebuilt), readsFail, writesFail (somewhere too few drives answer),
-    /// siteQuorumLost (too few other sites are connected for a write), writesAtRisk (a further failure would stop writes),
-    /// serviceFailing (tables, the backup, a replication target or an event target), well.
+    /// The first that is true: dataLost (something cannot be rebuilt), readsFail, writesFail (a partition has too few drives),
+    /// siteQuorumLost (too few other sites are connected for a write), keyMissing (some objects cannot be decrypted),
+    /// writesAtRisk (a further failure would stop writes), resourceExhausted (a node refuses work), noRedundancy (one lost drive,
+    /// node or zone loses data), serviceFailing (tables, the backup, a replication target or an event target), degraded (a drive or
+    /// node is offline, full or being healed), unknown (a part of the store could not be examined), well. There may be more.
     /// </summary>
     public required string Code { get; init; }
+
+    /// <summary>What the store can do now, and which failures it would survive; null from older releases.</summary>
+    public SafetyReport? Safety { get; init; }
 
     /// <summary>How many drives of the weakest partition may fail for good without losing data.</summary>
     public required int SpareShards { get; init; }
@@ -16,7 +21,7 @@ public sealed record VerdictReport
     /// <summary>The same while every drive is there and whole.</summary>
     public required int ParityShards { get; init; }
 
-    /// <summary>The largest number of the answering node's drives on one device, which fail together; null if each has its own.</summary>
+    /// <summary>The largest number of a node's drives on one device, which fail together; null if each has its own.</summary>
     public int? DrivesOnOneDevice { get; init; }
 
     public required int Partitions { get; init; }

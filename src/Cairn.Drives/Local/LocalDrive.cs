@@ -228,6 +228,22 @@ public sealed class LocalDrive : IDrive
             () => DriveDocuments.ReadAsync(_parts.Files, DriveFolders.DocumentPath(name), cancellationToken),
             cancellationToken);
 
+    /// <summary>Whether the file system accepts changes and the index has finished its queued writes. Writes nothing.</summary>
+    /// <remarks>It does not return while the device hangs.</remarks>
+    public async ValueTask<bool> ProbeWritesAsync()
+    {
+        DriveResult<bool> files = await UseAsync(
+            async () =>
+            {
+                await _parts.Files.ProbeWritesAsync(CancellationToken.None);
+                return true;
+            },
+            CancellationToken.None);
+
+        // An empty operation passes through the queue of the index. A full drive refuses it, but reports that state by itself.
+        return files.IsOk && await SubmitAsync(new ClearMissedOperation([])) is DriveFault.None or DriveFault.Full;
+    }
+
     /// <summary>Whether the folder still holds the drive: somebody may have emptied it a moment ago.</summary>
     public async ValueTask<bool> HasFormatAsync(CancellationToken cancellationToken) =>
         await UseAsync(() => _parts.Files.ExistsAsync(DriveFormat.FileName, cancellationToken), cancellationToken)

@@ -22,6 +22,9 @@ public interface IDriveFiles
     /// <summary>Removes a file; an absent one is no error. Durable after SyncDirectoryAsync.</summary>
     ValueTask DeleteAsync(string path, CancellationToken cancellationToken);
 
+    /// <summary>Waits or fails as a write would if the file system is frozen or read-only. Writes nothing.</summary>
+    ValueTask ProbeWritesAsync(CancellationToken cancellationToken) => DeleteAsync(WriteProbe.FileName, cancellationToken);
+
     /// <summary>Renames, replacing the target atomically. Durable after the sync of both directories.</summary>
     ValueTask RenameAsync(string source, string target, CancellationToken cancellationToken);
 

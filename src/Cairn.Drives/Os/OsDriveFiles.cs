@@ -34,6 +34,9 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
     public ValueTask DeleteAsync(string path, CancellationToken cancellationToken) =>
         DoAsync(() => Delete(path), cancellationToken);
 
+    public ValueTask ProbeWritesAsync(CancellationToken cancellationToken) =>
+        DoAsync(() => WriteProbe.Run(root), cancellationToken);
+
     public ValueTask RenameAsync(string source, string target, CancellationToken cancellationToken) =>
         DoAsync(() => File.Move(Full(source), Full(target), overwrite: true), cancellationToken);
 

@@ -26,6 +26,9 @@ public sealed record DriveHealStatus(
     TimeSpan Elapsed,
     TimeSpan? Remaining)
 {
+    /// <summary>The drive is online, and this node knows of no write that it has missed.</summary>
+    public bool IsComplete { get; init; }
+
     /// <summary>Bucket and key of one of the values that failed, so that somebody can see to it.</summary>
     public string? Unhealed { get; init; }
 

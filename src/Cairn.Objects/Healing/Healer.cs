@@ -74,10 +74,8 @@ internal sealed class Healer
         DriveHealing[] present =
             [.. _drives.Where(drive => layout.Drives[drive.Target.Index].Duty != LayoutDuty.Left)];
         DriveHealStatus[] drives = [.. present.Select(StatusOf)];
-        // A drive that is about to be looked after may lack something. A version that cannot be repaired is told of, but holds
-        // up nobody who waits for the drives.
-        bool isWhole = !_engine.Repairs.IsReady && present.All(drive => drive is
-            { IsExpected: false, IsBusy: false, Target.State: DriveState.Online, Progress.Activity: HealActivity.Idle });
+        // A version that cannot be repaired is reported, but does not hold up anybody who waits for the drives.
+        bool isWhole = !_engine.Repairs.IsReady && drives.All(drive => drive.IsComplete);
         return new HealStatus(drives, _engine.Repairs.Count, Interlocked.Read(ref _repaired), isWhole);
     }
 
@@ -96,6 +94,9 @@ internal sealed class Healer
             drive.Progress.Elapsed,
             drive.Progress.Remaining)
         {
+            // A drive for which a run is about to start may lack something.
+            IsComplete = drive is
+                { IsExpected: false, IsBusy: false, Target.State: DriveState.Online, Progress.Activity: HealActivity.Idle },
             Unhealed = drive.Progress.Unhealed,
             WaitsFor = drive.Progress.WaitsFor,
             TotalBytes = usage?.TotalBytes,

@@ -30,6 +30,13 @@ internal sealed class PendingWatch(StoreEngine engine)
 
     private readonly Dictionary<PendingSlot, Attempt> _attempts = [];
     private readonly Job _job = engine.Jobs.Add("settle");
+    private volatile HashSet<PendingSlot> _tried = [];
+
+    /// <summary>Whether a drive of this node holds an abandoned write. Reading its key may need a write quorum.</summary>
+    /// <remarks>Any caller may ask. A failed attempt resets the age of a value, so values that were tried count at any age.</remarks>
+    public bool HasAbandonedWrites => engine.Drives.Any(drive => FindPending(drive, OrphanAge)
+        .Concat(FindPending(drive, TimeSpan.Zero).Where(_tried.Contains))
+        .Any(pending => engine.PartitionOf(pending.Key).PositionOf(drive) >= 0));
 
     public async Task RunAsync(CancellationToken stopping)
     {
@@ -50,8 +57,13 @@ internal sealed class PendingWatch(StoreEngine engine)
         foreach (DriveHandle drive in engine.Drives)
         {
             // (1)
-            bool isWatched = drive is { IsOwn: true, State: not DriveState.Recovering };
-            foreach (PendingSlot pending in isWatched ? drive.Drive?.FindPending(OrphanAge) ?? [] : [])
+            IReadOnlyList<PendingSlot> found = FindPending(drive, OrphanAge);
+            if (found.Count > 0)
+            {
+                _tried = [.. _tried, .. found];
+            }
+
+            foreach (PendingSlot pending in found)
             {
                 seen.Add(pending);
                 await SettleAsync(drive, pending, stopping);
@@ -66,7 +78,12 @@ internal sealed class PendingWatch(StoreEngine engine)
                 _attempts.Remove(pending);
             }
         }
+
+        _tried = [.. _attempts.Keys];
     }
+
+    private static IReadOnlyList<PendingSlot> FindPending(DriveHandle drive, TimeSpan age) =>
+        drive is { IsOwn: true, State: not DriveState.Recovering, Drive: { } own } ? own.FindPending(age) : [];
 
     // (2)
     private async ValueTask SettleAsync(DriveHandle drive, PendingSlot pending, CancellationToken stopping)

@@ -59,6 +59,7 @@ public sealed class ObjectStore : IAsyncDisposable
     private readonly UploadCompletion _completion;
     private readonly UploadAbort _abort;
     private readonly CrashSweep _sweep;
+    private readonly PendingWatch _pending;
     private readonly IReadOnlyList<DriveBay> _bays;
 
     private ObjectStore(StoreEngine engine, ObjectStoreParts parts)
@@ -121,6 +122,8 @@ public sealed class ObjectStore : IAsyncDisposable
         Jobs = new JobControl(
             engine, new JobParts(Documents, _catalog, _settings, _buckets, Replicas.OwnWrites, _keys, _uploads, _abort, parts.HealPace));
         Layouts = new LayoutControl(engine, parts, Healing, Jobs);
+        _pending = new PendingWatch(engine);
+        Safety = new SafetyControl(engine, Healing, _pending, parts.Bays);
     }
 
     /// <summary>Creates a store on open drives, and finishes in the background the work that a crash interrupted.</summary>
@@ -134,7 +137,7 @@ public sealed class ObjectStore : IAsyncDisposable
         RecordNames.UseFor(engine);
         ObjectStore store = new(engine, parts);
         engine.Background.Start(store._sweep.RunAsync);
-        engine.Background.Start(new PendingWatch(engine).RunAsync);
+        engine.Background.Start(store._pending.RunAsync);
         engine.Background.Start(new ChangeMerger(engine, store.Changes).RunAsync);
         store.Healing.Follow(parts.Drives);
         return store;
@@ -167,6 +170,9 @@ public sealed class ObjectStore : IAsyncDisposable
     public HealingControl Healing { get; }
 
     public LayoutControl Layouts { get; }
+
+    /// <summary>Computes which failures the store would survive.</summary>
+    public SafetyControl Safety { get; }
 
     public JobControl Jobs { get; }
 

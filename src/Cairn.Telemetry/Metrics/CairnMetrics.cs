@@ -31,6 +31,22 @@ public static class CairnMetrics
     public static readonly MetricFamily Condition = Gauge(
         "cairn_condition", "1 for each current problem, labeled with its code from /health/ready.");
 
+    public static readonly MetricFamily Verdict = Gauge(
+        "cairn_verdict", "1 for the code that 'cairn admin verdict' reports, and 0 for each of the other codes.");
+
+    public static readonly MetricFamily Margin = Gauge(
+        "cairn_failure_margin",
+        "Number of drives, nodes or zones that can fail before the operation fails, or -1 if it may fail already.");
+
+    public static readonly MetricFamily WritesAccepted = Gauge(
+        "cairn_writes_accepted", "1 if every responding node accepts writes of this kind.");
+
+    public static readonly MetricFamily CanDecrypt = Gauge(
+        "cairn_can_decrypt", "1 if every responding node has the master keys of all stored objects.");
+
+    public static readonly MetricFamily Exhausted = Gauge(
+        "cairn_resource_exhausted", "1 for each resource whose limit makes this node refuse work.");
+
     public static readonly MetricFamily CanRead = Gauge("cairn_reads_possible", "1 if enough drives are available to read every object.");
 
     public static readonly MetricFamily CanWrite = Gauge("cairn_writes_possible", "1 if all partitions accept writes.");

@@ -43,9 +43,11 @@ public sealed class AdminApiTests(S3Server server)
     public async Task Whole_store_is_well_and_tells_its_room()
     {
         using AdminClient client = new(Options(S3Server.SecretKey));
-        VerdictReport verdict = await client.GetVerdictAsync(TestContext.Current.CancellationToken);
+        VerdictReport verdict = await client.GetHealedVerdictAsync();
         Assert.True(verdict is { Code: "well", SpareShards: 2, ParityShards: 2, Partitions: 1_024, Missing.Count: 0, Since: null });
         Assert.True(verdict is { PartitionsAtRisk: 0, PartitionsWithoutReads: 0, PartitionsWithoutWrites: 0 });
+        Assert.Equal((new FailureMargin(2, 0, 0), new FailureMargin(1, 0, 0)), (verdict.Safety!.Reads, verdict.Safety.Writes));
+        Assert.True(verdict.Safety.Accepts is { Standard: true, ReducedRedundancy: true, Deletes: true });
         CapacityReport capacity = await client.GetCapacityAsync(TestContext.Current.CancellationToken);
         Assert.InRange(capacity.RawUsed, 1, capacity.Raw);
         Assert.Equal((capacity.Raw / 2, capacity.RawUsed / 2), (capacity.Usable, capacity.Used));

@@ -47,7 +47,7 @@ public sealed class BackupReportTests
 
         using TestUser root = TestUser.Root(server);
         BackupReport report = await root.Admin.GetBackupAsync(Token);
-        VerdictReport verdict = await root.Admin.GetVerdictAsync(Token);
+        VerdictReport verdict = await root.Admin.GetHealedVerdictAsync();
         Assert.Equal(state, report.State);
         Assert.Contains(problem ?? "none", report.Problem ?? "none", StringComparison.Ordinal);
         Assert.Equal((problem is null ? "well" : "serviceFailing", record is null ? null : state), (verdict.Code, verdict.Backup?.State));

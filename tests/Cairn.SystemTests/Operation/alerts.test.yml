@@ -54,7 +54,7 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations:
               summary: "Writes may fail if one more drive goes offline."
-              description: "Offline drives: 1. Bring them back online, or replace them."
+              description: "Run 'cairn admin verdict' to see which drives are offline, full or not responding."
       - eval_time: 8m
         alertname: DriveFailed
         exp_alerts:
@@ -155,3 +155,38 @@ tests:
             value: 1
           - labels: '{alertname="BackupOverdue"}'
             value: 1
+
+  - interval: 1m
+    input_series:
+      - series: 'cairn_verdict{instance="node1:9000", code="well"}'
+        values: "1 1 0x80"
+      - series: 'cairn_verdict{instance="node1:9000", code="noRedundancy"}'
+        values: "0 0 1x10 0x70"
+      - series: 'cairn_verdict{instance="node1:9000", code="writesAtRisk"}'
+        values: "0x12 1x70"
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: StoreUnsafe
+        exp_alerts:
+          - exp_labels: { severity: critical, code: noRedundancy }
+            exp_annotations:
+              summary: "The verdict of the store is noRedundancy."
+              description: "Run 'cairn admin verdict' to see the cause and the remedy."
+      - eval_time: 8m
+        alertname: QuorumAtRisk
+      - eval_time: 20m
+        alertname: QuorumAtRisk
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: "Writes may fail if one more drive goes offline."
+              description: "Run 'cairn admin verdict' to see which drives are offline, full or not responding."
+      - eval_time: 20m
+        alertname: StoreNotHealthy
+      - eval_time: 70m
+        alertname: StoreNotHealthy
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: "The store has not been healthy for an hour."
+              description: "Run 'cairn admin verdict' to see the cause and the remedy."

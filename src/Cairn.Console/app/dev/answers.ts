@@ -3,7 +3,7 @@ import type { Capacity, Cluster, Layout, LayoutPlan, Session, Verdict } from '..
 export const session: Session = { user: 'ops', account: '', isRoot: true, end: '2099-01-01T00:00:00Z', actions: ['*'] };
 
 export const verdict: Verdict = {
-  code: 'well',
+  code: 'degraded',
   spareShards: 7,
   parityShards: 8,
   partitions: 1024,

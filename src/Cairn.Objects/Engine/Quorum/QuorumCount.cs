@@ -15,15 +15,26 @@ internal static class QuorumCount
     public static QuorumStatus Of(StoreEngine engine, bool withoutOwn)
     {
         StorePlacement placement = engine.Placement;
+        return Of(placement, [.. placement.Drives.Select(drive => withoutOwn && drive.IsOwn ? default : GetView(engine, drive))]);
+    }
+
+    public static DriveView GetView(StoreEngine engine, DriveHandle drive)
+    {
+        bool isThere = IsThere(drive);
+        return new DriveView(isThere, isThere && drive.State == DriveState.Online, IsFull(engine, drive));
+    }
+
+    /// <param name="placement">The partitions.</param>
+    /// <param name="drives">By the number of a drive in the layout.</param>
+    public static QuorumStatus Of(StorePlacement placement, DriveView[] drives)
+    {
         StoreLayout layout = placement.Layout;
         int readQuorum = Math.Max(layout.ReadQuorum, layout.Standard.DataShards);
-        DriveHandle[] drives = [.. placement.Drives];
-        bool[] isThere = [.. drives.Select(drive => IsThere(drive) && !(withoutOwn && drive.IsOwn))];
-        bool[] isVoting = [.. drives.Select((drive, index) => isThere[index] && drive.State == DriveState.Online)];
-        bool[] isFull = [.. drives.Select(drive => IsFull(engine, drive) && !(withoutOwn && drive.IsOwn))];
-        bool[] hasRoom = [.. drives.Select((_, index) => isThere[index] && !isFull[index])];
-        bool[] isThereOrFull = [.. drives.Select((_, index) => isThere[index] || isFull[index])];
-        bool[] isVotingOrFull = [.. drives.Select((_, index) => isVoting[index] || isFull[index])];
+        bool[] isVoting = [.. drives.Select(drive => drive.Votes)];
+        bool[] isFull = [.. drives.Select(drive => drive.IsFull)];
+        bool[] hasRoom = [.. drives.Select(drive => drive is { Responds: true, IsFull: false })];
+        bool[] isThereOrFull = [.. drives.Select(drive => drive.Responds || drive.IsFull)];
+        bool[] isVotingOrFull = [.. drives.Select(drive => drive.Votes || drive.IsFull)];
         int unreadable = 0;
         int unwritable = 0;
         int withoutRoom = 0;
@@ -56,7 +67,6 @@ internal static class QuorumCount
             WithoutRoom = withoutRoom,
             AtRisk = atRisk,
             ParityShards = layout.StandardParity,
-            SpareShards = Math.Max(0, fewest - layout.Standard.DataShards),
             FewestDrives = fewest,
             Drives = present.Length,
             AbsentDrives = present.Count(index => !isThereOrFull[index]),

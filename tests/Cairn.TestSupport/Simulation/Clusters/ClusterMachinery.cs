@@ -1,3 +1,4 @@
+using Cairn.Cluster.Questions;
 using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Transport;
 using Cairn.Drives.Bays;
@@ -19,6 +20,10 @@ internal sealed class ClusterMachinery(
     public ObjectStore Store { get; set; } = null!;
 
     public ILayoutRegister Register => formed.Register;
+
+    public IReadOnlyList<DriveBay> Bays => bays;
+
+    public required ClusterQuestions Questions { get; init; }
 
     public required LayoutStanding Standing { get; init; }
 

@@ -12,7 +12,9 @@ using Cairn.Objects.Healing;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Safety;
 using Cairn.Objects.Store;
+using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Links;
 using Cairn.TestSupport.Simulation.Disks;
 using Cairn.TestSupport.Simulation.Drives;
@@ -127,6 +129,17 @@ internal sealed class SimNode
         ClusterJobs jobs = new(machinery.Store, Name, () => machinery.Others, Process.Time);
         return Process.RunAsync(() => call(jobs).AsTask());
     }
+
+    /// <summary>Computes the safety of the store through this node, as the verdict does.</summary>
+    /// <exception cref="ProcessKilledException">The node is down.</exception>
+    public Task<StoreSafety> ReadSafetyAsync()
+    {
+        ClusterMachinery machinery = _machinery ?? throw new ProcessKilledException(Name);
+        return Process.RunAsync(() => machinery.Store.Safety.ReadAsync(machinery.Questions, CancellationToken.None));
+    }
+
+    /// <summary>Finds the disk that holds a drive of this node; null if the node is down or has no such drive.</summary>
+    public SimDisk? FindDisk(DriveId drive) => _machinery?.Bays.Zip(_disks).FirstOrDefault(pair => pair.First.Id == drive).Second;
 
     /// <summary>A new process. It serves as soon as the nodes agree on a layout.</summary>
     public void Start()
@@ -259,6 +272,7 @@ internal sealed class SimNode
         ClusterMachinery machinery = new(_cluster, formed, server, others, set.Bays)
         {
             Standing = standing,
+            Questions = questions,
             Administration = new LayoutAdministration(formed.Register, service.Candidates),
         };
         Open(machinery, drives, nodes, service, environment);
@@ -266,6 +280,7 @@ internal sealed class SimNode
         await machinery.ServeAsync(Name, environment);
         await Opened(machinery.Store, process);
         questions.Others = () => machinery.Others;
+        machinery.Store.Safety.Serve(questions);
         machinery.Store.Changes.Peers.Start(questions);
         return machinery;
     }
@@ -280,6 +295,7 @@ internal sealed class SimNode
             Layout = machinery.Layout,
             Drives = [.. drives.Where(drive => present.Any(known => known.Id == drive.Id)), .. others],
             OwnDrives = [.. drives.Select(drive => drive.Id)],
+            Bays = machinery.Bays,
             Register = machinery.Register,
             Peers = nodes,
             Environment = environment,

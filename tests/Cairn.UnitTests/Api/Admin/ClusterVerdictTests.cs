@@ -1,11 +1,16 @@
 using Cairn.Admin.Status;
 using Cairn.Client.Admin;
+using Cairn.Cluster.Questions;
 using Cairn.Federation;
 using Cairn.Federation.Reporting;
 using Cairn.Http.Tracing;
 using Cairn.Objects;
 using Cairn.Objects.Healing;
+using Cairn.Objects.Layout;
+using Cairn.Objects.Safety;
+using Cairn.Primitives.Resources;
 using Cairn.Telemetry.Metrics;
+using Cairn.UnitTests.Objects.Safety;
 using Xunit;
 
 namespace Cairn.UnitTests.Api.Admin;
@@ -14,7 +19,16 @@ public sealed class ClusterVerdictTests
 {
     private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch.AddYears(60);
 
-    private static readonly QuorumStatus Whole = new(2, 3, 1_024, 0, 0) { Drives = 4, ParityShards = 2, SpareShards = 2 };
+    private static readonly QuorumStatus Whole = new(2, 3, 1_024, 0, 0) { Drives = 4, ParityShards = 2 };
+
+    private static readonly StoreSafety Safe = new()
+    {
+        Layout = SafetyLayouts.Create(width: 4, parity: 2, "node1", "node1", "node1", "node1"),
+        Quorum = Whole,
+        Reads = new Margin(2, 0, 0),
+        Writes = new Margin(1, 0, 0),
+        IsComplete = true,
+    };
 
     private static readonly DriveStatus Drive = new()
     {
@@ -22,12 +36,15 @@ public sealed class ClusterVerdictTests
     };
 
     [Theory]
-    [InlineData(0, 0, 0, "well")]
+    [InlineData(0, 0, 0, "degraded")]
     [InlineData(7, 0, 0, "writesAtRisk")]
     [InlineData(7, 212, 0, "writesFail")]
     [InlineData(7, 212, 3, "readsFail")]
-    public void Worst_that_is_true_is_the_verdict(int atRisk, int unwritable, int unreadable, string code) => Assert.Equal(
-        code, Judge(new QuorumStatus(2, 3, 1_024, unreadable, unwritable) { AtRisk = atRisk, AbsentDrives = 1 }, Drive).Code);
+    public void Worst_that_is_true_is_the_verdict(int atRisk, int unwritable, int unreadable, string code)
+    {
+        QuorumStatus quorum = new(2, 3, 1_024, unreadable, unwritable) { AtRisk = atRisk, AbsentDrives = 1 };
+        Assert.Equal(code, Judge(Read(Drive), Safe with { Quorum = quorum, IsComplete = false }).Code);
+    }
 
     [Fact]
     public void Site_that_refuses_writes_is_not_well()
@@ -38,42 +55,75 @@ public sealed class ClusterVerdictTests
             Mode = ReplicationMode.Quorum,
             Problems = ["The clock of south is ahead."],
         };
-        VerdictReport verdict = ClusterVerdict.Of(Read(Whole, [Drive]) with { Site = site }, [], Now);
+        VerdictReport verdict = Judge(Read(Drive) with { Site = site });
         Assert.Equal(["siteQuorumLost", "siteQuorumLost", "siteProblem"], [verdict.Code, .. verdict.Advice.Select(advice => advice.Code)]);
-        Assert.Equal("well", ClusterVerdict.Of(Read(Whole, [Drive]) with { Site = site with { HasQuorum = true } }, [], Now).Code);
+        Assert.True(verdict.Safety is { Writes: null, Accepts.Standard: false, Reads.Drives: 2 });
+        Assert.Equal("well", Judge(Read(Drive) with { Site = site with { HasQuorum = true } }).Code);
     }
 
     [Fact]
-    public void Well_store_needs_nobody() => Assert.Empty(Judge(Whole, Drive).Advice);
+    public void Well_store_needs_nobody() => Assert.True(Judge(Read(Drive)) is { Code: "well", Advice.Count: 0, SpareShards: 2 });
 
     [Fact]
     public void What_cannot_be_rebuilt_is_lost_only_once_every_drive_is_there()
     {
         DriveStatus rebuilt = Drive with { Unhealed = "photos/a" };
-        VerdictReport lost = Judge(Whole, rebuilt);
+        VerdictReport lost = Judge(Read(rebuilt));
         Assert.Equal(("dataLost", "photos/a", "bad"), (lost.Code, lost.Advice[0].Subject, lost.Advice[0].Urgency));
-        Assert.Equal("well", Judge(Whole with { AbsentDrives = 1 }, rebuilt).Code);
-        Assert.Equal("well", Judge(Whole, rebuilt with { HealFailures = 1 }).Code);
+        Assert.Empty(Judge(Read(rebuilt) with { Quorum = Whole with { AbsentDrives = 1 } }).Advice);
+        Assert.Empty(Judge(Read(rebuilt with { HealFailures = 1 })).Advice);
     }
 
     [Fact]
     public void Drives_of_a_node_that_was_stopped_are_away_and_do_not_fail()
     {
-        MetricReading reading = Read(Whole, [Drive with { State = "offline" }]);
-        NodeStatus stopped = reading.Cluster.Nodes[0] with { State = "leaving" };
-        VerdictReport verdict = ClusterVerdict.Of(reading with { Cluster = reading.Cluster with { Nodes = [stopped] } }, [], Now);
+        NodeStatus stopped = new() { Name = "node1", State = "leaving", Drives = [Drive with { State = "offline" }] };
+        VerdictReport verdict = ClusterVerdict.Of(new VerdictFacts(Safe, new([], [new MissingNode("node1", false)]), [stopped]), Now);
         Assert.Equal("nodeAway", Assert.Single(verdict.Advice).Code);
         Assert.Equal(["node1"], verdict.Missing);
+    }
+
+    [Theory]
+    [InlineData(true, "older release")]
+    [InlineData(false, "in time")]
+    public void Running_node_that_does_not_report_is_not_healthy(bool isOlder, string cause)
+    {
+        VerdictFacts facts = new(Safe, new([], [new MissingNode("node1", isOlder)]), Read(Drive).Cluster.Nodes);
+        VerdictReport verdict = ClusterVerdict.Of(facts, Now);
+        Assert.Equal("unknown", verdict.Code);
+        Assert.Contains(cause, Assert.Single(verdict.Advice).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, "well", "resourceLow")]
+    [InlineData(true, "resourceExhausted", "resourceExhausted")]
+    public void Shortage_names_its_node_and_resource(bool isExhausted, string code, string advice)
+    {
+        VerdictReport verdict = Judge(Read(Drive) with { Shortages = [new ResourceShortage("inodes", "Delete objects.", isExhausted)] });
+        Assert.Equal((code, advice, "node1 inodes"), (verdict.Code, verdict.Advice[0].Code, verdict.Advice[0].Subject));
+    }
+
+    [Theory]
+    [InlineData(1, 0, "node1 node1 node1 node1", "One lost drive loses data")]
+    [InlineData(4, 2, "node1 node1 node1 node2", "Losing the node node1 loses data")]
+    [InlineData(4, 2, "a/east b/east c/east d/west", "Losing the zone east loses data")]
+    [InlineData(4, 2, "a b c d/west", "too many nodes have no zone")]
+    [InlineData(4, 2, "a/east b/east c/west d/west", null)]
+    [InlineData(1, 0, "node1", null)]
+    public void Layout_that_one_failure_destroys_is_not_well(int width, int parity, string drives, string? warning)
+    {
+        VerdictReport verdict = Judge(Read(Drive), Safe with { Layout = SafetyLayouts.Create(width, parity, drives.Split(' ')) });
+        Assert.Equal(warning is null ? "well" : "noRedundancy", verdict.Code);
+        Assert.Contains(warning ?? "none", verdict.Advice.SingleOrDefault()?.Message ?? "none", StringComparison.Ordinal);
     }
 
     [Fact]
     public void Drives_are_named_with_what_is_wrong_and_the_most_urgent_comes_first()
     {
-        VerdictReport verdict = Judge(
-            Whole,
+        VerdictReport verdict = Judge(Read(
             Drive with { UsedBytes = 91, FreeBytes = 9 },
             Drive with { Path = "/data2", State = "poisoned", Problem = "A sync failed." },
-            Drive with { Path = "/data3", IsFull = true });
+            Drive with { Path = "/data3", IsFull = true }));
         Assert.Equal(
             ["driveFailing node1 /data2", "driveFull node1 /data3", "driveFull node1 /data1"],
             verdict.Advice.Select(advice => $"{advice.Code} {advice.Subject}"));
@@ -81,20 +131,23 @@ public sealed class ClusterVerdictTests
     }
 
     [Theory]
-    [InlineData(31, null)]
-    [InlineData(9, "warn")]
-    [InlineData(-1, "bad")]
-    public void Certificate_is_named_a_month_before_its_end(int days, string? urgency)
+    [InlineData(31, null, "well")]
+    [InlineData(9, "warn", "well")]
+    [InlineData(-1, "bad", "degraded")]
+    public void Certificate_is_named_a_month_before_its_end(int days, string? urgency, string code)
     {
-        VerdictReport verdict = ClusterVerdict.Of(Read(Whole, [Drive]) with { CertificateEnd = Now.AddDays(days) }, [], Now);
-        Assert.Equal(urgency, verdict.Advice.SingleOrDefault()?.Urgency);
+        VerdictReport verdict = Judge(Read(Drive) with { CertificateEnd = Now.AddDays(days) });
+        Assert.Equal((code, urgency), (verdict.Code, verdict.Advice.SingleOrDefault()?.Urgency));
         Assert.Equal(urgency is null ? null : Now.AddDays(days), verdict.Advice.SingleOrDefault()?.Deadline);
     }
 
-    private static VerdictReport Judge(QuorumStatus quorum, params DriveStatus[] drives) =>
-        ClusterVerdict.Of(Read(quorum, drives), [], Now);
+    private static VerdictReport Judge(MetricReading reading, StoreSafety? safety = null)
+    {
+        NodeAdvice own = new([.. ClusterAdvice.FindOwn(reading, Now)], new Dictionary<string, string>());
+        return ClusterVerdict.Of(new VerdictFacts(safety ?? Safe, new([("node1", own)], []), reading.Cluster.Nodes), Now);
+    }
 
-    private static MetricReading Read(QuorumStatus quorum, DriveStatus[] drives) => new(
+    private static MetricReading Read(params DriveStatus[] drives) => new(
         new ClusterStatus
         {
             Deployment = "",
@@ -105,8 +158,8 @@ public sealed class ClusterVerdictTests
             Layout = new LayoutStatus(1, 4, 2, 1),
             Nodes = [new NodeStatus { Name = "node1", State = "active", Drives = drives }],
         },
-        new ReadinessReport { IsReady = true, CanRead = quorum.CanRead, CanWrite = quorum.CanWrite, Reasons = [] },
-        quorum,
+        new ReadinessReport { IsReady = true, CanRead = true, CanWrite = true, Reasons = [] },
+        Whole,
         new HealStatus([], 0, 0, true),
         ProcessReading.Take())
     {

@@ -96,6 +96,6 @@ public sealed class DiagnosisTests
 
     private static string Examine(MachineReport machine, params MissingNode[] missing) => string.Join(
         ", ",
-        Diagnosis.Compute([machine, Well with { Node = "c" }], [], missing)
+        Diagnosis.Compute([machine, Well with { Node = "c" }], [], missing, verdict: [])
             .SelectMany(check => check.Findings, (check, found) => $"{check.Name} {found.Code} {found.Urgency}"));
 }

@@ -7,7 +7,9 @@ export type Narrow<T, Fields extends { [K in keyof Fields]: K extends keyof T ? 
 
 export type Session = Responses['GetSession'];
 
-export type VerdictCode = 'well' | 'serviceFailing' | 'writesAtRisk' | 'siteQuorumLost' | 'writesFail' | 'readsFail' | 'dataLost';
+export type VerdictCode =
+  | 'well' | 'degraded' | 'unknown' | 'serviceFailing' | 'noRedundancy' | 'resourceExhausted' | 'writesAtRisk' | 'keyMissing'
+  | 'siteQuorumLost' | 'writesFail' | 'readsFail' | 'dataLost';
 export type Advice = Narrow<Responses['GetVerdict']['advice'][number], { urgency: 'warn' | 'bad' }>;
 export type Verdict = Narrow<Responses['GetVerdict'], { code: VerdictCode; advice: Advice[] }>;
 export type MetricHistory = Responses['GetMetricHistory'];

@@ -65,7 +65,7 @@ describe('a node', () => {
 describe('the verdict', () => {
   it('says how many drives may fail', () => {
     const c = cluster([node([drive({ healing: 'rebuilding', healProgress: 0.5 })])]);
-    expect(verdictSentence(verdict({ spareShards: 1 }), c).detail).toBe(
+    expect(verdictSentence(verdict({ code: 'degraded', spareShards: 1 }), c).detail).toBe(
       'One drive is being rebuilt. Meanwhile, any drive can fail without data loss.',
     );
     expect(verdictSentence(verdict({}))).toMatchObject({ trouble: null, detail: 'Any two drives can fail without data loss.' });
@@ -73,6 +73,13 @@ describe('the verdict', () => {
 
   it('never calls a store safe that has no spare', () =>
     expect(verdictSentence(verdict({ spareShards: 0 }))).toMatchObject({ rest: expect.not.stringContaining('safe') }));
+
+  it('names the unit whose loss the layout does not survive', () => {
+    const accepts = { standard: true, reducedRedundancy: true, encrypted: true, deletes: true };
+    const trouble = (drives: number, nodes: number) =>
+      verdictSentence(verdict({ code: 'noRedundancy', safety: { reads: { drives, nodes, zones: 0 }, accepts, nodes: 4, zones: 2 } })).trouble;
+    expect([trouble(0, 0), trouble(2, 0), trouble(2, 2)]).toEqual(['drive', 'node', 'zone'].map(unit => `One lost ${unit} would lose data.`));
+  });
 
   it('names what must come back', () => {
     const now = new Date(2026, 11, 23, 9, 0);

@@ -95,6 +95,7 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
   const back = away.length === 0 ? 'The cause is a drive problem: see below.' : `Bring ${names(away)} back online.`;
   const few = (n: number) =>
     `${count(n)} of ${counted(verdict.partitions, 'partition')} ${n === 1 ? 'has' : 'have'} too few drives online${since}.`;
+  const areReadsSure = verdict.safety === undefined || verdict.safety.reads !== undefined;
   switch (verdict.code) {
     case 'dataLost':
       return {
@@ -114,8 +115,8 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
       return {
         trouble: `${shareInWords(verdict.partitionsWithoutWrites / verdict.partitions, 'write')} rejected.`,
         state: 'bad',
-        rest: 'Reads are not affected.',
-        detail: `${few(verdict.partitionsWithoutWrites)} ${back} No data is lost.`,
+        rest: areReadsSure ? 'Reads are not affected.' : 'Some reads may fail too.',
+        detail: `${few(verdict.partitionsWithoutWrites)} ${back}${areReadsSure ? ' No data is lost.' : ''}`,
       };
     case 'siteQuorumLost':
       return {
@@ -128,10 +129,45 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
       return {
         trouble: 'One more failure would stop writes.',
         state: 'warn',
-        rest: 'All data is safe.',
+        rest: verdict.spareShards > 0 ? 'All data is safe.' : 'It could also lose data.',
         detail:
           `${count(verdict.partitionsAtRisk)} of ${counted(verdict.partitions, 'partition')} ` +
           `${verdict.partitionsAtRisk === 1 ? 'has' : 'have'} no drive to spare for writes${since}. ${away.length === 0 ? '' : back}`.trimEnd(),
+      };
+    case 'keyMissing':
+      return {
+        trouble: 'A master key is missing.',
+        state: 'bad',
+        rest: 'Some encrypted objects cannot be read.',
+        detail: 'The alerts name the key, and say how to add it.',
+      };
+    case 'resourceExhausted':
+      return {
+        trouble: 'A node is refusing some work.',
+        state: 'bad',
+        rest: 'It has run out of a resource.',
+        detail: 'The alerts say which resource it is, and what to do.',
+      };
+    case 'noRedundancy':
+      return {
+        trouble: `One lost ${weakUnit(verdict)} would lose data.`,
+        state: 'bad',
+        rest: 'Objects can be read and written.',
+        detail: 'The layout does not protect the data against that failure. The alerts say what to do.',
+      };
+    case 'unknown':
+      return {
+        trouble: 'The health of the store is not fully known.',
+        state: 'warn',
+        rest: '',
+        detail: 'A part of the store could not be examined. The alerts say which.',
+      };
+    case 'degraded':
+      return {
+        trouble: 'The store is degraded.',
+        state: 'warn',
+        rest: 'Objects can be read and written.',
+        detail: verdict.spareShards > 0 ? marginDetail(verdict, cluster) : 'Until it has recovered, one more failure could lose data.',
       };
     case 'serviceFailing':
       return {
@@ -153,15 +189,20 @@ export function verdictSentence(verdict: Verdict, cluster?: Cluster, now = new D
       return {
         trouble: null,
         state: 'ok',
-        detail: wellDetail(verdict, cluster),
+        detail: marginDetail(verdict, cluster),
         rest: verdict.spareShards > 0 ? 'The store is healthy. All data is safe.' : 'The store is healthy, but has no redundancy.',
       };
   }
 }
 
-function wellDetail(verdict: Verdict, cluster: Cluster | undefined): string {
+function weakUnit({ safety }: Verdict): string {
+  if (safety?.reads === undefined || safety.reads.drives === 0) return 'drive';
+  return safety.reads.nodes === 0 && safety.nodes > 1 ? 'node' : 'zone';
+}
+
+function marginDetail(verdict: Verdict, cluster: Cluster | undefined): string {
   const { spareShards: spare, missing } = verdict;
-  if (spare <= 0) return 'There is only one copy of each object. Add drives before you store important data.';
+  if (spare <= 0) return 'There is only one copy of each object. For important data, create a store with several drives.';
   const may = `${spare === 1 ? 'any drive' : `any ${inWords(spare)} drives`} can fail without data loss.`;
   const sentence = may.charAt(0).toUpperCase() + may.slice(1);
   if (missing.length > 0) return `${names(missing)} ${missing.length === 1 ? 'is' : 'are'} offline. Even so, ${may}`;

@@ -90,6 +90,11 @@ export function Plan({
           )}
         </div>
       )}
+      {plan.warning && (
+        <p role="alert">
+          <strong>Warning:</strong> {plan.warning}
+        </p>
+      )}
       <FlowChart flows={flowsOf(plan)} figure={figure} />
       <div className={css.table}>
         <Table<Share>

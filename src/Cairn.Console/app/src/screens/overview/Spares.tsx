@@ -8,6 +8,7 @@ export function Spares({ verdict }: { verdict: Verdict }) {
   const all = Math.min(MostShown, Math.max(verdict.parityShards, verdict.spareShards));
   const spare = Math.max(0, verdict.spareShards);
   if (all === 0) return null;
+  const isHealing = verdict.advice.some(advice => advice.code === 'healing');
   const words =
     spare === 0
       ? 'No redundancy left: another drive failure cannot be tolerated'
@@ -16,7 +17,7 @@ export function Spares({ verdict }: { verdict: Verdict }) {
     <div className={css.spares}>
       <span className={css.row} aria-hidden>
         {Array.from({ length: all }, (_, i) => (
-          <i key={i} className={i < spare ? css.there : verdict.code === 'well' ? css.healing : css.gone} />
+          <i key={i} className={i < spare ? css.there : isHealing ? css.healing : css.gone} />
         ))}
       </span>
       <span>{words}</span>

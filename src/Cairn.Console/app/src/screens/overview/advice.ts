@@ -43,6 +43,18 @@ export function deedOf(advice: Advice, cluster: Cluster | undefined, mayChange: 
       return { title: `${subject}: failing`, button: 'View', to: code === 'tablesFailing' ? '/tables' : '/buckets' };
     case 'backupFailing':
       return { title: 'The backup needs attention', button: 'View backup', to: '/backup' };
+    case 'noRedundancy':
+      return { title: 'The layout has a single point of failure', button: 'View layout', to: '/cluster/layout' };
+    case 'keyMissing':
+      return show(`${nodeName} lacks a master key`);
+    case 'resourceLow':
+      return show(`${nodeName} is near its limit of ${path}`);
+    case 'resourceExhausted':
+      return show(`${nodeName} has reached its limit of ${path}`);
+    case 'linkDown':
+      return show(`The link from ${subject} is down`);
+    case 'unknown':
+      return show(`${subject}: health unknown`);
     case 'clock':
       return show('Node clocks are out of sync');
     case 'jobFailing':

@@ -17,6 +17,7 @@ import { Cairns } from '../cluster/Cairns';
 import { deedOf, quotaAdvice } from './advice';
 import { Changed } from './Changed';
 import { Forecast } from './Forecast';
+import { Margins } from './Margins';
 import { Spares } from './Spares';
 import { Traffic } from './Traffic';
 import css from './Overview.module.css';
@@ -82,6 +83,7 @@ function Answer({ verdict, cluster }: { verdict: Verdict; cluster: Cluster | und
         </h1>
         <p className={css.detail}>{sentence.detail}</p>
         <Spares verdict={verdict} />
+        {verdict.safety && <Margins safety={verdict.safety} />}
         {busy.map(g => (
           <div key={g.id} className={css.busy}>
             <span>

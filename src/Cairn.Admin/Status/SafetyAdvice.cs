@@ -1,0 +1,84 @@
+using Cairn.Client.Admin;
+using Cairn.Objects.Layout;
+using Cairn.Objects.Safety;
+
+namespace Cairn.Admin.Status;
+
+/// <summary>Explains to an operator why the margins of a store are smaller than they should be.</summary>
+internal static class SafetyAdvice
+{
+    public const string NoRedundancy = "noRedundancy";
+    public const string Unknown = "unknown";
+
+    /// <param name="facts">The reports of the nodes.</param>
+    /// <param name="away">The nodes that are offline.</param>
+    public static IEnumerable<Advice> Find(VerdictFacts facts, IReadOnlyList<string> away)
+    {
+        StoreSafety safety = facts.Safety;
+        string urgency = safety.Quorum is { CanRead: true, CanWrite: true } ? ClusterAdvice.Warn : ClusterAdvice.Bad;
+        foreach (string node in away)
+        {
+            yield return new Advice("nodeAway", node, "The node is not responding. Start it, or check its power and network.", urgency);
+        }
+
+        foreach ((string from, string to) in safety.BrokenLinks)
+        {
+            yield return new Advice(
+                "linkDown", $"{from} to {to}", $"{from} cannot use the drives of {to}. Check the network between the two.", urgency);
+        }
+
+        foreach (LayoutDrive drive in safety.Layout.Drives.Where(drive => safety.Stalled.Contains(drive.Id.ToString())))
+        {
+            string? path = facts.Nodes.Given.Select(given => given.Answer.DrivePaths.GetValueOrDefault(drive.Id.ToString()))
+                .FirstOrDefault(known => known is not null);
+            yield return new Advice(
+                "driveFailing",
+                $"{drive.Node} {path ?? $"drive {drive.Id}"}",
+                "The drive does not complete writes. Check whether its device hangs, or its file system is frozen or read-only.",
+                ClusterAdvice.Bad);
+        }
+
+        foreach (var node in facts.Nodes.Missing.Concat(safety.Unreported).DistinctBy(node => node.Node))
+        {
+            bool hasDrives = safety.Layout.HasNode(node.Node);
+            if (hasDrives && !away.Contains(node.Node))
+            {
+                string cause = node.IsOlder
+                    ? "The node runs an older release, which does not report its health. Upgrade it."
+                    : "The node did not report its health in time. If this persists, check its load and its log.";
+                yield return new Advice(Unknown, node.Node, cause, ClusterAdvice.Warn);
+            }
+        }
+
+        if (safety.IsHealing)
+        {
+            yield return new Advice(
+                "healing",
+                "Healing",
+                "Some data has less redundancy until healing finishes. 'cairn admin status' shows the progress.",
+                ClusterAdvice.Warn);
+        }
+
+        if (DescribeWeakPoint(safety.Layout) is { } warning)
+        {
+            yield return new Advice(NoRedundancy, "Layout", warning, ClusterAdvice.Bad);
+        }
+    }
+
+    /// <returns>Null if the layout survives the loss of any one of its drives, nodes and zones, or has only one.</returns>
+    public static string? DescribeWeakPoint(StoreLayout layout) => WeakPoint.Find(layout) switch
+    {
+        null => null,
+        { Unit: FailureUnit.Drive } =>
+            "One lost drive loses data, because each object has only one copy. Adding drives does not add copies. "
+            + "Keep a backup, or copy the data to a new store that starts with several drives ('cairn migrate').",
+        { Unit: FailureUnit.Node, Name: var node } =>
+            $"Losing the node {node} loses data, because it holds more shards of an object than the parity covers. "
+            + "Add nodes, or spread the drives evenly over the nodes.",
+        { Name: "" } =>
+            "One lost zone may lose data, because too many nodes have no zone. Assign a zone to every node with 'cairn admin layout apply'.",
+        { Name: var zone } =>
+            $"Losing the zone {zone} loses data, because it holds more shards of an object than the parity covers. "
+            + "Spread the nodes evenly over the zones.",
+    };
+}

@@ -1,0 +1,115 @@
+namespace Cairn.Objects.Layout;
+
+/// <summary>Computes how many drives, nodes and zones can fail before some partition has too few drives left.</summary>
+/// <remarks>
+/// Invariants: the result is never too large. A position that is moving needs both of its drives, so it counts against the
+/// nodes and zones of both. Drives without a zone count as one zone, because nothing says that they fail separately.
+/// </remarks>
+internal sealed class MarginCount
+{
+    /// <summary>Each position has one drive, or two while it moves.</summary>
+    private const int MaxMembers = 2 * WidthTable.MaxWidth;
+
+    private readonly int _width;
+    private readonly ReadOnlyMemory<ushort> _table;
+    private readonly ReadOnlyMemory<ushort> _ahead;
+    private readonly int[] _nodes;
+    private readonly int[] _zones;
+
+    private MarginCount(StoreLayout layout, ReadOnlyMemory<ushort> table, ReadOnlyMemory<ushort> ahead)
+    {
+        _width = layout.Width;
+        _table = table;
+        _ahead = ahead;
+        _nodes = Number([.. layout.Drives.Select(drive => drive.Node)]);
+        _zones = Number([.. layout.Drives.Select(drive => drive.Zone)]);
+    }
+
+    /// <summary>Counts the partitions where they are now.</summary>
+    public static MarginCount OfPresent(StoreLayout layout) => new(layout, layout.Table, layout.TableAhead());
+
+    /// <summary>Counts the partitions where they will be when the layout's change has ended.</summary>
+    public static MarginCount OfTarget(StoreLayout layout)
+    {
+        ReadOnlyMemory<ushort> target = layout.Progress.Target.IsEmpty ? layout.TableAhead() : layout.Progress.Target;
+        return new MarginCount(layout, target, target);
+    }
+
+    /// <summary>The margin when every drive is healthy.</summary>
+    public Margin ComputeFull(int needed) => Compute([.. _nodes.Select(_ => true)], needed)!.Value;
+
+    /// <param name="isCounted">By the number of a drive in the layout.</param>
+    /// <param name="needed">The number of counted positions that each partition must keep; at least 1.</param>
+    /// <returns>Null if a partition already has too few.</returns>
+    public Margin? Compute(bool[] isCounted, int needed)
+    {
+        Span<int> nodes = stackalloc int[MaxMembers];
+        Span<int> zones = stackalloc int[MaxMembers];
+        Margin? weakest = new(_width, _width, _width);
+        for (int first = 0; first < _table.Length; first += _width)
+        {
+            int spare = -needed;
+            int nodeCount = 0;
+            int zoneCount = 0;
+            for (int index = first; index < first + _width; index++)
+            {
+                int drive = _table.Span[index];
+                int arriving = _ahead.Span[index];
+                if (isCounted[drive] && isCounted[arriving])
+                {
+                    spare++;
+                    Append(nodes, ref nodeCount, _nodes[drive], _nodes[arriving]);
+                    Append(zones, ref zoneCount, _zones[drive], _zones[arriving]);
+                }
+            }
+
+            if (spare < 0)
+            {
+                return null;
+            }
+
+            Margin margin = new(spare, CountSpareUnits(nodes[..nodeCount], spare), CountSpareUnits(zones[..zoneCount], spare));
+            weakest = Margin.Min(weakest, margin);
+        }
+
+        return weakest;
+    }
+
+    private static void Append(Span<int> units, ref int count, int unit, int arrivingUnit)
+    {
+        units[count++] = unit;
+        if (arrivingUnit != unit)
+        {
+            units[count++] = arrivingUnit;
+        }
+    }
+
+    // The worst failure takes the units with the most positions first.
+    private static int CountSpareUnits(Span<int> units, int sparePositions)
+    {
+        Span<int> sizes = stackalloc int[MaxMembers];
+        int distinct = 0;
+        units.Sort();
+        for (int index = 0; index < units.Length; index++)
+        {
+            if (index == 0 || units[index] != units[index - 1])
+            {
+                distinct++;
+            }
+
+            sizes[distinct - 1]++;
+        }
+
+        sizes[..distinct].Sort();
+        int failed = 0;
+        while (failed < distinct && sizes[distinct - 1 - failed] <= sparePositions)
+        {
+            sparePositions -= sizes[distinct - 1 - failed];
+            failed++;
+        }
+
+        return failed;
+    }
+
+    private static int[] Number(string[] names) => [.. names.Select(name => Array.IndexOf(names, name))];
+}

@@ -1,0 +1,9 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Cairn.Objects.Safety;
+
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+[JsonSerializable(typeof(ViewQuestion))]
+[JsonSerializable(typeof(NodeView))]
+internal sealed partial class SafetyJson : JsonSerializerContext;

@@ -1,0 +1,81 @@
+using Cairn.Cluster.Questions;
+using Cairn.Drives.Bays;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Healing;
+using Cairn.Objects.Safety;
+using Cairn.Objects.Scanning;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Store;
+
+/// <summary>Gathers the views of all nodes, from which the safety of the store is computed. It works only when it is asked.</summary>
+public sealed class SafetyControl
+{
+    /// <summary>The silence after which a link is given up anyway.</summary>
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    private static readonly JsonTopic<ViewQuestion, NodeView> Topic =
+        new("safety", () => (SafetyJson.Default.ViewQuestion, SafetyJson.Default.NodeView));
+
+    private static readonly JsonTopic<ViewQuestion, ViewQuestion> Ping =
+        new("ping", () => (SafetyJson.Default.ViewQuestion, SafetyJson.Default.ViewQuestion));
+
+    private readonly StoreEngine _engine;
+    private readonly HealingControl _healing;
+    private readonly PendingWatch _pending;
+    private readonly DriveProbes _probes;
+
+    internal SafetyControl(StoreEngine engine, HealingControl healing, PendingWatch pending, IReadOnlyList<DriveBay> bays)
+    {
+        _engine = engine;
+        _healing = healing;
+        _pending = pending;
+        _probes = new DriveProbes(bays, engine.Environment.Time);
+    }
+
+    /// <summary>Makes this node report its view to the nodes that ask, including itself.</summary>
+    public void Serve(ClusterQuestions questions)
+    {
+        Ping.Answer(questions, (ping, _) => new(ping));
+        Topic.Answer(questions, (_, cancellationToken) => ReadViewAsync(questions, cancellationToken));
+    }
+
+    /// <summary>Asks all nodes. It takes a few seconds if a node or a drive hangs.</summary>
+    public async Task<StoreSafety> ReadAsync(ClusterQuestions questions, CancellationToken cancellationToken)
+    {
+        NodeAnswers<NodeView> answers = await Topic.AskAsync(questions, new ViewQuestion(), Timeout, onlyNode: null, cancellationToken);
+        if (answers.Given.Count == 0)
+        {
+            // This process stood still for longer than the timeout.
+            answers = answers with { Given = [(questions.OwnNode, await ReadViewAsync(questions, cancellationToken))] };
+        }
+
+        return SafetyModel.Compute(_engine.Placement, answers);
+    }
+
+    private async ValueTask<NodeView> ReadViewAsync(ClusterQuestions questions, CancellationToken cancellationToken)
+    {
+        // A connection to a node that has lost power looks healthy until it is used.
+        Task<NodeAnswers<ViewQuestion>> pings =
+            Ping.AskAsync(questions, new ViewQuestion(), DriveProbes.Timeout, onlyNode: null, cancellationToken);
+        Task<string[]> probing = _probes.FindStalledAsync();
+        await _engine.Usages.RefreshAsync(cancellationToken);
+        string[] stalled = await probing;
+        HashSet<string> silent = [.. (await pings).Missing.Where(node => !node.IsOlder).Select(node => node.Node)];
+
+        HealStatus healing = _healing.GetStatus();
+        HashSet<DriveId> complete = [.. healing.Drives.Where(drive => drive.IsComplete).Select(drive => drive.Drive)];
+        StorePlacement placement = _engine.Placement;
+        Dictionary<string, DriveView> drives = [];
+        foreach (DriveHandle drive in placement.Drives)
+        {
+            bool isReached = drive.IsOwn || !silent.Contains(placement.Layout.Drives[drive.Index].Node);
+            DriveView view = isReached ? QuorumCount.GetView(_engine, drive) : default;
+            drives[drive.Id.ToString()] = view with { IsComplete = complete.Contains(drive.Id) };
+        }
+
+        bool hasDamage = healing.QueuedRepairs > 0 || healing.Drives.Any(drive => drive is { Unhealed: not null, Failed: 0 });
+        return new NodeView(drives, stalled, hasDamage, _pending.HasAbandonedWrites);
+    }
+}
