@@ -13,7 +13,8 @@ namespace Cairn.Drives.Bays;
 /// the drive that was opened, take the drive out, so that nothing more is answered, and close it; (3) when the drive
 /// that belongs here is there again, or a poisoned one can be opened afresh, put it in; (4) when its index is damaged and
 /// the other drives lack nothing, begin the index anew, which leaves a recovering drive to be rebuilt; (5) a full drive stays
-/// in, to be read, until it has room: opened before, it would fail with its next write.
+/// in, to be read, until it has room: opened before, it would fail with its next write; (6) a drive that went back in
+/// time stays in but counts as Offline, until the store has it emptied.
 /// Invariants: at most one drive is open; only the drive with the bay's id is ever put in.
 /// Concurrency: calls from anywhere; one loop watches.
 /// </remarks>
@@ -25,6 +26,9 @@ public sealed class DriveBay : IDrive
     private TaskCompletionSource _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MountedDrive? _mounted;
     private volatile bool _isIndexDamaged;
+    private volatile bool _needsTrust;
+    private volatile LocalDrive? _toEmpty;
+    private string? _problem;
     private bool _toldDamage;
     private bool _toldFull;
     private DriveState _toldState = DriveState.Offline;
@@ -45,12 +49,24 @@ public sealed class DriveBay : IDrive
     /// <summary>How users name the place: its path.</summary>
     public string Name => _parts.Name;
 
-    public DriveState State => _mounted?.Drive.State ?? DriveState.Offline;
+    public DriveState State => Served?.State ?? DriveState.Offline;
 
-    public IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => _mounted?.Drive.FindPending(age) ?? [];
+    public IReadOnlyList<PendingSlot> FindPending(TimeSpan age) => Served?.FindPending(age) ?? [];
 
-    /// <summary>Why there is no drive, as a sentence for the user; null while there is one.</summary>
-    public string? Problem { get; private set; }
+    /// <summary>Why no drive is in service, as a sentence for the user; null while there is one.</summary>
+    public string? Problem
+    {
+        get => Drive switch
+        {
+            { Marks.IsRestored: true } =>
+                $"The drive at {Name} went back in time, as after a restore from a snapshot. It will be rebuilt once the other drives "
+                + "hold everything. If you restored the whole store, stop the node and run 'cairn drive accept --accept-losses'.",
+            { Marks.IsTrusted: false } when _needsTrust =>
+                $"The drive at {Name} will be used once enough nodes have confirmed that it is not an old snapshot.",
+            _ => _problem,
+        };
+        private set => _problem = value;
+    }
 
     /// <summary>The drive's index is damaged; it is begun anew as soon as all other drives are well and healed.</summary>
     public bool IsIndexDamaged => _isIndexDamaged;
@@ -80,85 +96,85 @@ public sealed class DriveBay : IDrive
     }
 
     public ValueTask<DriveResult<AcceptReply>> AcceptAsync(AcceptRequest request, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.AcceptAsync(request, cancellationToken) : Absent<AcceptReply>();
+        Served is { } drive ? drive.AcceptAsync(request, cancellationToken) : Absent<AcceptReply>();
 
     public ValueTask<DriveResult<PrepareReply>> PrepareAsync(
         RegisterKey key, Ballot ballot, VersionId? slot, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.PrepareAsync(key, ballot, slot, cancellationToken) : Absent<PrepareReply>();
+        Served is { } drive ? drive.PrepareAsync(key, ballot, slot, cancellationToken) : Absent<PrepareReply>();
 
     public ValueTask<DriveFault> CommitAsync(CommitRequest request, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.CommitAsync(request, cancellationToken) : Absent();
+        Served is { } drive ? drive.CommitAsync(request, cancellationToken) : Absent();
 
     public ValueTask<DriveFault> ForgetAsync(
         RegisterKey key, VersionId slot, Ballot ballot, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.ForgetAsync(key, slot, ballot, cancellationToken) : Absent();
+        Served is { } drive ? drive.ForgetAsync(key, slot, ballot, cancellationToken) : Absent();
 
     public ValueTask<DriveFault> EvictAsync(RegisterKey key, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.EvictAsync(key, cancellationToken) : Absent();
+        Served is { } drive ? drive.EvictAsync(key, cancellationToken) : Absent();
 
     public ValueTask<DriveResult<RegisterView>> ReadAsync(
         RegisterKey key, VersionId? slot, bool withInline, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.ReadAsync(key, slot, withInline, cancellationToken) : Absent<RegisterView>();
+        Served is { } drive ? drive.ReadAsync(key, slot, withInline, cancellationToken) : Absent<RegisterView>();
 
     public ValueTask<DriveResult<ListReply>> ListAsync(ListRequest request, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.ListAsync(request, cancellationToken) : Absent<ListReply>();
+        Served is { } drive ? drive.ListAsync(request, cancellationToken) : Absent<ListReply>();
 
     public ValueTask<DriveResult<IShardWriter>> CreateShardAsync(
         DataId data, long sizeHint, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.CreateShardAsync(data, sizeHint, cancellationToken) : Absent<IShardWriter>();
+        Served is { } drive ? drive.CreateShardAsync(data, sizeHint, cancellationToken) : Absent<IShardWriter>();
 
     public ValueTask<DriveResult<IShardWriter>> ReplaceShardAsync(DataId data, long size, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.ReplaceShardAsync(data, size, cancellationToken) : Absent<IShardWriter>();
+        Served is { } drive ? drive.ReplaceShardAsync(data, size, cancellationToken) : Absent<IShardWriter>();
 
     public ValueTask<DriveFault> AdmitLostShardAsync(DataId data, long size, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.AdmitLostShardAsync(data, size, cancellationToken) : Absent();
+        Served is { } drive ? drive.AdmitLostShardAsync(data, size, cancellationToken) : Absent();
 
     public ValueTask<DriveResult<IShardReader>> OpenShardAsync(DataId data, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.OpenShardAsync(data, cancellationToken) : Absent<IShardReader>();
+        Served is { } drive ? drive.OpenShardAsync(data, cancellationToken) : Absent<IShardReader>();
 
     public ValueTask<DriveResult<IShardHold>> HoldShardsAsync(
         IReadOnlyList<DataId> data, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.HoldShardsAsync(data, cancellationToken) : Absent<IShardHold>();
+        Served is { } drive ? drive.HoldShardsAsync(data, cancellationToken) : Absent<IShardHold>();
 
     public ValueTask<DriveFault> RestoreInlineAsync(
         RegisterKey key, DataId data, ReadOnlyMemory<byte> shard, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.RestoreInlineAsync(key, data, shard, cancellationToken) : Absent();
+        Served is { } drive ? drive.RestoreInlineAsync(key, data, shard, cancellationToken) : Absent();
 
     public ValueTask<DriveFault> DropShardAsync(DataId data, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.DropShardAsync(data, cancellationToken) : Absent();
+        Served is { } drive ? drive.DropShardAsync(data, cancellationToken) : Absent();
 
     public ValueTask<DriveFault> SetBucketGateAsync(BucketGate gate, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.SetBucketGateAsync(gate, cancellationToken) : Absent();
+        Served is { } drive ? drive.SetBucketGateAsync(gate, cancellationToken) : Absent();
 
     public ValueTask<DriveResult<IReadOnlyList<BucketGate>>> ListBucketGatesAsync(
         BucketId? after, int limit, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.ListBucketGatesAsync(after, limit, cancellationToken) : Absent<IReadOnlyList<BucketGate>>();
+        Served is { } drive ? drive.ListBucketGatesAsync(after, limit, cancellationToken) : Absent<IReadOnlyList<BucketGate>>();
 
     public ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListMissedAsync(
         DriveId missing, RegisterKey? after, int limit, CancellationToken cancellationToken) =>
-        Drive is { } drive
+        Served is { } drive
             ? drive.ListMissedAsync(missing, after, limit, cancellationToken)
             : Absent<IReadOnlyList<MissedWrite>>();
 
     public ValueTask<DriveFault> ClearMissedAsync(
         IReadOnlyList<MissedWrite> repaired, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.ClearMissedAsync(repaired, cancellationToken) : Absent();
+        Served is { } drive ? drive.ClearMissedAsync(repaired, cancellationToken) : Absent();
 
     public ValueTask<DriveResult<IReadOnlyList<ChangeNote>>> ListNotesAsync(
         Ballot after, int limit, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.ListNotesAsync(after, limit, cancellationToken) : Absent<IReadOnlyList<ChangeNote>>();
+        Served is { } drive ? drive.ListNotesAsync(after, limit, cancellationToken) : Absent<IReadOnlyList<ChangeNote>>();
 
     public ValueTask<DriveFault> AddNotesAsync(IReadOnlyList<ChangeNote> notes, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.AddNotesAsync(notes, cancellationToken) : Absent();
+        Served is { } drive ? drive.AddNotesAsync(notes, cancellationToken) : Absent();
 
     public ValueTask<DriveFault> ClearNotesAsync(IReadOnlyList<Ballot> changes, CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.ClearNotesAsync(changes, cancellationToken) : Absent();
+        Served is { } drive ? drive.ClearNotesAsync(changes, cancellationToken) : Absent();
 
     public ValueTask<DriveFault> EndRecoveryAsync(CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.EndRecoveryAsync(cancellationToken) : Absent();
+        Served is { } drive ? drive.EndRecoveryAsync(cancellationToken) : Absent();
 
     public ValueTask<DriveResult<DriveUsage>> StatAsync(CancellationToken cancellationToken) =>
-        Drive is { } drive ? drive.StatAsync(cancellationToken) : Absent<DriveUsage>();
+        Served is { } drive ? drive.StatAsync(cancellationToken) : Absent<DriveUsage>();
 
     /// <summary>Closes the drive. Gives up waiting for a device that hangs (<see cref="IsClosed"/>).</summary>
     public async ValueTask DisposeAsync()
@@ -176,6 +192,25 @@ public sealed class DriveBay : IDrive
 
     /// <summary>The drive itself while it is there, for what is not in IDrive.</summary>
     public LocalDrive? Drive => _mounted?.Drive;
+
+    /// <summary>From now on, a drive serves only while it is trusted. Call <see cref="Wake"/> when that changes.</summary>
+    public void RequireTrust()
+    {
+        _needsTrust = true;
+        _toldState = State;
+    }
+
+    /// <summary>Replaces the index of a restored drive with an empty one, unless that drive has been closed since.</summary>
+    public void Empty(LocalDrive restored)
+    {
+        _toEmpty = restored;
+        Wake();
+    }
+
+    /// <summary>Has the bay look at its drive and report changes now.</summary>
+    public void Wake() => Volatile.Read(ref _wake).TrySetResult();
+
+    private LocalDrive? Served => _mounted?.Drive is { } drive && (!_needsTrust || drive.Marks.IsTrusted) ? drive : null;
 
     private static ValueTask<DriveResult<T>> Absent<T>() => new(DriveFault.Offline);
 
@@ -227,13 +262,20 @@ public sealed class DriveBay : IDrive
             await RenewIndexAsync();
         }
 
+        // (6) An attempt that failed after it had removed the index is repeated.
+        if (_toEmpty is { } restored && (Drive == restored || (Drive is null && _isIndexDamaged)))
+        {
+            await UnmountAsync($"The drive at {Name} went back in time and is being emptied.");
+            await RenewIndexAsync();
+        }
+
         bool wasFull = IsFull;
         if (wasFull && !await Drive!.TryFindRoomAsync(_closing.Token)) // (5)
         {
             return;
         }
 
-        if (State is DriveState.Online or DriveState.Recovering)
+        if (Drive?.State is DriveState.Online or DriveState.Recovering)
         {
             _retryPause = TimeSpan.Zero;
             return;
@@ -279,6 +321,7 @@ public sealed class DriveBay : IDrive
         {
             _mounted = await _parts.MountAsync(OnFault);
             Problem = null;
+            _toEmpty = null;
             IsLockedByOther = false;
         }
         catch (DriveIoException e)
@@ -320,8 +363,6 @@ public sealed class DriveBay : IDrive
             Wake();
         }
     }
-
-    private void Wake() => Volatile.Read(ref _wake).TrySetResult();
 
     private async ValueTask PauseAsync()
     {

@@ -67,7 +67,7 @@ internal sealed class Committer : IAsyncDisposable
     /// <summary>Called for faults of the device, so that the bay checks whether it is still there.</summary>
     public required Action<DriveIoException> OnFault { get; init; }
 
-    /// <summary>The number of batches that have been written since the drive was opened.</summary>
+    /// <summary>The number of batches that have been written since the drive was opened, except those with marks alone.</summary>
     public long BatchCount { get; private set; }
 
     public void Start()
@@ -197,7 +197,7 @@ internal sealed class Committer : IAsyncDisposable
                 _scope.BeginWrite(_batch);
                 await _index.WriteAsync(_batch);
                 _scope.EndWrite();
-                BatchCount++;
+                BatchCount += _gathered.TrueForAll(static operation => operation is MarkOperation) ? 0 : 1;
             }
         }
         catch (DriveIoException e)

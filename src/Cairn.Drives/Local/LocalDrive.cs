@@ -1,6 +1,7 @@
 using Cairn.Drives.Commit;
 using Cairn.Drives.Format;
 using Cairn.Drives.Index;
+using Cairn.Drives.Marks;
 using Cairn.Drives.Os;
 using Cairn.Drives.Reading;
 using Cairn.Drives.Records;
@@ -34,7 +35,7 @@ public sealed class LocalDrive : IDrive
     private volatile bool _isPendingKnown;
     private bool _isSwept;
 
-    private LocalDrive(LocalDriveParts parts, DriveStanding standing, NoteBundles bundles)
+    private LocalDrive(LocalDriveParts parts, DriveStanding standing, NoteBundles bundles, (List<DriveMark>, DriveMark?) marks)
     {
         _parts = parts;
         _standing = standing;
@@ -42,7 +43,10 @@ public sealed class LocalDrive : IDrive
         _space = new SpaceGuard(parts.Files, parts.Time, parts.Options);
         _heads = new HeadCache(parts.Options.CachedHeads);
         _committer = new Committer(parts, _heads, standing, _files, _space, bundles) { OnFault = Report };
+        Marks = new DriveMarks(standing, _committer, marks);
     }
+
+    public DriveMarks Marks { get; }
 
     public DriveId Id => _standing.Id;
 
@@ -87,7 +91,7 @@ public sealed class LocalDrive : IDrive
                 await parts.Index.WriteAsync(batch);
             }
 
-            LocalDrive drive = new(parts, standing, await NoteBundles.LoadAsync(parts.Index));
+            LocalDrive drive = new(parts, standing, await NoteBundles.LoadAsync(parts.Index), await MarkRow.LoadAsync(parts.Index));
             drive._committer.Start();
             parts.Scheduler.Start(drive.SweepAsync);
             return drive;

@@ -47,7 +47,8 @@ internal sealed class StoreEngine : IAsyncDisposable
         Jobs = new JobList(environment.Time, logger ?? NullLogger.Instance);
         Background = new BackgroundWork(environment.Work, Jobs.Add("calls").NoteFailure);
         Watch = new RoundWatch(environment.Time, options.StragglerDelay);
-        Commits = new CommitSender(Background, options);
+        Tombstones = new TombstoneQueue(this);
+        Commits = new CommitSender(Background, options, Tombstones);
         _placement = new StorePlacement(layout, [.. layout.Drives.Select((drive, index) => NewHandle(index, drive.Id))]);
         foreach (IDrive drive in drives)
         {
@@ -87,6 +88,8 @@ internal sealed class StoreEngine : IAsyncDisposable
     public RoundWatch Watch { get; }
 
     public CommitSender Commits { get; }
+
+    public TombstoneQueue Tombstones { get; }
 
     /// <summary>What reads found damaged.</summary>
     public RepairQueue Repairs { get; } = new();

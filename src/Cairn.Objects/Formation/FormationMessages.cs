@@ -1,8 +1,10 @@
 using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
+using Cairn.Drives.Marks;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Snapshots;
 using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Ids;
 
@@ -31,6 +33,9 @@ internal static class FormationMessages
 
     /// <summary>The same as Agree, but the document in the reply has no content. It needs ProtocolRange.WithVersionPeek.</summary>
     public const byte PeekVersion = 7;
+
+    /// <summary>A report of marks -> a report of marks. It needs ProtocolRange.WithSafety.</summary>
+    public const byte Marks = 8;
 
     private const int MaxNameBytes = 8192;
     private const int MaxRecordBytes = 1 + DocumentCatalog.MostNameBytes;
@@ -193,6 +198,43 @@ internal static class FormationMessages
             reader.Number(), reader.Number(), reader.Number(), TimeSpan.FromMilliseconds(reader.Number()));
         reader.End();
         return new NodeStanding(node, epoch, floor, progress);
+    }
+
+    public static Frame EncodeMarks(Frame frame, MarkReport report)
+    {
+        ByteWriter writer = new(frame);
+        WriteMarks(ref writer, report.Current);
+        WriteMarks(ref writer, report.Remembered);
+        return frame;
+    }
+
+    /// <exception cref="MessageFormatException">Not a report of marks.</exception>
+    public static MarkReport DecodeMarks(ReadOnlyMemory<byte> message)
+    {
+        ByteReader reader = MessageFormat.Reader(message);
+        MarkReport report = new(ReadMarks(ref reader), ReadMarks(ref reader));
+        reader.End();
+        return report;
+    }
+
+    private static void WriteMarks(ref ByteWriter writer, IReadOnlyList<DriveMark> marks)
+    {
+        writer.Number(marks.Count);
+        foreach (DriveMark mark in marks)
+        {
+            mark.Write(ref writer);
+        }
+    }
+
+    private static DriveMark[] ReadMarks(ref ByteReader reader)
+    {
+        DriveMark[] marks = new DriveMark[reader.Count(DriveMark.Size)];
+        for (int i = 0; i < marks.Length; i++)
+        {
+            marks[i] = DriveMark.Read(ref reader);
+        }
+
+        return marks;
     }
 
     private static Frame Put(Frame frame, byte[] bytes)

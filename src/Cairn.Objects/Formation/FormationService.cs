@@ -2,6 +2,7 @@ using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Snapshots;
 
 namespace Cairn.Objects.Formation;
 
@@ -18,6 +19,9 @@ public sealed class FormationService(
 
     /// <summary>Called for a record that another node has changed. Before the store is open, this node has cached none.</summary>
     public Action<string> Forget { get; set; } = static _ => { };
+
+    /// <summary>Responds to the other nodes about the marks of drives; null if the drives keep none.</summary>
+    public MarkExchange? Marks { get; init; }
 
     internal NodeDescription Description => description;
 
@@ -106,6 +110,8 @@ public sealed class FormationService(
                     return ValueTask.FromResult(CallReply.Of(CallStatus.Ok));
                 case FormationMessages.Standing:
                     return ValueTask.FromResult(service.TellStanding(request));
+                case FormationMessages.Marks:
+                    return service.TellMarksAsync(FormationMessages.DecodeMarks(request));
                 default:
                     return ValueTask.FromResult(CallReply.Of(CallStatus.Unknown));
             }
@@ -121,6 +127,11 @@ public sealed class FormationService(
 
     private async ValueTask<CallReply> TellVotersAsync(CancellationToken cancellationToken) =>
         CallReply.Of(FormationMessages.EncodeVoters(await GetVotersAsync(cancellationToken)));
+
+    private async ValueTask<CallReply> TellMarksAsync(MarkReport request) =>
+        Marks is not null && await Marks.AnswerAsync(request) is { } report
+            ? CallReply.Of(FormationMessages.EncodeMarks(Frame.Rent(FrameKind.Response), report))
+            : CallReply.Of(CallStatus.Failed);
 
     private CallReply TellStanding(ReadOnlyMemory<byte> request) =>
         GetStanding(FormationMessages.DecodeStandingRequest(request)) is { } told

@@ -129,6 +129,7 @@ public sealed class LayoutFormation
             return isFormed ? Wait(known, "to learn the agreed layout", Forgotten) : Wait(known, "to learn the agreed layout");
         }
 
+        await CatchUpAsync(cancellationToken);
         if (await _agreement!.ReadAsync(cancellationToken) is not { } agreed) // (2)
         {
             _turn++;
@@ -161,6 +162,27 @@ public sealed class LayoutFormation
         ChangeResult result = await _agreement!.TryChangeAsync(next, cancellationToken);
         _version = next.Version;
         return result.Outcome == ChangeOutcome.Changed ? taken : null;
+    }
+
+    /// <summary>Accepts the newest layout that any reachable node has accepted, as if that request had arrived late.</summary>
+    /// <remarks>
+    /// A node that was restored from a snapshot has lost its later votes. Together with a node that missed the same change, it would
+    /// form a majority for the old layout, although a node that knows the new one is reachable.
+    /// </remarks>
+    private async ValueTask CatchUpAsync(CancellationToken cancellationToken)
+    {
+        if (await _acceptor.GetStateAsync(cancellationToken) is not { Document: { Version: > 0 } own })
+        {
+            return;
+        }
+
+        AgreementReply?[] replies = await Task.WhenAll(Enumerable.Range(0, _nodes.Count).Select(
+            node => _nodes.AskAsync(node, AgreementRequest.Peek(own.Deployment), cancellationToken).AsTask()));
+        AcceptorState? newest = replies.Select(reply => reply?.State).MaxBy(state => state?.Accepted ?? default);
+        if (newest is not null && newest.Document.Version > own.Version)
+        {
+            await _nodes.AskAsync(_nodes.Self, new AgreementRequest(own.Deployment, newest.Accepted, newest.Document), cancellationToken);
+        }
     }
 
     /// <remarks>

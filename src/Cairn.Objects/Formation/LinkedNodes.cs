@@ -2,6 +2,7 @@ using Cairn.Cluster.Agreement;
 using Cairn.Cluster.Transport;
 using Cairn.Objects.Caching;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Snapshots;
 
 namespace Cairn.Objects.Formation;
 
@@ -155,6 +156,31 @@ public sealed class LinkedNodes(
         bool[] confirmed = await Task.WhenAll(
             _links.OfType<NodeLink>().Select(link => TryForgetAsync(link, record, cancellationToken)));
         return confirmed.All(isConfirmed => isConfirmed);
+    }
+
+    /// <returns>Null if the node did not respond.</returns>
+    internal async ValueTask<MarkReport?> ExchangeMarksAsync(string name, MarkReport request)
+    {
+        if (Find(name) is not { } node || _links[node] is not { Peer: { } peer } link)
+        {
+            return null;
+        }
+
+        if (peer.Versions.Newest < ProtocolRange.WithSafety)
+        {
+            return new MarkReport([], []) { IsOlder = true };
+        }
+
+        try
+        {
+            Frame frame = FormationMessages.EncodeMarks(Frame.To(ServiceNumbers.Layout, FormationMessages.Marks), request);
+            using CallReply reply = await CallAsync(link, frame, CancellationToken.None);
+            return reply.IsOk ? FormationMessages.DecodeMarks(reply.Payload) : null;
+        }
+        catch (MessageFormatException)
+        {
+            return null;
+        }
     }
 
     private async Task<bool> TryForgetAsync(NodeLink link, string record, CancellationToken cancellationToken)

@@ -10,6 +10,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Snapshots;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Scheduling;
@@ -80,7 +81,8 @@ public sealed class StoreFormation : IAsyncDisposable
         NodeDescription description = new(parts.Own.Name, ArgumentsOf(parts), [.. bays.Select(bay => bay.Id)]);
         AgreementAcceptor acceptor = new(new DriveAcceptorStore(bays));
         OwnDrives ownDrives = new(parts.Own.Name, bays);
-        FormationService service = new(description, acceptor, ownDrives.Standing, new Candidates(environment.Time));
+        MarkExchange marks = new(bays, environment, parts.Logger);
+        FormationService service = new(description, acceptor, ownDrives.Standing, new Candidates(environment.Time)) { Marks = marks };
         JobService jobs = new(parts.Own.Name);
         ClusterQuestions questions = new(parts.Own.Name, environment.Time);
         ClusterConnections? connections = parts.Topology.IsDistributed // (1)
@@ -88,11 +90,8 @@ public sealed class StoreFormation : IAsyncDisposable
             : null;
         try
         {
-            LinkedNodes nodes = new(
-                [.. parts.Topology.Nodes.Select(node => node.Name)],
-                connections?.Links ?? [null],
-                service,
-                environment.Time);
+            string[] names = [.. parts.Topology.Nodes.Select(node => node.Name)];
+            LinkedNodes nodes = new(names, connections?.Links ?? [null], service, environment.Time);
             connections?.Linked = nodes.Add;
             nodes.Connect = name => connections?.Reach(name);
             FormedLayout formed = await LayoutFormation.RunAsync( // (2)
@@ -111,8 +110,9 @@ public sealed class StoreFormation : IAsyncDisposable
 
             RefuseContradiction(parts.Standard, layout.StandardParity);
             RefuseContradiction(parts.Reduced, layout.ReducedParity);
+            await marks.StartAsync(layout, nodes, stop);
             ownDrives.Standing.Open(layout);
-            ObjectStore store = OpenStore(parts, formed, ownDrives, connections, nodes); // (3)
+            ObjectStore store = OpenStore(parts, formed, ownDrives, connections, nodes, marks); // (3)
             service.Forget = store.Forget;
             jobs.Store = store;
             StoreFormation formation = new(formed, store, ownDrives, connections, parts)
@@ -169,7 +169,12 @@ public sealed class StoreFormation : IAsyncDisposable
         Connections?.GetOthers().Where(other => other.Link.IsConnected || Layout.HasNode(other.Node)) ?? [];
 
     private static ObjectStore OpenStore(
-        StoreFormationParts parts, FormedLayout formed, OwnDrives own, ClusterConnections? connections, LinkedNodes nodes)
+        StoreFormationParts parts,
+        FormedLayout formed,
+        OwnDrives own,
+        ClusterConnections? connections,
+        LinkedNodes nodes,
+        MarkExchange marks)
     {
         StoreLayout layout = formed.Layout;
         List<RemoteDrive> others =
@@ -180,6 +185,7 @@ public sealed class StoreFormation : IAsyncDisposable
             Drives = [.. own.In(layout), .. others],
             OwnDrives = [.. parts.Drives.Bays.Select(bay => bay.Id)],
             Bays = parts.Drives.Bays,
+            Marks = marks,
             Register = formed.Register,
             Peers = connections is null ? null : nodes,
             Environment = parts.Environment,

@@ -68,6 +68,9 @@ internal sealed class Healer
         }
     }
 
+    /// <summary>Whether this node is healing the drive or is about to.</summary>
+    public bool IsBusy(DriveHandle drive) => _drives[drive.Index].IsBusy;
+
     public HealStatus GetStatus()
     {
         StoreLayout layout = _engine.Layout;

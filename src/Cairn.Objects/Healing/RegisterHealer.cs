@@ -253,9 +253,10 @@ internal sealed class RegisterHealer(StoreEngine engine, BackgroundPace? pace = 
             return new HealOutcome(HealVerdict.Unavailable);
         }
 
-        if (chosen is { IsRemoved: true, IsKept: false })
+        if (chosen is { IsRemoved: true, IsKept: false }
+            && await Forgetting.IsEverywhereAsync(partition, chosen.Key, chosen.Slot, chosen.Ballot))
         {
-            await Forgetting.TryAsync(partition, chosen.Key, chosen.Slot, chosen.Ballot);
+            await engine.Tombstones.AddAsync(partition, chosen.Key, chosen.Slot, chosen.Ballot);
         }
 
         return new HealOutcome(HealVerdict.Healed, bytes);

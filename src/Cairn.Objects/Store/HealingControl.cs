@@ -6,6 +6,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Scrub;
+using Cairn.Objects.Snapshots;
 using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Jobs;
@@ -111,6 +112,9 @@ public sealed class HealingControl
 
         OnDriveChanged();
     }
+
+    /// <summary>Announces the marks of this node's drives, and rebuilds drives that went back in time, until the store is closed.</summary>
+    internal void WatchSnapshots(MarkExchange marks) => _engine.Background.Start(new SnapshotWatch(_engine, marks, _healer).RunAsync);
 
     /// <summary>Includes the drives that a new layout has added.</summary>
     internal void TakeDrives(IReadOnlyList<IDrive> arrived)

@@ -132,11 +132,17 @@ public sealed class ObjectStore : IAsyncDisposable
             parts.Layout, parts.Drives, new RecordPieces(), parts.Environment, parts.Options, parts.Logger);
         Nearness.Measure(engine, parts.OwnDrives);
         RecordNames.UseFor(engine);
+        engine.Tombstones.Marks = parts.Marks;
         ObjectStore store = new(engine, parts);
         engine.Background.Start(store._sweep.RunAsync);
         engine.Background.Start(new PendingWatch(engine).RunAsync);
         engine.Background.Start(new ChangeMerger(engine, store.Changes).RunAsync);
         store.Healing.Follow(parts.Drives);
+        if (parts.Marks is { } marks)
+        {
+            store.Healing.WatchSnapshots(marks);
+        }
+
         return store;
     }
 

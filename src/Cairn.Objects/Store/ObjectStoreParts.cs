@@ -6,6 +6,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Snapshots;
 using Cairn.Primitives.Ids;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -28,6 +29,9 @@ public sealed record ObjectStoreParts
 
     /// <summary>The places of this node's drives, which the status names.</summary>
     public IReadOnlyList<DriveBay> Bays { get; init; } = [];
+
+    /// <summary>Detects drives that were restored from a snapshot; already started. If null, every drive is trusted.</summary>
+    public MarkExchange? Marks { get; init; }
 
     /// <summary>The layout that the nodes agree on; null: it is what this process says, and never changes.</summary>
     public ILayoutRegister? Register { get; init; }

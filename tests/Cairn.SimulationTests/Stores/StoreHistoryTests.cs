@@ -44,6 +44,7 @@ public sealed class StoreHistoryTests
     [InlineData("small-quorum")]
     [InlineData("hasty-recovery")]
     [InlineData("note-at-accept")]
+    [InlineData("trust-snapshot")]
     public void Broken_commit_order_is_caught(string mutation)
     {
         StoreMutation broken = StoreMutation.Find(mutation)!;

@@ -18,6 +18,21 @@ internal static class DriveSurgery
 
     public static void Replace(ProcessNode node, int drive) => Directory.CreateDirectory(node.DriveFolders[drive]);
 
+    /// <summary>Copies the drive of a stopped node, and returns the folder of the copy.</summary>
+    public static string TakeSnapshot(ProcessNode node, int drive)
+    {
+        string source = node.DriveFolders[drive];
+        string snapshot = Aside(node, drive) + "-snapshot";
+        foreach (string file in Directory.EnumerateFiles(source, "*", SearchOption.AllDirectories))
+        {
+            string copy = Path.Combine(snapshot, Path.GetRelativePath(source, file));
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+        }
+
+        return snapshot;
+    }
+
     /// <summary>Turns one bit in the middle of a file around, without changing its length.</summary>
     public static void FlipBit(string path)
     {

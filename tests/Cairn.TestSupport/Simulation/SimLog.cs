@@ -11,7 +11,8 @@ internal sealed class SimLog(World world) : ILogger
     {
         string text = formatter(state, exception);
         world.Record("log", text);
-        if (logLevel >= LogLevel.Warning && !(exception is not null && world.ExpectsFailure(exception)))
+        bool isOfRestore = world.HasRestoredDisk && eventId.Name is "Restored" or "RebuildWaits";
+        if (logLevel >= LogLevel.Warning && !isOfRestore && !(exception is not null && world.ExpectsFailure(exception)))
         {
             world.Fail(text, exception);
         }

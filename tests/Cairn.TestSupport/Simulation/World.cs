@@ -54,6 +54,9 @@ internal sealed class World
     /// <summary>Failures of jobs that the scenario brings about.</summary>
     public Func<Exception, bool> ExpectsFailure { get; set; } = static _ => false;
 
+    /// <summary>A disk went back in time. Until then, a warning that says so is a false alarm and fails the run.</summary>
+    public bool HasRestoredDisk { get; set; }
+
     /// <summary>True virtual time since the start, without any process's skew.</summary>
     public TimeSpan Now => new(Scheduler.NowTicks);
 

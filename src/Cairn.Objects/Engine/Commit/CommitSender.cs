@@ -10,12 +10,12 @@ namespace Cairn.Objects.Engine.Commit;
 /// <remarks>
 /// Purpose: a commit is never needed for safety, only for speed (reads in one round trip) and order (old values go).
 /// Steps: (1) commit to the drives that hold the value, with the names of those that missed it, which the drives note in
-/// their journals; (2) for a removal that every drive of the partition has taken: forget (Forgetting).
+/// their journals; (2) for a removal that every drive of the partition has taken: forget (TombstoneQueue).
 /// Failure: a commit that is lost leaves a pending entry, which the next reader or PendingWatch makes certain again.
 /// A tombstone that misses a drive stays until healing has brought it there.
 /// Concurrency: any caller. Bounded: AdmitAsync holds new writes back while too many commits are under way.
 /// </remarks>
-internal sealed class CommitSender(BackgroundWork background, QuorumOptions options)
+internal sealed class CommitSender(BackgroundWork background, QuorumOptions options, TombstoneQueue tombstones)
 {
     private readonly Lock _gate = new();
     private readonly Queue<TaskCompletionSource> _waiting = [];
@@ -157,7 +157,7 @@ internal sealed class CommitSender(BackgroundWork background, QuorumOptions opti
             // (2)
             if (isForgotten && isEverywhere)
             {
-                await Forgetting.TryAsync(partition, request.Key, request.Slot, request.Ballot);
+                await tombstones.AddAsync(partition, request.Key, request.Slot, request.Ballot);
             }
         }
 #pragma warning disable CA1031 // Nobody awaits this: a bug in a drive would vanish.

@@ -20,9 +20,25 @@ internal static class Forgetting
 {
     public static async ValueTask TryAsync(Partition partition, RegisterKey key, VersionId slot, Ballot ballot)
     {
+        // The state is checked last: a drive that lost its memory meanwhile is Recovering now.
+        if (await IsEverywhereAsync(partition, key, slot, ballot) && partition.Drives.All(drive => drive.State == DriveState.Online))
+        {
+#pragma warning disable CA2012 // All are started before the first is awaited; each is awaited once.
+            ValueTask<DriveFault>[] calls =
+                [.. partition.Drives.Select(drive => drive.ForgetAsync(key, slot, ballot))];
+#pragma warning restore CA2012
+            foreach (ValueTask<DriveFault> call in calls)
+            {
+                _ = await call;
+            }
+        }
+    }
+
+    public static async ValueTask<bool> IsEverywhereAsync(Partition partition, RegisterKey key, VersionId slot, Ballot ballot)
+    {
         if (partition.HasFormerDrive)
         {
-            return;
+            return false;
         }
 
         foreach (DriveReplica drive in partition.Drives.SelectMany(replica => replica.Members))
@@ -34,21 +50,10 @@ internal static class Forgetting
                 : null;
             if (held is null || view.Value.Entries.Any(other => !other.IsCommitted && held.Excludes(other)))
             {
-                return;
+                return false;
             }
         }
 
-        // Asked last: a drive that lost its memory meanwhile is Recovering now.
-        if (partition.Drives.All(drive => drive.State == DriveState.Online))
-        {
-#pragma warning disable CA2012 // All are started before the first is awaited; each is awaited once.
-            ValueTask<DriveFault>[] calls =
-                [.. partition.Drives.Select(drive => drive.ForgetAsync(key, slot, ballot))];
-#pragma warning restore CA2012
-            foreach (ValueTask<DriveFault> call in calls)
-            {
-                _ = await call;
-            }
-        }
+        return true;
     }
 }

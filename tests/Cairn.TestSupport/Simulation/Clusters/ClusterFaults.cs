@@ -44,6 +44,9 @@ internal sealed record ClusterFaults
     /// <summary>Disks, or a whole node with its disks, are replaced by empty ones.</summary>
     public bool Replacements { get; init; }
 
+    /// <summary>Disks, or a whole node with its disks, are restored from snapshots.</summary>
+    public bool Snapshots { get; init; }
+
     /// <summary>Disks of two nodes are mixed up while both are down; they must refuse to start.</summary>
     public bool Swaps { get; init; }
 

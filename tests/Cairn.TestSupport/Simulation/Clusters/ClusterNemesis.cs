@@ -47,6 +47,7 @@ internal sealed class ClusterNemesis
         Add(plan.FullDisks, 1, FillAsync);
         Add(plan.Removals, 1, RemoveAsync);
         Add(plan.Replacements, 2, ReplaceAsync);
+        Add(plan.Snapshots, 3, GoBackInTimeAsync);
         Add(plan.Swaps, 1, SwapAsync);
     }
 
@@ -243,6 +244,27 @@ internal sealed class ClusterNemesis
             node.Start();
         });
     }
+
+    // It counts like a replacement, because the store empties the disks.
+    private Task GoBackInTimeAsync() => StrikeNodeAsync(async node =>
+    {
+        bool isWhole = _random.Chance(0.3) && _nodeParity > 1;
+        SimDisk[] disks = isWhole ? [.. node.Disks] : [node.Disks[_random.Next(node.Disks.Count)]];
+        SimSnapshot[] snapshots = [.. disks.Select(disk => disk.TakeSnapshot())];
+        await snapshots[0].TryAwaitOutdatedAsync(_cluster.Disks);
+        _lost = _cluster.IsWhole ? 0 : _lost;
+        bool areOutdated = snapshots.All(snapshot => snapshot.IsOutdated(_cluster.Disks));
+        if (!areOutdated || _lost >= _freshParity || !node.IsUp || node.Disks.Any(_struckDisks.Contains))
+        {
+            return;
+        }
+
+        _lost++;
+        node.Kill(_random.Chance(0.5));
+        Array.ForEach(snapshots, snapshot => snapshot.Restore());
+        await WaitAsync(Duration(TimeSpan.FromSeconds(10)));
+        node.Start();
+    });
 
     private Task SwapAsync() => StrikeNodeAsync(left => StrikeNodeAsync(async right =>
     {

@@ -48,6 +48,9 @@ internal sealed class ClusterRun
             _faults = _faults with { Kills = true, PowerLosses = true, Partitions = true, Lanes = Math.Max(1, _faults.Lanes) };
         }
 
+        bool hasSnapshots = mutation == StoreMutation.None && SimRandom.Named(world.Seed, "snapshots").Chance(0.3);
+        _faults = _faults with { Snapshots = hasSnapshots || mutation.NeedsSnapshots };
+
         bool isHot = _random.Chance(0.5);
         _workload = new StoreWorkload
         {

@@ -12,6 +12,7 @@ using Cairn.Objects.Healing;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Rebalance;
+using Cairn.Objects.Snapshots;
 using Cairn.Objects.Store;
 using Cairn.TestSupport.Links;
 using Cairn.TestSupport.Simulation.Disks;
@@ -218,7 +219,8 @@ internal sealed class SimNode
         NodeDescription description = new(Name, _cluster.Arguments, [.. set.Bays.Select(bay => bay.Id)]);
         AgreementAcceptor acceptor = new(new DriveAcceptorStore(set.Bays));
         LayoutStanding standing = new(Name, fence);
-        FormationService service = new(description, acceptor, standing, new Candidates(process.Time));
+        MarkExchange marks = new(set.Bays, environment, _cluster.World.Log);
+        FormationService service = new(description, acceptor, standing, new Candidates(process.Time)) { Marks = marks };
         bool isOlder = _cluster.OlderNodes.Contains(this);
         NodeIdentity identity = NodeIdentity.New(Name, process.Entropy) with { Versions = Versions };
         TransportParts parts = LinkEnds.Parts(process) with
@@ -255,6 +257,7 @@ internal sealed class SimNode
             await set.SettleAsync();
         }
 
+        await marks.StartAsync(formed.Layout, nodes, CancellationToken.None);
         standing.Open(formed.Layout);
         ClusterMachinery machinery = new(_cluster, formed, server, others, set.Bays)
         {
@@ -280,6 +283,7 @@ internal sealed class SimNode
             Layout = machinery.Layout,
             Drives = [.. drives.Where(drive => present.Any(known => known.Id == drive.Id)), .. others],
             OwnDrives = [.. drives.Select(drive => drive.Id)],
+            Marks = service.Marks,
             Register = machinery.Register,
             Peers = nodes,
             Environment = environment,

@@ -69,6 +69,12 @@ internal sealed class SimDisk
         return copy;
     }
 
+    /// <summary>A lying disk: a restore leaves the drive's mark as it is, so the store trusts the old contents.</summary>
+    public bool HidesRestores { get; set; }
+
+    /// <summary>Takes a crash-consistent snapshot, to which the disk can be restored later.</summary>
+    public SimSnapshot TakeSnapshot() => new(this);
+
     /// <summary>New handles for a process that starts.</summary>
     public SimMount Mount()
     {

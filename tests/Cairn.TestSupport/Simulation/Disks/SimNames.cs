@@ -46,6 +46,16 @@ internal sealed class SimNames
         }
     }
 
+    /// <summary>Removes all files durably.</summary>
+    public void Clear()
+    {
+        _pending.Clear();
+        foreach (SortedDictionary<string, SimInode> names in _visible.Values.Concat(_durable.Values))
+        {
+            names.Clear();
+        }
+    }
+
     public void Change(SimNameChange change)
     {
         Apply(change, _visible);

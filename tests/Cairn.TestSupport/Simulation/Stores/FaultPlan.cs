@@ -27,6 +27,9 @@ internal sealed record FaultPlan
     /// <summary>Disks are replaced by empty ones while the node is down.</summary>
     public bool Replacements { get; init; }
 
+    /// <summary>Disks are restored from a snapshot while the node is down.</summary>
+    public bool Snapshots { get; init; }
+
     /// <summary>Two disks are mixed up while the node is down, and put right later.</summary>
     public bool Swaps { get; init; }
 
@@ -39,7 +42,7 @@ internal sealed record FaultPlan
     public bool ExceedsParity { get; init; }
 
     public bool IsCalm =>
-        !(Kills || PowerLosses || Slowness || Hangs || Errors || Removals || Replacements || Swaps || Rot);
+        !(Kills || PowerLosses || Slowness || Hangs || Errors || Removals || Replacements || Snapshots || Swaps || Rot);
 
     public static FaultPlan Draw(SimRandom random)
     {

@@ -78,6 +78,7 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
         Weight(plan.Swaps),
         Weight(plan.Rot),
         2 * Weight(plan.Kills || plan.PowerLosses),
+        3 * Weight(plan.Snapshots),
     ]) switch
     {
         0 => RestartAsync(losesPower: false),
@@ -89,6 +90,7 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
         6 => ReplaceAsync(),
         7 => SwapAsync(),
         8 => RotAsync(),
+        10 => GoBackInTimeAsync(),
         _ => BreakOffAsync(),
     };
 
@@ -215,6 +217,21 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
             }
 
             await StartAsync();
+        }
+    }
+
+    // It counts like a replaced disk, because the store empties it.
+    private async Task GoBackInTimeAsync()
+    {
+        if (Impair(forGood: true) is { } place)
+        {
+            SimSnapshot snapshot = store.Disks[place].TakeSnapshot();
+            if (await snapshot.TryAwaitOutdatedAsync(store.Disks))
+            {
+                store.Kill(losesPower: false);
+                snapshot.Restore();
+                await StartAsync();
+            }
         }
     }
 

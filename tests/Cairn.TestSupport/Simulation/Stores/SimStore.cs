@@ -3,6 +3,7 @@ using Cairn.Drives.Bays;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Layout;
+using Cairn.Objects.Snapshots;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Ids;
 using Cairn.TestSupport.Simulation.Disks;
@@ -176,7 +177,10 @@ internal sealed class SimStore : StoreAccess
         _layout = TakePlaces(_layout, [.. set.Plan.Formats.Select(f => f.Drive)]);
         IReadOnlyList<IDrive> drives = Links is null ? set.Bays : await Links.AttachAsync(process, set.Bays);
         IDrive[] wrapped = [.. drives.Select((drive, number) => Wrap(drive, number, process))];
-        ObjectStore store = ObjectStore.Open(PartsOf(process, _layout, wrapped));
+        ObjectStoreParts parts = PartsOf(process, _layout, wrapped);
+        MarkExchange marks = new(set.Bays, parts.Environment, World.Log);
+        await marks.StartAsync(_layout, nodes: null, CancellationToken.None);
+        ObjectStore store = ObjectStore.Open(parts with { Marks = marks });
         _stores = [store];
         return store;
     }

@@ -48,6 +48,9 @@ internal sealed class StoreRun
         bool hasLateReads = SimRandom.Named(world.Seed, "late reads").Chance(0.3);
         _plan = _plan with { LateReads = hasLateReads || mutation.NeedsLateReads };
 
+        bool hasSnapshots = mutation.NeedsSnapshots || (!isHunt && SimRandom.Named(world.Seed, "snapshots").Chance(0.3));
+        _plan = _plan with { Snapshots = hasSnapshots && !isElastic && !_plan.ExceedsParity };
+
         _store = new SimStore(world, shape, mutation)
         {
             HasLateReads = _plan.LateReads,

@@ -26,6 +26,7 @@ internal sealed record StoreMutation(string Name)
         new("blind-heal") { Begin = BeginBlindHealing },
         new("small-quorum") { Begin = () => (drive, number) => number == 0 ? new LyingDrive(drive) : drive },
         new("note-at-accept") { Begin = () => (drive, _) => new EagerNotesDrive(drive) },
+        new("trust-snapshot") { NeedsSnapshots = true, Spoil = disk => disk.HidesRestores = true },
         new("half-joint") { SeesNoJoints = true },
         new("no-fence") { HasNoFence = true },
         new("blind-finish") { SkipsCopies = true },
@@ -39,6 +40,9 @@ internal sealed record StoreMutation(string Name)
 
     /// <summary>It shows in reads alone whose answers are of different times.</summary>
     public bool NeedsLateReads { get; private init; }
+
+    /// <summary>It shows only if disks go back in time.</summary>
+    public bool NeedsSnapshots { get; private init; }
 
     /// <summary>Positions go over to drives that were not filled.</summary>
     public bool SkipsCopies { get; private init; }

@@ -1,0 +1,50 @@
+using Cairn.Drives.Index;
+using Cairn.Primitives.Codecs;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Drives.Marks;
+
+/// <summary>The rows of System that hold a drive's own mark and the marks that it remembers of other drives.</summary>
+internal static class MarkRow
+{
+    private const byte Layout = 1;
+    private const byte Prefix = (byte)'w';
+
+    /// <summary>Holds the mark that proved that this drive went back in time. It exists until the drive is rebuilt or accepted.</summary>
+    public static byte[] RestoredKey { get; } = "restored"u8.ToArray();
+
+    public static byte[] Key(DriveId drive) => [Prefix, .. drive.Value.ToByteArray(bigEndian: true)];
+
+    public static byte[] Encode(ReadOnlySpan<byte> key, DriveMark mark)
+    {
+        byte[] row = new byte[1 + DriveMark.Size + RowSeal.Size];
+        ByteWriter writer = new(row);
+        writer.Byte(Layout);
+        mark.Write(ref writer);
+        RowSeal.Write(IndexFamily.System, key, row);
+        return row;
+    }
+
+    public static DriveMark Decode(ReadOnlySpan<byte> key, ReadOnlyMemory<byte> row)
+    {
+        ByteReader reader = RowFormat.Reader(RowSeal.Open(IndexFamily.System, key, row));
+        reader.ExpectVersion(Layout);
+        return DriveMark.Read(ref reader);
+    }
+
+    /// <exception cref="Os.DriveIoException">A row is corrupt, or the device failed.</exception>
+    public static async ValueTask<(List<DriveMark> Marks, DriveMark? Proof)> LoadAsync(IDriveIndex index)
+    {
+        List<DriveMark> marks = [];
+        await index.ScanAsync(() =>
+        {
+            using IIndexCursor cursor = index.OpenCursor(IndexFamily.System, [Prefix], [Prefix + 1]);
+            while (cursor.MoveNext())
+            {
+                marks.Add(Decode(cursor.Key, cursor.Value.ToArray()));
+            }
+        });
+        byte[]? proof = await index.GetAsync(IndexFamily.System, RestoredKey);
+        return (marks, proof is null ? null : Decode(RestoredKey, proof));
+    }
+}

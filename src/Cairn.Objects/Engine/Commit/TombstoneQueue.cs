@@ -1,0 +1,137 @@
+using Cairn.Drives;
+using Cairn.Drives.Registers;
+using Cairn.Objects.Engine.Quorum;
+using Cairn.Objects.Snapshots;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Engine.Commit;
+
+/// <summary>Delays the collection of a tombstone until no snapshot can silently take the tombstone from a drive.</summary>
+/// <remarks>
+/// Purpose: a drive that is restored to a time before a delete holds the deleted value as committed. Once the other drives have
+/// collected the tombstone, only their memory of the drive's mark keeps that value from coming back.
+/// Steps: (1) queue tombstones that all drives have committed; (2) exchange marks, once for all queued tombstones; (3) collect those
+/// whose drives all took part, and queue the others again.
+/// Failure: a tombstone that is dropped from the queue, or lost in a crash, stays on its drives; nothing is lost.
+/// Concurrency: any caller; one worker runs while the queue is not empty.
+/// </remarks>
+internal sealed class TombstoneQueue(StoreEngine engine)
+{
+    // Several seconds of deletes at the highest rate of a node; about 30 MiB.
+    private const int MaxQueued = 200_000;
+
+    // Well below the number of calls that a drive accepts from other nodes at once.
+    private const int MaxConcurrent = 256;
+
+    // A drive that fails this many rounds without going offline is not waited for.
+    private const int MaxRounds = 60;
+
+    private readonly Lock _gate = new();
+    private List<Tombstone> _queued = [];
+    private bool _isRunning;
+
+    /// <summary>Null if the drives keep no marks. Tombstones are then collected at once.</summary>
+    public MarkExchange? Marks { get; set; }
+
+    /// <summary>Collects a tombstone that every drive of the partition has committed, now or soon.</summary>
+    public ValueTask AddAsync(Partition partition, RegisterKey key, VersionId slot, Ballot ballot)
+    {
+        if (Marks is null || partition.Width == 1)
+        {
+            return Forgetting.TryAsync(partition, key, slot, ballot);
+        }
+
+        Add(new Tombstone(partition, key, slot, ballot, Rounds: 0)); // (1)
+        return ValueTask.CompletedTask;
+    }
+
+    private void Add(Tombstone tombstone)
+    {
+        lock (_gate)
+        {
+            if (_queued.Count < MaxQueued)
+            {
+                _queued.Add(tombstone);
+            }
+
+            if (_isRunning)
+            {
+                return;
+            }
+
+            _isRunning = true;
+        }
+
+        engine.Background.Start(RunAsync);
+    }
+
+    private async Task RunAsync(CancellationToken stopping)
+    {
+        bool isDone = false;
+        try
+        {
+            while (!isDone)
+            {
+                await PauseAsync(stopping);
+                await CollectAsync(Take());
+                lock (_gate)
+                {
+                    isDone = _queued.Count == 0 || stopping.IsCancellationRequested;
+                    _isRunning = !isDone;
+                }
+            }
+        }
+        catch
+        {
+            Volatile.Write(ref _isRunning, false);
+            throw;
+        }
+    }
+
+    private async Task PauseAsync(CancellationToken stopping)
+    {
+        try
+        {
+            await Task.Delay(Marks!.Period, engine.Environment.Time, stopping);
+        }
+        catch (OperationCanceledException)
+        {
+            // The store is closing: the queued tombstones get their round now.
+        }
+    }
+
+    private List<Tombstone> Take()
+    {
+        lock (_gate)
+        {
+            List<Tombstone> taken = _queued;
+            _queued = [];
+            return taken;
+        }
+    }
+
+    private async Task CollectAsync(List<Tombstone> tombstones)
+    {
+        MarkRound round = await Marks!.RunAsync(engine.Layout); // (2)
+        foreach (Tombstone[] some in tombstones.Chunk(MaxConcurrent))
+        {
+            await Task.WhenAll(some.Select(tombstone => CollectAsync(tombstone, round.Witnessed)));
+        }
+    }
+
+    // (3)
+    private async Task CollectAsync(Tombstone tombstone, HashSet<DriveId> witnessed)
+    {
+        Partition partition = tombstone.Partition;
+        if (partition.Drives.All(replica => replica.Members.All(drive => witnessed.Contains(drive.Id))))
+        {
+            await Forgetting.TryAsync(partition, tombstone.Key, tombstone.Slot, tombstone.Ballot);
+        }
+        else if (tombstone.Rounds < MaxRounds && partition.Drives.All(drive => drive.State == DriveState.Online))
+        {
+            Add(tombstone with { Rounds = tombstone.Rounds + 1 });
+        }
+    }
+
+    private sealed record Tombstone(Partition Partition, RegisterKey Key, VersionId Slot, Ballot Ballot, int Rounds);
+}

@@ -1,0 +1,191 @@
+using Cairn.Drives;
+using Cairn.Drives.Bays;
+using Cairn.Drives.Local;
+using Cairn.Drives.Marks;
+using Cairn.Objects.Engine;
+using Cairn.Objects.Formation;
+using Cairn.Objects.Layout;
+using Cairn.Primitives;
+using Cairn.Primitives.Ids;
+using Cairn.Primitives.Scheduling;
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.Objects.Snapshots;
+
+/// <summary>Has the drives of a store remember each other's marks, and finds the drives of this node that went back in time.</summary>
+/// <remarks>
+/// Steps of a round: (1) every node advances the marks of its drives and reports what its drives remember; (2) each side compares
+/// its own drives with what the other side remembers; (3) every node that responded has its drives remember the new marks.
+/// Invariants: once <see cref="StartAsync"/> was called, a drive that is opened serves nothing until a round has checked it.
+/// Concurrency: any caller; rounds may overlap. Failure: a node or drive that does not respond is left out of the round.
+/// See: docs/design/commit-proof.md.
+/// </remarks>
+/// <param name="bays">The drives of this node.</param>
+/// <param name="environment">Time and randomness.</param>
+/// <param name="logger">Gets a line for each drive that went back in time.</param>
+public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment environment, ILogger logger)
+{
+    // Half of the deadline of a call between nodes, so that one hanging drive does not silence the other drives of its node.
+    private static readonly TimeSpan DriveTimeout = TimeSpan.FromSeconds(1);
+
+    // A node that is reachable connects within this time. Each start is delayed by it while a node is down.
+    private static readonly TimeSpan WitnessTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    private LinkedNodes? _nodes;
+    private bool _hasHeardMajority;
+    private bool _hasHeardAll;
+
+    internal IReadOnlyList<DriveBay> Bays => bays;
+
+    /// <summary>The time between the rounds of one node. It grows with the cluster, because every round writes to all drives.</summary>
+    internal TimeSpan Period => TimeSpan.FromSeconds(Math.Max(1, (_nodes?.Count ?? 1) / 4));
+
+    /// <summary>Takes the drives out of service, and puts back those that pass the check. Call this before the store opens.</summary>
+    /// <param name="layout">Names the nodes to ask.</param>
+    /// <param name="nodes">The links to them; null if this process has all drives.</param>
+    /// <param name="stop">Gives up.</param>
+    public async Task StartAsync(StoreLayout layout, LinkedNodes? nodes, CancellationToken stop)
+    {
+        _nodes = nodes;
+        foreach (DriveBay bay in bays)
+        {
+            bay.RequireTrust();
+        }
+
+        await UpdateAsync(layout, stop);
+    }
+
+    /// <summary>Checks drives that were opened, and announces new marks. Does nothing on an idle store. One call at a time.</summary>
+    internal async Task UpdateAsync(StoreLayout layout, CancellationToken stop)
+    {
+        LocalDrive[] opened = [.. OpenDrives().Where(drive => drive.Marks is { IsTrusted: false, IsRestored: false })];
+        if (opened.Length > 0)
+        {
+            await CheckAsync(opened, layout, stop);
+        }
+
+        // A node that was not heard may know more than those that were, so it is asked until it responds.
+        if (!_hasHeardAll || HasNews)
+        {
+            MarkRound round = await RunAsync(layout);
+            _hasHeardAll |= round.Answered.IsSupersetOf(NodesOf(layout));
+        }
+    }
+
+    /// <summary>A drive of this node has taken writes that no announced mark covers.</summary>
+    internal bool HasNews => OpenDrives().Any(drive => drive.Marks.HasNews);
+
+    /// <summary>Runs one round. It ends within seconds, whatever hangs.</summary>
+    internal async Task<MarkRound> RunAsync(StoreLayout layout)
+    {
+        // (1)
+        string[] nodes = NodesOf(layout);
+        MarkReport question = new([], GetRemembered());
+        MarkReport?[] reports = await Task.WhenAll(nodes.Select(node => AskAsync(layout, node, question)));
+        MarkRound round = new([], [.. reports.SelectMany(report => report?.Remembered ?? [])], []);
+        round.Answered.UnionWith(nodes.Where((_, number) => reports[number] is not null));
+        Compare(round.Remembered); // (2)
+
+        // (3)
+        MarkReport news = new([.. reports.SelectMany(report => report?.Current ?? [])], []);
+        if (news.Current.Count > 0)
+        {
+            MarkReport?[] receipts = await Task.WhenAll(round.Answered.Select(node => AskAsync(layout, node, news)));
+            round.Witnessed.UnionWith(receipts.SelectMany(receipt => receipt?.Current ?? []).Select(mark => mark.Drive));
+            round.Witnessed.IntersectWith(news.Current.Select(mark => mark.Drive));
+        }
+
+        string[] older = [.. nodes.Where((_, number) => reports[number] is { IsOlder: true })];
+        round.Witnessed.UnionWith(layout.Drives.Where(drive => older.Contains(drive.Node)).Select(drive => drive.Id));
+        return round;
+    }
+
+    /// <summary>Does this node's part of a round.</summary>
+    /// <returns>Null if no drive is open, because the node then cannot say what its drives remember.</returns>
+    internal async Task<MarkReport?> AnswerAsync(MarkReport request)
+    {
+        LocalDrive[] drives = [.. OpenDrives()];
+        if (drives.Length == 0)
+        {
+            return null;
+        }
+
+        if (request.Current.Count > 0) // (3)
+        {
+            return new MarkReport(await CollectAsync(drives.Select(drive => drive.Marks.RememberAsync(request.Current).AsTask())), []);
+        }
+
+        Compare(request.Remembered); // (2)
+        DriveMark[] remembered = GetRemembered();
+        IEnumerable<LocalDrive> trusted = drives.Where(drive => drive.Marks.IsTrusted);
+        return new MarkReport(await CollectAsync(trusted.Select(drive => drive.Marks.AdvanceAsync().AsTask())), remembered); // (1)
+    }
+
+    private static string[] NodesOf(StoreLayout layout) =>
+        [.. layout.Drives.Where(drive => drive.Duty != LayoutDuty.Left).Select(drive => drive.Node).Distinct()];
+
+    // Waiting for all nodes would keep a store from starting while one node is down.
+    private async Task CheckAsync(LocalDrive[] opened, StoreLayout layout, CancellationToken stop)
+    {
+        string[] nodes = NodesOf(layout);
+        long began = environment.Time.GetTimestamp();
+        MarkRound round = await RunAsync(layout);
+        while (round.Answered.Count < nodes.Length && environment.Time.GetElapsedTime(began) < WitnessTimeout)
+        {
+            await Task.Delay(RetryDelay, environment.Time, stop);
+            round = await RunAsync(layout);
+        }
+
+        // A node needs a majority to start. A running store can serve reads with half of its nodes.
+        int voters = layout.Voters.Count(round.Answered.Contains);
+        _hasHeardAll = round.Answered.Count == nodes.Length;
+        _hasHeardMajority |= _hasHeardAll || 2 * voters > layout.Voters.Count;
+        if (_hasHeardAll || (_hasHeardMajority && 2 * voters >= layout.Voters.Count))
+        {
+            Task trusting = Task.WhenAll(opened.Select(drive => TrustAsync(drive, round.Remembered)));
+            await trusting.EndsWithinAsync(DriveTimeout, environment.Time);
+        }
+    }
+
+    private async Task TrustAsync(LocalDrive drive, List<DriveMark> remembered)
+    {
+        await drive.Marks.TrustAsync(environment.Entropy.NextUInt64(), remembered);
+        bays.First(bay => bay.Id == drive.Id).Wake();
+    }
+
+    private async Task<MarkReport?> AskAsync(StoreLayout layout, string node, MarkReport request)
+    {
+        DriveId[] own = [.. bays.Select(bay => bay.Id)];
+        return _nodes is null || layout.Drives.Any(drive => drive.Node == node && own.Contains(drive.Id))
+            ? await AnswerAsync(request)
+            : await _nodes.ExchangeMarksAsync(node, request);
+    }
+
+    private void Compare(IReadOnlyList<DriveMark> remembered)
+    {
+        foreach (DriveBay bay in bays)
+        {
+            if (bay.Drive?.Marks.Compare(remembered) is { } counts)
+            {
+                Log.Restored(logger, bay.Name, counts.Found, counts.Expected);
+                bay.Wake();
+            }
+        }
+    }
+
+    private async Task<DriveMark[]> CollectAsync(IEnumerable<Task<DriveResult<DriveMark>>> calls)
+    {
+        Task<DriveResult<DriveMark>>[] started = [.. calls];
+        await Task.WhenAll(started).EndsWithinAsync(DriveTimeout, environment.Time);
+        DriveResult<DriveMark>[] results = await Task.WhenAll(started.Where(call => call.IsCompleted));
+
+        // A committer responds on its own loop, which the rest of the round must not hold up.
+        await Task.Yield();
+        return [.. results.Where(result => result.IsOk).Select(result => result.Value)];
+    }
+
+    private DriveMark[] GetRemembered() => [.. OpenDrives().SelectMany(drive => drive.Marks.GetRemembered()).Distinct()];
+
+    private IEnumerable<LocalDrive> OpenDrives() => bays.Select(bay => bay.Drive).OfType<LocalDrive>();
+}

@@ -1,0 +1,10 @@
+using Cairn.Drives.Marks;
+using Cairn.Primitives.Ids;
+
+namespace Cairn.Objects.Snapshots;
+
+/// <summary>The outcome of one exchange of marks.</summary>
+/// <param name="Answered">The nodes that responded.</param>
+/// <param name="Remembered">The marks that their drives remembered before the round.</param>
+/// <param name="Witnessed">The drives that advanced their marks and remember each other's, and the drives of older releases.</param>
+internal sealed record MarkRound(HashSet<string> Answered, List<DriveMark> Remembered, HashSet<DriveId> Witnessed);
