@@ -11,7 +11,7 @@ internal sealed class LastingFaults(SimCluster cluster)
     private readonly World _world = cluster.World;
     private readonly SimRandom _random = SimRandom.Named(cluster.World.Seed, "lasting faults");
     private readonly List<(SimNode Node, Action End)> _active = [];
-    private (SimNode Node, int Place, SimDisk Copy)? _snapshot;
+    private (SimNode Node, SimSnapshot Contents)? _snapshot;
 
     /// <summary>The nodes that have had a fault since the cluster was last whole. Their drives may lack data.</summary>
     public HashSet<SimNode> Disturbed { get; } = [];
@@ -54,10 +54,7 @@ internal sealed class LastingFaults(SimCluster cluster)
     public void TakeSnapshot()
     {
         SimNode node = _random.Pick(cluster.Nodes);
-        int place = _random.Next(node.Disks.Count);
-        node.Kill(losesPower: true);
-        _snapshot = (node, place, node.Disks[place].Copy());
-        node.Start();
+        _snapshot = (node, _random.Pick(node.Disks.ToArray()).TakeSnapshot());
     }
 
     /// <summary>Replaces a disk by its old snapshot or by an empty disk, if the store claims to survive the loss of a drive.</summary>
@@ -70,16 +67,13 @@ internal sealed class LastingFaults(SimCluster cluster)
         }
 
         node.Kill(losesPower: _random.Chance(0.5));
-        int place = _snapshot?.Place ?? _random.Next(node.Disks.Count);
-        if (_snapshot is { Copy: var copy })
+        if (_snapshot is { } snapshot)
         {
-            node.Disks[place].Remove();
-            node.Disks[place] = copy;
-            _world.Record(node.Name, "goes back in time", "", place);
+            snapshot.Contents.Restore();
         }
         else
         {
-            node.Replace(place);
+            node.Replace(_random.Next(node.Disks.Count));
         }
 
         _snapshot = null;
@@ -109,11 +103,17 @@ internal sealed class LastingFaults(SimCluster cluster)
     private Action Fill(SimDisk disk)
     {
         _world.Record(disk.Name, "runs full");
-        disk.CapacityBytes = disk.UsedBytes + _random.Next(100_000);
+
+        // The free space is within the reserve. The model says nothing about an object that is larger than the free space.
+        disk.CapacityBytes = disk.UsedBytes + _random.Next(64 << 10);
         return () => disk.CapacityBytes = SimDisk.Unlimited;
     }
 
-    private Action UseUpInodes(SimDisk disk) => Fill(disk);
+    private Action UseUpInodes(SimDisk disk)
+    {
+        disk.LeaveInodes(_random.Pick([0, 10]));
+        return () => disk.Faults.InodeLimit = 0;
+    }
 
     private Action SlowDown(SimDisk disk)
     {

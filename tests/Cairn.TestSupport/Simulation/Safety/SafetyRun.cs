@@ -73,7 +73,6 @@ internal sealed class SafetyRun
         {
             await RunClientsAsync("before the snapshot", faults: 0);
             _faults.TakeSnapshot();
-            await BecomeWholeAsync();
         }
 
         for (int round = 1; round <= Rounds; round++)
@@ -86,6 +85,7 @@ internal sealed class SafetyRun
             if (_random.Chance(0.4))
             {
                 await BecomeWholeAsync();
+                await _world.DelayAsync(WriteAge);
                 _faults.LoseDrive(await _random.Pick(_cluster.Nodes).ReadSafetyAsync());
                 await _cluster.StartAllAsync(HealingLimit);
                 await CheckClaimAsync();
