@@ -12,7 +12,7 @@ public enum DriveFault
     /// <summary>No answer within the deadline. The operation may or may not have happened.</summary>
     Timeout,
 
-    /// <summary>Too little room; deletes still work.</summary>
+    /// <summary>Too few bytes or inodes are free; deletes still work.</summary>
     Full,
 
     /// <summary>The device reported an error for this operation.</summary>

@@ -27,13 +27,13 @@ public sealed record LocalDriveOptions
     /// <summary>The room that a drive of this size keeps for deletes, in bytes.</summary>
     public long ReserveOf(long totalBytes) => Math.Max(ReserveBytes, totalBytes / 100 * ReservePercent);
 
-    /// <summary>The drive has hardly more room than it keeps for deletes, so the next write may be refused.</summary>
+    /// <summary>Hardly more bytes or inodes are free than are kept for deletes, so a write may be refused.</summary>
     /// <remarks>
     /// A full drive counts as full until it is out of this zone. Judging by the same limit, every node says the same of it.
     /// </remarks>
     public bool IsNearlyFull(DriveUsage usage)
     {
         long reserve = ReserveOf(usage.TotalBytes);
-        return usage.FreeBytes < reserve + (reserve / 8);
+        return usage.FreeBytes < reserve + (reserve / 8) || usage.IsOutOfInodes;
     }
 }

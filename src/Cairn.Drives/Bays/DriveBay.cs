@@ -227,6 +227,11 @@ public sealed class DriveBay : IDrive
             await RenewIndexAsync();
         }
 
+        if (_mounted?.NeedsReopening() == true)
+        {
+            await UnmountAsync($"The drive at {Name} has free space again and is being reopened.");
+        }
+
         bool wasFull = IsFull;
         if (wasFull && !await Drive!.TryFindRoomAsync(_closing.Token)) // (5)
         {

@@ -9,4 +9,8 @@ namespace Cairn.Drives.Bays;
 /// </param>
 /// <param name="ReleaseAsync">Closes the drive and everything below it.</param>
 public sealed record MountedDrive(
-    LocalDrive Drive, Func<ValueTask<bool>> IsPresentAsync, Func<ValueTask> ReleaseAsync);
+    LocalDrive Drive, Func<ValueTask<bool>> IsPresentAsync, Func<ValueTask> ReleaseAsync)
+{
+    /// <summary>Whether the drive was opened in a restricted way for lack of space, and has enough space now.</summary>
+    public Func<bool> NeedsReopening { get; init; } = static () => false;
+}

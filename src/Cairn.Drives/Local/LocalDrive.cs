@@ -54,6 +54,9 @@ public sealed class LocalDrive : IDrive
     /// </summary>
     public bool IsFull => _space.IsFull;
 
+    /// <summary>The latest result of <see cref="StatAsync"/>; null before the first.</summary>
+    public DriveUsage? LastUsage => _space.LastUsage;
+
     /// <summary>The number of batches that have been written to the index since the drive was opened.</summary>
     public long BatchCount => _committer.BatchCount;
 
@@ -276,9 +279,9 @@ public sealed class LocalDrive : IDrive
     private async ValueTask<IShardWriter> CreateShardCoreAsync(
         DataId data, long sizeHint, CancellationToken cancellationToken)
     {
-        if (await _space.IsFullAsync(ShardLayout.FileSize(sizeHint)))
+        if (await _space.IsFullAsync(ShardLayout.FileSize(sizeHint), isFile: true))
         {
-            throw new DriveIoException(DriveFault.Full, "There is not enough free space for a shard.");
+            throw new DriveIoException(DriveFault.Full, "Too few bytes or inodes are free for a shard.");
         }
 
         (IDriveFile file, ShardClaim claim) = await _files.CreateAsync(data, sizeHint, cancellationToken);

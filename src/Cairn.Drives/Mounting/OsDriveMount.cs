@@ -28,6 +28,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
     private readonly DriveLock _lock;
     private readonly WalLocation _wal;
     private LocalDrive? _drive;
+    private SpaceWorker? _space;
 
     private OsDriveMount(string path, RocksDbEnvironment environment, OsDriveOptions options)
     {
@@ -124,7 +125,10 @@ internal sealed class OsDriveMount : IAsyncDisposable
             await mount.DemandAsync(expected);
             await mount.OpenDriveAsync(expected.Drive, onFault);
             OsDriveMount opened = mount;
-            return new MountedDrive(opened._drive!, opened.IsPresentAsync, opened.DisposeAsync);
+            return new MountedDrive(opened._drive!, opened.IsPresentAsync, opened.DisposeAsync)
+            {
+                NeedsReopening = () => opened._space!.NeedsReopening,
+            };
         }
         catch (DriveIoException e)
         {
@@ -156,6 +160,11 @@ internal sealed class OsDriveMount : IAsyncDisposable
             await _drive.DisposeAsync();
         }
 
+        if (_space is not null)
+        {
+            await _space.DisposeAsync();
+        }
+
         Threads.Dispose();
         _lock.Dispose();
         _folder.Dispose();
@@ -183,9 +192,15 @@ internal sealed class OsDriveMount : IAsyncDisposable
     private async ValueTask OpenDriveAsync(DriveId id, Action<DriveIoException> onFault)
     {
         DemandIndex();
+        ReserveFiles reserve = new(IndexFolder);
+        if (!RocksDbOpening.HasRoom(await Files.StatAsync(CancellationToken.None)))
+        {
+            await Threads.RunAsync(reserve.Release);
+        }
+
         string? wal = WalFolderOf(id);
         await _wal.SettleAsync(wal, CloseLogAsync);
-        RocksDbIndex index = await RocksDbIndex.OpenAsync(Settings(wal, RocksDbMode.Open), Threads);
+        RocksDbIndex index = await OpenIndexAsync(wal, reserve);
         _drive = await LocalDrive.OpenAsync(new LocalDriveParts
         {
             Id = id,
@@ -200,6 +215,22 @@ internal sealed class OsDriveMount : IAsyncDisposable
         if (index.WasLossy)
         {
             LossMark.Remove(IndexFolder);
+        }
+
+        _space = new SpaceWorker(_drive, index, reserve, Threads, _options);
+        _space.Start();
+    }
+
+    private async ValueTask<RocksDbIndex> OpenIndexAsync(string? wal, ReserveFiles reserve)
+    {
+        try
+        {
+            return await RocksDbIndex.OpenAsync(Settings(wal, RocksDbMode.Open), Threads);
+        }
+        catch (DriveIoException e) when (e.Fault == DriveFault.Full)
+        {
+            await Threads.RunAsync(reserve.Release);
+            return await RocksDbIndex.OpenAsync(Settings(wal, RocksDbMode.LogOnly), Threads);
         }
     }
 

@@ -35,8 +35,20 @@ internal sealed class DriveLock : IDisposable
             throw InUse();
         }
 
-        File.WriteAllBytes(Path.Combine(folder, TokenName), token);
-        return new DriveLock(handle, token);
+        try
+        {
+            // The token is overwritten in place, because a full file system may not give its block back.
+            using SafeFileHandle file = File.OpenHandle(
+                Path.Combine(folder, TokenName), FileMode.OpenOrCreate, FileAccess.Write);
+            RandomAccess.Write(file, token, 0);
+            RandomAccess.SetLength(file, token.Length);
+            return new DriveLock(handle, token);
+        }
+        catch
+        {
+            handle.Dispose();
+            throw;
+        }
     });
 
     /// <summary>Keeps others from opening the drive while it is read; leaves no trace.</summary>

@@ -41,14 +41,14 @@ internal sealed class NumberedFiles(string folder, string prefix)
 
     public SafeFileHandle Open(long number, FileAccess access) => Open(number, FileMode.Open, access);
 
+    public SafeFileHandle Open(long number, FileMode mode, FileAccess access) => OsFault.Guard(
+        () => File.OpenHandle(PathOf(number), mode, access, FileShare.ReadWrite | FileShare.Delete));
+
     /// <summary>Removes a file; durable after <see cref="Sync"/>.</summary>
     public void Delete(long number) => OsFault.Guard(() => File.Delete(PathOf(number)));
 
     /// <summary>Makes durable what was removed.</summary>
     public void Sync() => LinuxCalls.SyncDirectory(folder);
-
-    private SafeFileHandle Open(long number, FileMode mode, FileAccess access) => OsFault.Guard(
-        () => File.OpenHandle(PathOf(number), mode, access, FileShare.ReadWrite | FileShare.Delete));
 
     private string PathOf(long number) => Path.Combine(folder, prefix + number.ToString("x16", CultureInfo.InvariantCulture));
 }

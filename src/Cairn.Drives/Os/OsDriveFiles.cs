@@ -49,13 +49,8 @@ internal sealed class OsDriveFiles(string root, DriveThreads threads) : IDriveFi
     public ValueTask SyncDirectoryAsync(string path, CancellationToken cancellationToken) =>
         DoAsync(() => LinuxCalls.SyncDirectory(Full(path)), cancellationToken);
 
-    public ValueTask<DriveUsage> StatAsync(CancellationToken cancellationToken) => RunAsync(Stat, cancellationToken);
-
-    private DriveUsage Stat()
-    {
-        DriveInfo drive = new(root);
-        return new DriveUsage(drive.TotalSize, drive.AvailableFreeSpace);
-    }
+    public ValueTask<DriveUsage> StatAsync(CancellationToken cancellationToken) =>
+        RunAsync(() => FileSystemUsage.Read(root), cancellationToken);
 
     private string[] List(string path)
     {

@@ -333,7 +333,8 @@ public sealed record S3Error(string Code, int Status, string Message)
     public static readonly S3Error StorageFull = new(
         "XMinioStorageFull",
         507,
-        "Storage backend has reached its minimum free drive threshold. Please delete a few objects to proceed.");
+        "Storage backend has reached its minimum free drive threshold. Please delete a few objects to proceed. "
+            + "The drives have run out of free space or of inodes.");
 
     /// <summary>S3 has no quotas. Clients know MinIO's code, and some compare its message.</summary>
     public static readonly S3Error QuotaExceeded = new("XMinioAdminBucketQuotaExceeded", 400, "Bucket quota exceeded");

@@ -80,6 +80,7 @@ public sealed class StoreFormation : IAsyncDisposable
         NodeDescription description = new(parts.Own.Name, ArgumentsOf(parts), [.. bays.Select(bay => bay.Id)]);
         AgreementAcceptor acceptor = new(new DriveAcceptorStore(bays));
         OwnDrives ownDrives = new(parts.Own.Name, bays);
+        environment.Resources.Add(() => InodeShortage.Find(bays));
         FormationService service = new(description, acceptor, ownDrives.Standing, new Candidates(environment.Time));
         JobService jobs = new(parts.Own.Name);
         ClusterQuestions questions = new(parts.Own.Name, environment.Time);

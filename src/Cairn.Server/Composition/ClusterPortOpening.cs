@@ -30,6 +30,11 @@ internal static class ClusterPortOpening
         };
     }
 
+    /// <summary>Creates a transport to the other nodes, for a node that does not listen yet.</summary>
+    /// <exception cref="NodeStartException">The secret or the certificates are not usable.</exception>
+    public static INodeTransport CreateTransport(ServerModel model, TimeProvider time, ILogger logger) =>
+        new TcpTransport(ReadSecurity(model, time, logger), new TcpOptions());
+
     /// <summary>Where the other nodes are listened to when no option says it.</summary>
     /// <param name="api">The address that the S3 API was given; null: all interfaces.</param>
     /// <param name="own">Where the node's own name leads.</param>

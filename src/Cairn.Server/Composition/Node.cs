@@ -301,7 +301,7 @@ internal sealed class Node : IAsyncDisposable
             DoNewDrivesRecover = model.Topology.IsDistributed,
         }.FitInto(environment.Memory, paths.Length);
 
-    private static async Task<TopologyNode> FindOwnNodeAsync(ServerModel model, ILogger logger, CancellationToken stop)
+    public static async Task<TopologyNode> FindOwnNodeAsync(ServerModel model, ILogger logger, CancellationToken stop)
     {
         string? told = null;
         while (true)

@@ -57,7 +57,10 @@ internal static partial class Log
         "Drive {Name}: its index is damaged. It will be reset and rebuilt as soon as all other drives are healthy and fully healed")]
     public static partial void IndexDamaged(ILogger logger, string name);
 
-    [LoggerMessage(9013, LogLevel.Warning, "Drive {Name} is full: it rejects writes that need space, but still serves reads")]
+    [LoggerMessage(
+        9013,
+        LogLevel.Warning,
+        "Drive {Name} is full: it has too little free space or too few inodes for new data, but still serves reads")]
     public static partial void DriveFull(ILogger logger, string name);
 
     [LoggerMessage(9014, LogLevel.Warning, "Drive {Name} is skipped ({Reason}): it is used only when a quorum needs it")]

@@ -3,10 +3,8 @@ using Cairn.Backup;
 using Cairn.Cli;
 using Cairn.Cli.Credentials;
 using Cairn.Cluster.Security;
-using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Objects.Formation;
-using Cairn.Primitives.Ids;
 using Cairn.Primitives.SelfChecks;
 using Cairn.Server.Composition;
 using Cairn.Server.Conversion;
@@ -41,7 +39,7 @@ internal static class NodeProcess
             Log.KernelsChecked(logs.CreateLogger("Cairn.Server"), KernelSelfCheck.Run()); // (1)
             await NodeRecovery.RestoreRootAsync(model, signals.Token);
             model = await InPlaceStart.PrepareAsync(model, logs, signals.Token);
-            await EraseDrainedDrivesAsync(model, logs.CreateLogger("Cairn.Server"));
+            await DriveErasure.RunAsync(model, logs.CreateLogger("Cairn.Server"), signals.Token);
             (RootCredential Credential, bool IsNew) root = model.RootCredential is { } given // (2)
                 ? (given, false)
                 : CredentialsFile.ReadOrGenerate(model.CredentialsFile);
@@ -76,25 +74,6 @@ internal static class NodeProcess
         {
             await Console.Error.WriteLineAsync($"cairn server: {failure.Message}");
             return failure is IncompleteConversionException ? ExitCodes.Findings : ExitCodes.Unavailable;
-        }
-    }
-
-    // The paths of other nodes do no harm here, because only a drive with a listed ID is erased.
-    private static async Task EraseDrainedDrivesAsync(ServerModel model, ILogger logger)
-    {
-        if (model.ErasedDrives.Count == 0)
-        {
-            return;
-        }
-
-        string[] paths = [.. model.Topology.AsGiven.Select(endpoint => endpoint.Path).Distinct()];
-        DriveId[] erasable = await EraseCheck.RunAsync(paths, model.ErasedDrives, TimeProvider.System);
-        foreach (string path in paths)
-        {
-            if (await DriveEraser.TryEraseAsync(path, erasable, TimeProvider.System))
-            {
-                Log.DriveErased(logger, path);
-            }
         }
     }
 }

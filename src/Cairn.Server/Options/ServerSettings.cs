@@ -239,8 +239,8 @@ internal static class ServerSettings
     public static readonly Setting EraseDrives = new(
         "ERASE_DRIVES",
         "ids",
-        "Erases these drives of this node at startup, so that they can be added as new drives. List only drives that "
-            + "'cairn admin layout show' reports as left; only a single-node store checks this. IDs that are not found are ignored.",
+        "Erases these drives of this node at startup, so that they can be added as new drives. The node refuses to "
+            + "start unless the layout shows that they have left the store. IDs that are not found are ignored.",
         "drive IDs separated by commas");
 
     public static readonly Setting StoreName = new(

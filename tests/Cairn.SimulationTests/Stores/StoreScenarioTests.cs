@@ -178,6 +178,30 @@ public sealed class StoreScenarioTests
         Assert.Equal(ObjectError.NoSuchKey, (await s.GetAsync("a")).Error);
     });
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(10)]
+    public void Drives_without_inodes_refuse_writes_and_still_restart_read_and_delete(int free) =>
+        StoreScenario.Run(4, async s =>
+        {
+            Content content = s.Contents.Create(300_000);
+            Assert.Equal(ObjectError.None, await s.PutAsync("a", content));
+            await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+            s.Store.Disks.ToList().ForEach(disk => disk.LeaveInodes(free));
+            s.Store.Kill(losesPower: true);
+            await s.Store.StartAsync();
+
+            Assert.Equal(ObjectError.StorageFull, await s.PutAsync("large", s.Contents.Create(300_000)));
+            Assert.Equal(ObjectError.StorageFull, await s.PutAsync("small", s.Contents.Create(100)));
+            Assert.Equal((ObjectError.None, content), await s.GetAsync("a"));
+            Assert.Equal(ObjectError.None, await s.DeleteAsync("a"));
+
+            s.Store.Disks.ToList().ForEach(disk => disk.LeaveInodes(100));
+            await s.World.DelayAsync(TimeSpan.FromSeconds(10));
+            Assert.Equal(ObjectError.None, await s.PutAsync("large", s.Contents.Create(300_000)));
+        },
+        seeds: 5);
+
     [Fact]
     public void Get_of_a_key_that_is_being_overwritten_never_breaks_off() => StoreScenario.Run(4, async s =>
     {

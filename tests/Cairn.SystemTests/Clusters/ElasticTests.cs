@@ -183,6 +183,35 @@ public sealed class ElasticTests
         TestContext.Current.TestOutputHelper?.WriteLine(load.Everything().ToString());
     }
 
+    [Fact]
+    public async Task Erase_option_spares_live_drives_and_those_of_other_nodes_and_erases_one_drained_while_offline()
+    {
+        await using ProcessCluster cluster = await ProcessCluster.StartNewAsync(nodes: 5, drivesPerNode: 1);
+        ProcessNode[] nodes = [.. cluster.Nodes.OrderBy(NameOf, StringComparer.Ordinal)];
+        ProcessNode node = nodes[^1];
+        using AdminClient admin = Administer(nodes[0]);
+        LayoutReport layout = await admin.GetLayoutAsync(default);
+        string[] formats = [.. nodes.Select(ReadFormat)];
+        await node.KillAsync();
+        string ids = string.Join(',', layout.Drives.Select(drive => drive.Id));
+        node.DriveArguments = ["--erase-drives", ids, .. node.DriveArguments];
+
+        node.Launch();
+        Assert.NotEqual(0, await node.WaitForExitAsync());
+        Assert.Equal(1, node.CountInLog("has not left the store"));
+        Assert.Equal(formats, nodes.Select(ReadFormat));
+
+        await CallAdminAsync(nodes[0], "layout", "apply", "--drain", NameOf(node));
+        await WaitAsync(admin, report => report.Drives.Any(drive => drive.Duty == "left"));
+        node.Launch();
+        await WaitAsync(admin, report => report.Candidates.Count > 0);
+        Assert.Equal(1, node.CountInLog("Erased the drive"));
+        Assert.Equal(formats[..^1], nodes[..^1].Select(ReadFormat));
+    }
+
+    private static string ReadFormat(ProcessNode node) =>
+        File.ReadAllText(Path.Combine(node.DriveFolders[0], "format.json"));
+
     private static async Task CallAdminAsync(ProcessNode node, params string[] arguments)
     {
         using ScratchFolder scratch = new();

@@ -27,7 +27,90 @@ public sealed class FullDriveTests
     public Task Full_store_says_from_the_first_refused_write_on_why_and_so_does_one_that_lacks_drives_too() =>
         RunAsync(FillByWritesAsync);
 
-    private static async Task RunAsync(Func<ProcessNode, List<MemoryDrive>, Task> test)
+    [Fact]
+    public Task Store_that_small_objects_have_filled_accepts_writes_after_a_restart_and_some_deletes() =>
+        RunAsync(FillWithSmallObjectsAsync, mebibytes: 340);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public Task Store_without_a_free_inode_starts_and_can_be_emptied(bool hasReserveFiles) =>
+        RunAsync((node, drives) => UseUpInodesAsync(node, drives, hasReserveFiles));
+
+    private static async Task FillWithSmallObjectsAsync(ProcessNode node, List<MemoryDrive> drives)
+    {
+        using AmazonS3Client client = S3Clients.Create(TestEndpoint.Of(node));
+        await client.PutBucketAsync("full");
+        int count = 0;
+        while (await TryPutAsync(client, $"{count}", 120_000))
+        {
+            count++;
+        }
+
+        Assert.Equal(0, await node.StopAsync());
+        await node.StartAsync();
+        long before = drives[0].UsedBytes;
+        for (int i = 0; i < count; i += 3)
+        {
+            await client.DeleteObjectAsync("full", $"{i}");
+        }
+
+        await Eventually.HoldsAsync(() => drives[0].UsedBytes < before - (8 << 20));
+        await Eventually.HoldsAsync(() => TryPutAsync(client, "again", 120_000));
+    }
+
+    private static async Task UseUpInodesAsync(ProcessNode node, List<MemoryDrive> drives, bool hasReserveFiles)
+    {
+        const int Count = 50;
+        using AmazonS3Client client = S3Clients.Create(TestEndpoint.Of(node));
+        await client.PutBucketAsync("full");
+        for (int i = 0; i < Count; i++)
+        {
+            Assert.True(await TryPutAsync(client, $"{i}", 300_000));
+        }
+
+        await node.KillAsync();
+        foreach ((string folder, MemoryDrive drive) in node.DriveFolders.Zip(drives))
+        {
+            string[] reserve = Directory.GetFiles(Path.Combine(folder, "index"), "reserve-*");
+            Assert.NotEmpty(reserve);
+            Array.ForEach(hasReserveFiles ? [] : reserve, File.Delete);
+            await drive.LeaveInodesAsync(0);
+        }
+
+        await node.StartAsync();
+        Assert.False(await TryPutAsync(client, "refused", 300_000));
+        using (GetObjectResponse read = await client.GetObjectAsync("full", "0"))
+        {
+            Assert.Equal(300_000, read.ContentLength);
+        }
+
+        await client.DeleteObjectsAsync(new DeleteObjectsRequest
+        {
+            BucketName = "full", Objects = [.. Enumerable.Range(0, Count).Select(i => new KeyVersion { Key = $"{i}" })],
+        });
+        await Eventually.HoldsAsync(() => TryPutAsync(client, "again", 300_000));
+    }
+
+    /// <returns>False if the drives are full, or are being reopened.</returns>
+    private static async Task<bool> TryPutAsync(AmazonS3Client client, string key, int size)
+    {
+        try
+        {
+            await client.PutObjectAsync(new PutObjectRequest
+            {
+                BucketName = "full", Key = key, InputStream = new MemoryStream(Payload.Create(1, size)),
+            });
+            return true;
+        }
+        catch (AmazonS3Exception refused) when (
+            refused.StatusCode is HttpStatusCode.InsufficientStorage or HttpStatusCode.ServiceUnavailable)
+        {
+            return false;
+        }
+    }
+
+    private static async Task RunAsync(Func<ProcessNode, List<MemoryDrive>, Task> test, int mebibytes = MebiBytes)
     {
         await using ProcessNode node = ProcessNode.Prepare(new ProcessNodeOptions());
         List<MemoryDrive> drives = [];
@@ -35,7 +118,7 @@ public sealed class FullDriveTests
         {
             foreach (string folder in node.DriveFolders)
             {
-                drives.Add(await MemoryDrive.MountAsync(folder, MebiBytes));
+                drives.Add(await MemoryDrive.MountAsync(folder, mebibytes));
             }
 
             await node.StartAsync();
@@ -108,8 +191,8 @@ public sealed class FullDriveTests
         drives[0].Fill();
         await node.KillAsync();
         await node.StartAsync();
-        await WaitForLogAsync(node, "The index cannot be opened");
         await objects.WriteAsync("beside", 3);
+        await WaitForLogAsync(node, $"Drive {node.DriveFolders[0]} is full");
         await objects.VerifyAsync();
 
         drives[0].Empty();

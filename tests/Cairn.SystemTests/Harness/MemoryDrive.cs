@@ -52,6 +52,13 @@ internal sealed class MemoryDrive : IAsyncDisposable
         }
     }
 
+    /// <summary>Limits the inodes of the file system to those in use and this many more.</summary>
+    public async Task LeaveInodesAsync(int count)
+    {
+        int used = 1 + Directory.GetFileSystemEntries(_folder, "*", SearchOption.AllDirectories).Length;
+        await Program("/usr/bin/mount").CallAsync("-o", $"remount,nr_inodes={used + count}", _folder);
+    }
+
     /// <summary>Gives the room back.</summary>
     public void Empty() => File.Delete(Ballast);
 

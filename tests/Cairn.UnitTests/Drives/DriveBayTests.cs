@@ -105,6 +105,43 @@ public sealed class DriveBayTests
         Reserve);
 
     [Fact]
+    public void Drive_warns_of_few_inodes_then_refuses_data_before_the_last_is_gone_and_recovers() => Run(
+        async (world, drive, bay) =>
+        {
+            // A file system that reports no inodes has no shortage.
+            Assert.False((await Expect.Ok(bay.StatAsync(default))).IsFull);
+            Assert.Null(InodeShortage.Find([bay]));
+
+            Enumerable.Range(0, 400).ToList().ForEach(i => drive.Disk.Names.EnsureDirectory($"other{i}"));
+            drive.Disk.LeaveInodes(40);
+            Assert.False((await Expect.Ok(bay.StatAsync(default))).IsFull);
+            Assert.True(InodeShortage.Find([bay]) is { Resource: "inodes", IsExhausted: false });
+
+            await world.DelayAsync(TimeSpan.FromSeconds(5));
+            List<IShardWriter> writers = [];
+            while (await bay.CreateShardAsync(drive.NextData(), 1000, default) is { IsOk: true } created)
+            {
+                writers.Add(created.Value);
+            }
+
+            DriveUsage usage = await Expect.Ok(bay.StatAsync(default));
+            Assert.True(usage.IsFull);
+            Assert.InRange(usage.FreeInodes, usage.ReservedInodes - 1, usage.ReservedInodes + 1);
+            Assert.True(InodeShortage.Find([bay])?.IsExhausted);
+            Assert.Contains(bay.Name, InodeShortage.Find([bay])!.Message, StringComparison.Ordinal);
+            await PutAsync(bay, drive, "without data");
+
+            foreach (IShardWriter writer in writers)
+            {
+                await writer.DisposeAsync();
+            }
+
+            await world.DelayAsync(TimeSpan.FromSeconds(5));
+            Assert.False((await Expect.Ok(bay.StatAsync(default))).IsFull);
+        },
+        Reserve);
+
+    [Fact]
     public void Full_drive_stays_full_until_what_it_refused_has_room() => Run(
         async (world, drive, bay) =>
         {

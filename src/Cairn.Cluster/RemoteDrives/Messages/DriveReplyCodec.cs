@@ -145,7 +145,9 @@ internal static class DriveReplyCodec
     {
         ByteWriter writer = new(frame);
         writer.Number(usage.TotalBytes);
-        writer.Number(usage.FreeBytes);
+
+        // The message has no field for inodes. Without them no byte is usable, so every release sees a full drive.
+        writer.Number(usage.IsOutOfInodes ? 0 : usage.FreeBytes);
     }
 
     public static DriveUsage ReadUsage(ref ByteReader reader) => new(reader.Number(), reader.Number());

@@ -44,6 +44,29 @@ internal sealed class IndexLog : IDisposable
     /// <summary>There are files besides the newest, which wait for being dropped.</summary>
     public bool HasOlder => Volatile.Read(ref _oldest) < Newest;
 
+    /// <summary>The size of the file that records go to.</summary>
+    public long OpenBytes => _file is null ? 0 : _offset;
+
+    /// <summary>Appends to the newest file of the last opening, which needs no free inode.</summary>
+    /// <param name="intactBytes">Where its last intact record ends. A torn record after it is cut off.</param>
+    /// <exception cref="DriveIoException">The device failed.</exception>
+    public void Resume(long intactBytes)
+    {
+        SafeFileHandle file = _files.Open(Newest, FileAccess.ReadWrite);
+        _file = file;
+        _offset = intactBytes;
+        OsFault.Guard(() => RandomAccess.SetLength(file, intactBytes));
+        LinuxCalls.SyncContent(file);
+    }
+
+    /// <summary>Closes the newest file, so that it can be dropped. The next record begins another file.</summary>
+    /// <returns>The number of that next file.</returns>
+    public long Seal()
+    {
+        Dispose();
+        return Newest + 1;
+    }
+
     /// <summary>Appends a record. Durable on return.</summary>
     /// <exception cref="DriveIoException">Nothing is known to be durable.</exception>
     public void Append(ReadOnlySpan<byte> record)
@@ -83,11 +106,7 @@ internal sealed class IndexLog : IDisposable
     }
 
     /// <summary>Removes all files: nothing is appended any more, and everything is durable in the index.</summary>
-    public void DropAll()
-    {
-        Dispose();
-        DropBefore(Newest + 1);
-    }
+    public void DropAll() => DropBefore(Seal());
 
     public void Dispose()
     {

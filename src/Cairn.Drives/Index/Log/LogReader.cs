@@ -19,6 +19,7 @@ internal sealed class LogReader(NumberedFiles files)
     private const long NoSequence = -1;
 
     private long _nextSequence = NoSequence;
+    private long _intactBytes;
 
     /// <param name="apply">Takes each record: its bytes, in an array of the shared pool that is its own then.</param>
     /// <exception cref="DriveIoException">The device failed.</exception>
@@ -37,7 +38,7 @@ internal sealed class LogReader(NumberedFiles files)
             isWhole = OsFault.Guard(() => ReadFile(file, i == numbers.Length - 1, apply));
         }
 
-        return new LogEnd(numbers[0], numbers[^1], Math.Max(0, _nextSequence), !isWhole);
+        return new LogEnd(numbers[0], numbers[^1], Math.Max(0, _nextSequence), !isWhole) { IntactBytes = _intactBytes };
     }
 
     /// <returns>False when there is damage.</returns>
@@ -45,6 +46,7 @@ internal sealed class LogReader(NumberedFiles files)
     {
         long length = RandomAccess.GetLength(file);
         long offset = 0;
+        _intactBytes = 0;
         byte[] header = new byte[LogRecord.HeaderSize];
         while (offset < length)
         {
@@ -69,6 +71,7 @@ internal sealed class LogReader(NumberedFiles files)
 
             apply(bytes, size);
             offset += size;
+            _intactBytes = offset;
             _nextSequence = record.Sequence + 1;
         }
 

@@ -14,6 +14,9 @@ internal sealed class Pack(long number, SafeFileHandle file, long length, long l
     /// <summary>Bytes of values that rows point to, at most: a row that was replaced is still counted.</summary>
     public long Live { get; set; } = live;
 
+    /// <summary>The bytes of dead values, and of the headers of all entries.</summary>
+    public long Dead => Length - Live;
+
     /// <summary>Nothing points into it any more; it is about to go.</summary>
     public bool IsEmptied { get; set; }
 

@@ -17,6 +17,19 @@ internal sealed class PackCollector(PackWriter writer)
     private Pack? _victim;
     private long _offset;
 
+    /// <summary>Makes the next steps collect a pack that the plan allows, unless one is being collected.</summary>
+    /// <returns>False if there is nothing to collect.</returns>
+    public bool TryPick(ReclaimPlan plan)
+    {
+        if (_victim is null)
+        {
+            _victim = writer.PickReclaimable(plan);
+            _offset = 0;
+        }
+
+        return _victim is not null;
+    }
+
     /// <returns>The changes of one piece; none when there is nothing to do.</returns>
     /// <exception cref="DriveIoException">The device failed.</exception>
     public List<IndexChange> Step()

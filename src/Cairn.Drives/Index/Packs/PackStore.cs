@@ -33,6 +33,18 @@ internal sealed class PackStore : IDisposable
 
     public PlaceCache Places { get; } = new();
 
+    /// <summary>Some packs are empty and wait to be dropped.</summary>
+    public bool HasEmptied
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _emptied.Count != 0;
+            }
+        }
+    }
+
     /// <summary>The pack that was made last.</summary>
     public Pack? Last => Find(_lastNumber);
 

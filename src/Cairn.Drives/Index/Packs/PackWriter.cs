@@ -17,6 +17,9 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
     /// <summary>Values of this many bytes and more go into packs.</summary>
     public const int LeastValue = 1 << 10;
 
+    // The key of a shard is a data ID of 16 bytes.
+    private const int MaxHeaderBytes = PackEntry.FixedSize + 16;
+
     private readonly List<ReadOnlyMemory<byte>> _parts = [];
     private readonly HashSet<Pack> _changed = [];
     private readonly List<Pack> _emptied = [];
@@ -103,6 +106,21 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
     /// <summary>A pack of which most is of no use, and which is not written any more.</summary>
     public Pack? FindMostlyDead() => store.Packs.FirstOrDefault(pack => pack.IsMostlyDead && pack != _current);
 
+    /// <summary>Picks the pack with the smallest live share that the plan allows to be collected.</summary>
+    /// <remarks>If that is the current pack, the next value begins a new one.</remarks>
+    public Pack? PickReclaimable(ReclaimPlan plan)
+    {
+        Pack? picked = store.Packs
+            .Where(pack => IsReclaimable(pack, plan))
+            .MinBy(pack => (double)pack.Live / pack.Length);
+        if (picked == _current)
+        {
+            _current = null;
+        }
+
+        return picked;
+    }
+
     /// <summary>The index has a row that points there.</summary>
     public bool IsLive(ReadOnlyMemory<byte> key, PackPlace place) =>
         find(key) is { } row && PackPlace.TryDecode(row, out PackPlace found) && found == place;
@@ -125,6 +143,17 @@ internal sealed class PackWriter(PackStore store, Func<ReadOnlyMemory<byte>, byt
         }
 
         _emptied.Clear();
+    }
+
+    private bool IsReclaimable(Pack pack, ReclaimPlan plan)
+    {
+        // Headers count as dead bytes but are copied with their values. Without this allowance, a pack of small live
+        // values would be rewritten forever.
+        long headerBytes = Math.Min(pack.Live / LeastValue * MaxHeaderBytes, pack.Dead);
+        long deadBytes = pack.Dead - headerBytes;
+        return pack is { IsEmptied: false, IsDamaged: false }
+            && plan.IsWorthRewriting(deadBytes, pack == _current ? packBytes : pack.Length)
+            && pack.Live + headerBytes <= plan.SpareBytes;
     }
 
     private void Uncount(ReadOnlyMemory<byte> key)

@@ -64,15 +64,24 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
 
     /// <summary>Does a piece of the work of giving back room in packs.</summary>
     /// <exception cref="DriveIoException">RocksDB or the device has failed, now or before.</exception>
-    public void Collect() => RunUnlessFailed(() =>
+    public void Collect() => RunUnlessFailed(CollectPiece);
+
+    /// <summary>Collects a piece of a pack that the plan allows.</summary>
+    /// <returns>False if there is no such pack.</returns>
+    /// <exception cref="DriveIoException">RocksDB or the device has failed, now or before.</exception>
+    public bool TryCollect(ReclaimPlan plan)
     {
-        List<IndexChange> changes = _collector.Step();
-        if (changes.Count != 0)
+        bool hasPack = false;
+        RunUnlessFailed(() =>
         {
-            handle.Write(_encoder.Encode(changes).Span);
-            packs.Settle(changes);
-        }
-    });
+            hasPack = _collector.TryPick(plan);
+            if (hasPack)
+            {
+                CollectPiece();
+            }
+        });
+        return hasPack;
+    }
 
     /// <summary>
     /// What is here and does not go into RocksDB any more: sorted by family and key, one change for each row, and later
@@ -94,6 +103,16 @@ internal sealed class RocksDbBuffer(RocksDbHandle handle, PackWriter packs)
                 _failure = ExceptionDispatchInfo.Capture(e);
                 throw;
             }
+        }
+    }
+
+    private void CollectPiece()
+    {
+        List<IndexChange> changes = _collector.Step();
+        if (changes.Count != 0)
+        {
+            handle.Write(_encoder.Encode(changes).Span);
+            packs.Settle(changes);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using Cairn.Drives.Os;
 
 namespace Cairn.Drives.Index.RocksDb;
@@ -14,6 +15,9 @@ internal sealed unsafe class RocksDbHandle
     public const int MostAtOnce = 64;
 
     private const int CacheOnlyTier = 1;
+
+    // kForceOptimized: the last level is rewritten too, because a file can be moved there with its deletions.
+    private const byte RewriteLastLevel = 3;
 
     private readonly nint[] _families;
     private readonly nint _cacheOnly;
@@ -251,10 +255,48 @@ internal sealed unsafe class RocksDbHandle
         }
     }
 
-    /// <summary>Lets nobody in any more; the last one who is in closes.</summary>
+    /// <summary>Reads one of RocksDB's properties. The result is empty if RocksDB cannot compute it.</summary>
+    /// <exception cref="DriveIoException">Offline.</exception>
+    public string ReadProperty(IndexFamily family, string name)
+    {
+        Enter();
+        try
+        {
+            byte* value = RocksDbNative.GetProperty(Database, Family(family), name);
+            string text = Marshal.PtrToStringUTF8((nint)value) ?? string.Empty;
+            RocksDbNative.Free(value);
+            return text;
+        }
+        finally
+        {
+            Exit();
+        }
+    }
+
+    /// <summary>Rewrites the table files of a family without their deleted rows. Closing interrupts it.</summary>
+    /// <exception cref="DriveIoException">Offline.</exception>
+    public void Compact(IndexFamily family)
+    {
+        Enter();
+        nint options = RocksDbNative.CompactOptionsCreate();
+        try
+        {
+            RocksDbNative.CompactOptionsSetBottommostLevel(options, RewriteLastLevel);
+            RocksDbNative.CompactRange(Database, Family(family), options, null, 0, null, 0);
+            ReportTableBytes(ReadTableBytes());
+        }
+        finally
+        {
+            RocksDbNative.CompactOptionsDestroy(options);
+            Exit();
+        }
+    }
+
+    /// <summary>Lets nobody in any more, and interrupts compactions; the last one who is in closes.</summary>
     public void BeginClose()
     {
         _isClosing = true;
+        RocksDbNative.CancelAllBackgroundWork(Database, 0);
         Exit();
     }
 
@@ -327,7 +369,7 @@ internal sealed unsafe class RocksDbHandle
                 offset += FamilyNames[i].Length + 1;
             }
 
-            database = settings.Mode == RocksDbMode.ReadOnly
+            database = settings.Mode is RocksDbMode.ReadOnly or RocksDbMode.LogOnly
                 ? RocksDbNative.OpenReadOnly(
                     options, path, families.Length, namePointers, familyOptionsPointer, familiesPointer, 0, &error)
                 : RocksDbNative.Open(

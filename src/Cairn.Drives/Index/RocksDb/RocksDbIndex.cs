@@ -3,6 +3,7 @@ using Cairn.Drives.Index.Log;
 using Cairn.Drives.Index.Packs;
 using Cairn.Drives.Os;
 using Cairn.Primitives.Memory;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Index.RocksDb;
 
@@ -23,6 +24,9 @@ internal sealed class RocksDbIndex : IDriveIndex
     // A value moves to another pack once in a long while: not twice within a read.
     private const int MaxMoves = 3;
 
+    // A log-only index holds its whole log in memory. An opening finds up to two files, and deletes get one more.
+    private const int MaxLogOnlyFiles = 3;
+
     private readonly RocksDbHandle _handle;
     private readonly PackStore _packs;
     private readonly RocksDbBuffer _buffer;
@@ -34,6 +38,11 @@ internal sealed class RocksDbIndex : IDriveIndex
     private readonly DevicePace _readPace = DevicePace.ForReads();
     private readonly DevicePace _writePace = new(limit: 1);
     private readonly TaskCompletionSource _closed;
+
+    // A record is in the log before it is in the buffer. The log must not be sealed and dropped in between.
+    private readonly AsyncLock _writeGate = new();
+    private readonly ReclaimSchedule _schedule;
+    private bool _isCollecting;
     private Task _drain = Task.CompletedTask;
     private Task _checkpoint = Task.CompletedTask;
     private long _uncollectedBytes;
@@ -48,7 +57,9 @@ internal sealed class RocksDbIndex : IDriveIndex
         _log = opening.Log;
         _unstored = opening.Unstored;
         WasLossy = opening.WasLossy;
+        IsLogOnly = opening.IsLogOnly;
         _environment = opening.Environment;
+        _schedule = new ReclaimSchedule(_environment.Sizes);
         _threads = threads;
         _writeThread = writeThread;
         _closed = closed;
@@ -59,6 +70,9 @@ internal sealed class RocksDbIndex : IDriveIndex
     /// LossMark is removed.
     /// </summary>
     public bool WasLossy { get; }
+
+    /// <summary>The index was opened with <see cref="RocksDbMode.LogOnly"/>.</summary>
+    public bool IsLogOnly { get; }
 
     /// <param name="settings">Where it lies.</param>
     /// <param name="threads">Of the drive; they outlive the index.</param>
@@ -152,6 +166,12 @@ internal sealed class RocksDbIndex : IDriveIndex
             };
         }
 
+        if (IsLogOnly && _buffer.SizeBytes >= MaxLogOnlyFiles * _environment.Sizes.LogFileBytes)
+        {
+            throw new DriveIoException(DriveFault.Full, "The index needs free bytes and inodes to store its log.");
+        }
+
+        using AsyncLock.Holder held = await _writeGate.AcquireAsync(CancellationToken.None);
         int size = LogRecord.SizeOf(batch);
         PooledBuffer<byte> record = BufferPool.Rent(size);
         LogRecord.Encode(batch, _log.NextSequence, record.Span[..size]);
@@ -174,7 +194,42 @@ internal sealed class RocksDbIndex : IDriveIndex
 
         _buffer.Add(record, size);
         _uncollectedBytes += size;
-        await MakeRoomAsync();
+        _schedule.NoteWrite(batch, size);
+        if (!IsLogOnly)
+        {
+            await MakeRoomAsync();
+        }
+    }
+
+    /// <summary>Gives back the space of deleted rows: one pack and the log, or else the table files.</summary>
+    /// <remarks>One caller at a time, beside the writer. It writes nothing if nothing is worth collecting.</remarks>
+    /// <returns>Whether to call again at once.</returns>
+    /// <exception cref="DriveIoException">The drive is overloaded, or the index was closed meanwhile.</exception>
+    public async ValueTask<bool> ReclaimAsync(ReclaimPlan plan)
+    {
+        Task round;
+        using (await _writeGate.AcquireAsync(CancellationToken.None))
+        {
+            bool isWritable = Volatile.Read(ref _isDisposed) == 0 && _failure is null && !IsLogOnly;
+            bool hasWorkLeft = _isCollecting || _packs.HasEmptied;
+            if (!isWritable || !_checkpoint.IsCompleted || !_schedule.TryBeginRound(plan, hasWorkLeft))
+            {
+                return false;
+            }
+
+            bool isLogLarge = _log.OpenBytes >= _environment.Sizes.LogFileBytes / plan.Ratio;
+            long keptLog = isLogLarge ? _log.Seal() : _log.Newest;
+            round = CollectAsync(plan, keptLog, dropsLog: isLogLarge || _log.HasOlder);
+            _checkpoint = round;
+        }
+
+        await round;
+        if (!_isCollecting && _failure is null)
+        {
+            await _threads.RunAsync(() => RocksDbCompaction.Run(_handle, plan, _environment.Sizes));
+        }
+
+        return _isCollecting && !_packs.HasEmptied;
     }
 
     public IIndexCursor OpenCursor(IndexFamily family, ReadOnlySpan<byte> lower, ReadOnlySpan<byte> upper)
@@ -211,9 +266,10 @@ internal sealed class RocksDbIndex : IDriveIndex
             return;
         }
 
+        using AsyncLock.Holder held = await _writeGate.AcquireAsync(CancellationToken.None);
         await _drain;
         await _checkpoint;
-        if (_failure is null && _unstored is null)
+        if (_failure is null && _unstored is null && !IsLogOnly)
         {
             // What fails here is in the log, and the next opening meets it again.
             await _writeThread.RunAsync(() => TryInBackground(() =>
@@ -417,6 +473,29 @@ internal sealed class RocksDbIndex : IDriveIndex
         }
     }
 
+    // The pack is dropped before the next one is collected, because the copies of both may not fit.
+    private async Task CollectAsync(ReclaimPlan plan, long keptLog, bool dropsLog)
+    {
+        _isCollecting = true;
+        try
+        {
+            await _threads.RunAsync(() => TryInBackground(_buffer.Drain));
+            while (_isCollecting && _failure is null && !_packs.HasEmptied && Volatile.Read(ref _isDisposed) == 0)
+            {
+                await _threads.RunAsync(() => TryInBackground(() => _isCollecting = _buffer.TryCollect(plan)));
+            }
+
+            if (dropsLog || _packs.HasEmptied)
+            {
+                await CheckpointAsync(keptLog);
+            }
+        }
+        catch (DriveIoException)
+        {
+            // Too many calls are waiting for the drive. The next round continues.
+        }
+    }
+
     /// <summary>Has RocksDB make durable what is in the files of the log before the newest, and drops them.</summary>
     private async Task CheckpointAsync(long newest)
     {
@@ -463,6 +542,11 @@ internal sealed class RocksDbIndex : IDriveIndex
         if (_unstored is not null)
         {
             return _unstored;
+        }
+
+        if (IsLogOnly)
+        {
+            return _buffer.Sort();
         }
 
         try

@@ -11,4 +11,10 @@ public enum RocksDbMode
 
     /// <summary>Nothing on the drive changes.</summary>
     ReadOnly,
+
+    /// <summary>
+    /// For a drive that has no space to open RocksDB for writing. Batches go to the log and stay in memory, so that
+    /// objects can be read and deleted.
+    /// </summary>
+    LogOnly,
 }

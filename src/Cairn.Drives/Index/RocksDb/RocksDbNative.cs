@@ -173,6 +173,22 @@ internal static unsafe partial class RocksDbNative
     [LibraryImport(Library, EntryPoint = "rocksdb_flush_cf")]
     public static partial void Flush(nint db, nint options, nint family, byte** error);
 
+    [LibraryImport(Library, EntryPoint = "rocksdb_property_value_cf", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial byte* GetProperty(nint db, nint family, string name);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_compactoptions_create")]
+    public static partial nint CompactOptionsCreate();
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_compactoptions_destroy")]
+    public static partial void CompactOptionsDestroy(nint options);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_compactoptions_set_bottommost_level_compaction")]
+    public static partial void CompactOptionsSetBottommostLevel(nint options, byte value);
+
+    [LibraryImport(Library, EntryPoint = "rocksdb_compact_range_cf_opt")]
+    public static partial void CompactRange(
+        nint db, nint family, nint options, byte* lower, nuint lowerLength, byte* upper, nuint upperLength);
+
     [LibraryImport(Library, EntryPoint = "rocksdb_cancel_all_background_work")]
     public static partial void CancelAllBackgroundWork(nint db, byte wait);
 

@@ -13,6 +13,9 @@ internal sealed class RocksDbOpening
 {
     private const long LeastRoom = 8 << 20;
 
+    // A manifest, CURRENT, the options, RocksDB's log, a table for each family, a pack, a log file and a document.
+    private const long MinInodes = 12;
+
     private RocksDbOpening(RocksDbHandle handle, PackStore packs, RocksDbBuffer buffer, IndexLog log)
     {
         Handle = handle;
@@ -37,6 +40,19 @@ internal sealed class RocksDbOpening
     /// <summary>What the log has and RocksDB is not given, because nothing on the drive may change.</summary>
     public List<IndexChange>[]? Unstored { get; private init; }
 
+    /// <summary>RocksDB and the packs are read-only, and all changes stay in the log and the buffer.</summary>
+    public bool IsLogOnly { get; private init; }
+
+    /// <summary>Whether an index may be opened for writing. Replaying a long log can still run out of space.</summary>
+    public static bool HasRoom(DriveUsage usage) => usage.FreeBytes >= LeastRoom && usage.HasInodes(MinInodes);
+
+    /// <summary>Whether enough was freed since an opening failed for lack of space to try it again.</summary>
+    public static bool IsWorthRetrying(DriveUsage before, DriveUsage now) =>
+        HasRoom(now)
+        && (!HasRoom(before)
+            || now.FreeBytes >= before.FreeBytes + LeastRoom
+            || now.FreeInodes >= before.FreeInodes + MinInodes);
+
     /// <exception cref="DriveIoException">
     /// RocksDB cannot be opened, or the log not be read. Full when there is no room for what an opening writes.
     /// </exception>
@@ -47,9 +63,11 @@ internal sealed class RocksDbOpening
         NumberedFiles files = new(settings.WalDirectory ?? settings.Path, IndexLog.FilePrefix);
         RocksDbHandle handle = RocksDbHandle.Open(settings, whenUnused);
         PackStore? packs = null;
+        IndexLog? log = null;
         try
         {
-            bool isReadOnly = settings.Mode == RocksDbMode.ReadOnly;
+            bool isLogOnly = settings.Mode == RocksDbMode.LogOnly;
+            bool isReadOnly = isLogOnly || settings.Mode == RocksDbMode.ReadOnly;
             packs = PackStore.Open(settings.Path, ReadPacks(handle), isReadOnly);
             RocksDbBuffer buffer = new(handle, new PackWriter(packs, handle.FindShard, sizes.PackBytes)) { IsReplay = true };
             LogEnd end = new LogReader(files).Run((record, size) =>
@@ -65,7 +83,12 @@ internal sealed class RocksDbOpening
                 LossMark.Put(settings.Path);
             }
 
-            IndexLog log = new(files, end, sizes.LogFileBytes);
+            log = new(files, end, isLogOnly ? long.MaxValue : sizes.LogFileBytes);
+            if (isLogOnly && log.HasFiles)
+            {
+                Resume(log, end);
+            }
+
             if (!isReadOnly && log.HasFiles)
             {
                 buffer.Drain();
@@ -78,7 +101,8 @@ internal sealed class RocksDbOpening
             {
                 Environment = settings.Environment,
                 WasLossy = end.IsLossy || LossMark.IsAt(settings.Path),
-                Unstored = isReadOnly ? buffer.Sort() : null,
+                Unstored = isReadOnly && !isLogOnly ? buffer.Sort() : null,
+                IsLogOnly = isLogOnly,
             };
         }
         catch
@@ -86,21 +110,30 @@ internal sealed class RocksDbOpening
             // Here and now: who is told of the failure gives away the folder, and RocksDB still writes while it closes.
             handle.Close();
             packs?.Dispose();
+            log?.Dispose();
             throw;
         }
+    }
+
+    private static void Resume(IndexLog log, LogEnd end)
+    {
+        // Records that follow a damaged one would never be read again.
+        if (end.IsLossy)
+        {
+            throw new DriveIoException(
+                DriveFault.Full, "Its log is damaged, and too few bytes or inodes are free to repair it. Free some.");
+        }
+
+        log.Resume(end.IntactBytes);
     }
 
     // An opening writes tables, a manifest and messages, and RocksDB is not made for failing at the latter.
     private static void DemandRoom(RocksDbSettings settings)
     {
-        if (settings.Mode == RocksDbMode.Open)
+        if (settings.Mode == RocksDbMode.Open && !HasRoom(FileSystemUsage.Read(settings.Path)))
         {
-            long free = OsFault.Guard(() => new DriveInfo(settings.Path).AvailableFreeSpace);
-            if (free < LeastRoom)
-            {
-                throw new DriveIoException(
-                    DriveFault.Full, $"The index cannot be opened: {free} bytes are free, and {LeastRoom} are needed.");
-            }
+            throw new DriveIoException(
+                DriveFault.Full, $"The index cannot be opened: it needs {LeastRoom} bytes and {MinInodes} inodes.");
         }
     }
 

@@ -35,7 +35,7 @@ internal sealed record ClusterFaults
     /// <summary>Disks report errors.</summary>
     public bool FailingDisks { get; init; }
 
-    /// <summary>Disks run full.</summary>
+    /// <summary>Disks run out of bytes or of inodes.</summary>
     public bool FullDisks { get; init; }
 
     /// <summary>Disks are pulled out and put back.</summary>

@@ -45,6 +45,7 @@ internal sealed class ClusterNemesis
         Add(plan.HangingDisks, 1, HangAsync);
         Add(plan.FailingDisks, 1, FailAsync);
         Add(plan.FullDisks, 1, FillAsync);
+        Add(plan.FullDisks, 1, UseUpInodesAsync);
         Add(plan.Removals, 1, RemoveAsync);
         Add(plan.Replacements, 2, ReplaceAsync);
         Add(plan.Swaps, 1, SwapAsync);
@@ -207,6 +208,13 @@ internal sealed class ClusterNemesis
         _world.Record(disk.Name, "runs full");
         await WaitAsync(Duration(TimeSpan.FromSeconds(30)));
         disk.CapacityBytes = SimDisk.Unlimited;
+    });
+
+    private Task UseUpInodesAsync() => StrikeDiskAsync(async disk =>
+    {
+        disk.LeaveInodes(_random.Pick([0, 10, 30]));
+        await WaitAsync(Duration(TimeSpan.FromSeconds(30)));
+        disk.Faults.InodeLimit = 0;
     });
 
     private Task RemoveAsync() => StrikeDiskAsync(async disk =>

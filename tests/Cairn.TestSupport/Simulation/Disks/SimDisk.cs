@@ -57,6 +57,8 @@ internal sealed class SimDisk
 
     public long FreeBytes => Math.Max(0, CapacityBytes - UsedBytes);
 
+    public long FreeInodes => Faults.InodeLimit == 0 ? 0 : Math.Max(0, Faults.InodeLimit - Names.InodeCount);
+
     /// <summary>Somebody has opened it since it was pulled out, or lost its power, last.</summary>
     public bool IsMounted => _mounts.Count > 0;
 
@@ -221,6 +223,22 @@ internal sealed class SimDisk
         {
             World.Record(Name, "full");
             throw new DriveIoException(DriveFault.Full, $"{Name}: no space left.");
+        }
+    }
+
+    /// <summary>Limits the inodes so that this many are free, until the faults are cleared.</summary>
+    public void LeaveInodes(int count)
+    {
+        Faults.InodeLimit = Names.InodeCount + count;
+        World.Record(Name, "runs out of inodes", "", count);
+    }
+
+    public void AssertInode()
+    {
+        if (Faults.InodeLimit != 0 && FreeInodes == 0)
+        {
+            World.Record(Name, "no inode");
+            throw new DriveIoException(DriveFault.Full, $"{Name}: no inode left.");
         }
     }
 

@@ -14,6 +14,9 @@ internal sealed class SimFaults
     /// <summary>Chance that a sync reports an error. What it should have made durable then never becomes so.</summary>
     public double SyncErrorChance { get; set; }
 
+    /// <summary>How many files and directories the file system can hold; 0 for no limit.</summary>
+    public long InodeLimit { get; set; }
+
     /// <summary>Multiplies every duration.</summary>
     public double Slowness { get; set; } = 1;
 
@@ -34,7 +37,8 @@ internal sealed class SimFaults
     }
 
     public bool IsClear =>
-        ReadErrorChance == 0 && WriteErrorChance == 0 && SyncErrorChance == 0 && Slowness == 1 && !IsHanging;
+        ReadErrorChance == 0 && WriteErrorChance == 0 && SyncErrorChance == 0 && Slowness == 1 && !IsHanging
+        && InodeLimit == 0;
 
     /// <summary>Healthy again, from now on.</summary>
     public void Clear()
@@ -43,6 +47,7 @@ internal sealed class SimFaults
         WriteErrorChance = 0;
         SyncErrorChance = 0;
         Slowness = 1;
+        InodeLimit = 0;
         Release();
     }
 }

@@ -22,6 +22,7 @@ internal sealed class SimFiles(SimMount mount) : IDriveFiles
         }
 
         _disk.AssertRoom(1);
+        _disk.AssertInode();
         var inode = new SimInode();
         _disk.Names.Change(new SimNameChange(path, null, inode));
         await _disk.EndAsync(mount, "create", path, 0);
@@ -68,6 +69,11 @@ internal sealed class SimFiles(SimMount mount) : IDriveFiles
     public async ValueTask EnsureDirectoryAsync(string path, CancellationToken cancellationToken)
     {
         await _disk.BeginAsync(mount, SimOperation.Names, cancellationToken);
+        if (!_disk.Names.HasDirectory(path))
+        {
+            _disk.AssertInode();
+        }
+
         _disk.Names.EnsureDirectory(path);
         await _disk.EndAsync(mount, "directory", path, 0);
     }
@@ -88,6 +94,10 @@ internal sealed class SimFiles(SimMount mount) : IDriveFiles
     public async ValueTask<DriveUsage> StatAsync(CancellationToken cancellationToken)
     {
         await _disk.BeginAsync(mount, SimOperation.Read, cancellationToken);
-        return new DriveUsage(_disk.CapacityBytes, _disk.FreeBytes);
+        return new DriveUsage(_disk.CapacityBytes, _disk.FreeBytes)
+        {
+            TotalInodes = _disk.Faults.InodeLimit,
+            FreeInodes = _disk.FreeInodes,
+        };
     }
 }

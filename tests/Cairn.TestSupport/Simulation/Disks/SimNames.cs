@@ -14,6 +14,9 @@ internal sealed class SimNames
 
     public bool HasUnsynced => _pending.Count > 0;
 
+    /// <summary>The number of files and directories.</summary>
+    public int InodeCount => _visible.Count + _visible.Values.Sum(names => names.Count);
+
     public static string DirectoryOf(string path) =>
         path.LastIndexOf('/') is var slash and >= 0 ? path[..slash] : "";
 

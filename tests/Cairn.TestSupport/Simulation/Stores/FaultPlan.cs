@@ -21,6 +21,9 @@ internal sealed record FaultPlan
     /// <summary>Disks report errors.</summary>
     public bool Errors { get; init; }
 
+    /// <summary>Disks run out of inodes, and get more later.</summary>
+    public bool InodeShortages { get; init; }
+
     /// <summary>Disks are pulled out while the node runs, and put back.</summary>
     public bool Removals { get; init; }
 
@@ -39,7 +42,8 @@ internal sealed record FaultPlan
     public bool ExceedsParity { get; init; }
 
     public bool IsCalm =>
-        !(Kills || PowerLosses || Slowness || Hangs || Errors || Removals || Replacements || Swaps || Rot);
+        !(Kills || PowerLosses || Slowness || Hangs || Errors || Removals || Replacements || Swaps || Rot
+            || InodeShortages);
 
     public static FaultPlan Draw(SimRandom random)
     {

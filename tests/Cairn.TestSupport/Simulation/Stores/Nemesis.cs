@@ -78,6 +78,7 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
         Weight(plan.Swaps),
         Weight(plan.Rot),
         2 * Weight(plan.Kills || plan.PowerLosses),
+        Weight(plan.InodeShortages),
     ]) switch
     {
         0 => RestartAsync(losesPower: false),
@@ -89,7 +90,8 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
         6 => ReplaceAsync(),
         7 => SwapAsync(),
         8 => RotAsync(),
-        _ => BreakOffAsync(),
+        9 => BreakOffAsync(),
+        _ => UseUpInodesAsync(),
     };
 
     private static int Weight(bool isPlanned) => isPlanned ? 1 : 0;
@@ -186,6 +188,17 @@ internal sealed class Nemesis(SimStore store, FaultPlan plan)
             _world.Record(disk.Name, "fails");
             await _world.DelayAsync(NextPause());
             disk.Faults.Clear();
+        }
+    }
+
+    private async Task UseUpInodesAsync()
+    {
+        if (Impair() is { } place)
+        {
+            SimDisk disk = store.Disks[place];
+            disk.LeaveInodes(_random.Pick([0, 10, 30]));
+            await _world.DelayAsync(NextPause());
+            disk.Faults.InodeLimit = 0;
         }
     }
 

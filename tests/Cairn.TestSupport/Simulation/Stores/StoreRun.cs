@@ -32,6 +32,7 @@ internal sealed class StoreRun
         int[] shapes = isHunt ? [2, 3, 4, 4, 4, 4, 4, 6] : [1, 2, 3, 4, 4, 4, 4, 6];
         StoreShape shape = StoreShape.Of(_random.Pick(shapes), isElastic ? _random.Between(1, 3) : 0);
         _plan = FaultPlan.Draw(_random);
+        _plan = _plan with { InodeShortages = !_plan.IsCalm && SimRandom.Named(world.Seed, "inodes").Chance(0.15) };
         if (isHunt)
         {
             // A broken commit order shows in writes of which only a part was done.

@@ -62,6 +62,9 @@ public sealed class FormerReleaseTests
     public void Full_drive_is_known_by_its_room() => Run(async (drive, inner) =>
     {
         Assert.False((await Expect.Ok(drive.Drive.StatAsync(default))).IsFull);
+        inner.Disk.LeaveInodes(5);
+        Assert.True((await Expect.Ok(drive.Drive.StatAsync(default))).IsFull);
+        inner.Disk.Faults.Clear();
         inner.Disk.CapacityBytes = new LocalDriveOptions().ReserveBytes;
         Assert.True((await Expect.Ok(drive.Drive.StatAsync(default))).IsFull);
     });
