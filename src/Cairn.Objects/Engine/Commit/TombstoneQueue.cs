@@ -33,6 +33,8 @@ internal sealed class TombstoneQueue(StoreEngine engine)
     /// <summary>Null if the drives keep no marks. Tombstones are then collected at once.</summary>
     public MarkExchange? Marks { get; set; }
 
+    private bool IsClosing => engine.Background.Stopping.IsCancellationRequested;
+
     /// <summary>Collects a tombstone that every drive of the partition has committed, now or soon.</summary>
     public ValueTask AddAsync(Partition partition, RegisterKey key, VersionId slot, Ballot ballot)
     {
@@ -41,7 +43,14 @@ internal sealed class TombstoneQueue(StoreEngine engine)
             return Forgetting.TryAsync(partition, key, slot, ballot);
         }
 
-        Add(new Tombstone(partition, key, slot, ballot, Rounds: 0)); // (1)
+        // A store that is closing starts no worker, but waits for its last commits.
+        Tombstone tombstone = new(partition, key, slot, ballot, Rounds: 0);
+        if (IsClosing)
+        {
+            return new ValueTask(CollectAsync([tombstone]));
+        }
+
+        Add(tombstone); // (1)
         return ValueTask.CompletedTask;
     }
 
@@ -76,7 +85,7 @@ internal sealed class TombstoneQueue(StoreEngine engine)
                 await CollectAsync(Take());
                 lock (_gate)
                 {
-                    isDone = _queued.Count == 0 || stopping.IsCancellationRequested;
+                    isDone = _queued.Count == 0;
                     _isRunning = !isDone;
                 }
             }
@@ -127,7 +136,7 @@ internal sealed class TombstoneQueue(StoreEngine engine)
         {
             await Forgetting.TryAsync(partition, tombstone.Key, tombstone.Slot, tombstone.Ballot);
         }
-        else if (tombstone.Rounds < MaxRounds && partition.Drives.All(drive => drive.State == DriveState.Online))
+        else if (!IsClosing && tombstone.Rounds < MaxRounds && partition.Drives.All(drive => drive.State == DriveState.Online))
         {
             Add(tombstone with { Rounds = tombstone.Rounds + 1 });
         }
