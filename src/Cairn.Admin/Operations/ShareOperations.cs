@@ -144,7 +144,7 @@ internal static class ShareOperations
     private static IdentityProblem? Add(IdentityEdit edit, string name, string secret, AccessKeyRecord key)
     {
         string[] shares = [.. edit.State.AccessKeys.Where(pair => SharePolicy.Find(pair.Value) is not null).Select(pair => pair.Key)];
-        string[] ended = [.. shares.Where(share => edit.State.AccessKeys[share].Expires <= edit.Now)];
+        string[] ended = [.. shares.Where(share => edit.State.AccessKeys[share].Expires <= edit.ExpiryTime)];
         Array.ForEach(ended, share => edit.State.AccessKeys.Remove(share));
         return shares.Length - ended.Length >= MostShares
             ? new IdentityProblem(

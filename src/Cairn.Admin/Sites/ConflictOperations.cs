@@ -12,6 +12,7 @@ using Cairn.Objects.Sites;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 using Cairn.S3.Encryption;
 using Cairn.S3.Requests;
@@ -130,7 +131,7 @@ internal static class ConflictOperations
             await call.DemandAsync(bucket.Name, entry.Key, version: null, "s3:PutObjectLegalHold");
         }
 
-        if (kept.Retention?.AllowsRemoval(call.Request.Time.GetUtcNow(), bypassesGovernance: false) == false)
+        if (kept.Retention?.AllowsRemoval(call.Request.Time.GetExpiryTime(), bypassesGovernance: false) == false)
         {
             await call.DemandAsync(bucket.Name, entry.Key, version: null, "s3:BypassGovernanceRetention");
         }

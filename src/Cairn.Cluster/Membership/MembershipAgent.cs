@@ -1,4 +1,5 @@
 using Cairn.Primitives;
+using Cairn.Primitives.Clocks;
 
 namespace Cairn.Cluster.Membership;
 
@@ -35,7 +36,7 @@ public sealed class MembershipAgent : IDisposable
     /// <param name="self">Who this node is.</param>
     /// <param name="link">Sends. Hand what arrives to <see cref="Receive"/>.</param>
     /// <param name="observer">Told of changes; null when nobody cares.</param>
-    /// <param name="time">Both clocks.</param>
+    /// <param name="time">The node's clock. Members exchange the uncorrected clocks of their machines.</param>
     /// <param name="entropy">Chance.</param>
     public MembershipAgent(
         MembershipOptions options,
@@ -48,7 +49,7 @@ public sealed class MembershipAgent : IDisposable
         _protocol = new MembershipProtocol(options, self, entropy);
         _link = link;
         _observer = observer;
-        _time = time;
+        _time = time.GetMachineClock();
         _started = _time.GetTimestamp();
         _timer = _time.CreateTimer(
             static agent => ((MembershipAgent)agent!).Tick(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
@@ -119,6 +120,15 @@ public sealed class MembershipAgent : IDisposable
         lock (_gate)
         {
             return _protocol.CreateStatus(Now());
+        }
+    }
+
+    /// <summary>Returns what the clocks of the present members showed at one reading of the monotonic clock.</summary>
+    internal (DateTimeOffset[] Times, long Timestamp) GetClocks()
+    {
+        lock (_gate)
+        {
+            return (_protocol.GetClockOrigins(), _started);
         }
     }
 

@@ -206,17 +206,21 @@ internal sealed partial class MembershipProtocol
         }
     }
 
-    private TimeSpan ComputeMedianSkew() => ClockConsensus.ComputeMedian(_members.Values
-        .Where(member => member.IsPresent && member.Clock.Skew is not null)
-        .Select(member => member.Clock.Skew!.Value));
+    /// <summary>Returns what the clocks of the present members would have shown when this node started.</summary>
+    public DateTimeOffset[] GetClockOrigins() => [.. GetMeasured().Select(member => member.Clock.Origin!.Value)];
 
-    private void JudgeClocks()
+    private IEnumerable<Member> GetMeasured() => _members.Values.Where(member => member.IsPresent && member.Clock.Origin is not null);
+
+    private TimeSpan ComputeMedianSkew(Instant now) =>
+        ClockConsensus.ComputeMedian(GetMeasured().Select(member => member.Clock.GetSkew(now)!.Value));
+
+    private void JudgeClocks(Instant now)
     {
-        Member[] measured = [.. _members.Values.Where(member => member.IsPresent && member.Clock.Skew is not null)];
-        TimeSpan median = ClockConsensus.ComputeMedian(measured.Select(member => member.Clock.Skew!.Value));
+        Member[] measured = [.. GetMeasured()];
+        TimeSpan median = ComputeMedianSkew(now);
         foreach (Member member in measured)
         {
-            Judge(member.Record, member.ClockVerdict, member.Clock.Skew!.Value - median);
+            Judge(member.Record, member.ClockVerdict, member.Clock.GetSkew(now)!.Value - median);
         }
 
         Judge(_self, _ownClock, -median);

@@ -293,7 +293,7 @@ internal sealed partial class MembershipProtocol
     {
         _health.Improve();
         member.RoundTrip.Add(roundTrip);
-        member.Clock.Add(DateTimeOffset.FromUnixTimeMilliseconds(ack.WallClockMs), now.Wall, roundTrip);
+        member.Clock.Add(DateTimeOffset.FromUnixTimeMilliseconds(ack.WallClockMs), now.Elapsed, roundTrip);
         SetDirect(member, true);
     }
 

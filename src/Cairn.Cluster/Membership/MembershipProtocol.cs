@@ -135,7 +135,7 @@ internal sealed partial class MembershipProtocol
             _nextCall = now.Elapsed + TimerAlignment.GetAlignedDelay(now.Wall, _options.GossipPeriod);
             CallLost(now);
             ForgetPast(now);
-            JudgeClocks();
+            JudgeClocks(now);
         }
 
         if (now.Elapsed >= _nextHeartbeat)
@@ -192,7 +192,7 @@ internal sealed partial class MembershipProtocol
 
     public MembershipStatus CreateStatus(Instant now)
     {
-        TimeSpan median = ComputeMedianSkew();
+        TimeSpan median = ComputeMedianSkew(now);
         var self = new MemberStatus(MemberView.Of(_self), TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, -median);
         return new MembershipStatus
         {
@@ -201,9 +201,9 @@ internal sealed partial class MembershipProtocol
                     MemberView.Of(member),
                     now.Elapsed - member.LastHeard,
                     member.RoundTrip.Mean,
-                    member.Clock.Skew,
+                    member.Clock.GetSkew(now),
                     member.Clock.Error,
-                    member.Clock.Skew - median)
+                    member.Clock.GetSkew(now) - median)
                 {
                     Probes = member.Probes,
                     LostProbes = member.LostProbes,

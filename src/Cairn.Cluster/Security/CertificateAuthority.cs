@@ -60,6 +60,7 @@ public sealed class CertificateAuthority : IDisposable
         new(X509Certificate2.CreateFromPem(certificatePem, keyPem), time, entropy);
 
     /// <summary>node.crt and node.key for a node that others reach by these names and addresses.</summary>
+    /// <exception cref="CryptographicException">The authority has expired.</exception>
     public (string CertificatePem, string KeyPem) IssueNode(IReadOnlyList<string> hosts, TimeSpan validity)
     {
         ArgumentNullException.ThrowIfNull(hosts);
@@ -88,12 +89,20 @@ public sealed class CertificateAuthority : IDisposable
         request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
             _certificate, includeKeyIdentifier: true, includeIssuerAndSerial: false));
         DateTimeOffset now = _time.GetUtcNow();
+        DateTimeOffset authorityEnd = _certificate.NotAfter;
+        if (authorityEnd <= now)
+        {
+            throw new CryptographicException(
+                $"The certificate authority expired at {authorityEnd:u}. Create a new one in another directory, with certificates for "
+                + "all nodes, and replace the files on all nodes.");
+        }
+
         DateTimeOffset end = now + validity;
         byte[] serial = new byte[16];
         _entropy.Fill(serial);
         serial[0] &= 0x7f;
         using X509Certificate2 certificate = request.Create(
-            _certificate, now - Backdate, end < _certificate.NotAfter ? end : _certificate.NotAfter, serial);
+            _certificate, now - Backdate, end < authorityEnd ? end : authorityEnd, serial);
         return (certificate.ExportCertificatePem() + "\n", key.ExportPkcs8PrivateKeyPem() + "\n");
     }
 

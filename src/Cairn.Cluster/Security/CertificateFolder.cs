@@ -30,6 +30,8 @@ internal sealed class CertificateFolder
     /// <exception cref="CertificateException">Missing, unreadable, or not fitting together.</exception>
     public static CertificateFolder Open(string folder, TimeProvider time, ILogger logger) => new(folder, time, logger);
 
+    public string Folder => _folder;
+
     public NodeCertificates Current => _files.Current;
 
     private NodeCertificates Read()
@@ -51,8 +53,9 @@ internal sealed class CertificateFolder
             X509Certificate2 own = X509Certificate2.CreateFromPemFile(
                 Path.Combine(_folder, Names[1]), Path.Combine(_folder, Names[2]));
             chain.AddRange(authorities);
-            TransportLog.CertificatesRead(_logger, _folder, own.NotAfter);
-            return new NodeCertificates(SslStreamCertificateContext.Create(own, chain, offline: true), authorities);
+            NodeCertificates certificates = new(SslStreamCertificateContext.Create(own, chain, offline: true), authorities);
+            TransportLog.CertificatesRead(_logger, _folder, certificates.End);
+            return certificates;
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)
         {

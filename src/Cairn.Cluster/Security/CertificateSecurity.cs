@@ -1,17 +1,23 @@
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using Cairn.Cluster.Transport;
 
 namespace Cairn.Cluster.Security;
 
 /// <summary>Mutual TLS 1.3: both nodes show a certificate of the cluster's authority.</summary>
-/// <remarks>The node that connects also checks that the certificate is for the host that it meant.</remarks>
-internal sealed class CertificateSecurity(CertificateFolder folder) : ClusterSecurity
+/// <remarks>
+/// The node that connects also checks that the certificate is for the host that it meant. Certificates are checked only in the
+/// handshake, so their expiry ends no connection that is open.
+/// </remarks>
+internal sealed class CertificateSecurity(CertificateFolder folder, TimeProvider time) : ClusterSecurity
 {
+    private const string Afterwards = "No restart is needed. If the certificate should be valid now, check this node's clock.";
+
     // Not a version of ours, only a name: what else speaks TLS does not get in by accident.
     private static readonly SslApplicationProtocol Protocol = new("cairn-cluster");
 
-    public override DateTimeOffset? CertificateEnd => folder.Current.Own.TargetCertificate.NotAfter;
+    public override DateTimeOffset? CertificateEnd => folder.Current.End;
 
     internal override async ValueTask<SecuredStream> ConnectAsync(
         Stream stream, NodeAddress address, CancellationToken cancellationToken)
@@ -23,10 +29,10 @@ internal sealed class CertificateSecurity(CertificateFolder folder) : ClusterSec
         {
             TargetHost = address.Host,
             ClientCertificateContext = certificates.Own,
-            CertificateChainPolicy = certificates.ChainPolicy(),
+            CertificateChainPolicy = certificates.ChainPolicy(time.GetUtcNow()),
             EnabledSslProtocols = SslProtocols.Tls13,
             ApplicationProtocols = [Protocol],
-            RemoteCertificateValidationCallback = (_, _, _, errors) => (problem = Describe(errors)) is null,
+            RemoteCertificateValidationCallback = (_, _, chain, errors) => (problem = Describe(errors, chain)) is null,
         };
         try
         {
@@ -36,6 +42,15 @@ internal sealed class CertificateSecurity(CertificateFolder folder) : ClusterSec
         {
             throw new TransportException(
                 TransportFault.Unauthenticated, $"{address} {problem ?? "did not complete the TLS handshake: " + e.Message}", e);
+        }
+
+        // In TLS 1.3 the other node checks this node's certificate afterwards, and closes the connection without giving a reason.
+        if (DescribeDates(certificates.Own.TargetCertificate) is { } own)
+        {
+            await tls.DisposeAsync();
+            throw new TransportException(
+                TransportFault.Unauthenticated,
+                $"This node's certificate {own}. Renew it (cairn certs), and replace the files in {folder.Folder}. {Afterwards}");
         }
 
         return new SecuredStream(tls, null, null);
@@ -50,10 +65,10 @@ internal sealed class CertificateSecurity(CertificateFolder folder) : ClusterSec
         {
             ServerCertificateContext = certificates.Own,
             ClientCertificateRequired = true,
-            CertificateChainPolicy = certificates.ChainPolicy(),
+            CertificateChainPolicy = certificates.ChainPolicy(time.GetUtcNow()),
             EnabledSslProtocols = SslProtocols.Tls13,
             ApplicationProtocols = [Protocol],
-            RemoteCertificateValidationCallback = (_, _, _, errors) => (problem = Describe(errors)) is null,
+            RemoteCertificateValidationCallback = (_, _, chain, errors) => (problem = Describe(errors, chain)) is null,
         };
         try
         {
@@ -71,12 +86,42 @@ internal sealed class CertificateSecurity(CertificateFolder folder) : ClusterSec
     }
 
     /// <returns>Null when nothing is wrong.</returns>
-    private static string? Describe(SslPolicyErrors errors) => errors switch
+    private string? Describe(SslPolicyErrors errors, X509Chain? chain) => errors switch
     {
         SslPolicyErrors.None => null,
         _ when errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable) => "presented no certificate",
         _ when errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors) =>
-            "presented a certificate that is not signed by ca.crt or is not currently valid",
+            DescribeDates(chain) ?? "presented a certificate that is not signed by ca.crt or is not valid for a node",
         _ => "presented a certificate for a different host",
     };
+
+    /// <returns>Null when the dates of all certificates are valid.</returns>
+    private string? DescribeDates(X509Chain? chain)
+    {
+        X509Certificate2[] certificates = [.. chain?.ChainElements.Select(element => element.Certificate) ?? []];
+
+        // The authority comes first, because renewing the node's certificate does not help while the authority has expired.
+        if (certificates.Skip(1).Select(DescribeDates).FirstOrDefault(problem => problem is not null) is { } ofAuthority)
+        {
+            return $"presented a certificate whose authority {ofAuthority}. Create a new authority and new certificates "
+                + $"(cairn certs, with a new --out directory), and replace the files on all nodes. {Afterwards}";
+        }
+
+        return certificates.Length > 0 && DescribeDates(certificates[0]) is { } ofNode
+            ? $"presented a certificate that {ofNode}. Renew it (cairn certs), and replace the files on that node. {Afterwards}"
+            : null;
+    }
+
+    private string? DescribeDates(X509Certificate2 certificate)
+    {
+        DateTimeOffset now = time.GetUtcNow();
+        DateTimeOffset start = certificate.NotBefore;
+        DateTimeOffset end = certificate.NotAfter;
+        if (now > end)
+        {
+            return $"expired at {end:u}";
+        }
+
+        return now < start ? $"is not valid before {start:u}" : null;
+    }
 }

@@ -21,7 +21,7 @@ public abstract class ClusterSecurity
     /// <summary>Mutual TLS: ca.crt, node.crt and node.key (PEM) in a folder, read again when they change.</summary>
     /// <exception cref="CertificateException">Missing, unreadable, or the key is not that of the certificate.</exception>
     public static ClusterSecurity WithCertificates(string folder, TimeProvider time, ILogger logger) =>
-        new CertificateSecurity(CertificateFolder.Open(folder, time, logger));
+        new CertificateSecurity(CertificateFolder.Open(folder, time, logger), time);
 
     /// <summary>What the settings ask for: certificates before a secret.</summary>
     /// <exception cref="ArgumentException">Neither is set: nodes on several hosts do not start without.</exception>

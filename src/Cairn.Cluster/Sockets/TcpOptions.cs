@@ -1,3 +1,5 @@
+using Cairn.Cluster.Topology;
+
 namespace Cairn.Cluster.Sockets;
 
 /// <summary>Limits of the cluster port.</summary>
@@ -8,6 +10,9 @@ public sealed record TcpOptions
 
     /// <summary>Measures <see cref="HandshakeTimeout"/>.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Where connections go instead of to the host that they are meant for.</summary>
+    public MovedHosts MovedHosts { get; init; } = MovedHosts.None;
 
     /// <summary>Connections that have not proved anything yet, at once; more are closed unheard.</summary>
     public int MaxHandshakes { get; init; } = 64;

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Cairn.Cluster.Security;
 using Cairn.Cluster.Transport;
@@ -14,7 +15,8 @@ public sealed class TcpTransport(ClusterSecurity security, TcpOptions options) :
         {
             // Fails where this process has no descriptor left, which passes as other failures do.
             socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-            await socket.ConnectAsync(address.Host, address.Port, cancellationToken);
+            IPAddress[] found = await ResolveAsync(address, cancellationToken);
+            await socket.ConnectAsync(found, address.Port, cancellationToken);
             NetworkStream stream = new(socket, ownsSocket: true);
             SecuredStream secured = await security.ConnectAsync(stream, address, cancellationToken);
             return new StreamConnection(secured, address.ToString(), options.MaxQueuedBytes);
@@ -28,6 +30,32 @@ public sealed class TcpTransport(ClusterSecurity security, TcpOptions options) :
         {
             socket?.Dispose();
             throw;
+        }
+    }
+
+    // Nothing is cached, so the next attempt finds a host that has a new address.
+    private async ValueTask<IPAddress[]> ResolveAsync(NodeAddress address, CancellationToken cancellationToken)
+    {
+        string host = options.MovedHosts.Locate(address.Host);
+        if (IPAddress.TryParse(host, out IPAddress? literal))
+        {
+            return [literal];
+        }
+
+        try
+        {
+            IPAddress[] found = await Dns.GetHostAddressesAsync(host, cancellationToken);
+            cancellationToken.ThrowIfCancellationRequested();
+            return found.Length > 0 ? found : throw new SocketException((int)SocketError.NoData);
+        }
+        catch (Exception e) when (e is SocketException or OperationCanceledException)
+        {
+            string reason = e is SocketException { SocketErrorCode: not SocketError.TryAgain } ? e.Message : "DNS does not respond in time";
+            throw new TransportException(
+                TransportFault.Unreachable,
+                $"{address} cannot be reached: the name {host} cannot be resolved ({reason}). Check DNS or /etc/hosts. "
+                + "This node keeps trying.",
+                e);
         }
     }
 }

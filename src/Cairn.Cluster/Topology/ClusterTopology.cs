@@ -15,11 +15,12 @@ public sealed class ClusterTopology
 {
     private readonly int? _clusterPort;
 
-    private ClusterTopology(IReadOnlyList<TopologyNode> nodes, IReadOnlyList<Endpoint> asGiven, int? clusterPort)
+    private ClusterTopology(IReadOnlyList<TopologyNode> nodes, IReadOnlyList<Endpoint> asGiven, TopologyOptions options)
     {
         Nodes = nodes;
         AsGiven = asGiven;
-        _clusterPort = clusterPort;
+        MovedHosts = options.MovedHosts;
+        _clusterPort = options.ClusterPort;
     }
 
     /// <summary>Sorted by host and port.</summary>
@@ -30,6 +31,9 @@ public sealed class ClusterTopology
 
     /// <summary>In the order of the arguments, for what one node shows; nothing that nodes share may depend on it.</summary>
     public IReadOnlyList<Endpoint> AsGiven { get; }
+
+    /// <summary>Where this node reaches hosts that have moved. Nodes do not compare it.</summary>
+    public MovedHosts MovedHosts { get; }
 
     /// <summary>The arguments name nodes; even if it is one, others may be added later.</summary>
     public bool IsDistributed => Nodes[0].Host.Length > 0;
@@ -80,7 +84,7 @@ public sealed class ClusterTopology
         }
 
         IReadOnlyList<string> problems = [.. FindProblems(nodes, arguments.Count)];
-        topology = problems.Count == 0 ? new ClusterTopology(nodes, reading.Endpoints, options.ClusterPort) : null;
+        topology = problems.Count == 0 ? new ClusterTopology(nodes, reading.Endpoints, options) : null;
         return problems;
     }
 

@@ -38,13 +38,15 @@ public static class OwnNode
         string machine = addresses.MachineName.TrimEnd('.').ToLowerInvariant();
         HashSet<IPAddress> local = [.. addresses.GetLocalAddresses().Select(Normalize)];
         string[] hosts = [.. topology.Nodes.Select(node => node.Host).Distinct(StringComparer.Ordinal)];
-        IReadOnlyList<IPAddress>[] resolved = await Task.WhenAll(hosts.Select(host => IPAddress.TryParse(host, out IPAddress? literal)
-            ? Task.FromResult<IReadOnlyList<IPAddress>>([literal])
-            : addresses.ResolveAsync(host, cancellationToken)));
+        IReadOnlyList<IPAddress>[] resolved = await Task.WhenAll(hosts.Select(topology.MovedHosts.Locate).Select(ResolveAsync));
         HashSet<string> own = [.. hosts.Where((host, i) => host == machine || resolved[i].Any(IsLocal))];
         string[] unknown = [.. hosts.Where((host, i) => resolved[i].Count == 0 && !own.Contains(host))];
         TopologyNode[] here = [.. topology.Nodes.Where(node => own.Contains(node.Host))];
         return Judge(topology, apiPort, here, unknown);
+
+        Task<IReadOnlyList<IPAddress>> ResolveAsync(string host) => IPAddress.TryParse(host, out IPAddress? literal)
+            ? Task.FromResult<IReadOnlyList<IPAddress>>([literal])
+            : addresses.ResolveAsync(host, cancellationToken);
 
         bool IsLocal(IPAddress address) => IPAddress.IsLoopback(Normalize(address)) || local.Contains(Normalize(address));
     }
@@ -69,7 +71,8 @@ public static class OwnNode
             return new OwnNodeVerdict(
                 OwnNodeOutcome.NotYet,
                 null,
-                $"no endpoint matches this node so far, and {string.Join(", ", unknown)} cannot be resolved yet");
+                $"no endpoint matches this node so far, and {string.Join(", ", unknown)} cannot be resolved yet. "
+                + "This node keeps trying. Check DNS or /etc/hosts, or identify this node with --node");
         }
 
         string port = apiPort.ToString(CultureInfo.InvariantCulture);
@@ -77,7 +80,7 @@ public static class OwnNode
             ? Refused($"{Join(here)} is this machine, but this node listens on port {port}; "
                 + "accepted: a listen address with the same port as the endpoint")
             : Refused($"none of {Join(topology.Nodes)} is this machine, judging by its name and its addresses; "
-                + "accepted: endpoints that name this node, or --node to identify it");
+                + "accepted: endpoints that name this node, --moved-hosts if the hosts have new addresses, or --node to identify it");
     }
 
     private static OwnNodeVerdict FindTold(ClusterTopology topology, int apiPort, string told)

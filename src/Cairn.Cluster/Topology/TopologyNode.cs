@@ -29,4 +29,12 @@ public sealed class TopologyNode
     public string ClusterAddress => Endpoint.FormatAddress(Host, ClusterPort);
 
     public override string ToString() => Name;
+
+    /// <summary>Returns the host and port at which clients reach the node. This is its name unless the host has moved.</summary>
+    public string GetPresentAddress(MovedHosts moved)
+    {
+        ArgumentNullException.ThrowIfNull(moved);
+        string host = moved.Locate(Host);
+        return host == Host ? Name : Endpoint.FormatAddress(host, Port);
+    }
 }

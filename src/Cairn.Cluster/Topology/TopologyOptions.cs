@@ -11,4 +11,7 @@ public sealed record TopologyOptions
 
     /// <summary>The cluster port of every node; null: its API port and <see cref="TopologyLimits.ClusterPortOffset"/>.</summary>
     public int? ClusterPort { get; init; }
+
+    /// <summary>The present addresses of hosts that have moved.</summary>
+    public MovedHosts MovedHosts { get; init; } = MovedHosts.None;
 }

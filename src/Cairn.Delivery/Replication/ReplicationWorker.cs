@@ -3,6 +3,7 @@ using Cairn.Objects.Changes;
 using Cairn.Objects.Listing;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Clocks;
 
 namespace Cairn.Delivery.Replication;
 
@@ -60,7 +61,7 @@ internal sealed class ReplicationWorker(ObjectStore store, RemoteTargets targets
         if (Array.Find((await RemoteTargets.FindAllAsync(store, stopping)).Demand(), one => one.Id == id) is not { } target)
         {
             // A follower is registered before its target is saved. If the target is still missing, that request was interrupted.
-            if (time.GetUtcNow() - follower.Since > TimeSpan.FromHours(1))
+            if (time.GetExpiryTime() - follower.Since > TimeSpan.FromHours(1))
             {
                 await store.Changes.EndAsync(follower.Name, stopping);
             }

@@ -2,6 +2,7 @@ using Cairn.Federation.Items;
 using Cairn.Federation.Members;
 using Cairn.Federation.Rules;
 using Cairn.Objects.Sites;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Federation.Sweeps;
@@ -36,7 +37,7 @@ internal sealed class ConflictSweep(SiteContext site, RuleBook rules, ItemLedger
             {
                 SlotState nothing = new(new SlotName(entry.Bucket, entry.Key, VersionId.Null));
                 await site.Replicas.MergeAsync(await rules.RequestAsync(nothing, cancellationToken), cancellationToken);
-                if (site.Time.GetUtcNow() - entry.Logged > site.Options.ConflictsKept
+                if (site.Time.GetExpiryTime() - entry.Logged > site.Options.ConflictsKept
                     && (await rules.FindAsync(entry.Bucket, cancellationToken)).Strategy != ConflictStrategy.VectorClockMerge)
                 {
                     await site.Replicas.ExpireAsync(entry, liftsLocks: false, cancellationToken);

@@ -2,6 +2,7 @@ using Cairn.Federation.Formats;
 using Cairn.Federation.Members;
 using Cairn.Federation.Wire;
 using Cairn.Objects.Sites;
+using Cairn.Primitives.Clocks;
 
 namespace Cairn.Federation.Sweeps;
 
@@ -35,7 +36,7 @@ internal sealed class RemovalSweep(SiteContext site, Membership members, SiteLin
 
         // Each site waits a little longer than the one before it, so that mostly one does the work.
         double rank = others.Count(other => other.Id < site.Id) / (others.Count + 1.0);
-        DateTimeOffset due = site.Time.GetUtcNow() - (site.Options.RemovalsKept * (1 + rank));
+        DateTimeOffset due = site.Time.GetExpiryTime() - (site.Options.RemovalsKept * (1 + rank));
         (IReadOnlyList<(SlotState State, DateTimeOffset Kept)> page, WalkCursor? next) =
             await site.Replicas.ListRemovalsAsync(_cursor, PageSize, cancellationToken);
         ReadOnlyMemory<byte>[] removals =

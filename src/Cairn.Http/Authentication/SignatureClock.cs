@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cairn.Http.Errors;
 using Cairn.Http.Targets;
+using Cairn.Primitives.Clocks;
 
 namespace Cairn.Http.Authentication;
 
@@ -15,6 +16,12 @@ public class SignatureClock(TimeProvider time)
     {
         DateTimeOffset now = time.GetUtcNow();
         if ((now - signedAt).Duration() <= MaxSkew)
+        {
+            return null;
+        }
+
+        // Clients on this machine sign with its clock, even while the node uses the time of the other nodes.
+        if ((time.GetMachineClock().GetUtcNow() - signedAt).Duration() <= MaxSkew)
         {
             return null;
         }

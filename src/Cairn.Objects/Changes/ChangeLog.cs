@@ -5,6 +5,7 @@ using Cairn.Objects.Caching;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Clocks;
 
 namespace Cairn.Objects.Changes;
 
@@ -268,6 +269,7 @@ public sealed class ChangeLog
     internal async ValueTask GiveUpLapsedAsync(ChangeLogState seen, long last, CancellationToken cancellationToken)
     {
         DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
+        DateTimeOffset expiry = _engine.Environment.Time.GetExpiryTime();
         if (seen.Followers.Any(IsLapsed))
         {
             await DropAsync(IsLapsed, cancellationToken);
@@ -288,8 +290,8 @@ public sealed class ChangeLog
             : follower;
 
         bool IsLapsed(ChangeFollower follower) => follower.Since == default
-            ? IsBehind(follower) || now - follower.Seen > MostSilence
-            : follower.Name == ChangeListener.Follower && now - follower.Seen > ChangeListener.MostSilence;
+            ? IsBehind(follower) || expiry - follower.Seen > MostSilence
+            : follower.Name == ChangeListener.Follower && expiry - follower.Seen > ChangeListener.MostSilence;
     }
 
     /// <summary>Segments up to a number are removed.</summary>

@@ -283,7 +283,8 @@ public sealed class LayoutFormation
             throw new FormationException(
                 own.Node.Contains(':', StringComparison.Ordinal)
                 ? $"These drives belong to node {own.Node} of the store, but this node is {self.Name}. Start it under the original name "
-                    + "(--node, or the same endpoints as before)."
+                    + "(--node, or the same endpoints as before). If the hosts have new addresses, keep the original endpoints and add "
+                    + "--moved-hosts OLD=NEW,... on all nodes."
                 : "These drives belong to a single-node store whose drives were given as plain paths. Start it with the same "
                     + "paths as before, without http:// and a host.");
         }

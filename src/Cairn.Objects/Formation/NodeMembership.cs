@@ -5,6 +5,7 @@ using Cairn.Cluster.Membership.Links;
 using Cairn.Cluster.Topology;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Store;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Formation;
@@ -22,6 +23,7 @@ public sealed class NodeMembership : IMembershipObserver, IDisposable
     private readonly TopologyNode _own;
     private readonly ClusterTopology _topology;
     private volatile Follower? _follower;
+    private ClockComparison? _clocks;
 
     /// <param name="parts">This node among the others.</param>
     /// <param name="log">Where changes are written.</param>
@@ -48,6 +50,16 @@ public sealed class NodeMembership : IMembershipObserver, IDisposable
     /// <summary>Has a link for every other node, those of the arguments before the agent starts, and is served to them.</summary>
     public LinkedMembership Links { get; } = new();
 
+    /// <summary>Keeps this node's time with that of the other nodes. Returns when the store may be opened.</summary>
+    internal async Task AgreeOnTimeAsync(StoreFormationParts parts, StoreLayout layout, CancellationToken stop)
+    {
+        if (parts.Environment.Time is NodeClock clock)
+        {
+            _clocks = new ClockComparison(Agent, clock, () => CountNodes(_follower?.Layout() ?? layout));
+            await _clocks.WaitAsync(parts.Quorum.MaxClockLead, new WaitingLog(parts.Logger).Tell, stop);
+        }
+    }
+
     /// <summary>From now on the store hears whose drives to doubt.</summary>
     public void Follow(ObjectStore store, Func<StoreLayout> layout) // (3)
     {
@@ -64,7 +76,14 @@ public sealed class NodeMembership : IMembershipObserver, IDisposable
         }
     }
 
-    public void Dispose() => Agent.Dispose();
+    public void Dispose()
+    {
+        _clocks?.Dispose();
+        Agent.Dispose();
+    }
+
+    private static int CountNodes(StoreLayout layout) =>
+        layout.Drives.Where(drive => drive.Duty != LayoutDuty.Left).DistinctBy(drive => drive.Node).Count();
 
     // A node keeps its id over restarts and replaced drives, and needs no place to keep it in: its name is its own.
     private static NodeId IdOf(TopologyNode node) =>

@@ -111,6 +111,7 @@ public sealed class StoreFormation : IAsyncDisposable
 
             RefuseContradiction(parts.Standard, layout.StandardParity);
             RefuseContradiction(parts.Reduced, layout.ReducedParity);
+            await (connections?.Membership.AgreeOnTimeAsync(parts, layout, stop) ?? Task.CompletedTask);
             ownDrives.Standing.Open(layout);
             ObjectStore store = OpenStore(parts, formed, ownDrives, connections, nodes); // (3)
             service.Forget = store.Forget;

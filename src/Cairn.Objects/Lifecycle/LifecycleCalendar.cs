@@ -1,6 +1,7 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Passes;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Jobs;
 
 namespace Cairn.Objects.Lifecycle;
@@ -8,7 +9,7 @@ namespace Cairn.Objects.Lifecycle;
 /// <summary>Starts the pass of each day after midnight, if a bucket has rules.</summary>
 /// <remarks>
 /// All nodes try, and the first one succeeds.
-/// A clock that is wrong must not empty a bucket: (1) a node whose clock is far from those of the others starts nothing; (2) where
+/// A clock that is wrong must not empty a bucket: (1) a node whose time the others have not confirmed starts nothing; (2) where
 /// the last pass, or without one the rules, are more than two days back, or lie in the future, the calendar has jumped, or the store
 /// was off. Then one night is left out, at least half a day long, so that somebody can set the clock right. This is written down: a
 /// machine that is off at night would otherwise begin to wait at each start. A node that saw the days pass one after the other, as
@@ -62,7 +63,7 @@ internal sealed class LifecycleCalendar
 
     private async ValueTask<TimeSpan?> StepAsync(CancellationToken stopping)
     {
-        DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
+        DateTimeOffset now = _engine.Environment.Time.GetExpiryTime();
         DateTimeOffset midnight = _day.BeginOf(now);
         _obstacle = _clock.FindProblem();
         if (_obstacle is not null) // (1)

@@ -10,10 +10,4 @@ public sealed record LifecycleParts(Func<BucketSettings, LifecycleRules?> Read)
 
     /// <summary>Whether the rules run every night. If not, the host runs them through JobControl.ApplyLifecycleAsync.</summary>
     public bool IsScheduled { get; init; } = true;
-
-    /// <summary>
-    /// How far this node's clock is from the median of all nodes. Until it says so (null), a node that has others takes no part. By
-    /// default nobody compares clocks.
-    /// </summary>
-    public Func<TimeSpan?>? ClockDeviation { get; init; }
 }

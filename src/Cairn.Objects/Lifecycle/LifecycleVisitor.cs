@@ -3,6 +3,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Multipart;
 using Cairn.Objects.Passes;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Clocks;
 
 namespace Cairn.Objects.Lifecycle;
 
@@ -52,7 +53,7 @@ internal sealed class LifecycleVisitor(
         int changed = 0;
         foreach (LifecycleVerdict verdict in LifecycleJudge.Judge(present.Rules, passed, midnight, day))
         {
-            DateTimeOffset now = time.GetUtcNow();
+            DateTimeOffset now = time.GetExpiryTime();
             ObjectResult<bool> ended = await expiry.EndAsync(
                 passed.Bucket, passed.Key, verdict, now < midnight ? now : midnight, cancellationToken);
             if (ended.Error != ObjectError.None)
@@ -87,5 +88,5 @@ internal sealed class LifecycleVisitor(
         };
     }
 
-    private bool HasCome(DateTimeOffset midnight) => time.GetUtcNow() + (day.Length / Tolerance) >= midnight;
+    private bool HasCome(DateTimeOffset midnight) => time.GetExpiryTime() + (day.Length / Tolerance) >= midnight;
 }

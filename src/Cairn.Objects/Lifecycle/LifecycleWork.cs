@@ -33,7 +33,7 @@ internal sealed class LifecycleWork
         _catalog = catalog;
         _settings = settings;
         RulesCatalog rules = new(parts, settings);
-        ClockGuard clock = new(engine, parts.ClockDeviation);
+        ClockGuard clock = new(engine.Environment.Time);
         _pass = addPass(new LifecycleVisitor(parts.Day, rules, expiry, uploads, clock, engine.Environment.Time));
         if (parts.IsScheduled)
         {

@@ -1,38 +1,30 @@
-using Cairn.Objects.Engine;
+using Cairn.Primitives.Clocks;
 
 namespace Cairn.Objects.Passes;
 
-/// <summary>Keeps this node out of a pass while its clock is wrong.</summary>
+/// <summary>Keeps this node out of a pass until its time has been confirmed by the other nodes.</summary>
 /// <remarks>
-/// What a node writes bears the time of its clock. Nobody can write over what comes from far in the future, and the drives remember
-/// such times: a share of a pass is too much to write before somebody has set the clock right.
+/// A write carries the time of its node, and nobody can overwrite one from far in the future. A share of a pass is too much to write
+/// with a time that may be wrong.
 /// Concurrency: any caller.
 /// </remarks>
-/// <param name="engine">Knows whether there are other nodes.</param>
-/// <param name="deviation">
-/// How far the clock is from the median of all nodes; it returns null before that was measured. Null: nobody compares clocks.
-/// </param>
-internal sealed class ClockGuard(StoreEngine engine, Func<TimeSpan?>? deviation)
+internal sealed class ClockGuard(TimeProvider time)
 {
-    private static readonly TimeSpan MostDeviation = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxLead = TimeSpan.FromMinutes(5);
 
-    /// <summary>Many times what the nodes need to compare their clocks. Before that, none at all may mean that nobody has looked.</summary>
-    private static readonly TimeSpan FirstLook = TimeSpan.FromMinutes(1);
-
-    private readonly long _begun = engine.Environment.Time.GetTimestamp();
-
-    /// <summary>What this node waits for, as operators are told; null: its clock is right, or the only one.</summary>
+    /// <summary>Returns what this node waits for, in words for the operator, or null if it may take part.</summary>
     public string? FindProblem()
     {
-        if (deviation is null || engine.Drives.All(drive => drive.IsOwn))
+        if (time is not NodeClock clock)
         {
             return null;
         }
 
-        TimeSpan? measured = deviation();
-        return measured is null || (measured == TimeSpan.Zero && engine.Environment.Time.GetElapsedTime(_begun) < FirstLook)
-            ? "waiting until this node's clock has been compared with those of the other nodes"
-            : measured.Value.Duration() > MostDeviation ? "waiting until this node's clock is corrected"
-            : null;
+        if (clock.UnconfirmedLead is not { } lead)
+        {
+            return "waiting until this node's clock has been compared with those of the other nodes";
+        }
+
+        return lead > MaxLead ? "waiting until the clocks of most nodes agree" : null;
     }
 }

@@ -9,6 +9,7 @@ using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites.Intents;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Sites;
@@ -267,7 +268,7 @@ public sealed class ReplicaCatalog
         ArgumentNullException.ThrowIfNull(entry);
         SlotName name = new(entry.Bucket, entry.Key, VersionId.Null);
         if ((entry.Write.HasLegalHold && !liftsLocks)
-            || entry.Write.Record.Fields.Retention?.AllowsRemoval(_engine.Environment.Time.GetUtcNow(), liftsLocks) == false
+            || entry.Write.Record.Fields.Retention?.AllowsRemoval(_engine.Environment.Time.GetExpiryTime(), liftsLocks) == false
             || (await ReadAsync(name, -1, cancellationToken)).Find(entry.Write.Id.Birth) is not null)
         {
             return false;

@@ -4,6 +4,7 @@ using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Sites;
@@ -177,7 +178,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         HeldSlot held, SlotState merged, SharedWrite? shown, SharedWrite[] doubted)
     {
         bool isLocked = merged.IsPurged
-            && held.Shown?.Record.Fields.AllowRemoval(engine.Environment.Time.GetUtcNow(), bypassesGovernance: true) == false;
+            && held.Shown?.Record.Fields.AllowRemoval(engine.Environment.Time.GetExpiryTime(), bypassesGovernance: true) == false;
         return merged.Writes
             .Where(write => !ReferenceEquals(write, shown) && !held.Hidden.Any(hidden => ReferenceEquals(hidden.Write, write)))
             .Select(write => (write, ConflictReason.Concurrent))

@@ -80,10 +80,9 @@ public sealed class JobControl
         Lifecycle.ApplyAsync(midnight, cancellationToken);
 
     /// <summary>Lets this node work on master key rotations, including one that is already running.</summary>
-    /// <param name="clockDeviation">See LifecycleParts.ClockDeviation.</param>
-    public void StartRotations(Func<TimeSpan?>? clockDeviation = null) =>
+    public void StartRotations() =>
         _rotations = AddPass(new RotationVisitor(
-            _parts.Keys, new VersionChanger(_parts.Writes, _parts.Buckets), _parts.Uploads, new ClockGuard(_engine, clockDeviation)));
+            _parts.Keys, new VersionChanger(_parts.Writes, _parts.Buckets), _parts.Uploads, new ClockGuard(_engine.Environment.Time)));
 
     /// <summary>Starts re-encrypting all data keys with another master key, unless a rotation is running. It survives restarts.</summary>
     /// <returns>The current rotation, or the error from updating its document.</returns>

@@ -1,6 +1,7 @@
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Writes;
@@ -38,7 +39,7 @@ internal sealed class OriginChanger(BucketWrites buckets, VersionChanger changer
             RecordFields fields = found.Record.Fields;
             if (request.Retention is not null || endsRetention)
             {
-                if (fields.Retention is { } present && !present.AllowsChange(request.Retention, time.GetUtcNow(), bypassesGovernance))
+                if (fields.Retention is { } present && !present.AllowsChange(request.Retention, time.GetExpiryTime(), bypassesGovernance))
                 {
                     return ObjectError.VersionLocked;
                 }

@@ -2,6 +2,7 @@ using Cairn.Objects.Buckets;
 using Cairn.Objects.Locks;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Writes;
@@ -30,7 +31,7 @@ internal sealed class VersionLocker(BucketWrites buckets, VersionChanger changer
             bucket,
             key,
             version,
-            fields => fields.Retention is { } present && !present.AllowsChange(retention, time.GetUtcNow(), bypassesGovernance)
+            fields => fields.Retention is { } present && !present.AllowsChange(retention, time.GetExpiryTime(), bypassesGovernance)
                 ? ObjectError.VersionLocked
                 : fields.WithRetention(retention),
             cancellationToken);

@@ -4,6 +4,7 @@ using Cairn.Objects.Records;
 using Cairn.Objects.Sites;
 using Cairn.Objects.Versions;
 using Cairn.Primitives;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Writes;
@@ -128,7 +129,7 @@ internal sealed class VersionRemover(ObjectWrites writes, BucketWrites buckets, 
 
     // By the wall clock: the hybrid one follows the fastest clock of all nodes, and would set versions free too early.
     private bool IsLocked(RegisterValue? version, bool bypassesGovernance) => version is not null
-        && !VersionRecordCodec.DecodeFields(version.Body.Span).AllowRemoval(time.GetUtcNow(), bypassesGovernance);
+        && !VersionRecordCodec.DecodeFields(version.Body.Span).AllowRemoval(time.GetExpiryTime(), bypassesGovernance);
 
     private static MutationDecision Decide(WriteCondition? condition, RegisterValue? target, RegisterDraft draft)
     {

@@ -4,6 +4,7 @@ using Cairn.Backup.Runs;
 using Cairn.Objects;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Documents;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Scheduling;
 using Cairn.Recovery.Restoring;
 using Cairn.Recovery.Saving;
@@ -137,7 +138,8 @@ public sealed class BackupWorker(RecoveryNode node, BucketArchive archive, Backu
                     break;
                 default:
                     // The period counts back from the last complete run, so failing runs do not use up the history.
-                    await new BackupPruning(archive, progress).RunAsync(run, status.Run!.LastSuccess!.Value - status.Keep, stop);
+                    DateTimeOffset end = new[] { status.Run!.LastSuccess!.Value, node.Environment.Time.GetExpiryTime() }.Min();
+                    await new BackupPruning(archive, progress).RunAsync(run, end - status.Keep, stop);
                     break;
             }
 

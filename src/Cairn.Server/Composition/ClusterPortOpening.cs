@@ -19,10 +19,10 @@ internal static class ClusterPortOpening
     {
         ILogger logger = logs.CreateLogger("Cairn.Cluster");
         ClusterSecurity security = ReadSecurity(model, time, logger);
-        TcpOptions tcp = new();
+        TcpOptions tcp = new() { MovedHosts = model.Topology.MovedHosts };
         RefusalLog refusals = new(time, logger);
         ListenAddress address = model.ClusterAddress
-            ?? new ListenAddress(HostFor(model.Address.Host, AddressesOf(own.Host)), own.ClusterPort);
+            ?? new ListenAddress(HostFor(model.Address.Host, AddressesOf(tcp.MovedHosts.Locate(own.Host))), own.ClusterPort);
         return new ClusterPort(
             Listen(address, security, refusals, tcp), new TcpTransport(security, tcp), refusals, logger)
         {

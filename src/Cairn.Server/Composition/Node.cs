@@ -16,6 +16,7 @@ using Cairn.Objects.Layout;
 using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Scrub;
 using Cairn.Objects.Store;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Memory;
 using Cairn.Primitives.Scheduling;
 using Cairn.S3.Settings;
@@ -101,7 +102,7 @@ internal sealed class Node : IAsyncDisposable
         ServerModel model, RootCredential root, ILoggerFactory logs, CancellationToken stop)
     {
         ILogger logger = logs.CreateLogger("Cairn.Server");
-        StoreEnvironment environment = EnvironmentOf(model);
+        StoreEnvironment environment = EnvironmentOf(model, logger);
         TopologyNode own = await FindOwnNodeAsync(model, logger, stop); // (1)
         using ClientAddresses addresses = ClientAddresses.Take(model, environment.Time, logger);
         AuditLog? audit = AuditLog.Open(model.Audit, environment.Time, logs.CreateLogger("Cairn.Audit"));
@@ -120,8 +121,7 @@ internal sealed class Node : IAsyncDisposable
             await formation.SetUpNewStoreAsync(isRestored: model.Backup.RestoreFrom is not null, stop);
             var recovery = await NodeRecovery.OpenAsync(model, root, formation, (own.Name, environment, masterKeys, audit), logger, stop);
             store.Events.Start(model.EventTargets, NotificationDocument.Find);
-            await StartAsync(
-                WatchOf(model, masterKeys, formation, environment, logger), store, () => ClockDeviationOf(own, formation), stop);
+            await StartAsync(WatchOf(model, masterKeys, formation, environment, logger), store, stop);
             StoreKeyring keyring = new(root.Password, model.OldRootPassword, environment);
             IdentityStore identities = StoreIdentities.Create(store, environment, keyring, root.User, model.S3);
             CredentialDirectory credentials = new(new(root.User, root.Password), identities) { IsRootAllowed = model.IsRootAllowed };
@@ -156,7 +156,7 @@ internal sealed class Node : IAsyncDisposable
             formation.Connections?.Membership.Agent.Activate();
             store.Healing.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
             recovery.Start(parts);
-            StartLifecycle(model, own, formation);
+            StartLifecycle(model, formation);
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
             return new(drives, formation, endpoints, driveLog, logger)
                 { Parts = parts, Telemetry = api.Telemetry, Tables = tables, OwnApi = ownApi, Startup = startup };
@@ -229,8 +229,8 @@ internal sealed class Node : IAsyncDisposable
         return (api, ownApi, startup);
     }
 
-    private static StoreEnvironment EnvironmentOf(ServerModel model) =>
-        new(TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler())
+    private static StoreEnvironment EnvironmentOf(ServerModel model, ILogger logger) =>
+        new(new NodeClock(TimeProvider.System, model.Topology.IsDistributed, logger), new SystemEntropy(), new ThreadPoolScheduler())
         {
             Memory = SystemMemory.Apply(model.Memory, hasTables: model.Tables is not null),
         };
@@ -244,8 +244,7 @@ internal sealed class Node : IAsyncDisposable
     }
 
     /// <summary>The first look comes before the first request, which may be for an encrypted object.</summary>
-    private static async Task StartAsync(
-        MasterKeyWatch watch, ObjectStore store, Func<TimeSpan?> clockDeviation, CancellationToken stop)
+    private static async Task StartAsync(MasterKeyWatch watch, ObjectStore store, CancellationToken stop)
     {
         try
         {
@@ -256,7 +255,7 @@ internal sealed class Node : IAsyncDisposable
             // Start anyway: unencrypted objects need no key, and the job retries and reports the error.
         }
 
-        store.Jobs.StartRotations(clockDeviation);
+        store.Jobs.StartRotations();
         store.Jobs.Start("master-keys", async stopping =>
         {
             await watch.LookAsync(stopping);
@@ -275,6 +274,7 @@ internal sealed class Node : IAsyncDisposable
         : new TableHost(new TableHostParts(model.Tables, node.Environment.Entropy, node.Environment.Work, logs)
         {
             Memory = node.Environment.Memory,
+            Time = node.Environment.Time,
             Store = node.Formation.Store,
             AskNodesAsync = new TableNodeTopic(node.Formation.Questions).AskAsync,
             RootPassword = () => root.Password,
@@ -338,27 +338,19 @@ internal sealed class Node : IAsyncDisposable
         Environment = environment,
         Membership = model.Membership,
         Quorum = QuorumOptions.WithWaitsOf(model.WaitPercent),
-        PublicAddress = $"{(model.Certificate is null ? "http" : "https")}://{own.Name}",
+        PublicAddress = $"{(model.Certificate is null ? "http" : "https")}://{own.GetPresentAddress(model.Topology.MovedHosts)}",
         ProgramVersion = ProgramVersion.Text,
         OpenPort = () => ClusterPortOpening.Open(model, own, environment.Time, logs),
         Logger = logs.CreateLogger("Cairn.Server"),
     };
 
-    private static void StartLifecycle(ServerModel model, TopologyNode own, StoreFormation formation)
+    private static void StartLifecycle(ServerModel model, StoreFormation formation)
     {
         if (model.ClosedReason is null)
         {
-            formation.Store.Jobs.StartLifecycle(new LifecycleParts(LifecycleDocument.Find)
-            {
-                Day = model.S3.LifecycleDay,
-                ClockDeviation = () => ClockDeviationOf(own, formation),
-            });
+            formation.Store.Jobs.StartLifecycle(new LifecycleParts(LifecycleDocument.Find) { Day = model.S3.LifecycleDay });
         }
     }
-
-    private static TimeSpan? ClockDeviationOf(TopologyNode own, StoreFormation formation) =>
-        formation.Connections?.Membership.Agent.GetStatus().Members
-            .FirstOrDefault(member => member.Member.Address == own.ClusterAddress)?.ClockDeviation;
 
     private static Client.Admin.DriveMount? FindMount(string path) =>
         Mount.Find(path) is { } mount ? new(path, mount.Point, mount.Device, mount.FileSystem, mount.Flags) : null;

@@ -30,7 +30,7 @@ internal sealed class ClientAddresses : IDisposable
     /// <summary>Where people reach the S3 API.</summary>
     public Uri FindPublicAddress(ServerModel model, TopologyNode own)
     {
-        string host = model.Topology.IsDistributed ? own.Host
+        string host = model.Topology.IsDistributed ? model.Topology.MovedHosts.Locate(own.Host)
             : model.Address.Host is { } given && !given.Equals(IPAddress.Any) && !given.Equals(IPAddress.IPv6Any) ? given.ToString()
             : Environment.MachineName;
         return model.ServerUrl ?? new UriBuilder(Api.Https is null ? "http" : "https", host, Api.Port).Uri;

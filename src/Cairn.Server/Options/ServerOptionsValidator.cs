@@ -116,6 +116,7 @@ internal sealed class ServerOptionsValidator
         {
             WorkingDirectory = Environment.CurrentDirectory,
             DefaultPort = apiPort,
+            MovedHosts = ReadMovedHosts(),
             // All nodes have the same arguments. Where it lies anyhow it fixes nothing: nodes of one host have their own.
             ClusterPort = clusterPort is 0 || clusterPort == apiPort + TopologyLimits.ClusterPortOffset ? null : clusterPort,
         };
@@ -129,6 +130,18 @@ internal sealed class ServerOptionsValidator
     private static bool IsLikeAnOption(string path) => path.StartsWith('-');
 
     // A node alone has nobody to turn to.
+    private MovedHosts ReadMovedHosts()
+    {
+        string text = _options[ServerSettings.MovedHosts] ?? "";
+        if (MovedHosts.TryParse(text) is { } moved)
+        {
+            return moved;
+        }
+
+        Refuse(ServerSettings.MovedHosts, $"'{text}' is not a list of hosts that have moved", null);
+        return MovedHosts.None;
+    }
+
     private TimeSpan ReadLeaveTime(ClusterTopology? topology) => _options[ServerSettings.LeaveSeconds] is not null
         ? TimeSpan.FromSeconds(ReadNumber(ServerSettings.LeaveSeconds, 0, ServerLimits.MaxDrainSeconds))
         : topology is { IsDistributed: true } ? ServerLimits.ClusterLeaveTime : TimeSpan.Zero;

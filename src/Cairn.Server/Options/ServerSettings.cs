@@ -118,6 +118,12 @@ internal static class ServerSettings
         "Identifies this node among the cluster's nodes, if its host name and addresses are not enough.",
         "a host or host:port that appears in the drive URLs");
 
+    public static readonly Setting MovedHosts = new(
+        "MOVED_HOSTS",
+        "old=new,...",
+        "The new addresses of hosts that the drive URLs name by addresses that they no longer have. Keep the drive URLs unchanged.",
+        "pairs of IP addresses or host names without ports, such as 10.0.0.1=10.1.0.1,10.0.0.2=10.1.0.2");
+
     public static readonly Setting GossipSeconds = new(
         "GOSSIP_SECONDS",
         "seconds",
@@ -449,7 +455,7 @@ internal static class ServerSettings
     [
         Drives, Address, ServerUrl, ConsoleAddress, ConsoleEnable, MetricsAddress, MetricsAccess, OtlpEndpoint, OtlpTracePercent,
         WebsiteSettings.Address, WebsiteSettings.Domain,
-        ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode,
+        ClusterAddress, ClusterSecret, ClusterCertificates, OwnNode, MovedHosts,
         GossipSeconds, HeartbeatSeconds, FailedAfterSeconds, AutoDrainSeconds,
         RootUser, RootPassword, RootAccess, OldRootPassword, CredentialsFile, InitSettings.Buckets, InitSettings.File,
         MasterKeyFile, MasterKey, ForgetStore, EraseDrives, StoreName, Region, Domain, WalDirectory, ConversionSettings.Mode,

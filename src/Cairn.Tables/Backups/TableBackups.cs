@@ -1,3 +1,4 @@
+using Cairn.Primitives.Clocks;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Folding;
@@ -94,10 +95,11 @@ public sealed class TableBackups
         }
 
         // The newest backup that is older than a day also stands for the skipped backups after it.
-        IEnumerable<BackupDescription> kept = all.Where(backup => (now - backup.Time).TotalDays < 1)
-            .Concat(all.Where(backup => (now - backup.Time).TotalDays is >= 1 and < 2).Take(1))
+        DateTimeOffset expiry = _core.Time.GetExpiryTime();
+        IEnumerable<BackupDescription> kept = all.Where(backup => (expiry - backup.Time).TotalDays < 1)
+            .Concat(all.Where(backup => (expiry - backup.Time).TotalDays is >= 1 and < 2).Take(1))
             .Concat(all.DistinctBy(backup => backup.Time.Date)
-                .Where(b => (now - b.Time).TotalDays <= _core.Parts.Options.BackupRetentionDays));
+                .Where(b => (expiry - b.Time).TotalDays <= _core.Parts.Options.BackupRetentionDays));
         await _core.Store.DeleteAllAsync(all.Skip(1).Except(kept).Select(backup => StoreKeys.Backups + backup.Name), cancellationToken);
     }
 

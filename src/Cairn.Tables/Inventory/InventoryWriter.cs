@@ -1,3 +1,4 @@
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Inventory;
 using Cairn.Primitives.Jobs;
@@ -92,7 +93,7 @@ public sealed class InventoryWriter
         }
 
         _swept = isSweepDue ? _parts.Time.GetTimestamp() : _swept;
-        long cutoff = root.ComputeCutoff(expiryDays, _parts.Time.GetUtcNow());
+        long cutoff = root.ComputeCutoff(expiryDays, _parts.Time.GetExpiryTime());
         _flush.StartIfIdle(MergePlan.PlanFlush(root, cutoff));
         _compaction.StartIfIdle(MergePlan.PlanCompaction(root, cutoff));
         return true;

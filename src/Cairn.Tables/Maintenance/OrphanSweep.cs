@@ -1,3 +1,4 @@
+using Cairn.Primitives.Clocks;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
 using Cairn.Tables.Iceberg;
@@ -43,7 +44,7 @@ internal sealed class OrphanSweep(TableCore core)
         HashSet<string> unlisted = [.. named.Except(listed.Select(item => item.Key)).Select(key => Path.GetFileName(key))];
         HashSet<string> orphans = [.. listed
             .Where(item =>
-                core.Time.GetUtcNow() - item.Modified > LeastAge && Path.GetExtension(item.Key) is ".parquet" or ".avro" or ".json")
+                core.Time.GetExpiryTime() - item.Modified > LeastAge && Path.GetExtension(item.Key) is ".parquet" or ".avro" or ".json")
             .Select(item => item.Key)
             .Where(key => !named.Contains(key) && !unlisted.Contains(Path.GetFileName(key)))];
         string[] confirmed = [.. orphans.Where(suspects.Contains)];

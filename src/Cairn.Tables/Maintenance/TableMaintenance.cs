@@ -1,3 +1,4 @@
+using Cairn.Primitives.Clocks;
 using Cairn.Tables.Backups;
 using Cairn.Tables.Catalog;
 using Cairn.Tables.Core;
@@ -44,7 +45,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
         {
             List<ListedObject> results = await core.Store.ListAllAsync(StoreKeys.Results, cancellationToken);
             await core.Store.DeleteAllAsync(
-                results.Where(item => core.Time.GetUtcNow() - item.Modified > ResultPages.Life).Select(item => item.Key),
+                results.Where(item => core.Time.GetExpiryTime() - item.Modified > ResultPages.Life).Select(item => item.Key),
                 cancellationToken);
         }
     }
@@ -101,7 +102,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
     /// <summary>Drops the days that lie wholly before the time of retention.</summary>
     private async Task<TableState?> RetainAsync(TableState state, CancellationToken cancellationToken)
     {
-        int days = state.Settings.RetentionDays, firstDay = TimeText.ToDay(core.Time.GetUtcNow()) - days;
+        int days = state.Settings.RetentionDays, firstDay = TimeText.ToDay(core.Time.GetExpiryTime()) - days;
         ScanFile[] old = days == 0
             ? []
             : [.. (await core.ReadFilesAsync(state, cancellationToken)).Scans.Where(scan => scan.File.Day < firstDay)];
@@ -121,7 +122,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
     /// <summary>Removes the tags of backups that are gone, and the branches, tags and snapshots that are too old.</summary>
     private MetadataEdit? Expire(TableState state, IReadOnlySet<string> backupTags)
     {
-        DateTimeOffset now = core.Time.GetUtcNow();
+        DateTimeOffset now = core.Time.GetExpiryTime();
         string[] stale =
         [
             .. state.Metadata.Refs.Keys.Where(tag => BackupName.IsSettledTag(tag, now) && !backupTags.Contains(tag)),
@@ -141,7 +142,7 @@ internal sealed class TableMaintenance(TableCore core, NodeRegistry nodes, Table
 
     private async Task PurgeIfDueAsync(TableState state, CancellationToken cancellationToken)
     {
-        DateTimeOffset limit = core.Time.GetUtcNow().AddDays(-core.Parts.Options.BackupRetentionDays);
+        DateTimeOffset limit = core.Time.GetExpiryTime().AddDays(-core.Parts.Options.BackupRetentionDays);
         TableState? purged = state.IsPurged ? state : await core.Roots.EditAsync(
             state.Id,
             newest => newest.Dropped < limit ? core.Roots.Edit(newest).SetProperty(TableProperties.Purged, "true") : null,

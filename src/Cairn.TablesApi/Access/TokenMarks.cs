@@ -1,3 +1,4 @@
+using Cairn.Primitives.Clocks;
 using Cairn.Tables.Storage;
 
 namespace Cairn.TablesApi.Access;
@@ -26,7 +27,7 @@ internal sealed class TokenMarks(ITableStore store, TimeProvider time)
     {
         // Ids are random, so the page behind this one is a random sample.
         StorePage page = await store.ListAsync(folder, folder + id[0], cancellationToken);
-        foreach (ListedObject old in page.Objects.Where(mark => time.GetUtcNow() - mark.Modified > Life).Take(MaxRemoved))
+        foreach (ListedObject old in page.Objects.Where(mark => time.GetExpiryTime() - mark.Modified > Life).Take(MaxRemoved))
         {
             await store.DeleteAsync(old.Key, cancellationToken);
         }

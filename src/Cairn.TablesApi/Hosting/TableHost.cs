@@ -70,7 +70,7 @@ public sealed class TableHost : IAsyncDisposable
                 : new S3TableStore(_client, _model.Bucket),
             metrics);
         _engine = new SqlEngine(_model.Engine with { Budget = parts.Memory }, Store, CsvDetection.DetectAsync);
-        TableService service = new(new TableServiceParts(Store, _engine, _model.Tables, TimeProvider.System, parts.Entropy, parts.Work)
+        TableService service = new(new TableServiceParts(Store, _engine, _model.Tables, parts.Time, parts.Entropy, parts.Work)
         {
             Memory = parts.Memory,
             Jobs = parts.Store?.Jobs.All ?? new JobList(TimeProvider.System, logger),
@@ -89,7 +89,7 @@ public sealed class TableHost : IAsyncDisposable
         };
         _calls = new TableCalls(service, Store, _model, new NodeHealth(service) { Obstacle = FindObstacle(parts.Memory.Limit) }, metrics)
         {
-            Gate = new Gate(_model, _secret, Store, TimeProvider.System),
+            Gate = new Gate(_model, _secret, Store, parts.Time),
             Loads = new LoadCalls(service, new FileImport(service, _engine), _engine, metrics),
             Logger = logger,
             StoreAddress = _model.Store?.Endpoint ?? parts.StoreAddress,

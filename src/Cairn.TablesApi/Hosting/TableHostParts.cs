@@ -17,6 +17,9 @@ public sealed record TableHostParts(ServiceModel Model, IEntropy Entropy, IWorkS
     /// <summary>The memory budget of the process.</summary>
     public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(TimeProvider.System);
 
+    /// <summary>The clock of the node.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     public ObjectStore? Store { get; init; }
 
     /// <summary>Takes this node's ID, and returns the IDs of the store's nodes that serve tables now.</summary>

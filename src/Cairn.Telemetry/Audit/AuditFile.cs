@@ -1,4 +1,5 @@
 using System.Globalization;
+using Cairn.Primitives.Clocks;
 
 namespace Cairn.Telemetry.Audit;
 
@@ -86,7 +87,9 @@ public sealed class AuditFile(string path, AuditRotation? rotation, TimeProvider
     private void Rotate(AuditRotation limits, int added)
     {
         var file = new FileInfo(path);
-        DateTime now = time.GetUtcNow().UtcDateTime;
+
+        // The file's date comes from the machine's clock, even if that clock is wrong.
+        DateTime now = time.GetMachineClock().GetUtcNow().UtcDateTime;
         if (!file.Exists
             || file.Length == 0
             || (file.Length + added <= limits.SizeBytes

@@ -14,11 +14,13 @@ internal sealed class TestCertificates : IDisposable
         TimeSpan.FromDays(10), TimeProvider.System, new SimEntropy(new SimRandom(seed)));
 
     /// <summary>Writes the three files for a node, in place of what was there.</summary>
-    public string Issue(string node, params string[] hosts)
+    public string Issue(string node, params string[] hosts) => Issue(node, TimeSpan.FromDays(1), hosts);
+
+    public string Issue(string node, TimeSpan validity, params string[] hosts)
     {
         string folder = Path.Combine(_root.FullName, node);
         Directory.CreateDirectory(folder);
-        (string certificate, string key) = _authority.IssueNode(hosts, TimeSpan.FromDays(1));
+        (string certificate, string key) = _authority.IssueNode(hosts, validity);
         File.WriteAllText(Path.Combine(folder, "ca.crt"), _authority.CertificatePem);
         File.WriteAllText(Path.Combine(folder, "node.crt"), certificate);
         File.WriteAllText(Path.Combine(folder, "node.key"), key);

@@ -47,6 +47,9 @@ public sealed class ServerOptionsTests
     }
 
     [Theory]
+    [InlineData("CAIRN_MOVED_HOSTS", "10.0.0.1")]
+    [InlineData("CAIRN_MOVED_HOSTS", "10.0.0.1:9000=10.1.0.1:9000")]
+    [InlineData("CAIRN_MOVED_HOSTS", "10.0.0.1=10.1.0.1,10.0.0.1=10.1.0.2")]
     [InlineData("CAIRN_SITE", "two words")]
     [InlineData("CAIRN_SITE_SEEDS", "no-port")]
     [InlineData("CAIRN_SITE_SECRET", "short")]

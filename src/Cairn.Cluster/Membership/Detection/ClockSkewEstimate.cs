@@ -1,45 +1,60 @@
 namespace Cairn.Cluster.Membership.Detection;
 
-/// <summary>How far the clock of a member is ahead of ours.</summary>
+/// <summary>What the clock of a member shows.</summary>
 /// <remarks>
-/// Purpose: an answer carries the member's clock. It was read at some moment of the round trip; the middle of it is
-/// wrong by at most half the round trip, so the quickest of the recent answers tells most.
+/// Purpose: a response carries the member's clock, which was read at some moment of the round trip. The middle of the round trip is
+/// wrong by at most half of it, so the fastest of the recent responses is the most precise.
+/// Invariant: samples refer to this node's monotonic clock, so a step of its wall clock shows as a skew at once.
 /// See: RFC 5905 (NTP), clock filter, section 10.
 /// </remarks>
 internal sealed class ClockSkewEstimate
 {
     private const int Samples = 8;
 
-    private readonly Queue<(TimeSpan Skew, TimeSpan RoundTrip)> _samples = new(Samples);
+    /// <summary>Samples that differ by this much more than their round trips explain lie on both sides of a step.</summary>
+    private static readonly TimeSpan MinStep = TimeSpan.FromSeconds(1);
 
-    /// <summary>Positive when the member's clock is ahead. Null before the first answer.</summary>
-    public TimeSpan? Skew { get; private set; }
+    private readonly Queue<(DateTimeOffset Origin, TimeSpan RoundTrip)> _samples = new(Samples);
+
+    /// <summary>What the member's clock would have shown when this node started. Null before the first response.</summary>
+    public DateTimeOffset? Origin { get; private set; }
 
     /// <summary>The estimate is wrong by no more than this, as far as clocks run evenly.</summary>
     public TimeSpan Error { get; private set; }
 
-    /// <summary>Adds an answer.</summary>
-    /// <param name="theirs">The member's clock when it answered.</param>
-    /// <param name="ours">Our clock when the answer came.</param>
-    /// <param name="roundTrip">By a monotonic clock.</param>
-    public void Add(DateTimeOffset theirs, DateTimeOffset ours, TimeSpan roundTrip)
+    /// <summary>Returns how far the member's clock is ahead of this node's, or null before the first response.</summary>
+    public TimeSpan? GetSkew(Instant now) => Origin - (now.Wall - now.Elapsed);
+
+    /// <summary>Adds a response.</summary>
+    /// <param name="theirs">The member's clock when it responded.</param>
+    /// <param name="elapsed">This node's monotonic clock when the response came.</param>
+    /// <param name="roundTrip">By the monotonic clock.</param>
+    public void Add(DateTimeOffset theirs, TimeSpan elapsed, TimeSpan roundTrip)
     {
+        // A message may carry the year 1, from which no time can be subtracted.
+        DateTimeOffset shown = theirs < DateTimeOffset.UnixEpoch ? DateTimeOffset.UnixEpoch : theirs;
+        DateTimeOffset origin = shown - (elapsed - (roundTrip / 2));
+        if ((origin - Origin)?.Duration() > Error + roundTrip + MinStep)
+        {
+            _samples.Clear();
+        }
+
         if (_samples.Count == Samples)
         {
             _samples.Dequeue();
         }
 
-        _samples.Enqueue((theirs - (ours - (roundTrip / 2)), roundTrip));
-        (TimeSpan Skew, TimeSpan RoundTrip) quickest = _samples.MinBy(sample => sample.RoundTrip);
-        Skew = quickest.Skew;
+        _samples.Enqueue((origin, roundTrip));
+        (DateTimeOffset Origin, TimeSpan RoundTrip) quickest = _samples.MinBy(sample => sample.RoundTrip);
+        Origin = quickest.Origin;
         Error = quickest.RoundTrip / 2;
     }
 
-    /// <summary>Our own clock was set, or the member is another process: what was measured no longer counts.</summary>
+    /// <summary>Forgets the samples, because the member is another process.</summary>
     public void Reset()
     {
         _samples.Clear();
-        Skew = null;
+        Origin = null;
         Error = TimeSpan.Zero;
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using Cairn.Objects.Engine;
+using Cairn.Primitives.Clocks;
 using Cairn.Security.Identities.Records;
 using Cairn.Security.Keys;
 using Cairn.Security.Policies.Documents;
@@ -22,6 +23,7 @@ public sealed class IdentityEdit
         RootAccessKey = rootAccessKey;
         _environment = environment;
         Now = environment.Time.GetUtcNow();
+        ExpiryTime = environment.Time.GetExpiryTime();
     }
 
     public IdentityState State { get; }
@@ -33,6 +35,9 @@ public sealed class IdentityEdit
     public string RootAccessKey { get; }
 
     public DateTimeOffset Now { get; }
+
+    /// <summary>Records that ended before this time may be removed. It is earlier than Now after the clock has stepped.</summary>
+    public DateTimeOffset ExpiryTime { get; }
 
     /// <summary>The policy that this change stores; null if it stores none.</summary>
     internal string? NewPolicy { get; private set; }

@@ -50,7 +50,7 @@ public static class SessionChanges
             name = directory + entry;
         }
 
-        DateTimeOffset oldest = edit.Now - SessionIssuer.LongestDuration - Reserve;
+        DateTimeOffset oldest = edit.ExpiryTime - SessionIssuer.LongestDuration - Reserve;
         foreach (string old in state.Revocations.Where(pair => pair.Value.Time < oldest).Select(pair => pair.Key).ToArray())
         {
             state.Revocations.Remove(old);

@@ -1,10 +1,13 @@
 using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using Cairn.Cluster.RemoteDrives;
 using Cairn.Cluster.Security;
 using Cairn.Cluster.Sockets;
+using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
 using Cairn.TestSupport.Links;
+using Cairn.TestSupport.Simulation;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -128,6 +131,74 @@ public sealed class CertificateTests : IDisposable
         Assert.True(link.IsConnected);
     }
 
+    [Theory]
+    [InlineData(2, "presented a certificate that expired at", "Renew it")]
+    [InlineData(11, "presented a certificate whose authority expired at", "Create a new authority")]
+    [InlineData(-1, "is not valid before", "check this node's clock")]
+    public async Task Certificate_outside_its_dates_is_refused_with_cause_and_remedy(int days, string cause, string remedy)
+    {
+        await using TcpEnds node = TcpEnds.Start(_ours.Security("server", "127.0.0.1"), new ServedDrives([]));
+        ManualTime time = new();
+        ClusterSecurity client = ClusterSecurity.WithCertificates(_ours.Issue("client", "127.0.0.1"), time, NullLogger.Instance);
+        await using NodeLink open = await node.ConnectAsync(client);
+
+        time.Advance(TimeSpan.FromDays(days));
+        TransportException refused = await Assert.ThrowsAsync<TransportException>(async () =>
+            await new TcpTransport(client, new TcpOptions()).ConnectAsync(node.Address, Token));
+        Assert.Contains(cause, refused.Message, StringComparison.Ordinal);
+        Assert.Contains(remedy, refused.Message, StringComparison.Ordinal);
+        Assert.True(open.IsConnected);
+    }
+
+    [Fact]
+    public async Task Node_names_its_own_expired_certificate_and_connects_when_it_is_renewed()
+    {
+        await using TcpEnds node = TcpEnds.Start(_ours.Security("server", "127.0.0.1"), new ServedDrives([]));
+        string folder = _ours.Issue("client", TimeSpan.FromMinutes(-1), "127.0.0.1");
+        ManualTime time = new();
+        ClusterSecurity client = ClusterSecurity.WithCertificates(folder, time, NullLogger.Instance);
+        TransportException refused = await Assert.ThrowsAsync<TransportException>(async () =>
+            await new TcpTransport(client, new TcpOptions()).ConnectAsync(node.Address, Token));
+        Assert.Contains("This node's certificate expired at", refused.Message, StringComparison.Ordinal);
+        Assert.Contains(folder, refused.Message, StringComparison.Ordinal);
+
+        _ours.Issue("client", "127.0.0.1");
+        time.Advance(TimeSpan.FromSeconds(2));
+        await using NodeLink link = await node.ConnectAsync(client);
+        Assert.True(link.IsConnected);
+    }
+
+    [Fact]
+    public void Expired_authority_signs_nothing()
+    {
+        ManualTime time = new();
+        using var authority = CertificateAuthority.New(TimeSpan.FromDays(1), time, new SimEntropy(new SimRandom(1)));
+        time.Advance(TimeSpan.FromDays(2));
+        CryptographicException refused = Assert.Throws<CryptographicException>(() => authority.IssueNode(["a"], TimeSpan.FromDays(1)));
+        Assert.Contains("Create a new one", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Node_that_has_moved_is_reached_with_the_certificate_for_its_former_address()
+    {
+        await using TcpEnds node = TcpEnds.Start(_ours.Security("server", "127.0.0.9"), new ServedDrives([]));
+        TcpOptions options = new() { MovedHosts = MovedHosts.TryParse("127.0.0.9=localhost")! };
+        TcpTransport transport = new(_ours.Security("client", "127.0.0.1"), options);
+        await using IFrameConnection connection = await transport.ConnectAsync(node.Address with { Host = "127.0.0.9" }, Token);
+        Assert.StartsWith("127.0.0.9:", connection.Peer, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Name_that_cannot_be_resolved_is_reported_with_the_remedy()
+    {
+        TcpTransport transport = new(_ours.Security("client", "127.0.0.1"), new TcpOptions());
+        TransportException refused = await Assert.ThrowsAsync<TransportException>(async () =>
+            await transport.ConnectAsync(new NodeAddress("no-such-node.invalid", 9002), Token));
+        Assert.Equal(TransportFault.Unreachable, refused.Fault);
+        Assert.Contains("no-such-node.invalid cannot be resolved", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Check DNS", refused.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Missing_file_is_named()
     {
@@ -168,6 +239,8 @@ public sealed class CertificateTests : IDisposable
         public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
         public override long GetTimestamp() => Interlocked.Read(ref _ticks);
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddTicks(GetTimestamp());
 
         public void Advance(TimeSpan span) => Interlocked.Add(ref _ticks, span.Ticks);
     }

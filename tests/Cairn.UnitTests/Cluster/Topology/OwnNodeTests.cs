@@ -23,6 +23,22 @@ public sealed class OwnNodeTests
         Assert.Equal(found, verdict.Node!.Name);
     }
 
+    [Theory]
+    [InlineData("10.0.0.1=10.1.0.1,10.0.0.2=10.1.0.2", "10.1.0.2", "10.1.0.2:9000")]
+    [InlineData("10.0.0.1=10.0.0.2,10.0.0.2=10.0.0.1", "10.0.0.1", "10.0.0.1:9000")]
+    [InlineData("10.0.0.2=[FD00:0::2]", "fd00::2", "[fd00::2]:9000")]
+    public async Task A_node_that_has_moved_keeps_its_name(string moves, string local, string present)
+    {
+        TopologyOptions options = new() { MovedHosts = MovedHosts.TryParse(moves)! };
+        Assert.Empty(ClusterTopology.Parse(["http://10.0.0.{1...2}/d"], options, out ClusterTopology? topology));
+
+        OwnNodeVerdict verdict = await OwnNode.FindAsync(
+            topology!, 9000, told: null, new HostTable("", local), TestContext.Current.CancellationToken);
+
+        Assert.Equal("10.0.0.2:9000", verdict.Node!.Name);
+        Assert.Equal(present, verdict.Node.GetPresentAddress(options.MovedHosts));
+    }
+
     [Fact]
     public async Task Literal_addresses_need_no_resolver()
     {

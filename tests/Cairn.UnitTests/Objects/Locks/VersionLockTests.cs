@@ -9,10 +9,13 @@ using Cairn.Objects.Records;
 using Cairn.Objects.Store;
 using Cairn.Objects.Versions;
 using Cairn.Objects.Writes;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Ids;
+using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Commit;
 using Cairn.UnitTests.Objects.Rebalance;
 using Cairn.UnitTests.Objects.Store;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Locks;
@@ -48,6 +51,24 @@ public sealed class VersionLockTests
         await fixture.DelayAsync(Period);
         Assert.Equal(ObjectError.None, await DeleteAsync(fixture.Store, version));
         Assert.Equal("NoSuchVersion", await fixture.ReadTextAsync(Key, version));
+    });
+
+    [Theory]
+    [InlineData(RetentionMode.Governance)]
+    [InlineData(RetentionMode.Compliance)]
+    public void A_clock_that_steps_forward_ends_no_retention(RetentionMode mode) => StoreFixture.Run(async fixture =>
+    {
+        fixture.WrapTime = time => new NodeClock(time, hasOthers: false, NullLogger.Instance);
+        await fixture.ReopenAsync();
+        await LockAsync(fixture);
+        VersionId version = await PutAsync(fixture, new Retention(mode, Now(fixture) + Period));
+
+        ((SimTime)fixture.Environment.Time).Skew = TimeSpan.FromDays(3);
+        Assert.Equal(ObjectError.VersionLocked, await DeleteAsync(fixture.Store, version));
+        Assert.Equal(ObjectError.VersionLocked, (await fixture.Store.SetRetentionAsync(Bucket, Key, version, null, false, default)).Error);
+
+        await fixture.DelayAsync(Period);
+        Assert.Equal(ObjectError.None, await DeleteAsync(fixture.Store, version));
     });
 
     [Fact]

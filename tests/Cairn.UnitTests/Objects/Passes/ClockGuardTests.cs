@@ -1,5 +1,7 @@
 using Cairn.Objects.Passes;
-using Cairn.UnitTests.Objects.Commit;
+using Cairn.Primitives.Clocks;
+using Cairn.TestSupport.Simulation;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.UnitTests.Objects.Passes;
@@ -7,28 +9,23 @@ namespace Cairn.UnitTests.Objects.Passes;
 public sealed class ClockGuardTests
 {
     [Fact]
-    public void A_node_takes_part_when_its_clock_was_compared_with_the_others_and_is_right() => QuorumFixture.Run(
-        4,
-        async store =>
-        {
-            TimeSpan? deviation = null;
-            ClockGuard guard = new(store.Engine, () => deviation);
-            Assert.Null(guard.FindProblem());
+    public void A_node_takes_part_when_the_other_nodes_have_confirmed_its_time()
+    {
+        TimeProvider system = new World(1).Root.Time;
+        Assert.Null(new ClockGuard(new NodeClock(system, hasOthers: false, NullLogger.Instance)).FindProblem());
 
-            store.Engine.Drives[0].Distance = 1;
-            Assert.NotNull(guard.FindProblem());
-            deviation = TimeSpan.Zero;
-            Assert.NotNull(guard.FindProblem());
-            deviation = TimeSpan.FromMinutes(-4);
-            Assert.Null(guard.FindProblem());
+        NodeClock clock = new(system, hasOthers: true, NullLogger.Instance);
+        ClockGuard guard = new(clock);
+        Assert.Contains("has been compared", guard.FindProblem(), StringComparison.Ordinal);
+        Assert.True(clock.GetExpiryTime() < system.GetUtcNow().AddYears(-10));
 
-            await store.DelayAsync(TimeSpan.FromMinutes(2));
-            deviation = TimeSpan.Zero;
-            Assert.Null(guard.FindProblem());
-            deviation = TimeSpan.FromMinutes(-6);
-            Assert.NotNull(guard.FindProblem());
-            deviation = TimeSpan.FromDays(5000);
-            Assert.NotNull(guard.FindProblem());
-        },
-        seeds: 1);
+        DateTimeOffset earlier = system.GetUtcNow().AddHours(-1);
+        clock.Compare([earlier], system.GetTimestamp());
+        Assert.Contains("most nodes agree", guard.FindProblem(), StringComparison.Ordinal);
+        Assert.Equal(earlier, clock.GetExpiryTime());
+
+        clock.Compare([earlier, earlier], system.GetTimestamp());
+        Assert.Null(guard.FindProblem());
+        Assert.Equal(earlier, clock.GetUtcNow());
+    }
 }

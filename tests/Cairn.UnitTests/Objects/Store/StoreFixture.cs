@@ -67,6 +67,9 @@ internal sealed class StoreFixture : IAsyncDisposable
     /// <summary>From the next opening on each coordinator has master keys of its own, OtherStore's made first; null: those above.</summary>
     public Func<StoreEnvironment, IMasterKeys>? MakeMasterKeys { get; set; }
 
+    /// <summary>Creates each coordinator's clock from the clock of the process, from the next opening on.</summary>
+    public Func<TimeProvider, TimeProvider> WrapTime { get; set; } = static time => time;
+
     /// <summary>The log from the next opening on; null for that of the world, in which a warning fails the test.</summary>
     public ILogger? Logger { get; set; }
 
@@ -363,7 +366,7 @@ internal sealed class StoreFixture : IAsyncDisposable
         Register = _register,
         Peers = _arePeers ? peer : null,
         MasterKeys = MakeMasterKeys?.Invoke(new StoreEnvironment(process.Time, process.Entropy, process.Work)) ?? MasterKeys,
-        Environment = new StoreEnvironment(process.Time, process.Entropy, process.Work),
+        Environment = new StoreEnvironment(WrapTime(process.Time), process.Entropy, process.Work),
         Logger = Logger ?? _world.Log,
         SmallestPart = 100,
     });

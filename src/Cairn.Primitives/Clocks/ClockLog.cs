@@ -1,0 +1,26 @@
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.Primitives.Clocks;
+
+/// <summary>Events of a node's clock.</summary>
+internal static partial class ClockLog
+{
+    [LoggerMessage(3200, LogLevel.Warning, "The system clock has stepped by {Seconds:+0;-0} s")]
+    public static partial void SystemClockStepped(ILogger logger, double seconds);
+
+    [LoggerMessage(
+        3201,
+        LogLevel.Warning,
+        "The system clock differs by {Seconds:+0;-0} s from most clocks of the cluster, so this node uses their time. Correct the clock.")]
+    public static partial void SystemClockIgnored(ILogger logger, double seconds);
+
+    [LoggerMessage(3202, LogLevel.Information, "The system clock agrees with most clocks of the cluster, and this node uses it again")]
+    public static partial void SystemClockUsed(ILogger logger);
+
+    [LoggerMessage(
+        3203,
+        LogLevel.Warning,
+        "The time has stepped forward by {Seconds:0} s. For {Hours} hours, this step ends no lock and deletes nothing. If the clock is "
+            + "wrong, correct it before you restart this node. If it is right, wait or restart the node.")]
+    public static partial void ExpiryDelayed(ILogger logger, double seconds, double hours);
+}

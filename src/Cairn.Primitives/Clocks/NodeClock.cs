@@ -1,0 +1,223 @@
+using Microsoft.Extensions.Logging;
+
+namespace Cairn.Primitives.Clocks;
+
+/// <summary>The time of a node: the system clock, checked against the monotonic clock and the clocks of the other nodes.</summary>
+/// <remarks>
+/// Purpose: one wrong system clock must not date a write, end a lock or delete anything. Every part of a node reads this clock, so
+/// none of them needs a check of its own.
+/// (1) In a cluster, a step of the system clock has no effect by itself: the time continues on the monotonic clock. (2) When most
+/// clocks agree, the node takes their time, whether or not its own clock is among them. (3) A single node takes every step, because
+/// it cannot tell a wrong clock from a machine that was suspended. (4) The expiry time follows a forward step of the time only after
+/// the step has lasted for <see cref="StepDelay"/>.
+/// Invariants: the expiry time is never later than the time. Timers and the monotonic clock are those of the system.
+/// Concurrency: any caller. Reading the time takes no lock unless the system clock has stepped.
+/// Failure: nothing is stored, so a single node trusts the clock that it starts with.
+/// See: docs/design/clocks.md.
+/// </remarks>
+public sealed class NodeClock : TimeProvider
+{
+    /// <summary>Clocks that are this close count as equal. It is far above the error of a measurement, even on a busy node.</summary>
+    public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
+
+    /// <summary>This gives an operator time to correct a clock, and lets a laptop catch up within a working day.</summary>
+    public static readonly TimeSpan StepDelay = TimeSpan.FromHours(6);
+
+    /// <summary>A longer reading of both clocks was interrupted, and would look like a step.</summary>
+    private static readonly TimeSpan MaxReadTime = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private readonly ILogger _logger;
+    private readonly bool _hasOthers;
+    private readonly long _started;
+
+    // An origin is the time that a clock would have shown at _started. It changes only when that clock steps.
+    private volatile Setting _setting;
+    private DateTimeOffset _expiryOrigin;
+    private (DateTimeOffset Origin, TimeSpan Since)? _pendingStep;
+    private DateTimeOffset? _earliestOrigin;
+    private bool _isConfirmed;
+
+    /// <param name="system">The clocks and timers of the machine.</param>
+    /// <param name="hasOthers">Whether the node belongs to a cluster. If so, nothing expires before <see cref="Compare"/>.</param>
+    /// <param name="logger">Receives a line for each step and each correction.</param>
+    public NodeClock(TimeProvider system, bool hasOthers, ILogger logger)
+    {
+        ArgumentNullException.ThrowIfNull(system);
+        Machine = system;
+        _hasOthers = hasOthers;
+        _logger = logger;
+        _started = system.GetTimestamp();
+        _expiryOrigin = ReadSystemOrigin();
+        _setting = new Setting(_expiryOrigin, TimeSpan.Zero);
+        _isConfirmed = !hasOthers;
+    }
+
+    /// <summary>The machine's own clock, without any correction.</summary>
+    public TimeProvider Machine { get; }
+
+    /// <summary>
+    /// How far this node is ahead of the earliest clock, as long as the clocks have never agreed. It is zero once they have, and null
+    /// before the first comparison.
+    /// </summary>
+    public TimeSpan? UnconfirmedLead
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _isConfirmed ? TimeSpan.Zero : _setting.Origin - _earliestOrigin;
+            }
+        }
+    }
+
+    public override long TimestampFrequency => Machine.TimestampFrequency;
+
+    public override TimeZoneInfo LocalTimeZone => Machine.LocalTimeZone;
+
+    private TimeSpan Elapsed => Machine.GetElapsedTime(_started);
+
+    public override long GetTimestamp() => Machine.GetTimestamp();
+
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        Machine.CreateTimer(callback, state, dueTime, period);
+
+    public override DateTimeOffset GetUtcNow()
+    {
+        Setting setting = _setting;
+        DateTimeOffset now = Machine.GetUtcNow();
+        if (AreClose(now - Elapsed, setting.SystemOrigin))
+        {
+            return now + setting.Correction;
+        }
+
+        lock (_gate)
+        {
+            NoteSystemStep();
+            return _setting.Origin + Elapsed;
+        }
+    }
+
+    /// <summary>Takes the time on which more than half of the clocks agree, if there is one.</summary>
+    /// <param name="others">What the system clocks of the other nodes showed at the timestamp. Pass a majority of the cluster.</param>
+    /// <param name="timestamp">A reading of the monotonic clock.</param>
+    public void Compare(IEnumerable<DateTimeOffset> others, long timestamp)
+    {
+        TimeSpan elapsed = Machine.GetElapsedTime(_started, timestamp);
+        lock (_gate)
+        {
+            NoteSystemStep();
+            DateTimeOffset own = _setting.SystemOrigin;
+            DateTimeOffset[] origins = [.. others.Select(time => time - elapsed).Append(own).Order()];
+            _earliestOrigin = origins[0];
+            DateTimeOffset median = origins[origins.Length / 2];
+            if (origins.Count(origin => AreClose(origin, median)) * 2 > origins.Length)
+            {
+                Adopt(median); // (2)
+            }
+        }
+    }
+
+    internal DateTimeOffset GetExpiryTime()
+    {
+        DateTimeOffset now = GetUtcNow();
+        lock (_gate)
+        {
+            EndPendingStepIfDue();
+            DateTimeOffset origin = _isConfirmed ? _expiryOrigin : _earliestOrigin ?? DateTimeOffset.UnixEpoch;
+            DateTimeOffset certain = origin + Elapsed;
+            return now - certain > Tolerance ? certain : now;
+        }
+    }
+
+    private static bool AreClose(DateTimeOffset one, DateTimeOffset other) => (one - other).Duration() <= Tolerance;
+
+    private DateTimeOffset ReadSystemOrigin()
+    {
+        while (true)
+        {
+            TimeSpan before = Elapsed;
+            DateTimeOffset now = Machine.GetUtcNow();
+            if (Elapsed - before <= MaxReadTime)
+            {
+                return now - before;
+            }
+        }
+    }
+
+    private void NoteSystemStep()
+    {
+        DateTimeOffset system = ReadSystemOrigin();
+        if (AreClose(system, _setting.SystemOrigin))
+        {
+            return;
+        }
+
+        ClockLog.SystemClockStepped(_logger, (system - _setting.SystemOrigin).TotalSeconds);
+        TimeSpan correction = _hasOthers ? _setting.Origin - system : TimeSpan.Zero; // (1), (3)
+        Set(new Setting(system, correction));
+    }
+
+    private void Adopt(DateTimeOffset agreed)
+    {
+        // A correction ends at half of the tolerance. Otherwise a clock that is just at the tolerance would step back and forth.
+        DateTimeOffset own = _setting.SystemOrigin;
+        bool isCorrected = _setting.Correction != TimeSpan.Zero;
+        bool isOwnRight = (own - agreed).Duration() <= (isCorrected ? Tolerance / 2 : Tolerance);
+        if (isOwnRight && isCorrected)
+        {
+            ClockLog.SystemClockUsed(_logger);
+            Set(new Setting(own, TimeSpan.Zero));
+        }
+        else if (!isOwnRight && (_setting.Origin - agreed).Duration() > Tolerance / 2)
+        {
+            ClockLog.SystemClockIgnored(_logger, (own - agreed).TotalSeconds);
+            Set(new Setting(own, agreed - own));
+        }
+
+        if (!_isConfirmed)
+        {
+            _isConfirmed = true;
+            _expiryOrigin = _setting.Origin;
+        }
+    }
+
+    // (4)
+    private void Set(Setting setting)
+    {
+        EndPendingStepIfDue();
+        _setting = setting;
+        if (!_isConfirmed || setting.Origin - _expiryOrigin <= Tolerance)
+        {
+            _expiryOrigin = setting.Origin;
+            _pendingStep = null;
+        }
+        else if (_pendingStep is not { } step)
+        {
+            _pendingStep = (setting.Origin, Elapsed);
+            ClockLog.ExpiryDelayed(_logger, (setting.Origin - _expiryOrigin).TotalSeconds, StepDelay.TotalHours);
+        }
+        else if (setting.Origin < step.Origin)
+        {
+            _pendingStep = (setting.Origin, step.Since);
+        }
+    }
+
+    // A step that came during the delay of another one gets a delay of its own afterwards. A machine that is suspended every day
+    // therefore lags behind, but keeps catching up.
+    private void EndPendingStepIfDue()
+    {
+        if (_pendingStep is { } step && Elapsed - step.Since >= StepDelay)
+        {
+            _expiryOrigin = step.Origin;
+            _pendingStep = AreClose(_setting.Origin, step.Origin) ? null : (_setting.Origin, Elapsed);
+        }
+    }
+
+    /// <param name="SystemOrigin">The origin of the system clock since its last step.</param>
+    /// <param name="Correction">What the node adds to the system clock.</param>
+    private sealed record Setting(DateTimeOffset SystemOrigin, TimeSpan Correction)
+    {
+        public DateTimeOffset Origin => SystemOrigin + Correction;
+    }
+}
