@@ -45,27 +45,24 @@ public sealed class ClockComparison : IDisposable
     {
         ArgumentNullException.ThrowIfNull(waiting);
         long began = _clock.GetTimestamp();
-        while (true)
+        Compare();
+        while (!_clock.IsConfirmed)
         {
-            Compare();
-            TimeSpan? lead = _clock.UnconfirmedLead;
-            if (lead <= maxLead || (lead is null && _clock.GetElapsedTime(began) > StartTimeout))
+            if (_clock.GetElapsedTime(began) > StartTimeout)
             {
-                return;
-            }
+                if (_clock.UnconfirmedLead is not { } lead || lead <= maxLead)
+                {
+                    return;
+                }
 
-            if (lead is null)
-            {
-                ProbeUnmeasured();
-            }
-            else if (_clock.GetElapsedTime(began) > StartTimeout)
-            {
                 waiting(
-                    $"most clocks to agree: this node's clock is {lead.Value.TotalHours:0} hours ahead of another node's. "
+                    $"most clocks to agree: this node's clock is {lead.TotalHours:0} hours ahead of another node's. "
                     + "Correct the wrong clock, or start more nodes");
             }
 
+            ProbeUnmeasured();
             await Task.Delay(StartPause, _clock, cancellationToken);
+            Compare();
         }
     }
 

@@ -8,7 +8,7 @@ namespace Cairn.Primitives.Clocks;
 /// none of them needs a check of its own.
 /// (1) In a cluster, a step of the system clock has no effect by itself: the time continues on the monotonic clock. (2) When most
 /// clocks agree, the node takes their time, whether or not its own clock is among them. (3) A single node takes every step, because
-/// it cannot tell a wrong clock from a machine that was suspended. (4) The expiry time follows a forward step of the time only after
+/// it cannot distinguish a wrong clock from a machine that was suspended. (4) The expiry time follows a forward step of the time only after
 /// the step has lasted for <see cref="StepDelay"/>.
 /// Invariants: the expiry time is never later than the time. Timers and the monotonic clock are those of the system.
 /// Concurrency: any caller. Reading the time takes no lock unless the system clock has stepped.
@@ -36,7 +36,7 @@ public sealed class NodeClock : TimeProvider
     private DateTimeOffset _expiryOrigin;
     private (DateTimeOffset Origin, TimeSpan Since)? _pendingStep;
     private DateTimeOffset? _earliestOrigin;
-    private bool _isConfirmed;
+    private volatile bool _isConfirmed;
 
     /// <param name="system">The clocks and timers of the machine.</param>
     /// <param name="hasOthers">Whether the node belongs to a cluster. If so, nothing expires before <see cref="Compare"/>.</param>
@@ -55,6 +55,9 @@ public sealed class NodeClock : TimeProvider
 
     /// <summary>The machine's own clock, without any correction.</summary>
     public TimeProvider Machine { get; }
+
+    /// <summary>Whether most clocks have agreed at least once. A single node needs no confirmation.</summary>
+    public bool IsConfirmed => _isConfirmed;
 
     /// <summary>
     /// How far this node is ahead of the earliest clock, as long as the clocks have never agreed. It is zero once they have, and null

@@ -7,7 +7,7 @@ namespace Cairn.SystemTests.Operation;
 /// <summary>
 /// A node whose clock is an hour ahead: named by everybody, not ready, and no better than others. Method: faketime moves
 /// the wall clock of one process of four; a client with the same wrong time, whose signatures only that node accepts,
-/// writes through it in turn with a client of the right time.
+/// writes through it in turn with a client of the right time. All writes must get the right date.
 /// </summary>
 [Trait("suite", "interop")]
 public sealed class ClockSkewTests
@@ -104,6 +104,7 @@ public sealed class ClockSkewTests
                     using var buffer = new MemoryStream();
                     await got.Content.CopyToAsync(buffer);
                     Assert.Equal(body, buffer.ToArray());
+                    Assert.InRange(got.Description.ModifiedAt!.Value - DateTimeOffset.UtcNow, -Skew / 2, Skew / 2);
                 }
             }
         }

@@ -169,6 +169,19 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
+    public async Task Nodes_that_trust_both_authorities_connect_while_the_authority_is_replaced()
+    {
+        string[] folders = [_ours.Issue("server", "127.0.0.1"), _others.Issue("client", "127.0.0.1")];
+        string both = string.Concat(folders.Select(folder => File.ReadAllText(Path.Combine(folder, "ca.crt"))));
+        Array.ForEach(folders, folder => File.WriteAllText(Path.Combine(folder, "ca.crt"), both));
+        ClusterSecurity[] nodes =
+            [.. folders.Select(folder => ClusterSecurity.WithCertificates(folder, TimeProvider.System, NullLogger.Instance))];
+        await using TcpEnds node = TcpEnds.Start(nodes[0], new ServedDrives([]));
+        await using NodeLink link = await node.ConnectAsync(nodes[1]);
+        Assert.True(link.IsConnected);
+    }
+
+    [Fact]
     public void Expired_authority_signs_nothing()
     {
         ManualTime time = new();

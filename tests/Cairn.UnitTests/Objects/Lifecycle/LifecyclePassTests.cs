@@ -7,6 +7,7 @@ using Cairn.Objects.Locks;
 using Cairn.Objects.Passes;
 using Cairn.Objects.Records;
 using Cairn.Objects.Versions;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Jobs;
 using Cairn.TestSupport.Simulation;
 using Cairn.UnitTests.Objects.Store;
@@ -74,6 +75,27 @@ public sealed class LifecyclePassTests
         await store.DelayAsync(0.7 * Day);
         Assert.True(await IsThereAsync(store, "old"));
         await store.DelayAsync(0.2 * Day);
+        Assert.False(await IsThereAsync(store, "old"));
+    });
+
+    // The step is too short for the calendar to skip a night, as the case without the node's clock shows.
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_clock_of_a_node_keeps_a_step_from_expiring_objects(bool hasNodeClock) => StoreFixture.Run(async store =>
+    {
+        store.WrapTime = time => hasNodeClock ? new NodeClock(time, hasOthers: false, NullLogger.Instance) : time;
+        await store.ReopenAsync();
+        await store.PutAsync("old");
+        await store.DelayAsync(0.1 * Day);
+        await SetRuleAsync(store, days: 1);
+        await StartAsync(store);
+        ((SimTime)store.Environment.Time).Skew = 2 * Day;
+        await store.DelayAsync(0.5 * Day);
+        Assert.Equal(hasNodeClock, await IsThereAsync(store, "old"));
+
+        ((SimTime)store.Environment.Time).Skew = TimeSpan.Zero;
+        await store.DelayAsync(1.6 * Day);
         Assert.False(await IsThereAsync(store, "old"));
     });
 
