@@ -1,4 +1,5 @@
 using Cairn.Benchmarks;
+using Cairn.Benchmarks.Aged;
 using Cairn.Benchmarks.Cluster;
 using Cairn.Benchmarks.Drives;
 using Cairn.Benchmarks.Http;
@@ -16,6 +17,7 @@ using Cairn.Benchmarks.Transfers;
 // Each area is one entry: dotnet run -c Release --project tests/Cairn.Benchmarks -- <area> [--quick] [options]
 var areas = new SortedDictionary<string, Func<string[], int>>(StringComparer.Ordinal)
 {
+    ["aged"] = AgedArea.Run,
     ["drives"] = DriveArea.Run,
     ["kernels"] = KernelArea.Run,
     ["http"] = HttpArea.Run,

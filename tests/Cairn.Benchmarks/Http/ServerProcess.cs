@@ -112,13 +112,13 @@ internal sealed class ServerProcess : IAsyncDisposable
         parent, $"cairn-bench-{Text(Environment.ProcessId)}-{Path.GetRandomFileName()}");
 
     /// <summary>Resident memory in MiB: of the process, without the page cache.</summary>
-    public double ReadResidentMiB()
-    {
-        string line = File.ReadLines($"/proc/{Text(_process.Id)}/status")
-            .First(l => l.StartsWith("VmRSS:", StringComparison.Ordinal));
-        return long.Parse(line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture)
-            / 1024.0;
-    }
+    public double ReadResidentMiB() => ReadStatusMiB("VmRSS:");
+
+    /// <summary>The highest resident memory in MiB since the start, or since <see cref="ResetPeak"/>.</summary>
+    public double ReadPeakMiB() => ReadStatusMiB("VmHWM:");
+
+    /// <summary>Lowers the peak to the present resident memory. See proc_pid_clear_refs(5).</summary>
+    public void ResetPeak() => File.WriteAllText($"/proc/{Text(_process.Id)}/clear_refs", "5");
 
     /// <summary>Processor time the process has used.</summary>
     public TimeSpan ReadProcessorTime()
@@ -191,6 +191,14 @@ internal sealed class ServerProcess : IAsyncDisposable
         {
             Directory.Delete(_folder, recursive: true);
         }
+    }
+
+    private double ReadStatusMiB(string field)
+    {
+        string line = File.ReadLines($"/proc/{Text(_process.Id)}/status")
+            .First(l => l.StartsWith(field, StringComparison.Ordinal));
+        return long.Parse(line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)[1], CultureInfo.InvariantCulture)
+            / 1024.0;
     }
 
     private static string[] SingleNode(int port, string folder) =>
