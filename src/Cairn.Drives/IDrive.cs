@@ -153,6 +153,7 @@ public interface IDrive : IAsyncDisposable
         BucketId? after, int limit, CancellationToken cancellationToken);
 
     /// <summary>What this drive's journal knows the other drive to lack, in key order behind <paramref name="after"/>.</summary>
+    /// <remarks>A page ends inside a register only if it has <see cref="MissedWrite.MaxPageLines"/> lines.</remarks>
     ValueTask<DriveResult<IReadOnlyList<MissedWrite>>> ListMissedAsync(
         DriveId missing, RegisterKey? after, int limit, CancellationToken cancellationToken);
 

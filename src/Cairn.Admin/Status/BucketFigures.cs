@@ -6,7 +6,12 @@ namespace Cairn.Admin.Status;
 /// <remarks>Concurrency: one caller at a time.</remarks>
 internal sealed class BucketFigures(UsageCatalog usage, TimeProvider time)
 {
-    private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(30);
+    /// <summary>An idle node also reads the sizes, for the history. The period grows so that this cost does not.</summary>
+    private const double BucketsPerPeriod = 1000;
+
+    private const int MaxPeriods = 10;
+
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
 
     private Task<IReadOnlyList<BucketUsage>?>? _reading;
     private IReadOnlyList<BucketUsage>? _last;
@@ -20,7 +25,7 @@ internal sealed class BucketFigures(UsageCatalog usage, TimeProvider time)
             _last = _reading.IsCompletedSuccessfully ? _reading.Result : null;
         }
 
-        if (_reading is not { IsCompleted: false } && (_last is null || time.GetElapsedTime(_readAt) >= Freshness))
+        if (_reading is not { IsCompleted: false } && (_last is null || time.GetElapsedTime(_readAt) >= FreshnessOf(_last.Count)))
         {
             _readAt = time.GetTimestamp();
             _reading = Task.Run(() => usage.FindAllAsync(CancellationToken.None).AsTask());
@@ -28,4 +33,6 @@ internal sealed class BucketFigures(UsageCatalog usage, TimeProvider time)
 
         return _last;
     }
+
+    private static TimeSpan FreshnessOf(int buckets) => Period * Math.Clamp(buckets / BucketsPerPeriod, 1, MaxPeriods);
 }

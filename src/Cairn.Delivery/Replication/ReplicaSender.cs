@@ -130,9 +130,19 @@ internal sealed class ReplicaSender(ObjectStore store, RemoteTarget target, S3Cl
 
     public async Task<S3ObjectPage> ListAsync(string after, int count, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = StartTimeout(cancellationToken);
         S3ListQuery query = new() { StartAfter = after.Length == 0 ? null : after, MaxKeys = count };
-        return await client.ListObjectsAsync(target.TargetBucket, query, limit.Token);
+        while (true)
+        {
+            using CancellationTokenSource limit = StartTimeout(cancellationToken);
+            S3ObjectPage page = await client.ListObjectsAsync(target.TargetBucket, query, limit.Token);
+            if (page.Objects.Count > 0 || string.IsNullOrEmpty(page.ContinuationToken))
+            {
+                return page;
+            }
+
+            // Delete markers can leave a page empty although keys follow, and the caller continues after the last key.
+            query = query with { ContinuationToken = page.ContinuationToken };
+        }
     }
 
     /// <returns>Null only if the store is certain that the version does not exist.</returns>

@@ -160,8 +160,11 @@ internal sealed class BatchScope(
     public void Delete(IndexFamily family, ReadOnlyMemory<byte> key) => Set(family, key, null);
 
     /// <summary>The newest rows of a register in Versions, newest first.</summary>
-    public async ValueTask<List<(byte[] Key, byte[] Row)>> ListVersionsAsync(RegisterKey register, int limit)
+    /// <remarks>With <paramref name="newest"/>, the caller knows that no row has a later birth, and the search starts there.</remarks>
+    public async ValueTask<List<(byte[] Key, byte[] Row)>> ListVersionsAsync(
+        RegisterKey register, int limit, Ballot? newest = null)
     {
+        ReadOnlyMemory<byte> lower = newest is { } birth ? VersionRow.Key(register, birth) : register.Encoded;
         List<(byte[] Key, byte[] Row)> versions = [];
         foreach ((IndexKey key, byte[]? row) in _rows)
         {
@@ -177,7 +180,7 @@ internal sealed class BatchScope(
         await index.ScanAsync(() =>
         {
             using IIndexCursor cursor = index.OpenCursor(
-                IndexFamily.Versions, register.Encoded.Span, VersionRow.UpperBound(register.Encoded.Span));
+                IndexFamily.Versions, lower.Span, VersionRow.UpperBound(register.Encoded.Span));
             while (versions.Count - gathered < limit && cursor.MoveNext())
             {
                 byte[] key = cursor.Key.ToArray();

@@ -151,6 +151,9 @@ internal sealed class RegisterEdit
     // When the current entry went away, or gave way to one with a lower birth, entries of Versions may be newer now.
     private async ValueTask PullCurrentAsync()
     {
+        // All rows of Versions are older than the former current entry. A search from the newest birth would step over
+        // every row that was deleted since the last compaction, which makes deleting versions newest first quadratic.
+        Ballot? bound = _currentBirthBefore == Ballot.Zero ? null : _currentBirthBefore;
         while (_versionCount > 0)
         {
             Ballot current = CurrentBirth();
@@ -159,7 +162,7 @@ internal sealed class RegisterEdit
                 return;
             }
 
-            List<(byte[] Key, byte[] Row)> newest = await _scope.ListVersionsAsync(Key, limit: 1);
+            List<(byte[] Key, byte[] Row)> newest = await _scope.ListVersionsAsync(Key, limit: 1, bound);
             if (newest.Count == 0 || VersionRow.BirthOf(newest[0].Key) < current)
             {
                 return;

@@ -9,13 +9,16 @@ namespace Cairn.Drives.Reading;
 /// <summary>Reads the lines of the repair journal for one missing drive.</summary>
 internal static class JournalListing
 {
-    /// <remarks>All lines of a register come together, past the limit if need be: the caller continues by register.</remarks>
+    /// <remarks>
+    /// The caller continues by register, so the lines of a register come together, past the limit if need be. Only
+    /// <see cref="MissedWrite.MaxPageLines"/> cuts a register.
+    /// </remarks>
     public static IReadOnlyList<MissedWrite> Run(IDriveIndex index, DriveId missing, RegisterKey? after, int limit)
     {
         List<MissedWrite> lines = [];
         using IIndexCursor cursor = index.OpenCursor(
             IndexFamily.Journal, JournalRow.LowerBound(missing, after), JournalRow.UpperBound(missing));
-        while (cursor.MoveNext())
+        while (lines.Count < MissedWrite.MaxPageLines && cursor.MoveNext())
         {
             MissedWrite line = Decode(cursor);
             if (lines.Count >= limit && line.Key != lines[^1].Key)

@@ -9,7 +9,7 @@ namespace Cairn.Objects.Healing;
 
 /// <summary>Brings a drive the writes it missed, as the journals tell, and the rows that it found damaged itself.</summary>
 /// <remarks>
-/// Steps: (1) read a page of a journal; (2) heal its lines, several at a time, and read them back; (3) strike those that
+/// Steps: (1) read a page of a journal; (2) heal its lines, several registers at a time, and read them back; (3) strike those that
 /// are done.
 /// A drive that took another one's place answers for its lines as well: nodes that had not heard of that yet have noted
 /// there what the new one missed.
@@ -72,20 +72,44 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
 
             // (2)
             bool isDamage = source == target && name == target.Id;
-            bool[] isThere = new bool[page.Value.Count];
-            await _workers.RunAsync(isThere.Length, async (own, line) =>
-                await job.TryAsync(
-                    page.Value[line].Key,
-                    async () => isThere[line] = await HealAsync(
-                        own, page.Value[line], target, isDamage, progress, cancellationToken),
-                    cancellationToken));
+            MissedWrite[] repaired = await HealPageAsync(page.Value, target, isDamage, progress, cancellationToken);
 
             // (3)
-            MissedWrite[] repaired = [.. page.Value.Where((_, line) => isThere[line])];
-            isWhole &= repaired.Length == page.Value.Count;
-            isWhole &= repaired.Length == 0 || await source.ClearMissedAsync(repaired) == DriveFault.None;
-            after = page.Value[^1].Key;
+            bool isStruck = repaired.Length > 0 && await source.ClearMissedAsync(repaired) == DriveFault.None;
+            bool isPageDone = isStruck && repaired.Length == page.Value.Count;
+            isWhole &= isPageDone;
+
+            // A full page may have ended inside a register. Its lines are gone now, so the same position gives the rest.
+            if (!isPageDone || page.Value.Count < MissedWrite.MaxPageLines)
+            {
+                after = page.Value[^1].Key;
+            }
         }
+    }
+
+    // One worker heals all lines of a register, by ballot. A drive that has accepted a value refuses all lower ballots,
+    // and each refused version would have to be written again on every drive.
+    private async ValueTask<MissedWrite[]> HealPageAsync(
+        IReadOnlyList<MissedWrite> lines,
+        DriveHandle target,
+        bool isDamage,
+        HealProgress progress,
+        CancellationToken cancellationToken)
+    {
+        bool[] isThere = new bool[lines.Count];
+        IGrouping<RegisterKey, int>[] registers = [.. Enumerable.Range(0, lines.Count).GroupBy(line => lines[line].Key)];
+        await _workers.RunAsync(registers.Length, async (own, register) =>
+        {
+            foreach (int line in registers[register].OrderBy(line => lines[line].Ballot))
+            {
+                await job.TryAsync(
+                    lines[line].Key,
+                    async () => isThere[line] = await HealAsync(
+                        own, lines[line], target, isDamage, progress, cancellationToken),
+                    cancellationToken);
+            }
+        });
+        return [.. lines.Where((_, line) => isThere[line])];
     }
 
     // A line of the drive against itself means that the row is damaged: any of its slots may lack.

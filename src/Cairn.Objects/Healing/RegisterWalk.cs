@@ -18,12 +18,15 @@ internal sealed class RegisterWalk(StoreEngine engine)
 {
     private const int PageSize = 1000;
 
+    /// <summary>The most entries that are joined into one row. Without their values, they take about 40 MB.</summary>
+    private const int MaxRowEntries = 250_000;
+
     private readonly BucketWalk _buckets = new(engine.Quorum);
 
     /// <summary>Goes over removed buckets too: a drive that missed their end still holds something of them.</summary>
     public bool AreRemovedIncluded { get; init; }
 
-    /// <summary>Pages of rows with all their entries, tombstones included.</summary>
+    /// <summary>Pages of rows with all their entries, tombstones included. Entries may lack their body and data.</summary>
     /// <param name="source">The drive.</param>
     /// <param name="wanted">Partitions of interest: the drive leaves out most rows of others, but not all.</param>
     /// <param name="cancellationToken">Ends the walk.</param>
@@ -73,14 +76,14 @@ internal sealed class RegisterWalk(StoreEngine engine)
         while (!isEnd)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            DriveResult<ListReply> reply = await source.ListAsync(next, engine.EveryEpoch);
-            if (!reply.IsOk)
+            ListReply reply = await ListAsync(source, next);
+            IReadOnlyList<ListRow> rows = reply.Rows;
+            isEnd = reply.IsEnd || rows.Count == 0;
+            if (rows is [.., { IsCut: true, Entries.Count: > 0 } cut])
             {
-                throw new HealInterruptedException($"drive {source.Id} cannot be listed: {reply.Fault}");
+                rows = [.. rows.SkipLast(1), await JoinAsync(source, next, cut, cancellationToken)];
             }
 
-            IReadOnlyList<ListRow> rows = reply.Value.Rows;
-            isEnd = reply.Value.IsEnd || rows.Count == 0;
             if (rows.Count > 0)
             {
                 yield return new WalkPage(next.Space, next.Bucket, rows);
@@ -92,6 +95,38 @@ internal sealed class RegisterWalk(StoreEngine engine)
                 };
             }
         }
+    }
+
+    // Drives list the newest versions first, but a drive that has accepted those refuses the lower ballots of the older
+    // ones. Each of them would have to be written again on every drive, so the caller gets all entries in one row.
+    private async ValueTask<ListRow> JoinAsync(
+        DriveHandle source, ListRequest request, ListRow cut, CancellationToken cancellationToken)
+    {
+        List<RegisterEntry> entries = [.. cut.Entries];
+        bool isCut = true;
+        while (isCut && entries.Count < MaxRowEntries)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            ListReply reply = await ListAsync(
+                source, request with { Prefix = cut.Name, From = cut.Name, OlderThan = entries[^1].Birth });
+            if (reply.Rows is not [var older, ..] || !older.Name.Span.SequenceEqual(cut.Name.Span))
+            {
+                return cut with { Entries = entries, IsCut = false };
+            }
+
+            entries.AddRange(older.Entries.Select(entry => entry with { Body = default, Data = [] }));
+            isCut = older.IsCut;
+        }
+
+        return cut with { Entries = entries, IsCut = isCut };
+    }
+
+    private async ValueTask<ListReply> ListAsync(DriveHandle source, ListRequest request)
+    {
+        DriveResult<ListReply> reply = await source.ListAsync(request, engine.EveryEpoch);
+        return reply.IsOk
+            ? reply.Value
+            : throw new HealInterruptedException($"drive {source.Id} cannot be listed: {reply.Fault}");
     }
 
     // Before a bucket goes it is closed on a write quorum of each partition's drives, and there it stays closed for ever.

@@ -1,6 +1,7 @@
 using System.Text;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
+using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Objects.Records;
@@ -9,7 +10,11 @@ using Cairn.Objects.Versions;
 namespace Cairn.Objects.Listing;
 
 /// <summary>Lists the current versions of a bucket's keys.</summary>
-internal sealed class ObjectLister(RegisterQuorum registers, BucketCatalog buckets)
+/// <remarks>
+/// Cost: the drives cannot tell a delete marker from an object, so a page reads every marker in its range of keys.
+/// </remarks>
+internal sealed class ObjectLister(
+    RegisterQuorum registers, BucketCatalog buckets, VersionRequirement requirement, TimeProvider time)
 {
     public async ValueTask<ObjectResult<ObjectPage>> ListAsync(ObjectQuery query, CancellationToken cancellationToken)
     {
@@ -27,21 +32,32 @@ internal sealed class ObjectLister(RegisterQuorum registers, BucketCatalog bucke
             Delimiter = Encoding.UTF8.GetBytes(query.Delimiter),
             Limit = 1,
         };
-        byte[]? from = ListStart.Behind(
-            request.Prefix.Span, request.Delimiter.Span, Encoding.UTF8.GetBytes(query.After));
+        byte[] after = Encoding.UTF8.GetBytes(query.After);
+        byte[]? from = query.IsInsidePrefix
+            ? RegisterNames.After(after)
+            : ListStart.Behind(request.Prefix.Span, request.Delimiter.Span, after);
         if (query.Limit <= 0 || from is null)
         {
             return new ObjectPage([], [], null);
         }
 
         ObjectPageBuilder page = new(request, query.Limit, bucket.Value.ShowsVersions(), query.WithMetadata);
-        // One entry more than wanted tells whether there is a next page. After that, what was read were delete markers,
-        // and there may be many more.
-        int most = Math.Min(query.Limit, ListLimits.MostEntries - 1) + 1;
+        ListingDeadline deadline = new(query.TimeLimit, time, requirement);
+
+        // One entry more than wanted tells whether there is a next page.
+        int limit = Math.Min(query.Limit, ListLimits.MostEntries - 1) + 1;
+        ObjectError error = await FillAsync(page, request with { From = from, Limit = limit }, deadline, cancellationToken);
+        return error != ObjectError.None ? error : page.Build();
+    }
+
+    private async ValueTask<ObjectError> FillAsync(
+        ObjectPageBuilder page, ListRequest request, ListingDeadline deadline, CancellationToken cancellationToken)
+    {
+        // All common prefixes share one cursor, so that many small ones do not cost a listing each.
+        RegisterCursor? keys = null;
         while (true)
         {
-            ObjectResult<RegisterPage> rows = await registers.ListAsync(
-                request with { From = from, Limit = most }, cancellationToken);
+            ObjectResult<RegisterPage> rows = await registers.ListAsync(request, cancellationToken);
             if (rows.Error != ObjectError.None)
             {
                 return rows.Error;
@@ -49,69 +65,73 @@ internal sealed class ObjectLister(RegisterQuorum registers, BucketCatalog bucke
 
             foreach (RegisterRow row in rows.Value!.Rows)
             {
-                if (!page.IsHiddenPrefix(row))
+                ObjectError error = ObjectError.None;
+                if (page.IsHiddenPrefix(row))
+                {
+                    keys ??= new(registers, request with { Delimiter = default, Limit = RegisterCursor.RowsPerStep });
+                    error = await LookInsideAsync(page, row, keys, deadline, cancellationToken);
+                }
+                else
                 {
                     page.Add(row);
                 }
-                else if (await LookInsideAsync(request, page, row, cancellationToken) is var error
-                    && error != ObjectError.None)
+
+                if (error != ObjectError.None || page.IsTruncated)
                 {
                     return error;
-                }
-
-                if (page.IsTruncated)
-                {
-                    return page.Build();
                 }
             }
 
             if (rows.Value.IsEnd || page.FindNextName() is not { } next)
             {
-                return page.Build();
+                return ObjectError.None;
             }
 
-            from = next;
-            most = ListLimits.WalkEntries;
+            if (deadline.HasPassed)
+            {
+                page.EndEarly();
+                return ObjectError.None;
+            }
+
+            // Some of the rows were delete markers, and many more may follow.
+            request = request with { From = next, Limit = ListLimits.WalkEntries };
         }
     }
 
-    // The row that stands for a common prefix is a delete marker. Whether an object lies beside it, a walk without the
-    // delimiter tells.
-    private async ValueTask<ObjectError> LookInsideAsync(
-        ListRequest request, ObjectPageBuilder page, RegisterRow row, CancellationToken cancellationToken)
+    // The row that stands for a common prefix is a delete marker. The prefix is listed only if it also holds an object.
+    private static async ValueTask<ObjectError> LookInsideAsync(
+        ObjectPageBuilder page,
+        RegisterRow marker,
+        RegisterCursor keys,
+        ListingDeadline deadline,
+        CancellationToken cancellationToken)
     {
-        ListRequest inside = request with
+        ReadOnlyMemory<byte> prefix = page.CommonPrefixOf(marker);
+        while (!await deadline.MayEndInsidePrefixAsync(cancellationToken))
         {
-            Prefix = page.CommonPrefixOf(row),
-            Delimiter = default,
-            Limit = ListLimits.WalkEntries,
-        };
-        byte[] from = RegisterNames.After(row.Name.Span);
-        while (true)
-        {
-            ObjectResult<RegisterPage> rows = await registers.ListAsync(
-                inside with { From = from }, cancellationToken);
-            if (rows.Error != ObjectError.None)
+            ObjectResult<RegisterRow?> found = await keys.FindAsync(
+                RegisterNames.After(marker.Name.Span), cancellationToken);
+            if (found.Error != ObjectError.None)
             {
-                return rows.Error;
+                return found.Error;
             }
 
-            foreach (RegisterRow below in rows.Value!.Rows)
+            if (found.Value is not { } next || !next.Name.Span.StartsWith(prefix.Span))
             {
-                if (!VersionRecordCodec.DecodeHead(below.Values[0].Body.Span).IsDeleteMarker)
-                {
-                    page.Add(below);
-                    return ObjectError.None;
-                }
-
-                from = RegisterNames.After(below.Name.Span);
-            }
-
-            if (rows.Value.IsEnd)
-            {
-                page.Pass(row);
+                page.Pass(marker);
                 return ObjectError.None;
             }
+
+            if (!VersionRecordCodec.DecodeHead(next.Values[0].Body.Span).IsDeleteMarker)
+            {
+                page.Add(next);
+                return ObjectError.None;
+            }
+
+            marker = next;
         }
+
+        page.EndInsidePrefix(marker);
+        return ObjectError.None;
     }
 }

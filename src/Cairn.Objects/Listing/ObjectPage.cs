@@ -5,6 +5,13 @@ namespace Cairn.Objects.Listing;
 /// <summary>A page of a listing, in UTF-8 byte order.</summary>
 /// <param name="Objects">Current versions.</param>
 /// <param name="CommonPrefixes">Each once, over all pages.</param>
-/// <param name="Next">The After of the next page (the last key or common prefix of this one); null at the end.</param>
+/// <param name="Next">
+/// The After of the next page; null at the end. It is the last key or common prefix of this page, unless the page
+/// reached its time limit.
+/// </param>
 public sealed record ObjectPage(
-    IReadOnlyList<ObjectDescription> Objects, IReadOnlyList<string> CommonPrefixes, string? Next);
+    IReadOnlyList<ObjectDescription> Objects, IReadOnlyList<string> CommonPrefixes, string? Next)
+{
+    /// <summary>The IsInsidePrefix of the next page.</summary>
+    public bool EndsInsidePrefix { get; init; }
+}

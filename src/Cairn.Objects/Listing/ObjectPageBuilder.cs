@@ -15,9 +15,10 @@ internal sealed class ObjectPageBuilder(ListRequest request, int limit, bool isV
     private ReadOnlyMemory<byte> _lastPrefix;
     private ReadOnlyMemory<byte> _passed;
     private bool _isPrefixPassed;
+    private bool _endsInsidePrefix;
     private string? _last;
 
-    /// <summary>Something lies behind the page.</summary>
+    /// <summary>Something lies behind the page, or the page has ended early.</summary>
     public bool IsTruncated { get; private set; }
 
     /// <summary>The row stands for a common prefix, but being a delete marker it does not prove an object in it.</summary>
@@ -58,7 +59,23 @@ internal sealed class ObjectPageBuilder(ListRequest request, int limit, bool isV
     /// <summary>Goes on behind the common prefix that a row stands for, without taking it in.</summary>
     public void Pass(RegisterRow row) => PassPrefix(CommonPrefixOf(row));
 
-    public ObjectPage Build() => new(_objects, _prefixes, IsTruncated ? _last : null);
+    /// <summary>Ends the page after the rows so far, although it may have room for more.</summary>
+    public void EndEarly()
+    {
+        IsTruncated = true;
+        _last = Encoding.UTF8.GetString(_passed.Span);
+    }
+
+    /// <summary>Ends the page at a delete marker in a common prefix that has shown no object so far.</summary>
+    public void EndInsidePrefix(RegisterRow marker)
+    {
+        _passed = marker.Name;
+        _endsInsidePrefix = true;
+        EndEarly();
+    }
+
+    public ObjectPage Build() =>
+        new(_objects, _prefixes, IsTruncated ? _last : null) { EndsInsidePrefix = _endsInsidePrefix };
 
     private void AddPrefix(ReadOnlyMemory<byte> prefix)
     {

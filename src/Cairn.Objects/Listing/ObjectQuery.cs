@@ -15,6 +15,15 @@ public sealed record ObjectQuery
     /// <summary>Only what comes after it in byte order: a key, or a common prefix (which is then skipped whole).</summary>
     public string After { get; init; } = "";
 
+    /// <summary>After lies in a common prefix that no page has shown, so the rest of that prefix is not skipped.</summary>
+    public bool IsInsidePrefix { get; init; }
+
+    /// <summary>
+    /// A page that is still passing over delete markers after this time ends there, even if it is short or empty.
+    /// Null: it ends only when it is full or nothing follows.
+    /// </summary>
+    public TimeSpan? TimeLimit { get; init; }
+
     /// <summary>Most keys and common prefixes together; 0 answers an empty page that is not truncated.</summary>
     public int Limit { get; init; } = 1000;
 

@@ -10,7 +10,7 @@ namespace Cairn.Objects.Multipart;
 /// <summary>Lists a bucket's unfinished uploads, by key and then by start.</summary>
 /// <remarks>
 /// The delimiter is applied here and not by the drives: to them an upload id is part of the name, and a delimiter could
-/// be found in it. Uploads are few, so that reading the rows of a common prefix costs little.
+/// be found in it.
 /// </remarks>
 internal sealed class UploadLister(RegisterQuorum registers, BucketCatalog buckets)
 {
@@ -37,48 +37,38 @@ internal sealed class UploadLister(RegisterQuorum registers, BucketCatalog bucke
         List<UploadDescription> uploads = [];
         List<string> prefixes = [];
         UploadPage page = new(uploads, prefixes, null, null);
-        ReadOnlyMemory<byte> lastPrefix = default;
+        RegisterCursor cursor = new(registers, request);
         while (from is not null && query.Limit > 0)
         {
-            ObjectResult<RegisterPage> rows = await registers.ListAsync(
-                request with { From = from }, cancellationToken);
-            if (rows.Error != ObjectError.None)
+            ObjectResult<RegisterRow?> found = await cursor.FindAsync(from, cancellationToken);
+            if (found.Error != ObjectError.None)
             {
-                return rows.Error;
+                return found.Error;
             }
 
-            foreach (RegisterRow row in rows.Value!.Rows)
-            {
-                if (!lastPrefix.IsEmpty && row.Name.Span.StartsWith(lastPrefix.Span))
-                {
-                    continue;
-                }
-
-                if (uploads.Count + prefixes.Count == query.Limit)
-                {
-                    return page;
-                }
-
-                ReadOnlySpan<byte> key = row.Name.Span[..row.Name.Span.IndexOf(RegisterNames.KeyEnd)];
-                int rolled = ListStart.CommonPrefixSize(request.Prefix.Span, delimiter, key);
-                if (rolled > 0)
-                {
-                    lastPrefix = row.Name[..rolled];
-                    prefixes.Add(Encoding.UTF8.GetString(lastPrefix.Span));
-                    page = page with { NextKey = prefixes[^1], NextUpload = null };
-                    from = RegisterNames.Behind(lastPrefix.Span);
-                    continue;
-                }
-
-                uploads.Add(Describe(row));
-                page = page with { NextKey = uploads[^1].Key, NextUpload = uploads[^1].UploadId };
-                from = RegisterNames.After(row.Name.Span);
-            }
-
-            if (rows.Value.IsEnd)
+            if (found.Value is not { } row)
             {
                 break;
             }
+
+            if (uploads.Count + prefixes.Count == query.Limit)
+            {
+                return page;
+            }
+
+            ReadOnlySpan<byte> key = row.Name.Span[..row.Name.Span.IndexOf(RegisterNames.KeyEnd)];
+            int rolled = ListStart.CommonPrefixSize(request.Prefix.Span, delimiter, key);
+            if (rolled > 0)
+            {
+                prefixes.Add(Encoding.UTF8.GetString(key[..rolled]));
+                page = page with { NextKey = prefixes[^1], NextUpload = null };
+                from = RegisterNames.Behind(key[..rolled]);
+                continue;
+            }
+
+            uploads.Add(Describe(row));
+            page = page with { NextKey = uploads[^1].Key, NextUpload = uploads[^1].UploadId };
+            from = RegisterNames.After(row.Name.Span);
         }
 
         return page with { NextKey = null, NextUpload = null };

@@ -1,6 +1,7 @@
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Engine.Commit;
+using Cairn.Objects.Engine.Commit.Listing;
 using Cairn.Objects.Records;
 using Cairn.Primitives.Ids;
 
@@ -16,34 +17,48 @@ internal sealed class UploadSweep(RegisterQuorum registers, UploadCatalog upload
     /// <returns>False when too few drives answered to see all of it.</returns>
     public async ValueTask<bool> TryRunAsync(BucketId bucket, CancellationToken cancellationToken)
     {
-        // One row of each upload's parts is enough to ask for the upload.
+        // Parts and uploads have the same order, so two listings side by side find the parts that may have no upload.
+        RegisterCursor parts = OpenCursor(RegisterSpace.Parts, bucket);
+        RegisterCursor open = OpenCursor(RegisterSpace.Uploads, bucket);
         byte[]? from = [];
         while (from is not null)
         {
-            ListRequest request = new()
+            ObjectResult<RegisterRow?> part = await parts.FindAsync(from, cancellationToken);
+            if (part.Value is null)
             {
-                Space = RegisterSpace.Parts,
-                Bucket = bucket,
-                From = from,
-                Limit = 1,
-            };
-            ObjectResult<RegisterPage> rows = await registers.ListAsync(request, cancellationToken);
-            if (!rows.IsOk || rows.Value.Rows.Count == 0)
-            {
-                return rows.IsOk;
+                return part.Error == ObjectError.None;
             }
 
-            ReadOnlyMemory<byte> upload = rows.Value.Rows[0].Name[..^RegisterNames.PartNumberSize];
-            (string key, string uploadId) = RegisterNames.ParseUpload(upload.Span);
-            ObjectResult<HeldUpload> held = await uploads.ReadAsync(bucket, key, uploadId, cancellationToken);
-            if (held.Error == ObjectError.NoSuchUpload)
+            ReadOnlyMemory<byte> upload = part.Value.Name[..^RegisterNames.PartNumberSize];
+            ObjectResult<RegisterRow?> listed = await open.FindAsync(upload, cancellationToken);
+            if (listed.Error != ObjectError.None)
             {
-                await remover.RemovePartsAsync(bucket, upload, cancellationToken);
+                return false;
+            }
+
+            if (listed.Value is null || !listed.Value.Name.Span.SequenceEqual(upload.Span))
+            {
+                await RemoveIfEndedAsync(bucket, upload, cancellationToken);
             }
 
             from = RegisterNames.Behind(upload.Span);
         }
 
         return true;
+    }
+
+    private RegisterCursor OpenCursor(RegisterSpace space, BucketId bucket) =>
+        new(registers, new ListRequest { Space = space, Bucket = bucket, Limit = RegisterCursor.RowsPerStep });
+
+    // The upload may have begun after the uploads were listed and before its part was, so only a read can decide.
+    private async ValueTask RemoveIfEndedAsync(
+        BucketId bucket, ReadOnlyMemory<byte> upload, CancellationToken cancellationToken)
+    {
+        (string key, string uploadId) = RegisterNames.ParseUpload(upload.Span);
+        ObjectResult<HeldUpload> held = await uploads.ReadAsync(bucket, key, uploadId, cancellationToken);
+        if (held.Error == ObjectError.NoSuchUpload)
+        {
+            await remover.RemovePartsAsync(bucket, upload, cancellationToken);
+        }
     }
 }

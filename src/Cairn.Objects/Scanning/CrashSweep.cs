@@ -36,7 +36,11 @@ internal sealed class CrashSweep(StoreEngine engine, BucketRemoval removal, Uplo
                 async () =>
                 {
                     BucketRecord record = bucket.Demand();
-                    await removal.SettleAsync(bucket.Name, stopping);
+                    if (record.State != BucketState.Live || record.Attempt != 0)
+                    {
+                        await removal.SettleAsync(bucket.Name, stopping);
+                    }
+
                     isWhole &= await uploads.TryRunAsync(record.Id, stopping);
                 },
                 stopping);

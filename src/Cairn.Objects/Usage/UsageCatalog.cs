@@ -155,16 +155,13 @@ public sealed class UsageCatalog
         return await FindTableAsync(bucket, cancellationToken);
     }
 
-    internal ValueTask<ObjectResult<Dictionary<BucketId, UsageSummary>>> ListSummariesAsync(CancellationToken cancellationToken) =>
-        ListSummariesAsync(UsageSummary.Folder, cancellationToken);
-
-    private async ValueTask<ObjectResult<Dictionary<BucketId, UsageSummary>>> ListSummariesAsync(
-        string prefix, CancellationToken cancellationToken)
+    internal async ValueTask<ObjectResult<Dictionary<BucketId, UsageSummary>>> ListSummariesAsync(CancellationToken cancellationToken)
     {
         Dictionary<BucketId, UsageSummary> summaries = [];
         for (string? after = ""; after is not null;)
         {
-            ObjectResult<DocumentPage> page = await _documents.ListAsync(prefix, after, ListLimits.WalkEntries, cancellationToken);
+            ObjectResult<DocumentPage> page = await _documents.ListAsync(
+                UsageSummary.Folder, after, ListLimits.WalkEntries, cancellationToken);
             if (!page.IsOk)
             {
                 return page.Error;
@@ -191,7 +188,7 @@ public sealed class UsageCatalog
         ChangeFollower? follower = await FindFollowerAsync(cancellationToken);
         ObjectResult<Dictionary<BucketId, UsageSummary>> summaries = follower is null
             ? new Dictionary<BucketId, UsageSummary>()
-            : await ListSummariesAsync(buckets is [var only] ? UsageSummary.NameOf(only.Id) : UsageSummary.Folder, cancellationToken);
+            : await SummaryLookup.ReadAsync(_documents, buckets, cancellationToken);
         if (!summaries.IsOk)
         {
             return summaries.Error;

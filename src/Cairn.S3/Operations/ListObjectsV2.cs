@@ -10,15 +10,22 @@ namespace Cairn.S3.Operations;
 
 internal static class ListObjectsV2
 {
+    /// <summary>
+    /// Well below the read timeouts of most SDKs, which are 30 s or more. It is not shorter because some applications
+    /// take an empty page for the end, although Amazon S3 also returns such pages.
+    /// </summary>
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(10);
+
     public static async Task<S3Error?> HandleAsync(S3Call call)
     {
         int limit = 0;
+        bool isInsidePrefix = false;
         string after = call.Query.Find("start-after") ?? "";
         string? token = call.Query.Find("continuation-token");
         S3Error? error = KeyEncoding.TryParse(call, out KeyEncoding encoding)
             ?? PageLimit.TryParse(call.Query.Find("max-keys"), "max-keys", out limit);
         // An empty token is what some clients send with the first request.
-        error ??= string.IsNullOrEmpty(token) ? null : ContinuationToken.TryParse(token, out after);
+        error ??= string.IsNullOrEmpty(token) ? null : ContinuationToken.TryParse(token, out after, out isInsidePrefix);
         if (error is not null)
         {
             return error;
@@ -30,7 +37,9 @@ internal static class ListObjectsV2
             Prefix = call.Query.Find("prefix") ?? "",
             Delimiter = call.Query.Find("delimiter") ?? "",
             After = after,
+            IsInsidePrefix = isInsidePrefix,
             Limit = limit,
+            TimeLimit = TimeLimit,
             WithMetadata = ListedMetadata.IsWanted(call),
         };
         ObjectResult<ObjectPage> result = await call.Store.ListAsync(query, call.Cancellation);
@@ -60,7 +69,8 @@ internal static class ListObjectsV2
         xml.Element("KeyCount"u8, page.Objects.Count + page.CommonPrefixes.Count);
         xml.Element("IsTruncated"u8, page.Next is not null);
         xml.ElementIfAny("ContinuationToken"u8, call.Query.Find("continuation-token"));
-        xml.ElementIfAny("NextContinuationToken"u8, page.Next is null ? null : ContinuationToken.Create(page.Next));
+        string? next = page.Next is null ? null : ContinuationToken.Create(page.Next, page.EndsInsidePrefix);
+        xml.ElementIfAny("NextContinuationToken"u8, next);
         encoding.ElementIfAny(xml, "StartAfter"u8, call.Query.FindText("start-after"));
         bool hasOwner = string.Equals(call.Query.Find("fetch-owner"), "true", StringComparison.OrdinalIgnoreCase);
         var metadata = ListedMetadata.Of(call);

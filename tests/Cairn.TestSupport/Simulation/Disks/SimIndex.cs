@@ -39,6 +39,9 @@ internal sealed class SimIndex : IDriveIndex
         return index;
     }
 
+    /// <summary>The lower bound of the cursor that was opened last.</summary>
+    public byte[] LastCursorStart { get; private set; } = [];
+
     private SimProcess? Owner { get; init; }
 
     public async ValueTask<byte[]?> GetAsync(IndexFamily family, ReadOnlyMemory<byte> key)
@@ -105,7 +108,8 @@ internal sealed class SimIndex : IDriveIndex
             throw new DriveIoException(DriveFault.Offline, $"{_disk.Name}: the drive is not there.");
         }
 
-        return new SimIndexCursor(_disk, _disk.Tables.Table(family), lower.ToArray(), upper.ToArray());
+        LastCursorStart = lower.ToArray();
+        return new SimIndexCursor(_disk, _disk.Tables.Table(family), LastCursorStart, upper.ToArray());
     }
 
     public ValueTask DisposeAsync()

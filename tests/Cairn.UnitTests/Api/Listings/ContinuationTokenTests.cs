@@ -18,6 +18,15 @@ public sealed class ContinuationTokenTests
             && token.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
     }).QuickCheckThrowOnFailure();
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_position_inside_a_prefix_stays_one(bool isInsidePrefix)
+    {
+        Assert.Null(ContinuationToken.TryParse(ContinuationToken.Create("a/b", isInsidePrefix), out string after, out bool parsed));
+        Assert.Equal(("a/b", isInsidePrefix), (after, parsed));
+    }
+
     [Fact]
     public void Any_text_is_a_token_or_an_error() => Prop.ForAll<string>(text =>
     {
@@ -27,7 +36,7 @@ public sealed class ContinuationTokenTests
     [Theory]
     [InlineData("")]
     [InlineData("a")]
-    [InlineData("AmE")]
+    [InlineData("A2E")]
     [InlineData("Af8")]
     [InlineData("key/name")]
     public void Foreign_text_is_refused(string text) => Assert.NotNull(ContinuationToken.TryParse(text, out _));
