@@ -6,7 +6,7 @@ namespace Cairn.Admin.Status;
 /// <remarks>Concurrency: one caller at a time.</remarks>
 internal sealed class BucketFigures(UsageCatalog usage, TimeProvider time)
 {
-    /// <summary>An idle node also reads the sizes, for the history. The period grows so that this cost does not.</summary>
+    /// <summary>An idle node also reads the sizes, for the history. A longer period keeps that cost flat.</summary>
     private const double BucketsPerPeriod = 1000;
 
     private const int MaxPeriods = 10;
@@ -25,7 +25,8 @@ internal sealed class BucketFigures(UsageCatalog usage, TimeProvider time)
             _last = _reading.IsCompletedSuccessfully ? _reading.Result : null;
         }
 
-        if (_reading is not { IsCompleted: false } && (_last is null || time.GetElapsedTime(_readAt) >= FreshnessOf(_last.Count)))
+        if (_reading is not { IsCompleted: false }
+            && (_last is null || time.GetElapsedTime(_readAt) >= FreshnessOf(_last.Count)))
         {
             _readAt = time.GetTimestamp();
             _reading = Task.Run(() => usage.FindAllAsync(CancellationToken.None).AsTask());

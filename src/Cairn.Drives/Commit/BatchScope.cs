@@ -160,7 +160,7 @@ internal sealed class BatchScope(
     public void Delete(IndexFamily family, ReadOnlyMemory<byte> key) => Set(family, key, null);
 
     /// <summary>The newest rows of a register in Versions, newest first.</summary>
-    /// <remarks>With <paramref name="newest"/>, the caller knows that no row has a later birth, and the search starts there.</remarks>
+    /// <remarks>The search starts at <paramref name="newest"/>, so no row may have a later birth.</remarks>
     public async ValueTask<List<(byte[] Key, byte[] Row)>> ListVersionsAsync(
         RegisterKey register, int limit, Ballot? newest = null)
     {

@@ -9,8 +9,8 @@ namespace Cairn.Objects.Healing;
 
 /// <summary>Brings a drive the writes it missed, as the journals tell, and the rows that it found damaged itself.</summary>
 /// <remarks>
-/// Steps: (1) read a page of a journal; (2) heal its lines, several registers at a time, and read them back; (3) strike those that
-/// are done.
+/// Steps: (1) read a page of a journal; (2) heal its lines, several registers at a time, and read them back;
+/// (3) strike those that are done.
 /// A drive that took another one's place answers for its lines as well: nodes that had not heard of that yet have noted
 /// there what the new one missed.
 /// Restart: a line is struck only after its value was read back, so beginning again repeats little and loses nothing.
@@ -79,7 +79,7 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
             bool isPageDone = isStruck && repaired.Length == page.Value.Count;
             isWhole &= isPageDone;
 
-            // A full page may have ended inside a register. Its lines are gone now, so the same position gives the rest.
+            // A full page may have ended inside a register. Its lines are gone, so the same position gives the rest.
             if (!isPageDone || page.Value.Count < MissedWrite.MaxPageLines)
             {
                 after = page.Value[^1].Key;
@@ -97,7 +97,8 @@ internal sealed class JournalCatchUp(StoreEngine engine, RegisterHealer healer, 
         CancellationToken cancellationToken)
     {
         bool[] isThere = new bool[lines.Count];
-        IGrouping<RegisterKey, int>[] registers = [.. Enumerable.Range(0, lines.Count).GroupBy(line => lines[line].Key)];
+        IGrouping<RegisterKey, int>[] registers =
+            [.. Enumerable.Range(0, lines.Count).GroupBy(line => lines[line].Key)];
         await _workers.RunAsync(registers.Length, async (own, register) =>
         {
             foreach (int line in registers[register].OrderBy(line => lines[line].Ballot))

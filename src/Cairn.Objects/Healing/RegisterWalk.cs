@@ -26,7 +26,7 @@ internal sealed class RegisterWalk(StoreEngine engine)
     /// <summary>Goes over removed buckets too: a drive that missed their end still holds something of them.</summary>
     public bool AreRemovedIncluded { get; init; }
 
-    /// <summary>Pages of rows with all their entries, tombstones included. Entries may lack their body and data.</summary>
+    /// <summary>Pages of rows with all their entries, tombstones included. An entry may lack its value.</summary>
     /// <param name="source">The drive.</param>
     /// <param name="wanted">Partitions of interest: the drive leaves out most rows of others, but not all.</param>
     /// <param name="cancellationToken">Ends the walk.</param>

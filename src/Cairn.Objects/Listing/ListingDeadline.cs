@@ -23,7 +23,8 @@ internal sealed class ListingDeadline(TimeSpan? limit, TimeProvider time, Versio
             return false;
         }
 
-        _canAllNodesContinue ??= await requirement.FindObstacleAsync(ProtocolRange.WithSafety, cancellationToken) is null;
+        _canAllNodesContinue ??=
+            await requirement.FindObstacleAsync(ProtocolRange.WithSafety, cancellationToken) is null;
         return _canAllNodesContinue.Value;
     }
 }

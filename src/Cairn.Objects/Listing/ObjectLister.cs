@@ -46,7 +46,8 @@ internal sealed class ObjectLister(
 
         // One entry more than wanted tells whether there is a next page.
         int limit = Math.Min(query.Limit, ListLimits.MostEntries - 1) + 1;
-        ObjectError error = await FillAsync(page, request with { From = from, Limit = limit }, deadline, cancellationToken);
+        ObjectError error = await FillAsync(
+            page, request with { From = from, Limit = limit }, deadline, cancellationToken);
         return error != ObjectError.None ? error : page.Build();
     }
 

@@ -15,7 +15,7 @@ public sealed record ObjectQuery
     /// <summary>Only what comes after it in byte order: a key, or a common prefix (which is then skipped whole).</summary>
     public string After { get; init; } = "";
 
-    /// <summary>After lies in a common prefix that no page has shown, so the rest of that prefix is not skipped.</summary>
+    /// <summary>After lies in a common prefix that no page has shown, so that prefix is not skipped.</summary>
     public bool IsInsidePrefix { get; init; }
 
     /// <summary>

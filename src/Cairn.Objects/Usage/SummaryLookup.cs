@@ -5,7 +5,7 @@ using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Usage;
 
-/// <summary>Reads the summaries of some buckets, at a cost that does not grow with the number of other buckets.</summary>
+/// <summary>Reads the summaries of some buckets, at a cost that does not grow with all other buckets.</summary>
 /// <remarks>
 /// Summaries are ordered by the random ids of their buckets. Each page therefore starts at the next wanted summary,
 /// and its size follows the number of wanted ones that the previous page covered.
@@ -16,13 +16,14 @@ internal static class SummaryLookup
     public static async ValueTask<ObjectResult<Dictionary<BucketId, UsageSummary>>> ReadAsync(
         DocumentCatalog documents, IReadOnlyList<BucketDescription> buckets, CancellationToken cancellationToken)
     {
-        Dictionary<string, BucketId> wanted = buckets.Select(bucket => bucket.Id).Distinct().ToDictionary(UsageSummary.NameOf);
+        Dictionary<string, BucketId> wanted =
+            buckets.Select(bucket => bucket.Id).Distinct().ToDictionary(UsageSummary.NameOf);
         Queue<string> left = new(wanted.Keys.Order(StringComparer.Ordinal));
         Dictionary<BucketId, UsageSummary> summaries = [];
         int covered = left.Count;
         while (left.TryPeek(out string? first))
         {
-            // Without its last digit, the name also sorts before 15 other possible ids. A page always reaches past them.
+            // Without its last digit, the name also precedes up to 15 lower ids. A page always reaches past them.
             int limit = Math.Min(Math.Max(1, covered) * RegisterCursor.RowsPerStep, ListLimits.WalkEntries);
             ObjectResult<DocumentPage> page = await documents.ListAsync(
                 UsageSummary.Folder, first[..^1], limit, cancellationToken);

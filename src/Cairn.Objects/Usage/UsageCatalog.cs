@@ -155,7 +155,8 @@ public sealed class UsageCatalog
         return await FindTableAsync(bucket, cancellationToken);
     }
 
-    internal async ValueTask<ObjectResult<Dictionary<BucketId, UsageSummary>>> ListSummariesAsync(CancellationToken cancellationToken)
+    internal async ValueTask<ObjectResult<Dictionary<BucketId, UsageSummary>>> ListSummariesAsync(
+        CancellationToken cancellationToken)
     {
         Dictionary<BucketId, UsageSummary> summaries = [];
         for (string? after = ""; after is not null;)

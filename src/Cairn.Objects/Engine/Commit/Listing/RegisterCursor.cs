@@ -21,7 +21,7 @@ internal sealed class RegisterCursor(RegisterQuorum registers, ListRequest reque
     private int _steps;
     private bool _isEnd;
 
-    /// <summary>Finds the first register at or after a name. The name must not be lower than in the last call.</summary>
+    /// <summary>Finds the first register at or after a name. The name must not precede that of the last call.</summary>
     /// <returns>The register, or null at the end; or ReadQuorumLost.</returns>
     public async ValueTask<ObjectResult<RegisterRow?>> FindAsync(
         ReadOnlyMemory<byte> from, CancellationToken cancellationToken)
