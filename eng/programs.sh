@@ -59,7 +59,7 @@ case ${1:-} in
     ensure_current_programs
     ;;
   soak)
-    ensure_packages curl e2fsprogs exfat-fuse exfatprogs haproxy iproute2 mount slapd
+    ensure_packages curl e2fsprogs exfat-fuse exfatprogs haproxy iproute2 mount nftables slapd
     ensure_current_programs
     ensure_environment rabbitmq rabbitmq-server=4.2.5
     ensure_npm_packages "$clients/JavaScript"

@@ -11,7 +11,7 @@ namespace Cairn.SystemTests.Chaos;
 /// <summary>One client of a cluster: goes to any node, one operation after the other, and records what it was told.</summary>
 /// <remarks>
 /// Invariants: a key is fought over for some seconds only, so that its history stays small enough to be checked; older keys
-/// are read. What no order can explain at all (bytes that nobody wrote) ends the run at once.
+/// are read and listed, and some are deleted. Bytes that nobody wrote end the run at once.
 /// An answer that a write surely did nothing is believed, and so put to the proof; without an answer everything is possible.
 /// </remarks>
 internal sealed class ChaosClient(
@@ -29,8 +29,9 @@ internal sealed class ChaosClient(
     private readonly Random _random = new(seed);
     private readonly Queue<(string Key, string Upload)> _abandoned = new();
     private readonly AmazonS3Client[] _clients = [.. nodes.Select(node => S3Clients.Create(TestEndpoint.Of(node)))];
+    private string _lastFailure = "";
 
-    public async Task RunAsync(CancellationToken stop)
+    public async Task RunAsync(int maxPauseMs, CancellationToken stop)
     {
         long started = TimeProvider.System.GetTimestamp();
         while (!stop.IsCancellationRequested)
@@ -38,7 +39,8 @@ internal sealed class ChaosClient(
             int age = (int)(TimeProvider.System.GetElapsedTime(started) / KeyLife);
             string prefix = string.Create(CultureInfo.InvariantCulture, $"{age:D4}/");
             string key = string.Create(CultureInfo.InvariantCulture, $"{prefix}{_random.Next(KeysAtATime)}");
-            string old = string.Create(CultureInfo.InvariantCulture, $"{_random.Next(age + 1):D4}/{_random.Next(KeysAtATime)}");
+            string oldPrefix = string.Create(CultureInfo.InvariantCulture, $"{_random.Next(age + 1):D4}/");
+            string old = string.Create(CultureInfo.InvariantCulture, $"{oldPrefix}{_random.Next(KeysAtATime)}");
             AmazonS3Client client = _clients[_random.Next(_clients.Length)];
             Task work = _random.Next(40) switch
             {
@@ -49,33 +51,57 @@ internal sealed class ChaosClient(
                 < 22 => UploadAsync(client, key),
                 < 25 => ListAsync(client, prefix),
                 < 29 => ReadAsync(client, old),
+                < 30 => ListAsync(client, oldPrefix),
+                < 31 => DeleteAsync(client, oldPrefix + "0"),
                 _ => ReadAsync(client, key),
             };
             await work;
             await AbortOneAsync(client);
             // Leaves room between operations, as people do; other clients are in the middle of theirs.
-            await Task.Delay(_random.Next(40), CancellationToken.None);
+            await Task.Delay(_random.Next(maxPauseMs), CancellationToken.None);
         }
     }
 
-    /// <summary>Reads every key through every node; what cannot be served is a violation now.</summary>
-    /// <returns>Bytes of all objects.</returns>
-    public async Task<long> AuditAllAsync()
+    /// <summary>Reads and lists every key through one node. Every request must succeed.</summary>
+    /// <param name="node">The index of the node.</param>
+    /// <param name="situation">The state of the cluster, for the message of a failure.</param>
+    /// <returns>The total size of the objects in bytes.</returns>
+    public async Task<long> AuditAsync(int node, string situation)
     {
+        string where = $"through node {node + 1} {situation}";
         long bytes = 0;
         foreach (string key in history.Keys)
         {
-            ObjectState? seen = null;
-            for (int node = 0; node < nodes.Count; node++)
-            {
-                seen = await ReadAsync(_clients[node], key);
-                Assert.True(seen is not null, $"{key} cannot be read through {nodes[node].Endpoint} in quiescence.");
-            }
+            ObjectState seen = await ReadAsync(_clients[node], key)
+                ?? throw new ChaosViolationException($"{key} cannot be read {where}: {_lastFailure}");
+            bytes += seen.IsAbsent ? 0 : contents.SizeOf(seen.Content);
+        }
 
-            bytes += seen is { IsAbsent: false } present ? contents.SizeOf(present.Content) : 0;
+        foreach (string prefix in history.Keys.Select(key => key.Split('/')[0] + "/").Distinct())
+        {
+            if (!await ListAsync(_clients[node], prefix))
+            {
+                throw new ChaosViolationException($"{prefix} cannot be listed {where}: {_lastFailure}");
+            }
         }
 
         return bytes;
+    }
+
+    /// <summary>Overwrites some keys through one node. Every request must succeed.</summary>
+    /// <param name="node">The index of the node.</param>
+    /// <param name="situation">The state of the cluster, for the message of a failure.</param>
+    public async Task AuditWritesAsync(int node, string situation)
+    {
+        for (int number = 0; number < KeysAtATime; number++)
+        {
+            string key = string.Create(CultureInfo.InvariantCulture, $"audit/{number}");
+            if (!await PutAsync(_clients[node], key, null))
+            {
+                throw new ChaosViolationException(
+                    $"{key} cannot be written through node {node + 1} {situation}: {_lastFailure}");
+            }
+        }
     }
 
     /// <summary>Aborts every upload that is still there; what cannot be aborted is a violation now.</summary>
@@ -132,7 +158,7 @@ internal sealed class ChaosClient(
     }
 
     // Expected is the content that must be there, whose ETag is given; 0: nothing may be there; null: whatever.
-    private async Task PutAsync(AmazonS3Client client, string key, int? expected, string? etag = null)
+    private async Task<bool> PutAsync(AmazonS3Client client, string key, int? expected, string? etag = null)
     {
         ChaosContent content = contents.Create(out byte[][] parts, Sizes[_random.Next(Sizes.Length)]);
         int write = Interlocked.Increment(ref _lastWrite);
@@ -154,7 +180,7 @@ internal sealed class ChaosClient(
             IfMatch = etag,
         };
         request.Metadata[WriteKey] = write.ToString(CultureInfo.InvariantCulture);
-        await CallAsync(kind, operation, isWrite: true, async patience =>
+        return await CallAsync(kind, operation, isWrite: true, async patience =>
         {
             try
             {
@@ -267,10 +293,10 @@ internal sealed class ChaosClient(
         });
     }
 
-    private async Task ListAsync(AmazonS3Client client, string prefix)
+    private async Task<bool> ListAsync(AmazonS3Client client, string prefix)
     {
         long start = history.Tick();
-        await CallAsync("list", null, isWrite: false, async patience =>
+        return await CallAsync("list", null, isWrite: false, async patience =>
         {
             ListObjectsV2Response page = await client.ListObjectsV2Async(
                 new ListObjectsV2Request { BucketName = Bucket, Prefix = prefix }, patience);
@@ -287,15 +313,19 @@ internal sealed class ChaosClient(
     }
 
     /// <summary>Calls, and says of a failure what it leaves open.</summary>
-    private async Task CallAsync(string kind, PendingOperation? operation, bool isWrite, Func<CancellationToken, Task> call)
+    /// <returns>Whether the call succeeded.</returns>
+    private async Task<bool> CallAsync(
+        string kind, PendingOperation? operation, bool isWrite, Func<CancellationToken, Task> call)
     {
         using var patience = new CancellationTokenSource(Patience);
         try
         {
             await call(patience.Token);
+            return true;
         }
         catch (AmazonS3Exception refusal) when (refusal.StatusCode is not 0)
         {
+            _lastFailure = $"{refusal.ErrorCode}: {refusal.Message}";
             bool isOpen = isWrite && IsOpen(refusal);
             EndWithout($"{kind}:{(isOpen ? "unknown" : "refused-" + refusal.ErrorCode)}", operation, isOpen);
         }
@@ -305,7 +335,10 @@ internal sealed class ChaosClient(
             // A connection that was refused may have been the HTTP client's second attempt, after a first one whose
             // connection broke with the request under way.
             EndWithout(kind + ":no-answer", operation, isOpen: isWrite);
+            _lastFailure = failure.Message;
         }
+
+        return false;
     }
 
     private void EndWithout(string outcome, PendingOperation? operation, bool isOpen) => history.End(outcome, () =>

@@ -1,53 +1,44 @@
-using Cairn.SystemTests.Harness;
-
 namespace Cairn.SystemTests.Chaos;
 
-/// <summary>Four real nodes with four drives each: every node in its own network namespace, drives small and in memory.</summary>
+/// <summary>Four real nodes that start with two drives each, and the network between them.</summary>
 internal sealed class ChaosCluster : IAsyncDisposable
 {
     public const int NodeCount = 4;
-    private const int DrivesPerNode = 4;
+    private const int FirstDrives = 2;
 
-    // Objects of half an hour take 150 MiB of each, and 256 MiB are kept for deletes; soon filled all the same.
-    private const int DriveMiB = 1024;
+    private readonly List<ChaosNode> _nodes = [];
 
-    private readonly List<MemoryDrive> _drives = [];
-
-    private ChaosCluster(NodeNetwork network, IReadOnlyList<ProcessNode> nodes)
-    {
-        Network = network;
-        Nodes = nodes;
-    }
+    private ChaosCluster(NodeNetwork network) => Network = network;
 
     public NodeNetwork Network { get; }
 
-    public IReadOnlyList<ProcessNode> Nodes { get; }
+    public IReadOnlyList<ChaosNode> Nodes => _nodes;
 
-    public static async Task<ChaosCluster> StartAsync()
+    /// <summary>Starts the nodes, and does not wait until they are ready.</summary>
+    public static async Task<ChaosCluster> LaunchAsync(bool hasOwnClocks)
     {
-        NodeNetwork network = NodeNetwork.Create(NodeCount);
-        ProcessNode[] nodes = [.. Enumerable.Range(0, NodeCount).Select(node => ProcessNode.Prepare(new ProcessNodeOptions
-        {
-            DriveCount = DrivesPerNode,
-            Host = network.HostOf(node),
-            NetworkNamespace = network.NamespaceOf(node),
-            Environment = new Dictionary<string, string> { ["CAIRN_CLUSTER_SECRET"] = "a secret of system tests" },
-        }))];
-        var cluster = new ChaosCluster(network, nodes);
+        var cluster = new ChaosCluster(NodeNetwork.Create(NodeCount));
         try
         {
-            string[] drives = [.. nodes.SelectMany(
-                (node, i) => node.DriveFolders.Select(folder => $"http://{network.HostOf(i)}:{node.Port}{folder}"))];
-            foreach (ProcessNode node in nodes)
+            List<string> endpoints = [];
+            for (int index = 0; index < NodeCount; index++)
             {
-                node.DriveArguments = drives;
-                foreach (string folder in node.DriveFolders)
+                var node = new ChaosNode(index, cluster.Network, hasOwnClocks);
+                cluster._nodes.Add(node);
+                while (node.Drives.Count < FirstDrives)
                 {
-                    cluster._drives.Add(await MemoryDrive.MountAsync(folder, DriveMiB));
+                    ChaosDrive drive = await node.MountDriveAsync();
+                    drive.IsActive = true;
+                    endpoints.Add(node.EndpointOf(drive));
                 }
             }
 
-            await Task.WhenAll(nodes.Select(node => node.StartAsync()));
+            foreach (ChaosNode node in cluster.Nodes)
+            {
+                node.Process.DriveArguments = endpoints;
+                node.Launch();
+            }
+
             return cluster;
         }
         catch
@@ -57,30 +48,13 @@ internal sealed class ChaosCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Leaves no room on the first drive of a node.</summary>
-    public void Fill(int node) => _drives[node * DrivesPerNode].Fill();
-
-    public void Empty(int node) => _drives[node * DrivesPerNode].Empty();
-
-    /// <summary>What each drive holds, in MiB, node by node.</summary>
-    public long[][] MeasureRoom() => [.. _drives.Select(drive => drive.UsedBytes >> 20).Chunk(DrivesPerNode)];
+    /// <summary>Returns the used space of each drive in MiB, node by node.</summary>
+    public long[][] MeasureSpace() =>
+        [.. _nodes.Select(node => node.Drives.Select(drive => drive.UsedBytes >> 20).ToArray())];
 
     public async ValueTask DisposeAsync()
     {
-        foreach (ProcessNode node in Nodes)
-        {
-            if (node.IsRunning)
-            {
-                await node.KillAsync();
-            }
-        }
-
-        foreach (MemoryDrive drive in _drives)
-        {
-            await drive.DisposeAsync();
-        }
-
-        foreach (ProcessNode node in Nodes)
+        foreach (ChaosNode node in _nodes)
         {
             await node.DisposeAsync();
         }

@@ -62,14 +62,14 @@ internal sealed class ChaosHistory
     public void Fault(string kind, string detail) => Do(() =>
     {
         Add("fault:" + kind);
-        Note($"FAULT {kind} {detail}");
+        Announce($"FAULT {kind} {detail}");
         return 0;
     });
 
-    /// <summary>For whoever reads the history.</summary>
+    /// <summary>Adds a line to the history and to the output of the test.</summary>
     public void Remark(string text) => Do(() =>
     {
-        Note(text);
+        Announce(text);
         return 0;
     });
 
@@ -100,6 +100,12 @@ internal sealed class ChaosHistory
     }
 
     private void Add(string name) => _counts[name] = _counts.GetValueOrDefault(name) + 1;
+
+    private void Announce(string text)
+    {
+        Note(text);
+        TestContext.Current.TestOutputHelper?.WriteLine(_lines[^1]);
+    }
 
     private void Note(string text) => _lines.Add(string.Create(
         CultureInfo.InvariantCulture, $"{_time.GetElapsedTime(_started).TotalSeconds,10:F3} {text}"));

@@ -1,106 +1,67 @@
+using System.Diagnostics;
+
 namespace Cairn.SystemTests.Chaos;
 
-/// <summary>Breaks real nodes, their links and drives by seed: one fault after the other, in two places at once.</summary>
-/// <remarks>Invariants: every fault is ended by whoever began it. A node is struck by one lane at a time.</remarks>
-internal sealed class ChaosNemesis(ChaosCluster cluster, int seed, ChaosHistory history)
+/// <summary>Inflicts the selected faults in passes. Each pass has every fault once, in a random order.</summary>
+/// <remarks>
+/// Invariants: at most two nodes have a fault at a time, unless a single fault affects the whole cluster. At most one
+/// node lacks acknowledged data. A fault that the verdict must report begins in a healthy store and has no second fault
+/// until it is reported, so that nothing else can explain the report.
+/// Failure: a violation leaves its fault in place, and the disposal of the cluster removes it.
+/// </remarks>
+internal sealed class ChaosNemesis(
+    ChaosCluster cluster, ChaosVerdicts verdicts, ChaosHistory history, IReadOnlyList<ChaosFault> faults, int seed)
 {
-    private const int Lanes = 2;
+    private readonly Random _random = new(seed);
+    private readonly ChaosFault[] _lightFaults = [.. faults.Where(fault => fault.Weight == FaultWeight.Light)];
 
-    private readonly Lock _gate = new();
-    private readonly HashSet<int> _struck = [];
-
-    public Task RunAsync(CancellationToken stop) =>
-        Task.WhenAll(Enumerable.Range(0, Lanes).Select(lane => RunLaneAsync(lane, stop)));
-
-    private async Task RunLaneAsync(int lane, CancellationToken stop)
+    /// <summary>Runs one whole pass, continues until the time is up, and waits until the store is healthy.</summary>
+    public async Task RunAsync(TimeSpan minLength, CancellationToken cancellationToken)
     {
-        var random = new Random(seed + (1000 * lane));
-        while (!stop.IsCancellationRequested)
+        var clock = Stopwatch.StartNew();
+        ChaosFault[] order = [.. faults];
+        bool needsCalm = false;
+        for (int round = 0; round < order.Length || clock.Elapsed < minLength; round++)
         {
-            await PauseAsync(TimeSpan.FromMilliseconds(random.Next(200, 4_000)), stop);
-            int node = random.Next(ChaosCluster.NodeCount);
-            TimeSpan length = TimeSpan.FromMilliseconds(random.Next(3) switch
+            if (round % order.Length == 0)
             {
-                0 => random.Next(300),
-                1 => random.Next(3_000),
-                _ => random.Next(12_000),
-            });
-            if (stop.IsCancellationRequested || !TryTake(node))
-            {
-                continue;
+                _random.Shuffle(order);
             }
 
-            await StrikeAsync(random, node, length, stop);
-            Release(node);
+            ChaosFault fault = order[round % order.Length];
+            bool isLasting = round < order.Length || _random.Next(3) == 0;
+            bool isHeavy = fault.Weight == FaultWeight.Heavy;
+            if (needsCalm || isHeavy || (isLasting && fault.IsReported))
+            {
+                await verdicts.ExpectCalmAsync();
+            }
+
+            await Task.Delay(_random.Next(200, 3_000), cancellationToken);
+            await InflictAsync(Plan(fault, isLasting));
+            needsCalm = isHeavy;
         }
+
+        await verdicts.ExpectCalmAsync();
     }
 
-    private Task StrikeAsync(Random random, int node, TimeSpan length, CancellationToken stop) => random.Next(10) switch
+    private ChaosStrike Plan(ChaosFault fault, bool isLasting)
     {
-        0 or 1 => KillAsync(node, length, stop),
-        2 or 3 => DuringAsync("freeze", node, length, cluster.Nodes[node].Freeze, cluster.Nodes[node].Thaw, stop),
-        4 or 5 => CutAsync("cut", Both(node, Others(node)), node, length, stop),
-        6 => CutAsync("cut-one-way", [.. Others(node).Select(other => (node, other))], node, length, stop),
-        7 => CutAsync("cut-link", Both(node, [Others(node)[random.Next(ChaosCluster.NodeCount - 1)]]), node, length, stop),
-        8 => DuringAsync(
-            "slow-link", node, length, () => cluster.Network.SlowDown(node), () => cluster.Network.SpeedUp(node), stop),
-        _ => DuringAsync("full-drive", node, length, () => cluster.Fill(node), () => cluster.Empty(node), stop),
-    };
-
-    private async Task KillAsync(int node, TimeSpan length, CancellationToken stop)
-    {
-        history.Fault("kill", Name(node));
-        await cluster.Nodes[node].KillAsync();
-        await PauseAsync(length, stop);
-        history.Fault("start", Name(node));
-        cluster.Nodes[node].Launch();
-    }
-
-    private Task CutAsync(string kind, (int From, int To)[] cuts, int node, TimeSpan length, CancellationToken stop) => DuringAsync(
-        kind,
-        node,
-        length,
-        () => Array.ForEach(cuts, cut => cluster.Network.Cut(cut.From, cut.To)),
-        () => Array.ForEach(cuts, cut => cluster.Network.Mend(cut.From, cut.To)),
-        stop);
-
-    private async Task DuringAsync(
-        string kind, int node, TimeSpan length, Action begin, Action end, CancellationToken stop)
-    {
-        history.Fault(kind, Name(node));
-        begin();
-        await PauseAsync(length, stop);
-        end();
-        history.Fault(kind + "-over", Name(node));
-    }
-
-    private static int[] Others(int node) => [.. Enumerable.Range(0, ChaosCluster.NodeCount).Where(other => other != node)];
-
-    private static (int From, int To)[] Both(int node, int[] others) =>
-        [.. others.SelectMany(other => ((int, int)[])[(node, other), (other, node)])];
-
-    private static string Name(int node) => $"node {node + 1}";
-
-    private static async Task PauseAsync(TimeSpan length, CancellationToken stop)
-    {
-        // How long a fault lasts is what varies; the end of the run ends it.
-        await Task.Delay(length, stop).ContinueWith(static _ => { }, TaskScheduler.Default);
-    }
-
-    // Faults of two lanes at one node would end each other. A link that two nodes are cut off from is mended by the first.
-    private bool TryTake(int node)
-    {
-        lock (_gate)
+        ChaosNode victim = cluster.Nodes[_random.Next(cluster.Nodes.Count)];
+        ChaosStrike first = new(fault, victim, cluster, verdicts, _random) { IsLasting = isLasting };
+        if (_lightFaults.Length == 0 || _random.Next(2) == 0)
         {
-            return _struck.Add(node);
+            return first;
         }
+
+        ChaosStrike second = new(first.Pick(_lightFaults), first.Pick(first.Others), cluster, verdicts, _random);
+        return first with { Second = () => InflictAsync(second) };
     }
 
-    private void Release(int node)
+    private async Task InflictAsync(ChaosStrike strike)
     {
-        lock (_gate)
-        {
-            _struck.Remove(node);
-        }
+        strike.Victim.AssertAlive();
+        history.Fault(strike.Fault.Name, strike.Victim.ToString());
+        await strike.Fault.InflictAsync(strike);
+        history.Remark($"{strike.Fault.Name} of {strike.Victim} is over");
     }
 }

@@ -1,14 +1,13 @@
-using System.Globalization;
+using System.Diagnostics;
 using Amazon.S3;
-using Cairn.SystemTests.Faults;
 using Cairn.SystemTests.Harness;
 
 namespace Cairn.SystemTests.Chaos;
 
-/// <summary>Real processes under faults, with the checker of the simulation: no answer may contradict the others.</summary>
+/// <summary>Real processes under faults: no response may contradict another, and the verdict must be true.</summary>
 /// <remarks>
-/// CAIRN_CHAOS_MINUTES sets the length of the long run; CAIRN_CHAOS_SEED repeats the faults of one (not their moments).
-/// The history is kept below artifacts/system-tests when it contradicts itself.
+/// Failure: the history and the nodes' logs are kept in artifacts/system-tests.
+/// See: "The same checker on real processes" in docs/testing.md, which lists the faults and the variables.
 /// </remarks>
 [Collection(AloneGroup.Name)]
 [Trait("suite", "soak")]
@@ -21,126 +20,121 @@ public sealed class ChaosTests
     private const int MostWaste = 2;
     private const int EmptyMiB = 32;
 
-    private static readonly TimeSpan DefaultLength = TimeSpan.FromSeconds(60);
+    private readonly ChaosOptions _options = ChaosOptions.Read();
+    private readonly ChaosHistory _history = new();
+    private readonly ChaosContents _contents = new();
 
     [Fact]
-    public async Task Four_nodes_answer_as_one_store_while_they_are_killed_frozen_cut_off_and_full()
+    public async Task Four_nodes_act_as_one_store_under_faults_and_survive_what_their_verdict_claims()
     {
         Assert.SkipWhen(NodeNetwork.WhyNot() is not null, NodeNetwork.WhyNot() ?? "");
-        TimeSpan length = Number("CAIRN_CHAOS_MINUTES") is { } minutes ? TimeSpan.FromMinutes(minutes) : DefaultLength;
-        int seed = Number("CAIRN_CHAOS_SEED") ?? Random.Shared.Next();
-        var history = new ChaosHistory();
-        await using ChaosCluster cluster = await ChaosCluster.StartAsync();
+        _history.Remark($"Seed {_options.Seed}");
+        bool hasOwnClocks = _options.Faults.Any(fault => fault.IsNamed("clock"));
+        await using ChaosCluster cluster = await ChaosCluster.LaunchAsync(hasOwnClocks);
+        var verdicts = new ChaosVerdicts(cluster, _history);
         try
         {
-            ChaosClient auditor = await RunAsync(cluster, history, length, seed);
-            Report(history, $"{length.TotalSeconds:F0} s of chaos, seed {seed}");
-            AssertInOrder(history);
-            await auditor.AbortAllAsync();
-            foreach (ProcessNode node in cluster.Nodes)
-            {
-                await Healing.WaitAsync(node);
-            }
-
-            long liveBytes = await auditor.AuditAllAsync();
-            AssertInOrder(history);
+            await verdicts.ExpectCalmAsync();
+            TimeSpan length = await RunUnderFaultsAsync(cluster, verdicts);
+            AssertInOrder();
+            long liveBytes = await AuditAsync(cluster, verdicts);
+            AssertInOrder();
             await AssertNothingIsLeftAsync(cluster, liveBytes);
+            Assert.True(_history.CountOf("put:ok") > length.TotalSeconds, "The load hardly ran.");
         }
         catch (Exception)
         {
-            string folder = Directory.CreateDirectory(Path.Combine(RepositoryFolder.Artifacts, "system-tests")).FullName;
-            string path = Path.Combine(folder, $"chaos-{seed}.txt");
-            history.Save(path);
-            foreach (ProcessNode node in cluster.Nodes)
-            {
-                node.KeepLog($"chaos-{seed}");
-            }
-
-            Report(history, $"seed {seed}, history in {path}");
+            KeepEvidence(cluster);
             throw;
         }
-
-        Assert.True(history.CountOf("put:ok") > length.TotalSeconds, $"The load hardly ran: {history.Summary}");
+        finally
+        {
+            _history.Remark(_history.Summary);
+        }
     }
 
-    /// <returns>A client for the reading of everything, when all is quiet and the nodes answer again.</returns>
-    private static async Task<ChaosClient> RunAsync(ChaosCluster cluster, ChaosHistory history, TimeSpan length, int seed)
+    /// <returns>How long the load ran.</returns>
+    private async Task<TimeSpan> RunUnderFaultsAsync(ChaosCluster cluster, ChaosVerdicts verdicts)
     {
-        using (AmazonS3Client first = S3Clients.Create(TestEndpoint.Of(cluster.Nodes[0]), retries: 3))
+        using (AmazonS3Client first = S3Clients.Create(TestEndpoint.Of(cluster.Nodes[0].Process), retries: 3))
         {
             await first.PutBucketAsync(ChaosClient.Bucket);
         }
 
-        var contents = new ChaosContents();
-        using var stop = new CancellationTokenSource(length);
-        var nemesis = new ChaosNemesis(cluster, seed, history);
-        await Task.WhenAll(
-        [
-            nemesis.RunAsync(stop.Token),
-            RemarkRoomAsync(cluster, history, stop.Token),
-            .. Enumerable.Range(1, Clients).Select(number =>
-                new ChaosClient($"client {number}", seed + number, cluster.Nodes, contents, history).RunAsync(stop.Token)),
-        ]);
-        foreach (ProcessNode node in cluster.Nodes)
+        var clock = Stopwatch.StartNew();
+        using var stop = new CancellationTokenSource();
+        var nemesis = new ChaosNemesis(cluster, verdicts, _history, _options.Faults, _options.Seed);
+        List<Task> tasks = [nemesis.RunAsync(_options.MinLength, stop.Token)];
+        for (int number = 1; number <= Clients; number++)
         {
-            while (!await node.IsReadyAsync())
-            {
-                Assert.True(node.IsRunning, $"{node.Endpoint} has ended:\n{node.LogTail}");
-                // Another process has no event to await; the readiness address is its signal.
-                await Task.Delay(TimeSpan.FromMilliseconds(200));
-            }
+            tasks.Add(CreateClient(cluster, $"client {number}", number).RunAsync(_options.MaxPauseMs, stop.Token));
         }
 
-        return new ChaosClient("auditor", seed, cluster.Nodes, contents, history);
+        // A client ends early only with a violation, which then is the failure that WhenAll reports.
+        await Task.WhenAny(tasks);
+        await stop.CancelAsync();
+        await Task.WhenAll(tasks);
+        return clock.Elapsed;
     }
 
-    private static async Task RemarkRoomAsync(ChaosCluster cluster, ChaosHistory history, CancellationToken stop)
+    /// <returns>The total size of the objects in bytes.</returns>
+    private async Task<long> AuditAsync(ChaosCluster cluster, ChaosVerdicts verdicts)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(30));
-        try
+        ChaosClient auditor = CreateClient(cluster, "auditor", 0);
+        await auditor.AbortAllAsync();
+        await verdicts.ExpectCalmAsync();
+
+        // The margin is tried first, because a read repairs what it finds missing.
+        await new ChaosMargin(cluster, verdicts, auditor, _history).TryAsync(new Random(_options.Seed));
+        long liveBytes = 0;
+        foreach (ChaosNode node in cluster.Nodes)
         {
-            while (await timer.WaitForNextTickAsync(stop))
-            {
-                history.Remark("MiB on the drives: " + Describe(cluster.MeasureRoom()));
-            }
+            liveBytes = await auditor.AuditAsync(node.Index, "of a healthy store");
         }
-        catch (OperationCanceledException)
-        {
-            // The end of the run.
-        }
+
+        return liveBytes;
     }
 
-    private static void AssertInOrder(ChaosHistory history)
+    private ChaosClient CreateClient(ChaosCluster cluster, string name, int number) =>
+        new(name, _options.Seed + number, [.. cluster.Nodes.Select(node => node.Process)], _contents, _history);
+
+    private void AssertInOrder()
     {
-        if (history.FindViolation() is { } violation)
+        if (_history.FindViolation() is { } violation)
         {
             throw new ChaosViolationException(violation);
         }
     }
 
-    /// <summary>What was replaced, deleted and aborted has to give its room back, or the drives of a long run fill up.</summary>
-    private static async Task AssertNothingIsLeftAsync(ChaosCluster cluster, long liveBytes)
+    /// <summary>Replaced, deleted and aborted data must free its space, or the drives of a long run fill up.</summary>
+    private async Task AssertNothingIsLeftAsync(ChaosCluster cluster, long liveBytes)
     {
-        foreach (ProcessNode node in cluster.Nodes)
+        foreach (ChaosNode node in cluster.Nodes)
         {
-            Assert.Equal(0, await node.StopAsync());
-            await DriveInspection.AssertWholeAsync(node);
+            Assert.Equal(0, await node.Process.StopAsync());
+            await node.CallAsync(["inspect", .. node.Drives.Select(drive => drive.Folder)]);
         }
 
-        long[][] room = cluster.MeasureRoom();
+        long[][] space = cluster.MeasureSpace();
         long live = liveBytes >> 20;
-        string report = $"{live} MiB of objects on drives with {Describe(room)} MiB";
-        TestContext.Current.TestOutputHelper?.WriteLine(report);
-        long used = room.Sum(node => node.Sum());
-        int drives = room.Sum(node => node.Length);
+        string sizes = string.Join("; ", space.Select(node => string.Join(' ', node)));
+        string report = $"{live} MiB of objects on drives with {sizes} MiB";
+        _history.Remark(report);
+        long used = space.Sum(node => node.Sum());
+        int drives = space.Sum(node => node.Length);
         Assert.True(used < (live * Redundancy * MostWaste) + (drives * EmptyMiB), report);
     }
 
-    private static string Describe(long[][] room) => string.Join("; ", room.Select(node => string.Join(' ', node)));
+    private void KeepEvidence(ChaosCluster cluster)
+    {
+        string folder = Directory.CreateDirectory(Path.Combine(RepositoryFolder.Artifacts, "system-tests")).FullName;
+        string path = Path.Combine(folder, $"chaos-{_options.Seed}.txt");
+        _history.Save(path);
+        foreach (ChaosNode node in cluster.Nodes)
+        {
+            node.Process.KeepLog($"chaos-{_options.Seed}-node{node.Index + 1}");
+        }
 
-    private static void Report(ChaosHistory history, string what) =>
-        TestContext.Current.TestOutputHelper?.WriteLine($"{what}: {history.Summary}");
-
-    private static int? Number(string variable) =>
-        int.TryParse(Environment.GetEnvironmentVariable(variable), CultureInfo.InvariantCulture, out int number) ? number : null;
+        _history.Remark($"The history is in {path}");
+    }
 }

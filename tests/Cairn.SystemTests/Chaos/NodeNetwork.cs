@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace Cairn.SystemTests.Chaos;
 
-/// <summary>A network namespace for every node, joined by a bridge; links between nodes can be cut and slowed down.</summary>
+/// <summary>A network namespace for every node, joined by a bridge; links between nodes can be cut, slow or lossy.</summary>
 /// <remarks>
 /// Purpose: the kernel's own network between real processes, without a word of it in the product. The tests reach the nodes
 /// over the bridge, which is never cut. Needs root and iproute2; removed on disposal.
@@ -60,6 +60,17 @@ internal sealed class NodeNetwork : IDisposable
 
     public void SpeedUp(int node) => Run("tc", "-n", NamespaceOf(node), "qdisc", "del", "dev", "eth0", "root");
 
+    /// <summary>The node drops a share of the packets from the other nodes. This needs nftables.</summary>
+    public void DropPackets(int node, int percent)
+    {
+        string nodes = string.Join(", ", Enumerable.Range(0, _nodes).Select(InnerOf));
+        Filter(node, "add table ip lossy");
+        Filter(node, "add chain ip lossy input { type filter hook input priority 0; }");
+        Filter(node, $"add rule ip lossy input ip saddr {{ {nodes} }} numgen random mod 100 < {percent} drop");
+    }
+
+    public void DeliverPackets(int node) => Filter(node, "delete table ip lossy");
+
     public void Dispose()
     {
         for (int node = 0; node < _nodes; node++)
@@ -69,6 +80,8 @@ internal sealed class NodeNetwork : IDisposable
 
         TryRun("ip", "link", "del", Bridge);
     }
+
+    private void Filter(int node, string command) => Run("ip", "netns", "exec", NamespaceOf(node), "nft", command);
 
     private string InnerOf(int node) => _inner.Length > 0 ? _inner[node] : HostOf(node);
 

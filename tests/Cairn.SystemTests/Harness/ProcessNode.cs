@@ -188,7 +188,7 @@ internal sealed class ProcessNode : IAsyncDisposable
             .. _options.NetworkNamespace is { } place ? (string[])["ip", "netns", "exec", place] : [],
             .. _options.User is { } user ? (string[])["setpriv", $"--reuid={user}", $"--regid={user}", "--clear-groups"] : [],
         ];
-        string[] command = [.. wrapper, .. _options.Command ?? [CairnExecutable.FilePath, .. Arguments()]];
+        string[] command = [.. _options.Launcher, .. wrapper, .. _options.Command ?? [CairnExecutable.FilePath, .. Arguments()]];
         var start = new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardOutput = true,

@@ -33,6 +33,9 @@ internal sealed record ProcessNodeOptions
     /// </summary>
     public IReadOnlyList<string>? Command { get; init; }
 
+    /// <summary>A command that sets up the process and then executes the rest of its arguments, as nsenter does.</summary>
+    public IReadOnlyList<string> Launcher { get; init; } = [];
+
     /// <summary>Further arguments of <c>cairn server</c>.</summary>
     public IReadOnlyList<string> Arguments { get; init; } = [];
 
