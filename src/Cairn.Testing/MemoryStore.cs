@@ -46,6 +46,9 @@ internal static class MemoryStore
         });
         masterKeys.Follow(store.Documents);
 
+        // The keys never change, and no object comes from another store.
+        masterKeys.Observe(UsedMasterKeys.None, unknown: null);
+
         // A slow key derivation protects stolen drives, and would only delay a test.
         StoreKeyring keyring = new(model.Root.SecretKey, oldPassword: null, environment) { Iterations = 1 };
         IdentityStore identities = StoreIdentities.Create(store, environment, keyring, model.Root.AccessKey, model.S3);

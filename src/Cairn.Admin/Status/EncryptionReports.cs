@@ -13,13 +13,16 @@ internal static class EncryptionReports
         IReadOnlyList<NodeJobs> nodes, UsedMasterKeys used, PassStatus? rotation, ILookup<string, string> bucketsByKey) => new()
     {
         Rotation = rotation is null ? null : Of(rotation),
+        Problems = FindProblems(nodes, used),
         Keys =
         [
             .. nodes
                 .SelectMany(node => node.MasterKeys?.Keys ?? [])
-                .Concat(used.Keys.Select(key => new MasterKeyDescription(key.Name, key.Fingerprint)))
+                .Concat(used.Keys
+                    .Where(key => !nodes.Any(node => Has(node, key.Fingerprint) == true))
+                    .Select(key => new MasterKeyDescription(key.Name, key.Fingerprint)))
                 .Distinct()
-                .Select(key => Describe(key, nodes, used, [.. bucketsByKey[key.Name]])),
+                .Select(key => Describe(key, nodes, used, IsNamesake(key, nodes) ? [] : [.. bucketsByKey[key.Name]])),
         ],
         Nodes =
         [
@@ -50,9 +53,26 @@ internal static class EncryptionReports
         };
     }
 
+    private static string[]? FindProblems(IReadOnlyList<NodeJobs> nodes, UsedMasterKeys used)
+    {
+        IEnumerable<string> unknown = nodes.Select(node => node.KeyCoverage?.Unknown).OfType<string>().Distinct();
+        string[] problems = [.. used.DescribeUnidentified(), .. unknown];
+        return problems.Length == 0 ? null : problems;
+    }
+
+    /// <summary>Whether every node resolves the key's name to another key, so that no bucket can encrypt with it.</summary>
+    private static bool IsNamesake(MasterKeyDescription key, IReadOnlyList<NodeJobs> nodes) => nodes.All(node =>
+        node.MasterKeys?.Keys.FirstOrDefault(other => other.Name == key.Name) is { } first && first != key);
+
+    /// <returns>Null if the node has not reported its keys.</returns>
+    private static bool? Has(NodeJobs node, string fingerprint) =>
+        node.MasterKeys?.Keys.Any(key => key.Fingerprint == fingerprint);
+
     private static MasterKeyStatus Describe(MasterKeyDescription key, IReadOnlyList<NodeJobs> nodes, UsedMasterKeys used, string[] buckets)
     {
-        UsedMasterKey? use = used.Keys.FirstOrDefault(use => use.Name == key.Name && use.Fingerprint == key.Fingerprint);
+        // A key that was renamed has an entry for each name, and is needed as long as any of them is.
+        UsedMasterKey[] uses = [.. used.Keys.Where(use => use.Fingerprint == key.Fingerprint)];
+        UsedMasterKey? use = Array.Find(uses, entry => entry.Unused is null) ?? uses.MaxBy(entry => entry.Unused);
         return new MasterKeyStatus
         {
             Name = key.Name,
@@ -60,8 +80,8 @@ internal static class EncryptionReports
             UsedSince = use?.Since,
             UnusedSince = buckets.Length == 0 ? use?.Unused : null,
             DefaultOf = buckets.Length == 0 ? null : buckets,
-            Nodes = NamesOf(node => node.MasterKeys?.Keys.Contains(key) == true),
-            MissingOn = use is { Unused: null } ? NamesOf(node => node.MasterKeys?.Keys.Contains(key) == false) : [],
+            Nodes = NamesOf(node => Has(node, key.Fingerprint) == true),
+            MissingOn = use is { Unused: null } ? NamesOf(node => Has(node, key.Fingerprint) == false) : [],
         };
 
         string[] NamesOf(Func<NodeJobs, bool> isMeant) =>

@@ -51,6 +51,7 @@ internal static class EncryptionText
     public static IEnumerable<string> FindProblems(EncryptionStatus status) =>
     [
         .. status.Nodes.Where(node => node.Problem is not null).Select(node => $"{node.Name}: {node.Problem}."),
+        .. status.Problems ?? [],
         .. status.Keys.Where(key => key.MissingOn.Count > 0).Select(key =>
             $"{string.Join(", ", key.MissingOn)}: objects that are encrypted with {key.Name} ({key.Fingerprint}) cannot be read. Restore "
             + "that key's line in the key file."),

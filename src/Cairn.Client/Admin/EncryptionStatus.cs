@@ -8,6 +8,9 @@ public sealed record EncryptionStatus
 
     public required IReadOnlyList<EncryptionNode> Nodes { get; init; }
 
+    /// <summary>Keys of other sites that are missing, and why Keys may be incomplete; null if there is neither.</summary>
+    public IReadOnlyList<string>? Problems { get; init; }
+
     /// <summary>The rotation that goes on, or the last one; null: there was none.</summary>
     public RotationStatus? Rotation { get; init; }
 }

@@ -166,6 +166,7 @@ internal sealed class RunningSite : IAsyncDisposable
         .. Intake.OtherOwners.Select(bucket =>
             $"The bucket {bucket} belongs to different accounts on two sites, so its objects are not replicated. "
             + "Delete one of the two buckets, then run 'cairn admin site repair'."),
+        .. Context.Store.GetKeyCoverage().Missing,
     ];
 
     private SiteService CreateService()

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Net.Sockets;
 
 namespace Cairn.Http.Hosting;
 
@@ -7,11 +8,20 @@ namespace Cairn.Http.Hosting;
 public sealed record ListenAddress(IPAddress? Host, int Port)
 {
     public const string Accepted =
-        ":port, ipv4:port, [ipv6]:port or localhost:port, with a port from 0 to 65535 (0: any free port)";
+        ":port, ipv4:port, [ipv6]:port or name:port, with a name that resolves to an address of this machine and a "
+        + "port from 0 to 65535 (0: any free port)";
 
-    public static bool TryParse(string text, out ListenAddress address)
+    /// <summary>The host name that Host was resolved from; null for an IP address and for localhost.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>Parses an address. A host name is resolved once, which may wait for the name service.</summary>
+    public static bool TryParse(string text, out ListenAddress address) => TryParse(text, Resolve, out address);
+
+    /// <summary>Parses an address with the given name service, which returns no addresses for an unknown name.</summary>
+    public static bool TryParse(string text, Func<string, IPAddress[]> resolve, out ListenAddress address)
     {
         ArgumentNullException.ThrowIfNull(text);
+        ArgumentNullException.ThrowIfNull(resolve);
         address = new ListenAddress(null, 0);
         int colon = text.LastIndexOf(':');
         if (colon < 0
@@ -34,10 +44,20 @@ public sealed record ListenAddress(IPAddress? Host, int Port)
             return true;
         }
 
+        // A name has a letter. Without this test, a mistyped IPv4 address would be sent to the name service.
+        if (Uri.CheckHostName(host) == UriHostNameType.Dns && host.Any(char.IsAsciiLetter))
+        {
+            IPAddress? own = resolve(host)
+                .OrderBy(candidate => candidate.AddressFamily != AddressFamily.InterNetwork)
+                .FirstOrDefault(IsOwn);
+            address = new ListenAddress(own, port) { Name = host };
+            return own is not null;
+        }
+
         // An IPv6 address needs its brackets, or the last group would be taken for the port.
         bool isBracketed = host.StartsWith('[') && host.EndsWith(']');
         if (!IPAddress.TryParse(isBracketed ? host[1..^1] : host, out IPAddress? parsed)
-            || isBracketed != (parsed.AddressFamily == System.Net.Sockets.AddressFamily.InterNetworkV6))
+            || isBracketed != (parsed.AddressFamily == AddressFamily.InterNetworkV6))
         {
             return false;
         }
@@ -51,4 +71,32 @@ public sealed record ListenAddress(IPAddress? Host, int Port)
         null => string.Create(CultureInfo.InvariantCulture, $":{Port}"),
         _ => new IPEndPoint(Host, Port).ToString(),
     };
+
+    private static IPAddress[] Resolve(string name)
+    {
+        try
+        {
+            return Dns.GetHostAddresses(name);
+        }
+        catch (Exception failure) when (failure is SocketException or ArgumentException)
+        {
+            // The caller refuses the address, and says that the name must resolve.
+            return [];
+        }
+    }
+
+    // A name may stand for several machines. Only an address of this machine can be bound.
+    private static bool IsOwn(IPAddress address)
+    {
+        try
+        {
+            using Socket probe = new(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            probe.Bind(new IPEndPoint(address, 0));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
 }

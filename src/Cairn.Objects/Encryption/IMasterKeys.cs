@@ -26,9 +26,23 @@ public interface IMasterKeys
     /// <returns>Null when this node has no master key of that name, or it was not prepared.</returns>
     WrappedKey? Wrap(string name, string place, ReadOnlySpan<byte> dataKey);
 
-    /// <summary>Decrypts a data key. Waits for nothing.</summary>
-    /// <returns>Null when this node lacks the master key, has another one under its name, or the place is another one.</returns>
+    /// <summary>Decrypts a data key with whichever master key fits, regardless of its name. Waits for nothing.</summary>
+    /// <returns>Null if this node lacks the master key, or the data key belongs to another place.</returns>
     byte[]? Unwrap(WrappedKey key, string place);
+
+    /// <summary>Whether a data key is encrypted with the master key that Wrap uses for the same name.</summary>
+    bool MatchesName(WrappedKey key, string place);
+
+    /// <summary>Records that the store needs the master key of a data key. Call it before committing the key.</summary>
+    /// <returns>None; MasterKeyMissing if no key of this node fits; or the error from changing a document.</returns>
+    ValueTask<ObjectError> KeepAsync(WrappedKey key, string place, CancellationToken cancellationToken);
+
+    /// <summary>Records that the store holds a data key for which KeepAsync found no master key.</summary>
+    /// <returns>None, or the error from changing a document.</returns>
+    ValueTask<ObjectError> NoteMissingAsync(WrappedKey key, string place, CancellationToken cancellationToken);
+
+    /// <summary>Reports the master keys that objects need and this node lacks. Waits for nothing.</summary>
+    MasterKeyCoverage GetCoverage();
 
     /// <summary>What an operator should know of them.</summary>
     MasterKeyReport GetReport();

@@ -11,6 +11,9 @@ public sealed record RotationPlan(DateTimeOffset Begun, string Target, string? F
     /// <summary>Whether the rotation is about data keys under a master key.</summary>
     public bool Replaces(string masterKey) => masterKey != Target && (From is null || masterKey == From);
 
+    /// <summary>Whether the rotation replaces keys of this name that differ from the target.</summary>
+    public bool ReplacesNamesake(string masterKey) => masterKey == Target && From is null;
+
     /// <summary>The name of its pass. No name of a master key has a space.</summary>
     public override string ToString() =>
         string.Join(' ', new[] { Begun.ToString("O", CultureInfo.InvariantCulture), Target, From }.OfType<string>());

@@ -1,33 +1,62 @@
+using Cairn.Drives;
+using Cairn.Drives.Os;
 using Cairn.Objects.Engine.Quorum;
 
 namespace Cairn.Objects.Engine;
 
-/// <summary>Makes a job wait instead of fail while the store has no read quorum, which is normal while a cluster starts.</summary>
+/// <summary>Tells jobs when to wait for a quorum instead of failing, which is normal while a cluster starts.</summary>
 /// <remarks>
-/// The node's health already reports the missing quorum. A failed job would raise a second alert, and its backoff would keep that alert
-/// up for as long as a minute after the quorum has returned.
-/// Concurrency: one step at a time.
+/// Purpose: every step of every job asks, so the partitions are counted only after the layout or a drive has changed.
+/// Full drives are no reason to wait, because they do not recover by waiting.
+/// Concurrency: any caller.
 /// </remarks>
-internal sealed class QuorumWait(StoreEngine engine, Func<CancellationToken, ValueTask<TimeSpan?>> step)
+internal sealed class QuorumWait(StoreEngine engine)
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private volatile Count? _last;
 
-    /// <summary>The text for the job's status, or null if the job is not waiting.</summary>
-    public string? Status { get; private set; }
+    /// <summary>Whether a missing quorum can cause an exception. A damaged record or a failing file has another cause.</summary>
+    public static bool CanCause(Exception failure) =>
+        failure is IOException and not (RecordFormatException or DriveIoException);
 
-    public async ValueTask<TimeSpan?> StepAsync(CancellationToken stopping)
+    /// <summary>Returns the text for the status of a waiting job, or null if all partitions have their quorums.</summary>
+    public string? FindOutage()
     {
-        // The step runs in any case, because the partitions that it needs may have their quorum.
-        bool hadQuorum = QuorumCount.Of(engine, withoutOwn: false).CanRead;
-        Status = null;
-        try
+        StorePlacement placement = engine.Placement;
+        if (_last is { } last && last.IsValidFor(placement))
         {
-            return await step(stopping);
+            return last.Outage;
         }
-        catch (IOException) when (!hadQuorum)
+
+        (DriveState, bool)[] drives = [.. placement.Drives.Select(StateOf)];
+        QuorumStatus status = QuorumCount.Of(engine, withoutOwn: false);
+        string? outage = null;
+        if (!status.CanRead)
         {
-            Status = "waiting for a read quorum";
-            return RetryDelay;
+            outage = "waiting for a read quorum";
+        }
+        else if (status.Unwritable > status.WithoutRoom)
+        {
+            outage = "waiting for a write quorum";
+        }
+
+        _last = new Count(placement, drives, outage);
+        return outage;
+    }
+
+    private static (DriveState State, bool IsResponding) StateOf(DriveHandle drive) =>
+        (drive.State, drive.Timing is { IsDoubted: false, IsSilent: false });
+
+    private sealed record Count(StorePlacement Placement, (DriveState, bool)[] Drives, string? Outage)
+    {
+        public bool IsValidFor(StorePlacement placement)
+        {
+            bool isValid = ReferenceEquals(placement, Placement);
+            for (int index = 0; isValid && index < Drives.Length; index++)
+            {
+                isValid = StateOf(placement.Drives[index]) == Drives[index];
+            }
+
+            return isValid;
         }
     }
 }

@@ -56,6 +56,8 @@ internal sealed class StoreEngine : IAsyncDisposable
 
         Data = new DataStore(this);
         Usages = new UsageSurvey(this);
+        Jobs.FindOutage = new QuorumWait(this).FindOutage;
+        Jobs.CanOutageCause = QuorumWait.CanCause;
     }
 
     /// <summary>The newest layout that was taken, and what follows from it.</summary>

@@ -17,6 +17,9 @@ public sealed record NodeJobs(string Node, IReadOnlyList<JobStatus>? Jobs, Check
     /// <summary>The node's master keys; null when it does not answer, or has none to tell of.</summary>
     public MasterKeyReport? MasterKeys { get; init; }
 
+    /// <summary>The master keys that the node lacks; null if it does not respond, or its release cannot tell.</summary>
+    public MasterKeyCoverage? KeyCoverage { get; init; }
+
     /// <summary>The node's version can compare the contents of objects in a check.</summary>
     public bool ComparesContents { get; init; }
 
@@ -32,6 +35,7 @@ public sealed record NodeJobs(string Node, IReadOnlyList<JobStatus>? Jobs, Check
             ComparesContents = true,
             Drives = store.Healing.GetOwnDrives(),
             MasterKeys = store.MasterKeys?.GetReport(),
+            KeyCoverage = store.GetKeyCoverage(),
         };
     }
 }

@@ -53,9 +53,8 @@ internal sealed class LifecycleCalendar
         _rules = rules;
         _clock = clock;
         _job = engine.Jobs.Add("calendar");
-        QuorumWait quorum = new(engine, StepAsync);
-        _job.Measure = () => new JobProgress(null, null, quorum.Status ?? _obstacle);
-        engine.Background.Start(stopping => _job.RunAsync(quorum.StepAsync, stopping));
+        _job.Measure = () => new JobProgress(null, null, _obstacle);
+        engine.Background.Start(stopping => _job.RunAsync(StepAsync, stopping));
     }
 
     private TimeSpan LookPause => _day.Length / Looks;

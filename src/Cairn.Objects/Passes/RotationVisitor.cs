@@ -39,11 +39,12 @@ internal sealed class RotationVisitor(
             return prepared;
         }
 
+        RegisterKey register = RegisterNames.OfObject(passed.Bucket.Id, passed.Key);
         int changed = 0;
         foreach (RegisterValue version in passed.Versions)
         {
             VersionRecord record = VersionRecordCodec.Decode(version, withParts: false);
-            if (!record.IsDeleteMarker && IsMeant(plan, record.Fields))
+            if (!record.IsDeleteMarker && IsMeant(plan, register, record.Fields))
             {
                 ObjectError error = await ChangeAsync(plan, passed, version.Slot, cancellationToken);
                 if (error is not (ObjectError.None or ObjectError.NoSuchVersion or ObjectError.VersionIsDeleteMarker
@@ -63,7 +64,7 @@ internal sealed class RotationVisitor(
         string run, BucketDescription bucket, HeldUpload upload, CancellationToken cancellationToken)
     {
         RotationPlan plan = RotationPlan.Parse(run);
-        if (!IsMeant(plan, upload.Record.Fields))
+        if (!IsMeant(plan, upload.Object, upload.Record.Fields))
         {
             return 0;
         }
@@ -76,7 +77,7 @@ internal sealed class RotationVisitor(
 
         // As it is now: this may be a repeated visit.
         ObjectResult<HeldUpload> present = await uploads.ReadAsync(bucket.Id, upload.Key, upload.UploadId, cancellationToken);
-        if (!present.IsOk || !IsMeant(plan, present.Value.Record.Fields))
+        if (!present.IsOk || !IsMeant(plan, upload.Object, present.Value.Record.Fields))
         {
             return present.Error is ObjectError.None or ObjectError.NoSuchUpload ? 0 : present.Error;
         }
@@ -92,8 +93,17 @@ internal sealed class RotationVisitor(
         };
     }
 
-    private static bool IsMeant(RotationPlan plan, RecordFields fields) =>
-        fields.Encryption is { } present && present.Kind != EncryptionKind.SseC && plan.Replaces(present.Wrapped.MasterKey);
+    private bool IsMeant(RotationPlan plan, RegisterKey register, RecordFields fields)
+    {
+        if (fields.Encryption is not { Kind: not EncryptionKind.SseC } present)
+        {
+            return false;
+        }
+
+        // Another site may have a different key with the target's name.
+        string name = present.Wrapped.MasterKey;
+        return plan.Replaces(name) || (plan.ReplacesNamesake(name) && !keys.MatchesName(register, present));
+    }
 
     private async ValueTask<ObjectError> ChangeAsync(
         RotationPlan plan, PassedObject passed, VersionId version, CancellationToken cancellationToken)
@@ -103,7 +113,7 @@ internal sealed class RotationVisitor(
             passed.Bucket,
             passed.Key,
             version,
-            found => IsMeant(plan, found.Record.Fields)
+            found => IsMeant(plan, register, found.Record.Fields)
                 ? found.Record with { Fields = Rewrap(plan, register, found.Record.Fields) }
                 : ObjectError.PreconditionFailed,
             cancellationToken);

@@ -69,9 +69,8 @@ internal sealed class VersionPass
         _besideClients = healPace.BesideClients;
         _workers = NewWorkers(Concurrency);
         _job = engine.Jobs.Add(visitor.Name);
-        QuorumWait quorum = new(engine, StepAsync);
-        _job.Measure = () => quorum.Status is { } waiting ? Measure() with { Text = waiting } : Measure();
-        _run = new WantedJob(engine.Background, _job, quorum.StepAsync);
+        _job.Measure = Measure;
+        _run = new WantedJob(engine.Background, _job, StepAsync);
     }
 
     public string Name => _visitor.Name;

@@ -42,7 +42,9 @@ internal sealed record UploadRecord
         && Attempt == other.Attempt
 
         // A rotation of master keys must not be undone by who read the upload before it.
-        && Fields.Encryption?.Wrapped.MasterKey == other.Fields.Encryption?.Wrapped.MasterKey;
+        && WrappedDataKey.SequenceEqual(other.WrappedDataKey);
+
+    private ReadOnlySpan<byte> WrappedDataKey => Fields.Encryption is { } key ? key.Wrapped.Box.Span : default;
 
     /// <param name="attempt">Fresh.</param>
     /// <param name="isVersioned">As IsVersioned.</param>

@@ -3,12 +3,12 @@ using Cairn.Cluster.Transport;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Buckets;
 using Cairn.Objects.Changes;
-using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Commit;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Records;
 using Cairn.Objects.Sites.Intents;
+using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Sites;
@@ -40,6 +40,7 @@ public sealed class ReplicaCatalog
     private readonly BucketWrites _bucketWrites;
     private readonly VersionRequirement _requirement;
     private readonly SiteRecords _records;
+    private readonly ObjectKeys _keys;
     private readonly SlotReader _reader;
     private readonly SlotWalk _walk;
 
@@ -53,21 +54,21 @@ public sealed class ReplicaCatalog
 
     internal ReplicaCatalog(
         StoreEngine engine,
-        DocumentCatalog documents,
+        ObjectKeys keys,
         BucketCatalog buckets,
         BucketWrites bucketWrites,
         VersionRequirement requirement,
         SiteRecords records)
     {
         (_engine, _buckets, _requirement) = (engine, buckets, requirement);
-        (_bucketWrites, _records) = (bucketWrites, records);
+        (_bucketWrites, _records, _keys) = (bucketWrites, records, keys);
         _reader = new SlotReader(engine, buckets, _records);
         _walk = new SlotWalk(engine, buckets, _records, _reader);
         Intents = new IntentCatalog(engine, _records, _reader, _walk);
         ClientWrites = new ObjectWrites(engine, _records, _reader, Intents);
         OwnWrites = new ObjectWrites(engine, _records, _reader, Intents);
         buckets.Changed = _ => Interlocked.Increment(ref _itemChanges);
-        documents.Changed = name => Interlocked.Add(
+        records.Documents.Changed = name => Interlocked.Add(
             ref _itemChanges, Array.Exists(ItemDocuments, prefix => name.StartsWith(prefix, StringComparison.Ordinal)) ? 1 : 0);
     }
 
@@ -114,6 +115,13 @@ public sealed class ReplicaCatalog
         return await _records.ChangeAsync(
             known => (known ?? first) with { LocalBuckets = [.. localBuckets.Union(known?.LocalBuckets ?? [])] },
             cancellationToken);
+    }
+
+    /// <summary>Whether the store is or was a site. It may then hold versions that another store has encrypted.</summary>
+    public async ValueTask<ObjectResult<bool>> IsSiteAsync(CancellationToken cancellationToken)
+    {
+        ObjectResult<SiteIdentity?> site = await _records.FindAsync(cancellationToken);
+        return new ObjectResult<bool>(site.Error, site.Value is not null);
     }
 
     /// <summary>From memory where it is there, and never older than what was answered before the call.</summary>
@@ -209,7 +217,7 @@ public sealed class ReplicaCatalog
 
         RegisterKey key = RegisterNames.OfObject(default, $"{name.Bucket}/{name.Key}/{name.Slot}/{request.State.LatestStamp}");
         using KeyedLock.Holder holder = await _merging.AcquireAsync(key, cancellationToken);
-        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites };
+        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites, Keys = _keys };
         return await merge.RunAsync(cancellationToken);
     }
 
@@ -218,7 +226,7 @@ public sealed class ReplicaCatalog
     {
         ArgumentNullException.ThrowIfNull(kept);
         MergeRequest request = new(kept.Intent.State, writes => writes[0]) { Intent = kept };
-        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites };
+        await using SlotMerge merge = new(_engine, _records, _reader, request) { Buckets = _bucketWrites, Keys = _keys };
         await merge.LogAsync(ConflictReason.Unfinished, cancellationToken);
         await Intents.DropAsync(kept.Intent, cancellationToken);
     }

@@ -22,6 +22,8 @@ internal sealed class SiteRecords(StoreEngine engine, DocumentCatalog documents,
     public const string ConflictPrefix = "c/";
     public const string IntentPrefix = "i/";
 
+    public DocumentCatalog Documents => documents;
+
     /// <summary>All nodes know sites. Without that the store is none, which costs a write nothing to find out.</summary>
     public bool IsPossible => requirement.IsMet(ProtocolRange.WithSites);
 

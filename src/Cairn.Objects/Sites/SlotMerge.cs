@@ -36,6 +36,9 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     /// <summary>Ends the deletion of a bucket that was begun and left.</summary>
     public required BucketWrites Buckets { get; init; }
 
+    /// <summary>Records the master key of each write that this site stores.</summary>
+    public required ObjectKeys Keys { get; init; }
+
     public async ValueTask<MergeOutcome> RunAsync(CancellationToken cancellationToken)
     {
         // A promise costs a sync on the drives. A state without its bytes is mostly known already, or needs them fetched first.
@@ -163,8 +166,24 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             }
         }
 
-        return shown is not null ? Show(bucket!, held, merged, shown)
-            : await RemoveAsync(held, doubted.Length == 0 ? merged : held.Removal, token);
+        if (shown is null)
+        {
+            return await RemoveAsync(held, doubted.Length == 0 ? merged : held.Removal, token);
+        }
+
+        MutationDecision decision = Show(bucket!, held, merged, shown);
+        await AdoptKeyAsync(_used, shown, token);
+        return decision;
+    }
+
+    // Only staged writes count: a version that this site already holds may have been rotated to another key here.
+    private async ValueTask AdoptKeyAsync(StagedWrite? staged, SharedWrite write, CancellationToken token)
+    {
+        if (staged is not null)
+        {
+            ObjectError error = await Keys.AdoptAsync(staged.Register, write.Record.Fields.Encryption, token);
+            new ObjectResult<bool>(error, true).Demand();
+        }
     }
 
     private MergeOutcome? Refuse(BucketDescription? bucket) =>
@@ -292,6 +311,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             return;
         }
 
+        await AdoptKeyAsync(staged, write, cancellationToken);
         VersionId slot = new(write.Id.Birth);
         Lineage lineage = new() { Site = write.Id.Site, Amended = write.Amended, Reason = reason };
         engine.Clock.Observe(write.LatestStamp);

@@ -16,6 +16,7 @@ public sealed class JobControl
     private volatile VersionPass[] _passes = [];
     private LifecycleWork? _lifecycle;
     private VersionPass? _rotations;
+    private VersionPass? _keySurveys;
 
     internal JobControl(StoreEngine engine, JobParts parts)
     {
@@ -98,6 +99,31 @@ public sealed class JobControl
     /// <returns>NoSuchDocument if there has never been a rotation.</returns>
     public ValueTask<ObjectResult<PassStatus>> ReadRotationAsync(CancellationToken cancellationToken) =>
         VersionPass.ReadStatusAsync(_parts.Documents, RotationVisitor.PassName, cancellationToken);
+
+    /// <summary>Lets this node work on surveys of the master keys that versions need, including a running one.</summary>
+    public void StartKeySurveys() => _keySurveys = AddPass(new KeySurveyVisitor(_parts.Keys));
+
+    /// <summary>Starts a survey of master keys, unless one is running or the last one had the same name.</summary>
+    /// <returns>The running survey or the last one; or the error from updating its document.</returns>
+    public async ValueTask<ObjectResult<PassStatus>> EnsureKeySurveyAsync(
+        string run, CancellationToken cancellationToken)
+    {
+        VersionPass pass = _keySurveys ?? throw new InvalidOperationException("Key surveys were not started.");
+        ObjectResult<PassStatus> last = await pass.ReadStatusAsync(cancellationToken);
+        if (last is { IsOk: true, Value.Ended: null })
+        {
+            // The node that started the survey may have died before it notified the others.
+            pass.Want();
+            return last;
+        }
+
+        return last.Value?.Run == run ? last : await pass.StartAsync(run, cancellationToken);
+    }
+
+    /// <summary>Checks that every node records the keys of other sites, and tells keys of one name apart.</summary>
+    /// <returns>Null if all do; otherwise a sentence with the obstacle and the remedy.</returns>
+    public ValueTask<string?> FindKeySurveyObstacleAsync(CancellationToken cancellationToken) =>
+        _parts.Keys.FindOlderNodeAsync(cancellationToken);
 
     /// <summary>Returns the status of every background job on this node.</summary>
     public IReadOnlyList<JobStatus> GetStatus() => _engine.Jobs.GetStatus();

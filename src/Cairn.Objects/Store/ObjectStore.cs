@@ -81,15 +81,15 @@ public sealed class ObjectStore : IAsyncDisposable
         _bucketRemoval = new BucketRemoval(
             registers, _catalog, _settings, new BucketGates(engine), new VacancyCheck(engine), uploadRemover);
         _buckets = new BucketWrites(_catalog, _bucketRemoval);
+        _keys = new ObjectKeys(parts.MasterKeys, engine.Environment.Entropy, _requirement);
         SiteRecords site = new(engine, Documents, _catalog, _requirement);
-        Replicas = new ReplicaCatalog(engine, Documents, _catalog, _buckets, _requirement, site)
+        Replicas = new ReplicaCatalog(engine, _keys, _catalog, _buckets, _requirement, site)
         {
             Buckets = new BucketItems(engine, site, _catalog, _settings, _buckets, _bucketRemoval),
         };
         Exact = new ExactCopies(engine, _catalog, site, _requirement);
         ObjectWrites writes = Replicas.ClientWrites;
 
-        _keys = new ObjectKeys(parts.MasterKeys, engine.Environment.Entropy, _requirement);
         _reader = new VersionReader(registers, data, _catalog, _keys);
         KeyVersions versions = new(registers);
         _origins = new OriginWriter(registers, writes, versions, _buckets, _requirement, engine.Clock, engine.Environment.Time);
@@ -145,6 +145,9 @@ public sealed class ObjectStore : IAsyncDisposable
 
     /// <summary>The master keys; null if the store has none and cannot encrypt.</summary>
     public IMasterKeys? MasterKeys { get; }
+
+    /// <summary>Reports, from memory, the master keys that objects need and this node lacks.</summary>
+    public MasterKeyCoverage GetKeyCoverage() => MasterKeys?.GetCoverage() ?? MasterKeyCoverage.Complete;
 
     /// <summary>System state, such as users and policies.</summary>
     public DocumentCatalog Documents { get; }

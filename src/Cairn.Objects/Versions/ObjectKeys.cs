@@ -78,10 +78,33 @@ internal sealed class ObjectKeys(IMasterKeys? masterKeys, IEntropy entropy, Vers
             return ObjectError.None;
         }
 
-        return masterKeys.Unwrap(key.Wrapped, key.PlaceIn(register)) is null
-            ? ObjectError.MasterKeyMissing
-            : await masterKeys.PrepareAsync(key.Wrapped.MasterKey, CancellationToken.None);
+        return await masterKeys.KeepAsync(key.Wrapped, key.PlaceIn(register), CancellationToken.None);
     }
+
+    /// <summary>Records the master key of a version that may come from another store, or that the key is missing.</summary>
+    /// <returns>None, or the error from changing a document.</returns>
+    public async ValueTask<ObjectError> AdoptAsync(
+        RegisterKey register, SealedKey? key, CancellationToken cancellationToken)
+    {
+        if (masterKeys is null || key is null or { Kind: EncryptionKind.SseC })
+        {
+            return ObjectError.None;
+        }
+
+        string place = key.PlaceIn(register);
+        ObjectError error = await masterKeys.KeepAsync(key.Wrapped, place, cancellationToken);
+        return error == ObjectError.MasterKeyMissing
+            ? await masterKeys.NoteMissingAsync(key.Wrapped, place, cancellationToken)
+            : error;
+    }
+
+    /// <summary>Whether a data key is encrypted with the master key that this node uses for its name.</summary>
+    public bool MatchesName(RegisterKey register, SealedKey key) =>
+        masterKeys?.MatchesName(key.Wrapped, key.PlaceIn(register)) == true;
+
+    /// <summary>Names a node that may not record keys from other sites, or tell keys of one name apart.</summary>
+    public ValueTask<string?> FindOlderNodeAsync(CancellationToken cancellationToken) =>
+        requirement.FindObstacleAsync(ProtocolRange.WithSafety, cancellationToken);
 
     /// <summary>Has the store remember the master key that a rotation encrypts data keys with.</summary>
     public ValueTask<ObjectError> PrepareAsync(string masterKey, CancellationToken cancellationToken) =>

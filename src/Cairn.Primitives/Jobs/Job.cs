@@ -6,6 +6,8 @@ namespace Cairn.Primitives.Jobs;
 /// A run calls a step, waits for the delay that the step returns, and repeats until the step returns null.
 /// Failure: if a step throws, the job keeps the error for operators, reports it, and retries the step as its policy says. If only one
 /// record cannot be processed, the job skips and lists that record, and the step continues.
+/// A step that an outage of the store explains (JobList.FindOutage) does not count as a failure: the job waits instead.
+/// The node's health already reports the outage, and a failure's backoff would outlast it by as much as a minute.
 /// Concurrency: one run at a time. A step may process several records concurrently, and any caller may read the status.
 /// </remarks>
 /// <param name="jobs">The list that the job belongs to.</param>
@@ -25,10 +27,15 @@ public sealed class Job(JobList jobs, string name, string? drive, JobPolicy poli
     /// <summary>This is four times the longest delay between two attempts to repair a damaged object.</summary>
     private static readonly TimeSpan SetAsideMemory = TimeSpan.FromHours(1);
 
+    /// <summary>A waiting job resumes within this time after the outage has ended.</summary>
+    private static readonly TimeSpan OutagePoll = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     private readonly Dictionary<object, (string Text, long Since)> _setAside = [];
     private JobState _state;
     private int _failures;
+    private int _waits;
+    private string? _outage;
     private string? _error;
     private DateTimeOffset? _failedAt;
     private DateTimeOffset? _ended;
@@ -52,7 +59,7 @@ public sealed class Job(JobList jobs, string name, string? drive, JobPolicy poli
                 Name = name,
                 Drive = drive,
                 State = isRetrying ? JobState.Running : _state,
-                Progress = isRetrying ? progress with { Text = "retrying" } : progress,
+                Progress = progress with { Text = _outage ?? (isRetrying ? "retrying" : progress.Text) },
                 Ended = _ended,
                 Error = _error,
                 ErrorAt = _failedAt,
@@ -70,7 +77,11 @@ public sealed class Job(JobList jobs, string name, string? drive, JobPolicy poli
     {
         while (await TakeStepAsync(step, stopping) is { } pause)
         {
-            if (pause > TimeSpan.Zero)
+            if (_outage is not null)
+            {
+                await WaitOutAsync(pause, stopping);
+            }
+            else if (pause > TimeSpan.Zero)
             {
                 await (_failures == 0 && policy.WaitAsync is { } wait ? wait(pause, stopping) : Task.Delay(pause, jobs.Time, stopping));
             }
@@ -132,9 +143,11 @@ public sealed class Job(JobList jobs, string name, string? drive, JobPolicy poli
     {
         lock (_gate)
         {
-            _state = _failures > 0 ? JobState.Failing : JobState.Running;
+            _state = _failures > 0 && _outage is null ? JobState.Failing : JobState.Running;
         }
 
+        // The step runs in any case, because the partitions that it needs may have their quorum.
+        string? outage = jobs.FindOutage();
         TimeSpan? pause;
         try
         {
@@ -142,13 +155,16 @@ public sealed class Job(JobList jobs, string name, string? drive, JobPolicy poli
         }
         catch (Exception failure) when (!stopping.IsCancellationRequested)
         {
-            return Fail(failure);
+            // An outage may have begun or ended during the step.
+            outage ??= jobs.FindOutage();
+            return outage is not null && jobs.CanOutageCause(failure) ? Wait(outage) : Fail(failure);
         }
 
         int failures;
         lock (_gate)
         {
             (failures, _failures) = (_failures, 0);
+            (_outage, _waits) = (null, 0);
             _state = pause == TimeSpan.Zero ? JobState.Running : JobState.Idle;
             _ended = pause is null ? jobs.Time.GetUtcNow() : _ended;
         }
@@ -165,12 +181,36 @@ public sealed class Job(JobList jobs, string name, string? drive, JobPolicy poli
         return pause;
     }
 
+    private TimeSpan Wait(string outage)
+    {
+        lock (_gate)
+        {
+            _state = JobState.Idle;
+            _outage = outage;
+        }
+
+        return policy.RetryDelay(++_waits);
+    }
+
+    /// <summary>Waits for the end of the outage, but no longer than the backoff.</summary>
+    private async Task WaitOutAsync(TimeSpan backoff, CancellationToken stopping)
+    {
+        TimeSpan left = backoff;
+        do
+        {
+            await Task.Delay(left < OutagePoll ? left : OutagePoll, jobs.Time, stopping);
+            left -= OutagePoll;
+        }
+        while (left > TimeSpan.Zero && jobs.FindOutage() is not null);
+    }
+
     private TimeSpan Fail(Exception failure)
     {
         int failures;
         lock (_gate)
         {
             failures = ++_failures;
+            _outage = null;
             _state = JobState.Failing;
             _error = ReasonOf(failure);
             _failedAt = jobs.Time.GetUtcNow();

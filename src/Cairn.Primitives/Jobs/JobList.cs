@@ -17,6 +17,12 @@ public sealed class JobList(TimeProvider time, ILogger logger)
     /// <summary>Returns the name under which operators see a record that a job has skipped.</summary>
     public Func<object, ValueTask<string>> DescribeAsync { get; set; } = static record => new($"{record}");
 
+    /// <summary>Returns what all jobs are waiting for, such as a quorum, or null. It is called before every step.</summary>
+    public Func<string?> FindOutage { get; set; } = static () => null;
+
+    /// <summary>Whether an outage can cause an exception. Any other exception is a failure even during an outage.</summary>
+    public Func<Exception, bool> CanOutageCause { get; set; } = static _ => false;
+
     /// <summary>Adds a job that stays in the list permanently. The caller runs it.</summary>
     /// <param name="name">The kind of work, in one word for operators and their scripts.</param>
     /// <param name="drive">The drive that the job works on, or null if it works for the whole node.</param>

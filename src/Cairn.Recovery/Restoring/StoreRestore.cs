@@ -1,5 +1,6 @@
 using Cairn.Backup;
 using Cairn.Backup.Format;
+using Cairn.Objects;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Changes;
 using Cairn.Primitives.Ids;
@@ -68,16 +69,19 @@ internal sealed class StoreRestore(RecoveryNode node, SavedStore saved, BackupPr
             (await node.Store.Documents.UpdateAsync(name, _ => content, cancellationToken)).OrNone().Demand();
         }
 
+        // The saved list of keys may not cover the versions that came from other sites.
+        ObjectError requested = await MasterKeySurvey.RequestAsync(node.Store.Documents, node.Environment, cancellationToken);
+        new ObjectResult<bool>(requested, true).Demand();
         await RestoreFollowersAsync(manifest, cancellationToken);
     }
 
     /// <summary>A version may have been saved just before a rotation reached it, so every saved key may still be needed.</summary>
     private static UsedMasterKeys MarkKeysAsUsed(UsedMasterKeys used, StoreManifest manifest)
     {
-        HashSet<string> names = [.. manifest.ParseMasterKeys().Select(key => key.Description.Name)];
+        HashSet<string> saved = [.. manifest.ParseMasterKeys().Select(key => key.Description.Fingerprint)];
         return used with
         {
-            Keys = [.. used.Keys.Select(key => names.Contains(key.Name) ? key with { Leaving = null, Unused = null } : key)],
+            Keys = [.. used.Keys.Select(key => saved.Contains(key.Fingerprint) ? key with { Leaving = null, Unused = null } : key)],
         };
     }
 

@@ -120,6 +120,11 @@ internal sealed class StoreBackup(RecoveryNode node, CatalogUpdate update, Backu
             progress.Fail($"master key {key.Name}", "Objects need this key, but this node does not have it. Add it to the key file.");
         }
 
+        foreach (string problem in used.DescribeUnidentified())
+        {
+            progress.Fail(name, problem);
+        }
+
         return name == RosterBackup.DocumentName ? RosterBackup.KeepOnlyRules(content.Span) : content.ToArray();
     }
 
@@ -132,7 +137,7 @@ internal sealed class StoreBackup(RecoveryNode node, CatalogUpdate update, Backu
             node.Store.Layout.LeastVersion,
             root.AccessKey,
             root.SecretKey,
-            [.. node.MasterKeys.Export().UnionBy(_keysAtStart, line => line.Split(':')[0])],
+            [.. node.MasterKeys.Export().Union(_keysAtStart)],
             [.. followers.Order(StringComparer.Ordinal)]);
         return JsonSerializer.SerializeToUtf8Bytes(manifest, RecoveryJson.Default.StoreManifest);
     }

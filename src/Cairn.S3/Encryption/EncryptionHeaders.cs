@@ -126,7 +126,7 @@ public static class EncryptionHeaders
             ObjectError.None => null,
             ObjectError.MasterKeyMissing => S3Error.KmsKeyNotFound.Because(
                 $"The object is encrypted with the master key '{description.Encryption!.MasterKey}', which this node does not have. "
-                + "Restore the key to the master key file."),
+                + "Add the key to the master key file. If the object came from another site, use that site's key."),
             ObjectError error => error.ToS3(),
         };
 

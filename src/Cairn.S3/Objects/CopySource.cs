@@ -97,6 +97,12 @@ internal sealed record CopySource(string Bucket, string Key)
             error ??= Authorize(call);
         }
 
+        ObjectError missing = await MissingKeys.FindAsync(call, error, Bucket, Key, VersionText);
+        if (missing != ObjectError.None)
+        {
+            return ToError(missing);
+        }
+
         return error ?? (model.Owner is { } owner
             ? CommonHeaders.CheckOwner(call, "x-amz-source-expected-bucket-owner", owner)
             : ToError(ObjectError.NoSuchBucket));

@@ -62,9 +62,12 @@ internal static class AccessInputs
         }
 
         // A statement may ask about the body only once its conditions on the object's tags have held.
-        return error is not null && call is { LacksDocument: true, Document: null }
-            ? await ReadDocumentAsync(call) ?? prepare(call, endpoint)
-            : error;
+        if (error is not null && call is { LacksDocument: true, Document: null })
+        {
+            error = await ReadDocumentAsync(call) ?? prepare(call, endpoint);
+        }
+
+        return await MissingKeys.ExplainAsync(call, error);
     }
 
     private static async ValueTask<S3Error?> ReadDocumentAsync(S3Call call)

@@ -80,6 +80,9 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
     /// <summary>The last denial might become a permission once the object's tags and ACL have been read.</summary>
     public bool LacksStored { get; private set; }
 
+    /// <summary>The last decision was a denial only because nothing grants the action. No statement denies it.</summary>
+    public bool LacksGrant { get; private set; }
+
     /// <summary>The local id of a version that the request names by another store's id; null if not looked up.</summary>
     public VersionId? FoundVersion { get; set; }
 
@@ -171,6 +174,16 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
     public S3Error? AuthorizeListing(string bucket, string prefix) =>
         Authorize("s3:ListBucket", bucket, "", new AccessSubject(IsNamed: true) { Prefix = prefix });
 
+    /// <summary>Whether a listing could show the signer a key or its versions. The audit log keeps its decision.</summary>
+    public bool MayList(string bucket, string key, bool withVersions)
+    {
+        AccessDecision decision = Decision;
+        string action = withVersions ? "s3:ListBucketVersions" : "s3:ListBucket";
+        bool isAllowed = Authorize(action, bucket, "", new AccessSubject(IsNamed: true) { Prefix = key }) is null;
+        Decision = decision;
+        return isAllowed;
+    }
+
     /// <summary>Checks an additional permission without changing the decision that the audit log records.</summary>
     public bool MaySee(string action, ObjectDescription? shown = null)
     {
@@ -205,6 +218,9 @@ public sealed class S3Call(S3Services services, HttpContext http, string request
             TablesBucket = Options.TablesBucket,
         });
         Decision = decision;
+        LacksGrant = context?.Unknown is null
+            && decision.Verdict != AccessVerdict.Allowed
+            && decision.Reason != AccessReason.StatementDenies;
         LacksUpload = context is { LacksUpload: true };
         LacksDocument = context is { LacksDocument: true };
         if (context?.Unknown is not null)

@@ -39,8 +39,8 @@ internal static partial class Log
     [LoggerMessage(
         5006,
         LogLevel.Error,
-        "The master key {Name} in {Source} is ignored because objects are encrypted with a different key of the same name. Restore the "
-            + "original key, whose fingerprint is {Fingerprint}, and give the new key another name")]
+        "The master key {Name} in {Source} differs from the key of the same name that objects are encrypted with. Add "
+            + "the original key, whose fingerprint is {Fingerprint}, to the file")]
     public static partial void Exchanged(ILogger logger, string name, string fingerprint, string source);
 
     [LoggerMessage(
@@ -49,4 +49,7 @@ internal static partial class Log
         "{Node} and this node have different master keys ({Names}): objects encrypted by one node may be unreadable on the other. "
             + "Use the same master key file on all nodes")]
     public static partial void Differ(ILogger logger, string node, string names);
+
+    [LoggerMessage(5008, LogLevel.Error, "{Problem}")]
+    public static partial void Unidentified(ILogger logger, string problem);
 }

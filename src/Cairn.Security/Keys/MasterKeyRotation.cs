@@ -35,7 +35,7 @@ public sealed class MasterKeyRotation(ObjectStore store, TimeProvider time)
             return used.IsOk ? last : used.Error;
         }
 
-        if (from is not null && used.Value.Find(from) is null)
+        if (from is not null && !used.Value.Keys.Any(key => key.Name == from))
         {
             return ObjectError.UnknownMasterKey;
         }
@@ -47,11 +47,31 @@ public sealed class MasterKeyRotation(ObjectStore store, TimeProvider time)
         }
 
         RotationPlan plan = new(time.GetUtcNow(), target, from);
+        string fingerprint = keys.GetReport().Keys.First(key => key.Name == target).Fingerprint;
+
+        // An older node skips every version with the target's name, so such a rotation cannot free a namesake.
+        bool freesNamesakes = used.Value.Keys.Any(IsNamesake)
+            && await store.Jobs.FindKeySurveyObstacleAsync(cancellationToken) is null;
+        if (used.Value is { Unidentified: not null, IsSurveyed: true })
+        {
+            // The objects whose key is missing may have been deleted. A failure only leaves the warning in place.
+            await store.Documents.UpdateAsync(
+                UsedMasterKeys.DocumentName,
+                present => UsedMasterKeys.Of(present).RequestSurvey(plan.ToString()).Encode(),
+                cancellationToken);
+        }
+
         DocumentResult marked = await store.Documents.UpdateAsync( // (1)
-            UsedMasterKeys.DocumentName,
-            present => Change(present, key => key.Unused is null && plan.Replaces(key.Name) ? key with { Leaving = plan.ToString() } : key),
-            cancellationToken);
+            UsedMasterKeys.DocumentName, present => Change(present, Mark), cancellationToken);
         return marked.IsOk ? await store.Jobs.RotateAsync(plan, cancellationToken) : marked.Error; // (3)
+
+        bool IsNamesake(UsedMasterKey key) => plan.ReplacesNamesake(key.Name) && key.Fingerprint != fingerprint;
+
+        UsedMasterKey Mark(UsedMasterKey key)
+        {
+            bool isReplaced = plan.Replaces(key.Name) || (freesNamesakes && IsNamesake(key));
+            return isReplaced && key.Unused is null ? key with { Leaving = plan.ToString() } : key;
+        }
     }
 
     /// <summary>Notes which keys the last rotation has freed, if it has ended. (4)</summary>

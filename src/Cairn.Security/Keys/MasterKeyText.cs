@@ -27,7 +27,7 @@ public static class MasterKeyText
     public static bool IsName(ReadOnlySpan<char> name) =>
         name.Length is > 0 and <= LongestName && !name.ContainsAnyExcept(NameCharacters);
 
-    /// <summary>Reads all keys. Empty lines, and those that begin with #, are comments.</summary>
+    /// <summary>Reads all keys. Empty lines, and those that begin with #, are comments. Keys may share a name.</summary>
     /// <returns>At least one, in the order of the lines.</returns>
     /// <exception cref="InvalidDataException">What is wrong, as a sentence without its full stop.</exception>
     public static IReadOnlyList<MasterKey> Parse(string text)
@@ -45,13 +45,7 @@ public static class MasterKeyText
             }
 
             MasterKey key = ParseLine(line, number);
-            MasterKey? same = keys.Find(other => other.Description.Name == key.Description.Name);
-            if (same is not null && same.Description != key.Description)
-            {
-                throw Wrong(number, "reuses the name of an earlier line for a different key; give each key a unique name");
-            }
-
-            if (same is null)
+            if (!keys.Exists(other => other.Description == key.Description))
             {
                 keys.Add(key);
             }

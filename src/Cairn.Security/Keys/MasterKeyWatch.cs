@@ -94,10 +94,13 @@ public sealed class MasterKeyWatch(
     {
         byte[] key = new byte[SecretKey.SizeBytes];
         environment.Entropy.Fill(key);
+
+        // The fingerprint keeps the name unique among sites that start on the same day.
+        string fingerprint = new MasterKey("", key).Description.Fingerprint;
         string? reason = source.Make($"""
             # Master keys of a Cairn store, one a line. New objects are encrypted with the first one.
             # Keep a copy of this file in a safe place, not with the drives: without it encrypted objects are lost.
-            cairn-{environment.Time.GetUtcNow():yyyy-MM-dd}:{Convert.ToBase64String(key)}
+            cairn-{environment.Time.GetUtcNow():yyyy-MM-dd}-{fingerprint}:{Convert.ToBase64String(key)}
 
             """);
         if (reason is null)

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using Cairn.Objects;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Encryption;
@@ -7,17 +9,38 @@ namespace Cairn.Security.Keys;
 
 /// <summary>The master keys of this node, which can change while it runs.</summary>
 /// <remarks>
-/// Invariants: a data key is encrypted only with a master key that the store remembers. So a key that is lost is missed by name, and
-/// another key under its name is never used: with it, restoring the first one would lose what was written in between.
+/// Purpose: a key is identified by its fingerprint, and its name is only a label. A version records the name alone, so
+/// the keyring tries the keys of that name and then all others. The authentication tag shows which key fits.
+/// Invariants: a data key is encrypted only with a master key that the store has recorded, so a lost key is noticed. A
+/// new key is not used while a needed key of the same name is missing, because it has probably replaced that key by
+/// mistake.
 /// Concurrency: any thread.
 /// </remarks>
 /// <param name="environment">For nonces and times.</param>
 public sealed class MasterKeyring(StoreEnvironment environment) : IMasterKeys
 {
+    /// <summary>Bounds the document. A survey finds further names once these keys have been added.</summary>
+    private const int MaxUnidentified = 100;
+
+    private const int DigestBytes = 8;
+
     private volatile KeyState _state = new([], null, null);
     private volatile DocumentCatalog? _documents;
+    private volatile Observation _observed =
+        new(UsedMasterKeys.None, "This node has not yet read which master keys the objects need.");
 
     public string? Current => _state.Keys is [var first, ..] ? first.Description.Name : null;
+
+    /// <summary>Changes whenever a key is added or removed.</summary>
+    internal string Digest
+    {
+        get
+        {
+            IEnumerable<string> fingerprints = _state.Keys.Select(key => key.Description.Fingerprint);
+            byte[] text = Encoding.UTF8.GetBytes(string.Concat(fingerprints.Order(StringComparer.Ordinal)));
+            return Convert.ToHexStringLower(SHA256.HashData(text).AsSpan(0, DigestBytes));
+        }
+    }
 
     /// <summary>Where the store remembers which keys were used. Until it is there, none can be prepared.</summary>
     public void Follow(DocumentCatalog documents) => _documents = documents;
@@ -38,11 +61,27 @@ public sealed class MasterKeyring(StoreEnvironment environment) : IMasterKeys
     /// <summary>Notes what is wrong with the source of the keys, or null. Those that are known stay in use.</summary>
     public void Report(string? problem, string? source) => _state = _state with { Problem = problem, Source = source };
 
-    /// <summary>Those that objects need and this node does not have, or has another key in their place.</summary>
+    /// <summary>Sets what GetCoverage compares the keys with.</summary>
+    /// <param name="used">The keys that the store has recorded; null keeps the last record.</param>
+    /// <param name="unknown">Why the record may be incomplete, as a sentence; null if it is complete.</param>
+    public void Observe(UsedMasterKeys? used, string? unknown) =>
+        _observed = new Observation(used ?? _observed.Used, unknown);
+
+    /// <summary>Returns the recorded keys that objects need and this node does not have under any name.</summary>
     public IReadOnlyList<UsedMasterKey> FindMissing(UsedMasterKeys used)
     {
         ArgumentNullException.ThrowIfNull(used);
-        return [.. used.Keys.Where(key => key.Unused is null && Find(key.Name)?.Description.Fingerprint != key.Fingerprint)];
+        HashSet<string> present = [.. _state.Keys.Select(key => key.Description.Fingerprint)];
+        return [.. used.Keys.Where(key => key.Unused is null && !present.Contains(key.Fingerprint))];
+    }
+
+    public MasterKeyCoverage GetCoverage()
+    {
+        (UsedMasterKeys used, string? unknown) = _observed;
+        IEnumerable<string> lost = FindMissing(used).Select(key =>
+            $"This node lacks the master key {key.Name} ({key.Fingerprint}), so it cannot read the objects that are "
+            + "encrypted with it. Add the key's line to the master key file on every node.");
+        return new MasterKeyCoverage([.. lost, .. used.DescribeUnidentified()], unknown);
     }
 
     /// <summary>Returns the keys, with their secrets, as the lines of a key file. Only an encrypted backup may receive them.</summary>
@@ -54,55 +93,147 @@ public sealed class MasterKeyring(StoreEnvironment environment) : IMasterKeys
         return new MasterKeyReport([.. state.Keys.Select(key => key.Description)], state.Source, state.Problem);
     }
 
-    public ValueTask<ObjectError> PrepareAsync(string name, CancellationToken cancellationToken) =>
-        Find(name) is not { } key ? ValueTask.FromResult(ObjectError.None)
-        : _documents is not { } documents ? ValueTask.FromResult(ObjectError.ReadQuorumLost)
+    public async ValueTask<ObjectError> PrepareAsync(string name, CancellationToken cancellationToken)
+    {
+        if (Find(name) is not { } key)
+        {
+            return ObjectError.None;
+        }
 
-        // The document is looked at each time, in memory: a rotation on any node may have found the key unused.
-        : key.IsPrepared && documents.TryFind(UsedMasterKeys.DocumentName, out DocumentResult known) && IsKnown(key, known)
-            ? ValueTask.FromResult(ObjectError.None)
-            : PrepareAsync(key, documents, cancellationToken);
+        ObjectResult<bool> recorded = await RecordAsync(name, key, isNewUse: true, cancellationToken);
+        if (recorded.IsOk)
+        {
+            key.IsPrepared = recorded.Value;
+        }
+
+        return recorded.Error;
+    }
 
     public WrappedKey? Wrap(string name, string place, ReadOnlySpan<byte> dataKey) =>
         Find(name) is { IsPrepared: true } key ? key.Wrap(place, dataKey, environment.Entropy) : null;
 
-    public byte[]? Unwrap(WrappedKey key, string place)
+    public byte[]? Unwrap(WrappedKey key, string place) => Open(key, place)?.DataKey;
+
+    public bool MatchesName(WrappedKey key, string place)
     {
         ArgumentNullException.ThrowIfNull(key);
-        return Find(key.MasterKey)?.Unwrap(key.Box.Span, place);
+        return Find(key.MasterKey)?.Unwrap(key.Box.Span, place) is not null;
     }
 
-    private static bool IsKnown(MasterKey key, DocumentResult found) =>
-        found.IsOk
-        && found.Document.Decode(UsedMasterKeys.Decode).Find(key.Description.Name) is { IsInUse: true } used
-        && used.Fingerprint == key.Description.Fingerprint;
-
-    private async ValueTask<ObjectError> PrepareAsync(MasterKey key, DocumentCatalog documents, CancellationToken cancellationToken)
+    public async ValueTask<ObjectError> KeepAsync(WrappedKey key, string place, CancellationToken cancellationToken)
     {
-        if (IsKnown(key, await documents.FindAsync(UsedMasterKeys.DocumentName, cancellationToken)))
+        ArgumentNullException.ThrowIfNull(key);
+        return Open(key, place) is { } opened
+            ? (await RecordAsync(key.MasterKey, opened.Key, isNewUse: false, cancellationToken)).Error
+            : ObjectError.MasterKeyMissing;
+    }
+
+    public async ValueTask<ObjectError> NoteMissingAsync(
+        WrappedKey key, string place, CancellationToken cancellationToken)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+
+        // If the key arrives before the entry is written, the digest differs, and MasterKeySurvey checks the entry.
+        string tried = Digest;
+        if (Open(key, place) is not null)
         {
-            key.IsPrepared = true;
+            return await KeepAsync(key, place, cancellationToken);
+        }
+
+        return await ChangeAsync(used => AddUnidentified(used, new(key.MasterKey, tried)), cancellationToken);
+    }
+
+    private static UsedMasterKeys? AddUnidentified(UsedMasterKeys used, UnidentifiedMasterKey key)
+    {
+        UnidentifiedMasterKey[] confirmed = [.. used.Unidentified?.Where(known => !known.IsDoubted) ?? []];
+        if (confirmed.Length >= MaxUnidentified || Array.Exists(confirmed, known => known.Name == key.Name))
+        {
+            return null;
+        }
+
+        return used with { Unidentified = [.. used.Unidentified?.Where(known => known.Name != key.Name) ?? [], key] };
+    }
+
+    /// <summary>Records a key as in use, under the name that versions give it.</summary>
+    /// <returns>False if the key must not be used for new data keys.</returns>
+    private async ValueTask<ObjectResult<bool>> RecordAsync(
+        string name, MasterKey key, bool isNewUse, CancellationToken cancellationToken)
+    {
+        // The document is checked each time, in memory: a rotation on any node may have found the key unused.
+        if (_documents is { } documents
+            && documents.TryFind(UsedMasterKeys.DocumentName, out DocumentResult known)
+            && known.IsOk
+            && UsedMasterKeys.Of(known.Document).Find(name, key.Description.Fingerprint) is { IsInUse: true })
+        {
+            return true;
+        }
+
+        return await WriteRecordAsync(name, key.Description.Fingerprint, isNewUse, cancellationToken);
+    }
+
+    private async ValueTask<ObjectResult<bool>> WriteRecordAsync(
+        string name, string fingerprint, bool isNewUse, CancellationToken cancellationToken)
+    {
+        bool isRefused = false;
+        ObjectError error = await ChangeAsync(
+            used =>
+            {
+                UsedMasterKey? entry = used.Find(name, fingerprint);
+                isRefused = isNewUse && entry is null && FindMissing(used).Any(missing => missing.Name == name);
+                return isRefused || entry is { IsInUse: true }
+                    ? null
+                    : used.With(new UsedMasterKey(name, fingerprint, entry?.Since ?? environment.Time.GetUtcNow()));
+            },
+            cancellationToken);
+        return new ObjectResult<bool>(error, !isRefused);
+    }
+
+    /// <summary>Changes the document, unless the change returns null for the cached copy.</summary>
+    private async ValueTask<ObjectError> ChangeAsync(
+        Func<UsedMasterKeys, UsedMasterKeys?> change, CancellationToken cancellationToken)
+    {
+        if (_documents is not { } documents)
+        {
+            return ObjectError.ReadQuorumLost;
+        }
+
+        DocumentResult found = await documents.FindAsync(UsedMasterKeys.DocumentName, cancellationToken);
+        if (found.IsOk && change(UsedMasterKeys.Of(found.Document)) is null)
+        {
             return ObjectError.None;
         }
 
-        bool isOther = false;
         DocumentResult written = await documents.UpdateAsync(
-            UsedMasterKeys.DocumentName,
-            present =>
-            {
-                UsedMasterKeys known = present?.Decode(UsedMasterKeys.Decode) ?? UsedMasterKeys.None;
-                UsedMasterKey? used = known.Find(key.Description.Name);
-                isOther = used is not null && used.Fingerprint != key.Description.Fingerprint;
-                return isOther || used is { IsInUse: true } ? null : known.With(new UsedMasterKey(
-                    key.Description.Name, key.Description.Fingerprint, used?.Since ?? environment.Time.GetUtcNow())).Encode();
-            },
-            cancellationToken);
-        key.IsPrepared = !isOther && (key.IsPrepared || written.IsOk);
+            UsedMasterKeys.DocumentName, present => change(UsedMasterKeys.Of(present))?.Encode(), cancellationToken);
         return written.Error;
     }
 
+    private (MasterKey Key, byte[] DataKey)? Open(WrappedKey wrapped, string place)
+    {
+        ArgumentNullException.ThrowIfNull(wrapped);
+        MasterKey[] keys = _state.Keys;
+        return TryKeys(hasSameName: true) ?? TryKeys(hasSameName: false);
+
+        (MasterKey, byte[])? TryKeys(bool hasSameName)
+        {
+            foreach (MasterKey key in keys)
+            {
+                bool isCandidate = hasSameName == (key.Description.Name == wrapped.MasterKey);
+                if (isCandidate && key.Unwrap(wrapped.Box.Span, place) is { } dataKey)
+                {
+                    return (key, dataKey);
+                }
+            }
+
+            return null;
+        }
+    }
+
+    /// <summary>Returns the first key of a name, which is the one that encrypts.</summary>
     private MasterKey? Find(string name) => Array.Find(_state.Keys, key => key.Description.Name == name);
 
     /// <summary>What is known at a time.</summary>
     private sealed record KeyState(MasterKey[] Keys, string? Source, string? Problem);
+
+    private sealed record Observation(UsedMasterKeys Used, string? Unknown);
 }

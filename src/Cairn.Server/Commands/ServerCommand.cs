@@ -80,7 +80,13 @@ internal static class ServerCommand
 
         // Tables have one writer for each file, which two sites cannot promise.
         SiteModel? site = model.Site is { } given ? given with { Options = given.Options with { LocalBuckets = [tables.Bucket] } } : null;
-        string[] told = [.. unknown.Ignored, .. site is null ? [] : SiteSettings.Warn(site, model.RootCredential is not null)];
+        string[] told =
+        [
+            .. unknown.Ignored,
+            .. site is null ? [] : SiteSettings.Warn(site, model.RootCredential is not null),
+            .. SiteSettings.FindIneffective(options, Variables, isSite: site is not null),
+            .. model.Tables is null ? MinIODBConfiguration.DescribeUnused(Variables) : [],
+        ];
         return await NodeProcess.RunAsync(model with { Site = site, Ignored = told, Settings = options.Reports });
     }
 }

@@ -120,8 +120,8 @@ internal sealed class Node : IAsyncDisposable
             await formation.SetUpNewStoreAsync(isRestored: model.Backup.RestoreFrom is not null, stop);
             var recovery = await NodeRecovery.OpenAsync(model, root, formation, (own.Name, environment, masterKeys, audit), logger, stop);
             store.Events.Start(model.EventTargets, NotificationDocument.Find);
-            await StartAsync(
-                WatchOf(model, masterKeys, formation, environment, logger), store, () => ClockDeviationOf(own, formation), stop);
+            MasterKeyWatch watch = WatchOf(model, masterKeys, formation, environment, logger);
+            await StartAsync(watch, new(store, masterKeys, environment, logger), store, () => ClockDeviationOf(own, formation), stop);
             StoreKeyring keyring = new(root.Password, model.OldRootPassword, environment);
             IdentityStore identities = StoreIdentities.Create(store, environment, keyring, root.User, model.S3);
             CredentialDirectory credentials = new(new(root.User, root.Password), identities) { IsRootAllowed = model.IsRootAllowed };
@@ -245,7 +245,7 @@ internal sealed class Node : IAsyncDisposable
 
     /// <summary>The first look comes before the first request, which may be for an encrypted object.</summary>
     private static async Task StartAsync(
-        MasterKeyWatch watch, ObjectStore store, Func<TimeSpan?> clockDeviation, CancellationToken stop)
+        MasterKeyWatch watch, MasterKeySurvey survey, ObjectStore store, Func<TimeSpan?> clockDeviation, CancellationToken stop)
     {
         try
         {
@@ -257,9 +257,11 @@ internal sealed class Node : IAsyncDisposable
         }
 
         store.Jobs.StartRotations(clockDeviation);
+        store.Jobs.StartKeySurveys();
         store.Jobs.Start("master-keys", async stopping =>
         {
             await watch.LookAsync(stopping);
+            await survey.StepAsync(stopping);
             return store.Jobs.All.Time.GetAlignedDelay(MasterKeyWatch.Period);
         });
     }

@@ -31,6 +31,7 @@ internal sealed class ClientAddresses : IDisposable
     public Uri FindPublicAddress(ServerModel model, TopologyNode own)
     {
         string host = model.Topology.IsDistributed ? own.Host
+            : model.Address.Name is { } name ? name
             : model.Address.Host is { } given && !given.Equals(IPAddress.Any) && !given.Equals(IPAddress.IPv6Any) ? given.ToString()
             : Environment.MachineName;
         return model.ServerUrl ?? new UriBuilder(Api.Https is null ? "http" : "https", host, Api.Port).Uri;

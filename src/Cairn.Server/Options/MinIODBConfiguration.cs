@@ -19,12 +19,7 @@ internal sealed partial class MinIODBConfiguration
     public MinIODBConfiguration(SettingValues values, IReadOnlyDictionary<string, string> variables)
     {
         _values = values;
-        string[] names =
-        [
-            .. variables.Keys.Where(name => name.StartsWith(Setting.MinIODBPrefix, StringComparison.Ordinal))
-                .Where(name => !UnknownVariables.IsOfKubernetes(name, variables[name]))
-                .Order(StringComparer.Ordinal),
-        ];
+        string[] names = [.. FindNames(variables)];
         string[] keys = [.. values.Yaml.Keys.Select(key => ListItem().Replace(key, "")).Distinct()];
         ReportUnknown(names, setting => setting.EnvironmentNames.Concat(setting.FileNames));
         ReportUnknown(keys.Where(key => key != Pairs), setting => setting.YamlKeys);
@@ -60,6 +55,15 @@ internal sealed partial class MinIODBConfiguration
         .Select(pair => (Steps: pair.Key[(Pairs.Length + 1)..].Split('.', 2), pair.Value))
         .GroupBy(field => field.Steps[0])
         .Select(item => item.ToDictionary(field => field.Steps[^1], field => field.Value));
+
+    /// <summary>Returns a warning for each MINIODB_ variable, for a node that serves no tables.</summary>
+    public static IEnumerable<string> DescribeUnused(IReadOnlyDictionary<string, string> variables) =>
+        FindNames(variables).Select(name => $"{name} has no effect, because this node serves no tables. See --tables");
+
+    private static IEnumerable<string> FindNames(IReadOnlyDictionary<string, string> variables) => variables.Keys
+        .Where(name => name.StartsWith(Setting.MinIODBPrefix, StringComparison.Ordinal))
+        .Where(name => !UnknownVariables.IsOfKubernetes(name, variables[name]))
+        .Order(StringComparer.Ordinal);
 
     private void ReportUnknown(IEnumerable<string> given, Func<Setting, IEnumerable<string>> namesOf)
     {

@@ -187,7 +187,10 @@ internal sealed class ServerOptionsValidator
     {
         if (!ListenAddress.TryParse(_options[setting]!, out ListenAddress address))
         {
-            Refuse(setting, $"'{_options[setting]}' is not a valid address", setting.Accepted);
+            string problem = address.Name is null
+                ? "is not a valid address"
+                : "has a name that does not resolve to an address of this machine";
+            Refuse(setting, $"'{_options[setting]}' {problem}", setting.Accepted);
         }
 
         return address;

@@ -4,6 +4,7 @@ using Cairn.Cluster.Transport;
 using Cairn.Federation;
 using Cairn.Hosting;
 using Cairn.Http.Hosting;
+using Cairn.Primitives.Settings;
 
 namespace Cairn.Server.Options;
 
@@ -199,6 +200,35 @@ internal static class SiteSettings
             ? [$"Anyone can read /api/cluster/status, nodes and replication. Set {Enable.EnvironmentName}=on to require signed requests"]
             : (string[])[],
     ];
+
+    /// <summary>Names the given settings of sites, and the variables of rs3gw, that do not have the expected effect.</summary>
+    public static IEnumerable<string> FindIneffective(
+        ServerOptions options, IReadOnlyDictionary<string, string> variables, bool isSite)
+    {
+        foreach (Setting setting in All.Where(setting => setting != Enable))
+        {
+            string? source = options.Reports.Find(report => report.Name == setting.EnvironmentName)?.Source;
+            if (source is not null && !isSite)
+            {
+                yield return $"{source} has no effect, because this store is not a site. Set {Enable.EnvironmentName}=on";
+            }
+            else if (source == Factor.Aliases[0])
+            {
+                yield return $"{source} has no effect on the number of copies: every site stores all data. It only sets "
+                    + "how many sites a quorum assumes until the seeds have responded";
+            }
+        }
+
+        HashSet<string> known = [.. All.SelectMany(setting => setting.EnvironmentNames.Concat(setting.FileNames))];
+        foreach ((string name, string value) in variables.OrderBy(variable => variable.Key, StringComparer.Ordinal))
+        {
+            bool isOfGateway = name.StartsWith("RS3GW_", StringComparison.Ordinal);
+            if (isOfGateway && !known.Contains(name) && !UnknownVariables.IsOfKubernetes(name, value))
+            {
+                yield return $"{name} is not known and has no effect";
+            }
+        }
+    }
 
     private static bool IsOfName(char character) => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_';
 

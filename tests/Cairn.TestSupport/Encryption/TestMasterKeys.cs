@@ -59,6 +59,16 @@ public sealed class TestMasterKeys(string word, params string[] names) : IMaster
         }
     }
 
+    public bool MatchesName(WrappedKey key, string place) => Unwrap(key, place) is not null;
+
+    public ValueTask<ObjectError> KeepAsync(WrappedKey key, string place, CancellationToken cancellationToken) =>
+        new(Unwrap(key, place) is null ? ObjectError.MasterKeyMissing : ObjectError.None);
+
+    public ValueTask<ObjectError> NoteMissingAsync(WrappedKey key, string place, CancellationToken cancellationToken) =>
+        new(ObjectError.None);
+
+    public MasterKeyCoverage GetCoverage() => MasterKeyCoverage.Complete;
+
     public MasterKeyReport GetReport() => new([.. Names.Select(name => new MasterKeyDescription(name, word))], "memory", null);
 
     private AesGcm CipherOf(string name, string place) =>

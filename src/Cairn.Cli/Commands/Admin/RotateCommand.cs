@@ -44,9 +44,9 @@ internal static class RotateCommand
             {
                 rotation = await client.RotateMasterKeysAsync(replaced, cancellationToken);
                 (rotation, EncryptionStatus status) = await FollowAsync(client, rotation, cancellationToken);
-                needed = [.. FindReplaced(status, rotation).Where(key => key.UnusedSince is null).Select(key => key.Name)];
+                needed = [.. FindReplaced(status, rotation).Where(key => key.UnusedSince is null).Select(key => NameOf(key, status))];
                 defaults = [.. FindReplaced(status, rotation).Where(key => key.DefaultOf is not null)];
-                free = [.. FindReplaced(status, rotation).Where(key => key.UnusedSince is not null).Select(key => key.Name)];
+                free = [.. FindReplaced(status, rotation).Where(key => key.UnusedSince is not null).Select(key => NameOf(key, status))];
             }
 
             Console.WriteLine($"Rotation to {rotation.Target}: {EncryptionText.ProgressOf(rotation)}");
@@ -71,10 +71,17 @@ internal static class RotateCommand
         return command;
     }
 
-    private static IEnumerable<MasterKeyStatus> FindReplaced(EncryptionStatus status, RotationStatus rotation) =>
-        status.Keys.Where(key => key.UsedSince is not null
-            && key.Name != rotation.Target
+    private static IEnumerable<MasterKeyStatus> FindReplaced(EncryptionStatus status, RotationStatus rotation)
+    {
+        // The keys are in the order of the key file, where the first key of a name is the one that encrypts.
+        string? target = status.Keys.FirstOrDefault(key => key.Name == rotation.Target)?.Fingerprint;
+        return status.Keys.Where(key => key.UsedSince is not null
+            && key.Fingerprint != target
             && (rotation.From is null || key.Name == rotation.From));
+    }
+
+    private static string NameOf(MasterKeyStatus key, EncryptionStatus status) =>
+        status.Keys.Count(other => other.Name == key.Name) > 1 ? $"{key.Name} ({key.Fingerprint})" : key.Name;
 
     private static async Task<(RotationStatus Rotation, EncryptionStatus Status)> FollowAsync(
         AdminClient client, RotationStatus rotation, CancellationToken cancellationToken)
