@@ -1,6 +1,8 @@
+using System.Net;
 using Cairn.Admin.Sts.OpenId;
 using Cairn.Cluster.Membership;
 using Cairn.Cluster.Topology;
+using Cairn.Http.Hosting;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Server.Diagnostics;
 using Cairn.Server.Options;
@@ -301,7 +303,7 @@ public sealed class ServerOptionsTests
 
     [Theory]
     [InlineData("--address", "9000")]
-    [InlineData("--address", "host.example:9000")]
+    [InlineData("--address", "300.1.1.1:9000")]
     [InlineData("--address", "::1:9000")]
     [InlineData("--address", ":65536")]
     [InlineData("--address", ":-1")]
@@ -339,6 +341,30 @@ public sealed class ServerOptionsTests
     {
         _flags["--address"] = text;
         Assert.Equal(expected, Accept().Address.ToString());
+    }
+
+    [Theory]
+    [InlineData("node1", "127.0.0.2:9000")]
+    [InlineData("unknown", null)]
+    public void A_host_name_is_resolved_and_IPv4_is_preferred(string name, string? expected)
+    {
+        bool isValid = ListenAddress.TryParse(
+            name + ":9000",
+            host => host == "node1" ? [IPAddress.IPv6Loopback, IPAddress.Parse("127.0.0.2")] : [],
+            out ListenAddress address);
+        Assert.Equal((expected, name), (isValid ? address.ToString() : null, address.Name));
+    }
+
+    [Theory]
+    [InlineData("RS3GW_REPLICATION_FACTOR", true, "has no effect on the number of copies")]
+    [InlineData("RS3GW_REPLICATION_MODE", false, "has no effect, because this store is not a site")]
+    [InlineData("RS3GW_STORAGE_ROOT", true, "is not known and has no effect")]
+    public void A_variable_of_rs3gw_without_its_effect_causes_a_warning(string name, bool isSite, string expected)
+    {
+        Assert.Empty(SiteSettings.FindIneffective(Read(), _environment, isSite));
+        _environment[name] = "3";
+        string warning = Assert.Single(SiteSettings.FindIneffective(Read(), _environment, isSite));
+        Assert.StartsWith($"{name} {expected}", warning, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -9,6 +9,7 @@ using Cairn.Objects.Versions;
 using Cairn.Primitives.Ids;
 using Cairn.Security.Keys;
 using Cairn.UnitTests.Objects.Store;
+using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.UnitTests.Security.Keys;
@@ -21,6 +22,7 @@ public sealed class MasterKeyRotationTests
 {
     private const string Bucket = StoreFixture.Bucket;
     private const string Old = "old:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=\n";
+    private const string OtherOld = "old://////////////////////////////////////////8=\n";
     private const string Next = "next:ICEiIyQlJicoKSorLC0uLzAxMjM0NTY3ODk6Ozw9Pj8=\n";
 
     private static readonly EncryptionRequest SseS3 = new(EncryptionKind.SseS3);
@@ -154,6 +156,77 @@ public sealed class MasterKeyRotationTests
         Assert.Equal(["next", "third"], await FindNeededAsync(store));
     });
 
+    [Fact]
+    public void A_rotation_replaces_a_key_that_has_the_name_of_its_target() => Run(async (store, keys) =>
+    {
+        await PutAsync(store, "a", "text", SseS3);
+        keys.Take(MasterKeyText.Parse(OtherOld + Old), "file");
+        await PutAsync(store, "b", "more", SseS3);
+        PassStatus done = await RotateAsync(store);
+        Assert.Equal((1, 0), (done.Counts.Changed, done.Counts.Failed));
+        Assert.Equal(["old"], await FindNeededAsync(store));
+
+        keys.Take(MasterKeyText.Parse(OtherOld), "file");
+        Assert.Equal("text", await ReadAsync(store, "a"));
+        Assert.Empty((await SurveyAsync(store, keys)).Missing);
+    });
+
+    [Fact]
+    public void A_survey_reports_each_unrecorded_key_until_it_is_added() => Run(async (store, keys) =>
+    {
+        await PutUnrecordedAsync(store, keys, "a", Old);
+        await PutUnrecordedAsync(store, keys, "b", OtherOld);
+        keys.Take(MasterKeyText.Parse(Next), "file");
+        Assert.NotNull(keys.GetCoverage().Unknown);
+        await MasterKeySurvey.RequestAsync(store.Store.Documents, store.Environment, default);
+        Assert.Contains("key old is missing", Assert.Single((await SurveyAsync(store, keys)).Missing), StringComparison.Ordinal);
+
+        // One of the two keys with that name is not enough.
+        keys.Take(MasterKeyText.Parse(Next + Old), "file");
+        Assert.Single((await SurveyAsync(store, keys)).Missing);
+        keys.Take(MasterKeyText.Parse(Next + Old + OtherOld), "file");
+        Assert.Empty((await SurveyAsync(store, keys)).Missing);
+
+        // The survey has identified both keys, so each is missed by its fingerprint.
+        keys.Take(MasterKeyText.Parse(Next + OtherOld), "file");
+        Assert.Contains("old (b024afd3478a71c9)", Assert.Single(keys.GetCoverage().Missing), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void A_rotation_clears_a_missing_key_whose_objects_were_deleted() => Run(async (store, keys) =>
+    {
+        await PutUnrecordedAsync(store, keys, "a", Old);
+        keys.Take(MasterKeyText.Parse(Next), "file");
+        await MasterKeySurvey.RequestAsync(store.Store.Documents, store.Environment, default);
+        Assert.Single((await SurveyAsync(store, keys)).Missing);
+
+        await store.DeleteAsync("a");
+        await RotateAsync(store);
+        Assert.Empty((await SurveyAsync(store, keys)).Missing);
+    });
+
+    /// <summary>Leaves a version whose key the store has not recorded, as older releases do with those of other sites.</summary>
+    private static async Task PutUnrecordedAsync(StoreFixture store, MasterKeyring keys, string key, string masterKey)
+    {
+        keys.Take(MasterKeyText.Parse(masterKey), "file");
+        await PutAsync(store, key, "text", SseS3);
+        Assert.True((await store.Store.Documents.DeleteAsync(UsedMasterKeys.DocumentName, default)).Error == ObjectError.None);
+    }
+
+    private static async Task<MasterKeyCoverage> SurveyAsync(StoreFixture store, MasterKeyring keys)
+    {
+        MasterKeySurvey survey = new(store.Store, keys, store.Environment, NullLogger.Instance);
+        for (int step = 0; step < 10; step++)
+        {
+            await survey.StepAsync(default);
+            await store.SettleAsync();
+        }
+
+        MasterKeyCoverage coverage = store.Store.GetKeyCoverage();
+        Assert.Null(coverage.Unknown);
+        return coverage;
+    }
+
     private static void Run(Func<StoreFixture, MasterKeyring, Task> scenario) => StoreFixture.RunSeed(
         async store =>
         {
@@ -168,6 +241,7 @@ public sealed class MasterKeyRotationTests
             keys.Follow(store.Store.Documents);
             keys.Take(MasterKeyText.Parse(Old), "file");
             store.Store.Jobs.StartRotations();
+            store.Store.Jobs.StartKeySurveys();
             await scenario(store, keys);
         },
         seed: 1);

@@ -22,6 +22,10 @@ public sealed class MasterKeyTextTests
     }
 
     [Fact]
+    public void Two_keys_may_share_a_name() => Assert.Equal(
+        ["main", "main"], MasterKeyText.Parse($"main:{First}\nmain:{Second}\n").Select(key => key.Description.Name));
+
+    [Fact]
     public void The_first_line_comes_first() => Assert.Equal(
         ["new/2026", "old.key_1"],
         MasterKeyText.Parse($"new/2026:{Second}\nold.key_1:{First}\n").Select(key => key.Description.Name));
@@ -36,7 +40,6 @@ public sealed class MasterKeyTextTests
     [InlineData("main:" + First + "\nother:AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdH", "line 2 has a key that is not valid base64")]
     [InlineData("main:c2VjcmV0c2VjcmV0", "line 1 has a key of 12 bytes")]
     [InlineData("main:", "line 1 has a key of 0 bytes")]
-    [InlineData("main:" + First + "\nmain:" + Second, "line 2 reuses the name of an earlier line")]
     public void A_text_with_a_mistake_is_refused_by_its_line_and_without_its_keys(string text, string expected)
     {
         string problem = Assert.Throws<InvalidDataException>(() => MasterKeyText.Parse(text)).Message;

@@ -28,6 +28,8 @@ public sealed class MasterKeyWatchTests
             node = new TestNode(store, file);
             await node.Watch.LookAsync(default);
             Assert.NotEqual(made, file.Text);
+            Assert.NotEqual(name, node.Keys.Current);
+            name = node.Keys.Current!;
             Assert.Equal(ObjectError.None, await node.Keys.PrepareAsync(name, default));
 
             made = file.Text!;

@@ -79,6 +79,24 @@ public sealed class MasterKeyringTests
         seed: 1);
 
     [Fact]
+    public void A_key_is_found_behind_a_namesake_and_under_another_name() => StoreFixture.RunSeed(
+        async store =>
+        {
+            WrappedKey wrapped = await WrapAsync(Open(store, store.Store, Main), "main");
+            MasterKeyring merged = Open(store, store.Store, OtherMain, Main);
+            Assert.Equal(DataKey, merged.Unwrap(wrapped, Place));
+            Assert.False(merged.MatchesName(wrapped, Place));
+            Assert.True(merged.MatchesName(await WrapAsync(merged, "main"), Place));
+
+            MasterKeyring renamed = Open(store, store.Store, OtherMain, "north" + Main["main".Length..]);
+            Assert.Equal(DataKey, renamed.Unwrap(wrapped, Place));
+            UsedMasterKeys used = await ReadUsedAsync(store);
+            Assert.Equal(2, used.Keys.Count);
+            Assert.Empty(renamed.FindMissing(used));
+        },
+        seed: 1);
+
+    [Fact]
     public void Two_nodes_that_begin_with_two_keys_of_one_name_agree_on_one() => StoreFixture.Run(async store =>
     {
         MasterKeyring[] nodes = [Open(store, store.Store, Main), Open(store, store.OtherStore, OtherMain)];
