@@ -53,6 +53,7 @@ public static class VerdictSource
         {
             DrivesOnOneDevice = reading.Devices.CountBy(drive => drive.Value).Select(device => device.Value).DefaultIfEmpty().Max(),
             CanEncrypt = services.Store.MasterKeys?.GetReport().Keys.Count > 0,
+            CanDecrypt = reading.Keys is { Missing.Count: 0, Unknown: not null } ? null : reading.Keys.Missing.Count == 0,
         };
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Cairn.Client.Admin;
 using Cairn.Federation.Reporting;
+using Cairn.Primitives.Clocks;
 
 namespace Cairn.Admin.Status;
 
@@ -31,7 +32,8 @@ internal static class ClusterAdvice
         .. FindClock(reading),
         .. Describe("The certificate for clients", reading.CertificateEnd, reading, now),
         .. Describe("The certificate for other nodes", reading.ClusterCertificateEnd, reading, now),
-        .. Describe(reading.Site),
+        .. FindKeys(reading),
+        .. Describe(reading.Site).Where(advice => !reading.Keys.Missing.Contains(advice.Message)),
         .. reading.Shortages.Select(shortage => new Advice(
             shortage.IsExhausted ? "resourceExhausted" : "resourceLow",
             $"{reading.Node} {shortage.Resource}",
@@ -68,6 +70,30 @@ internal static class ClusterAdvice
         {
             bool isBlocking = reading.Readiness.Reasons.Any(reason => reason is { Code: "clockSkew", IsBlocking: true });
             yield return new Advice("clock", "Clocks", ClockReasons.Describe(reading.Node, deviation), isBlocking ? Bad : Warn);
+        }
+
+        if (reading.ExpiryDelay > NodeClock.Tolerance)
+        {
+            yield return new Advice(
+                "expiryDelayed",
+                reading.Node,
+                "The node cannot confirm that its clock is right, so locks end and data expires later than the clock says. "
+                + "Check the clocks. If they are right, the delay ends by itself.",
+                Warn);
+        }
+    }
+
+    private static IEnumerable<Advice> FindKeys(MetricReading reading)
+    {
+        foreach (string problem in reading.Keys.Missing)
+        {
+            yield return new Advice("keyMissing", reading.Node, problem, Bad);
+        }
+
+        // Without a read quorum the list of keys cannot be read, and the verdict names that cause.
+        if (reading.Keys.Unknown is { } cause && reading.Quorum.CanRead)
+        {
+            yield return new Advice(SafetyAdvice.Unknown, "Master keys", cause, Warn);
         }
     }
 

@@ -3,6 +3,7 @@ using Cairn.Delivery.Replication;
 using Cairn.Federation.Reporting;
 using Cairn.Http.Tracing;
 using Cairn.Objects;
+using Cairn.Objects.Encryption;
 using Cairn.Objects.Engine.Quorum;
 using Cairn.Objects.Healing;
 using Cairn.Objects.Usage;
@@ -60,6 +61,12 @@ public sealed record MetricReading(
 
     /// <summary>The resources that this node has run out of, or is about to run out of.</summary>
     public IReadOnlyList<ResourceShortage> Shortages { get; init; } = [];
+
+    /// <summary>The master keys that stored objects need and this node lacks.</summary>
+    public MasterKeyCoverage Keys { get; init; } = MasterKeyCoverage.Complete;
+
+    /// <summary>How far the time by which locks end and data expires lags behind, after a step of the clock.</summary>
+    public TimeSpan ExpiryDelay { get; init; }
 
     /// <summary>It takes a question to every node, so it is filled in only for the monitors that show it.</summary>
     public VerdictReport? Verdict { get; init; }

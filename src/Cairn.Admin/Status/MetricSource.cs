@@ -5,6 +5,7 @@ using Cairn.Http.Tracing;
 using Cairn.Objects;
 using Cairn.Objects.Jobs;
 using Cairn.Objects.Store;
+using Cairn.Primitives.Clocks;
 using Cairn.Primitives.Memory;
 using Cairn.Security.Limits;
 using Cairn.Telemetry.Audit;
@@ -86,6 +87,8 @@ public sealed class MetricSource(
         {
             Requests = requests,
             Devices = devices,
+            Keys = store.GetKeyCoverage(),
+            ExpiryDelay = time.GetUtcNow() - time.GetExpiryTime(),
             Shortages = readiness.Resources.FindShortages(),
             Backup = backup,
             Memory = MemoryExposition.Read(Memory),

@@ -103,6 +103,13 @@ public sealed class ClusterVerdictTests
         Assert.Equal((code, advice, "node1 inodes"), (verdict.Code, verdict.Advice[0].Code, verdict.Advice[0].Subject));
     }
 
+    [Fact]
+    public void Missing_master_key_is_not_well_and_neither_is_an_unknown_one()
+    {
+        Assert.Equal("keyMissing", Judge(Read(Drive) with { Keys = new(["The key is missing."], null) }).Code);
+        Assert.Equal("unknown", Judge(Read(Drive) with { Keys = new([], "The keys are being checked.") }).Code);
+    }
+
     [Theory]
     [InlineData(1, 0, "node1 node1 node1 node1", "One lost drive loses data")]
     [InlineData(4, 2, "node1 node1 node1 node2", "Losing the node node1 loses data")]
