@@ -29,19 +29,20 @@ public sealed class VerdictTests
             .All(node => node.Jobs?.Single(job => job.Name == "layout").State == "idle"));
         VerdictReport well = await WaitAsync(nodes[0], "well", missingNodes: 0);
         Assert.Equal((2, 2), (well.SpareShards, well.ParityShards));
-        Assert.Empty(GetAdviceExceptJobs(well));
+        AssertAdvice(well);
+        Assert.All(nodes, node => Assert.DoesNotContain("failed and will be retried", node.Log, StringComparison.Ordinal));
 
         await nodes[3].KillAsync();
         VerdictReport atRisk = await WaitAsync(nodes[0], "writesAtRisk", missingNodes: 1);
         Assert.Equal((1, 1_024, 0), (atRisk.SpareShards, atRisk.PartitionsAtRisk, atRisk.PartitionsWithoutWrites));
         Assert.NotNull(atRisk.Since);
-        Advice advice = Assert.Single(GetAdviceExceptJobs(atRisk));
-        Assert.Equal(("nodeAway", "warn", Assert.Single(atRisk.Missing)), (advice.Code, advice.Urgency, advice.Subject));
+        AssertAdvice(atRisk, "nodeAway warn");
+        Assert.Equal(Assert.Single(atRisk.Missing), atRisk.Advice[0].Subject);
 
         await nodes[2].KillAsync();
         VerdictReport refused = await WaitAsync(nodes[0], "writesFail", missingNodes: 2);
         Assert.Equal((0, 1_024, 0), (refused.SpareShards, refused.PartitionsWithoutWrites, refused.PartitionsWithoutReads));
-        Assert.Equal(["nodeAway bad", "nodeAway bad"], GetAdviceExceptJobs(refused).Select(found => $"{found.Code} {found.Urgency}"));
+        AssertAdvice(refused, "nodeAway bad", "nodeAway bad");
 
         // Nobody can read the users any more; root is signed in to the console, and sees it there.
         using var browser = new HttpClient { BaseAddress = nodes[0].ConsoleEndpoint };
@@ -53,9 +54,11 @@ public sealed class VerdictTests
         await SignInAsync(browser, nodes[0]);
     }
 
-    // Whether a background job was in the middle of a step when a node started or died is a matter of chance.
-    private static IEnumerable<Advice> GetAdviceExceptJobs(VerdictReport verdict) =>
-        verdict.Advice.Where(advice => advice.Code != "jobFailing");
+    /// <summary>Checks all advice by code and urgency, so a failing job fails the test.</summary>
+    private static void AssertAdvice(VerdictReport verdict, params string[] expected) => Assert.True(
+        verdict.Advice.Select(advice => $"{advice.Code} {advice.Urgency}").SequenceEqual(expected),
+        $"Expected [{string.Join(", ", expected)}] with the verdict {verdict.Code}, but the advice is:\n"
+        + string.Join('\n', verdict.Advice));
 
     private static async Task SignInAsync(HttpClient browser, ProcessNode node)
     {
