@@ -125,8 +125,8 @@ internal static class ClusterAdvice
         string subject = $"{node.Name} {drive.Path ?? "drive " + drive.Id}";
         if (IsFailing(node, drive))
         {
-            yield return new Advice(
-                "driveFailing", subject, $"{drive.Problem ?? $"The drive is {drive.State}."} Check the device, or replace it.", Bad);
+            string problem = drive.Problem ?? $"The drive is {drive.State}.";
+            yield return new Advice("driveFailing", subject, $"{problem} If it does not recover, check the device or replace it.", Bad);
         }
         else if (drive.IsFull)
         {

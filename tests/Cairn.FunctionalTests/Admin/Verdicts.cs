@@ -5,7 +5,7 @@ namespace Cairn.FunctionalTests.Admin;
 
 internal static class Verdicts
 {
-    /// <summary>Waits until no drive is being healed. Healing follows every start, and any write that a drive was late for.</summary>
+    /// <summary>Waits for the end of healing and of the check of master keys, which follow every start.</summary>
     public static async Task<VerdictReport> GetHealedVerdictAsync(this AdminClient client)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
@@ -13,7 +13,7 @@ internal static class Verdicts
         while (true)
         {
             VerdictReport verdict = await client.GetVerdictAsync(limit.Token);
-            if (verdict.Advice.All(advice => advice.Code != "healing"))
+            if (verdict.Advice.All(advice => advice.Code is not ("healing" or "unknown")))
             {
                 return verdict;
             }

@@ -76,7 +76,9 @@ public sealed class VerdictTests
         {
             VerdictReport verdict = await client.GetVerdictAsync(limit.Token);
             // A node's drives stop answering a moment before the others find the node itself silent, and know since when.
-            if (verdict.Code == code && verdict.Missing.Count == missingNodes && (code == "well" || verdict.Since is not null))
+            // The remaining drives compare their journals when a node dies, and are not counted as complete until then.
+            bool isSettled = (code == "well" || verdict.Since is not null) && verdict.Advice.All(advice => advice.Code != "healing");
+            if (verdict.Code == code && verdict.Missing.Count == missingNodes && (isSettled || code == "readsFail"))
             {
                 return verdict;
             }
