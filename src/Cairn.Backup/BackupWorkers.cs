@@ -6,6 +6,8 @@ public static class BackupWorkers
     /// <summary>The number of keys that are processed at once. Each holds a block and perhaps a pack in memory.</summary>
     public const int MaxCount = 8;
 
-    public static ParallelOptions InParallel(CancellationToken cancellationToken) =>
-        new() { MaxDegreeOfParallelism = MaxCount, CancellationToken = cancellationToken };
+    public static ParallelOptions InParallel(CancellationToken cancellationToken) => InParallel(MaxCount, cancellationToken);
+
+    public static ParallelOptions InParallel(int count, CancellationToken cancellationToken) =>
+        new() { MaxDegreeOfParallelism = count, CancellationToken = cancellationToken };
 }

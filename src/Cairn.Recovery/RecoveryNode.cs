@@ -18,8 +18,8 @@ namespace Cairn.Recovery;
 /// <param name="Logger">Receives progress and the names of items that failed.</param>
 public sealed record RecoveryNode(ObjectStore Store, string Deployment, string Name, StoreEnvironment Environment, ILogger Logger)
 {
-    /// <summary>A worker may hold a pack, a block and the buffers of a transfer, which is about a quarter of this.</summary>
-    private const long HeapBytesPerWorker = 96 << 20;
+    /// <summary>A worker may hold a pack, a block and the buffers of a transfer.</summary>
+    private const long BytesPerWorker = 24 << 20;
 
     /// <summary>Returns the current root credential.</summary>
     public required Func<Credential> Root { get; init; }
@@ -34,11 +34,10 @@ public sealed record RecoveryNode(ObjectStore Store, string Deployment, string N
 
     internal DateTimeOffset Now => Environment.Time.GetUtcNow();
 
-    internal ParallelOptions InParallel(CancellationToken cancellationToken) => new()
-    {
-        MaxDegreeOfParallelism = (int)Math.Clamp(Environment.Memory.HeapBytes / HeapBytesPerWorker, 1, BackupWorkers.MaxCount),
-        CancellationToken = cancellationToken,
-    };
+    /// <summary>How many workers fit into the backup's share of the memory budget.</summary>
+    internal int Workers => (int)Math.Clamp(Environment.Memory.BackupBytes / BytesPerWorker, 1, BackupWorkers.MaxCount);
+
+    internal ParallelOptions InParallel(CancellationToken cancellationToken) => BackupWorkers.InParallel(Workers, cancellationToken);
 
     internal Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken) => Task.Delay(delay, Environment.Time, cancellationToken);
 

@@ -17,7 +17,7 @@ internal static class Loopback
     /// <summary>Serves requests with the invariant culture, whatever the default culture of the process is.</summary>
     public static Task<HttpEndpoint> ListenAsync(ReservedAddress address, RequestDelegate handler, ILoggerFactory logs)
     {
-        return HttpEndpoint.StartAsync(address, HandleAsync, logs, ownsProcess: false);
+        return HttpEndpoint.StartAsync(address, HandleAsync, logs, new EndpointOptions { OwnsProcess = false });
 
         async Task HandleAsync(HttpContext context)
         {

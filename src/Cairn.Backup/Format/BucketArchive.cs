@@ -23,6 +23,9 @@ public sealed partial class BucketArchive(IBackupFiles files, BackupKey key, str
     /// <summary>Far above any run: a foreign file of that name is not read whole.</summary>
     private const int MostRunBytes = 64 << 20;
 
+    /// <summary>How many blocks a verification reads at once. A node lowers this to fit its memory budget.</summary>
+    public int MaxWorkers { get; set; } = BackupWorkers.MaxCount;
+
     public IBackupFiles Files => files;
 
     public BackupKey Key => key;

@@ -8,7 +8,7 @@ public static class BackupCheck
     public static Task RunAsync(BucketArchive archive, BackupRun run, BackupProgress progress, CancellationToken cancellationToken) =>
         Parallel.ForEachAsync(
             new Catalogue(archive, run.Layers).ReadAsync("", cancellationToken),
-            BackupWorkers.InParallel(cancellationToken),
+            BackupWorkers.InParallel(archive.MaxWorkers, cancellationToken),
             async (history, token) =>
             {
                 // In a whole-store backup, an earlier run's failure is recorded in its restore point and is not damage to the backup.

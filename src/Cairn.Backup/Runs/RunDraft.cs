@@ -44,7 +44,9 @@ public sealed class RunDraft(BucketArchive archive, long number)
     {
         await Packs.FinishAsync(cancellationToken);
         await Parallel.ForEachAsync(
-            _samples, BackupWorkers.InParallel(cancellationToken), async (block, token) => await archive.ReadBlockAsync(block, token));
+            _samples,
+            BackupWorkers.InParallel(archive.MaxWorkers, cancellationToken),
+            async (block, token) => await archive.ReadBlockAsync(block, token));
         CatalogueLayer[] layers = [.. run.Layers, .. await _layer.FinishAsync(cancellationToken)];
         run = run with { Number = number, Layers = await Catalogue.CompactAsync(archive, layers, number, cancellationToken) };
         await archive.CommitAsync(run, cancellationToken);

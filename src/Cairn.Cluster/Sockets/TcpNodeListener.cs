@@ -3,12 +3,13 @@ using System.Net.Sockets;
 using System.Threading.Channels;
 using Cairn.Cluster.Security;
 using Cairn.Cluster.Transport;
+using Cairn.Primitives.Resources;
 
 namespace Cairn.Cluster.Sockets;
 
 /// <summary>The cluster port: whatever connects has to prove that it is a node before anybody above hears of it.</summary>
 /// <remarks>
-/// Invariants: at most so many handshakes at once, each within its time and a few hundred bytes; what fails is closed,
+/// Invariants: each handshake holds a connection slot, and is limited in time and to a few hundred bytes; what fails is closed,
 /// counted, and logged once per peer and period.
 /// Concurrency: one loop accepts; handshakes run side by side.
 /// </remarks>
@@ -21,7 +22,6 @@ public sealed class TcpNodeListener : INodeListener
     private readonly ClusterSecurity _security;
     private readonly RefusalLog _refusals;
     private readonly TcpOptions _options;
-    private readonly HandshakePlaces _places;
     private readonly Channel<IFrameConnection> _ready = Channel.CreateBounded<IFrameConnection>(MaxReady);
     private readonly CancellationTokenSource _closing = new();
     private readonly Task _accepting;
@@ -33,7 +33,6 @@ public sealed class TcpNodeListener : INodeListener
         _security = security;
         _refusals = refusals;
         _options = options;
-        _places = new HandshakePlaces(options.MaxHandshakes, options.MaxHandshakesPerPeer);
         EndPoint = (IPEndPoint)socket.LocalEndPoint!;
         _accepting = Task.Run(AcceptSocketsAsync);
     }
@@ -131,17 +130,17 @@ public sealed class TcpNodeListener : INodeListener
             return;
         }
 
-        if (_places.TryTake(peer))
+        if (_options.Connections.TryAdmit(peer, socket.Dispose) is { } slot)
         {
-            _ = Task.Run(() => ShakeHandsAsync(socket, peer));
+            _ = Task.Run(() => ShakeHandsAsync(socket, peer, slot));
             return;
         }
 
         socket.Dispose();
-        _refusals.Note(peer.ToString(), TransportFault.Refused, "too many unauthenticated connections");
+        _refusals.Note(peer.ToString(), TransportFault.Refused, "this node is at its limit of connections");
     }
 
-    private async Task ShakeHandsAsync(Socket socket, IPAddress peer)
+    private async Task ShakeHandsAsync(Socket socket, IPAddress peer, ConnectionSlot slot)
     {
         using CancellationTokenSource limit = new(_options.HandshakeTimeout, _options.Time);
         using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token, limit.Token);
@@ -150,6 +149,9 @@ public sealed class TcpNodeListener : INodeListener
         {
             socket.NoDelay = true;
             SecuredStream secured = await _security.AcceptAsync(new NetworkStream(socket, ownsSocket: true), timeout.Token);
+
+            // Another node's connection is never replaced, and the descriptor budget keeps files for it.
+            slot.Dispose();
             connection = new StreamConnection(secured, peer.ToString(), _options.MaxQueuedBytes);
             await _ready.Writer.WriteAsync(connection, timeout.Token);
             connection = null;
@@ -176,7 +178,7 @@ public sealed class TcpNodeListener : INodeListener
                 await connection.DisposeAsync();
             }
 
-            _places.Leave(peer);
+            slot.Dispose();
         }
     }
 }

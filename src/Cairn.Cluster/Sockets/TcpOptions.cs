@@ -1,3 +1,5 @@
+using Cairn.Primitives.Resources;
+
 namespace Cairn.Cluster.Sockets;
 
 /// <summary>Limits of the cluster port.</summary>
@@ -9,11 +11,8 @@ public sealed record TcpOptions
     /// <summary>Measures <see cref="HandshakeTimeout"/>.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Connections that have not proved anything yet, at once; more are closed unheard.</summary>
-    public int MaxHandshakes { get; init; } = 64;
-
-    /// <summary>The most of them that one address may have.</summary>
-    public int MaxHandshakesPerPeer { get; init; } = 16;
+    /// <summary>Limits the connections that have not completed their handshake. A node shares one limit among all its ports.</summary>
+    public ConnectionLimit Connections { get; init; } = new(static _ => 64, TimeProvider.System);
 
     /// <summary>Bytes that wait to be sent on one connection; then senders wait.</summary>
     public int MaxQueuedBytes { get; init; } = 1 << 20;

@@ -283,7 +283,7 @@ public sealed class DriveBay : IDrive
         }
         catch (DriveIoException e)
         {
-            IsLockedByOther = e.Fault == DriveFault.Busy;
+            IsLockedByOther = e is { Fault: DriveFault.Busy, IsOutOfResources: false };
             _isIndexDamaged |= e.IsOfIndex;
             Problem = e.IsOfIndex
                 ? e.Message + " The drive will be rebuilt once all other drives are healthy and healed; "

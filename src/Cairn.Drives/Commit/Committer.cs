@@ -212,8 +212,8 @@ internal sealed class Committer : IAsyncDisposable
             _scope.AbandonWrite();
             foreach (DriveOperation operation in _gathered)
             {
-                // Full says that surely nothing was written. A sync that found no room may leave the batch in the log.
-                operation.Fail(isFull ? DriveFault.Poisoned : e.Fault);
+                // Full and Busy say that surely nothing was written. A lack of space or descriptors may leave the batch in the log.
+                operation.Fail(isFull || e.IsOutOfResources ? DriveFault.Poisoned : e.Fault);
             }
 
             _gathered.Clear();

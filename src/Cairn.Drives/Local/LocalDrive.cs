@@ -500,7 +500,9 @@ public sealed class LocalDrive : IDrive
     private void ReportShard(DriveIoException fault, bool isSync)
     {
         Report(fault);
-        if (isSync)
+
+        // If the directory could not even be opened, no sync has failed.
+        if (isSync && !fault.IsOutOfResources)
         {
             _standing.Poison();
         }

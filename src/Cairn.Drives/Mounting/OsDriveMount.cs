@@ -136,6 +136,7 @@ internal sealed class OsDriveMount : IAsyncDisposable
             throw new DriveIoException(e.Fault, $"The drive at {path} cannot be used: {Explain(e, path, options)}.", e)
             {
                 IsOfIndex = e.IsOfIndex,
+                IsOutOfResources = e.IsOutOfResources,
             };
         }
     }

@@ -2,6 +2,7 @@ using Cairn.Drives.Format;
 using Cairn.Drives.Index.RocksDb;
 using Cairn.Primitives;
 using Cairn.Primitives.Memory;
+using Cairn.Primitives.Resources;
 using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Drives.Mounting;
@@ -63,4 +64,8 @@ public sealed record OsDriveOptions
             Drive = Drive with { CachedHeads = (int)heads },
         };
     }
+
+    /// <summary>The same options, with indexes that keep no more files open than the process can spare.</summary>
+    public OsDriveOptions FitInto(DescriptorBudget descriptors, int driveCount) =>
+        this with { Index = Index with { OpenFiles = Math.Min(Index.OpenFiles, descriptors.CountIndexFiles(driveCount)) } };
 }

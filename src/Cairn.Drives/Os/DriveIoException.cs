@@ -11,6 +11,9 @@ public sealed class DriveIoException : IOException
     /// <summary>The user of this process lacks a permission.</summary>
     public bool IsDenied { get; init; }
 
+    /// <summary>The process has no descriptor or thread left. The fault is Busy, and the drive itself may be healthy.</summary>
+    public bool IsOutOfResources { get; init; }
+
     /// <summary>The index itself is damaged, not one value in it: it has to be made anew. With Corrupt, or Poisoned by that.</summary>
     public bool IsOfIndex { get; init; }
 }

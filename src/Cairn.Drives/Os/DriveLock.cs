@@ -56,11 +56,16 @@ internal sealed class DriveLock : IDisposable
     });
 
     /// <summary>Whether the folder that the path leads to now is the one that was locked.</summary>
+    /// <exception cref="DriveIoException">Busy: the process has too many open files to find out.</exception>
     public bool IsAt(string folder)
     {
         try
         {
             return File.ReadAllBytes(Path.Combine(folder, TokenName)).AsSpan().SequenceEqual(_token);
+        }
+        catch (IOException e) when (OsFault.IsOutOfDescriptors(e))
+        {
+            throw OsFault.ToDriveException(e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

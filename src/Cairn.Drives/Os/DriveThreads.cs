@@ -19,7 +19,7 @@ internal sealed class DriveThreads : IDisposable
     private readonly Queue<Action<DriveIoException?>> _queue = new();
     private readonly int _limit;
     private readonly string _name;
-    private int _maxThreads;
+    private readonly int _maxThreads;
     private int _threads;
     private int _idle;
     private bool _isStopped;
@@ -27,12 +27,19 @@ internal sealed class DriveThreads : IDisposable
     /// <param name="name">Shown by debuggers and in traces.</param>
     /// <param name="count">The most threads, and so calls into the device at once. All but the first are started as needed.</param>
     /// <param name="limit">Calls that may wait.</param>
+    /// <exception cref="DriveIoException">Busy: the process cannot start another thread.</exception>
     public DriveThreads(string name, int count, int limit)
     {
         _limit = limit;
         _name = name;
         _maxThreads = count;
-        StartThread();
+        if (!TryStartThread())
+        {
+            throw new DriveIoException(DriveFault.Busy, "The process cannot start a thread; raise its limits on threads and open files.")
+            {
+                IsOutOfResources = true,
+            };
+        }
     }
 
     /// <summary>Runs a single call, which may hang, on a thread of its own.</summary>
@@ -115,7 +122,8 @@ internal sealed class DriveThreads : IDisposable
 
                 if (_queue.Count > _idle && _threads < _maxThreads)
                 {
-                    AddThread();
+                    // If that fails, the existing threads do the work.
+                    _ = TryStartThread();
                 }
             }
         }
@@ -126,23 +134,20 @@ internal sealed class DriveThreads : IDisposable
         }
     }
 
-    private void AddThread()
+    private bool TryStartThread()
     {
         try
         {
-            StartThread();
+            new Thread(Run, StackBytes) { IsBackground = true, Name = _name }.UnsafeStart();
         }
         catch (OutOfMemoryException)
         {
-            // The process may have no more threads, so the existing ones do the work.
-            _maxThreads = _threads;
+            // The runtime reports a lack of threads or descriptors in this way.
+            return false;
         }
-    }
 
-    private void StartThread()
-    {
-        new Thread(Run, StackBytes) { IsBackground = true, Name = _name }.UnsafeStart();
         _threads++;
+        return true;
     }
 
     private void Run()

@@ -20,9 +20,9 @@ public static class SystemMemory
     }
 
     /// <summary>Divides a limit, and has the garbage collector keep the heap within its share.</summary>
-    public static MemoryBudget Apply(MemoryLimit limit, bool hasTables)
+    public static MemoryBudget Apply(MemoryLimit limit, bool hasTables, int maxTransfers = int.MaxValue)
     {
-        MemoryBudget budget = new(limit, hasTables, TimeProvider.System);
+        MemoryBudget budget = new(limit, hasTables, TimeProvider.System, maxTransfers);
         BufferPool.MaxIdleBytes = budget.IdleBufferBytes;
 
         // The runtime knows nothing of the indexes and the SQL workers, and would let garbage fill their shares.
@@ -41,7 +41,7 @@ public static class SystemMemory
     {
         long machine = ReadMachineBytes(root);
         long cgroup = long.MaxValue;
-        foreach (string file in FindLimitFiles(root))
+        foreach (string file in FindLimitFiles(root, "memory", ["memory.limit_in_bytes"], ["memory.max", "memory.high"]))
         {
             // Without a limit, v2 has the word "max" and v1 has a number that is larger than any machine.
             if (ReadLines(file) is [string text] && long.TryParse(text, CultureInfo.InvariantCulture, out long bytes))
@@ -66,7 +66,8 @@ public static class SystemMemory
         return GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
     }
 
-    private static IEnumerable<string> FindLimitFiles(string root)
+    /// <summary>The paths that a controller's files would have in this process's cgroups and in their parents.</summary>
+    internal static IEnumerable<string> FindLimitFiles(string root, string controller, string[] v1Names, string[] v2Names)
     {
         string[] groups = ReadLines(Path.Join(root, "proc/self/cgroup"));
         foreach (string mount in ReadLines(Path.Join(root, "proc/self/mountinfo")))
@@ -77,10 +78,10 @@ public static class SystemMemory
                 continue;
             }
 
-            bool isV1 = type == "cgroup" && options.Split(',').Contains("memory");
-            if ((isV1 || type == "cgroup2") && FindGroup(groups, isV1 ? "memory" : "") is { } group)
+            bool isV1 = type == "cgroup" && options.Split(',').Contains(controller);
+            if ((isV1 || type == "cgroup2") && FindGroup(groups, isV1 ? controller : "") is { } group)
             {
-                string[] names = isV1 ? ["memory.limit_in_bytes"] : ["memory.max", "memory.high"];
+                string[] names = isV1 ? v1Names : v2Names;
                 foreach (string folder in ListFolders(Path.Join(root, Unescape(point)), Unescape(top), group))
                 {
                     foreach (string name in names)
@@ -118,7 +119,7 @@ public static class SystemMemory
         }
     }
 
-    private static string[] ReadLines(string path)
+    internal static string[] ReadLines(string path)
     {
         try
         {

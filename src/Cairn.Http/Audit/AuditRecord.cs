@@ -40,7 +40,9 @@ internal static class AuditRecord
         WriteOrigin(json, call.Http);
         WriteCaller(json, call);
         WriteDecision(json, call);
-        End(trail, json);
+
+        // A sign-in with a token or a directory password has no signature, but it has proved who the caller is.
+        End(trail, json, isAnonymous: call.Signature.Signer is null && entry.IssuedKey is null);
     }
 
     public static void Write(AuditTrail trail, TableCallRecord call, string requestId)
@@ -55,7 +57,7 @@ internal static class AuditRecord
         WriteAnswer(json, error, call.Status, request.ContentLength ?? 0, call.Http.Response.ContentLength ?? 0, call.Elapsed);
         WriteOrigin(json, call.Http);
         WriteText(json, "accessKey"u8, call.Caller);
-        End(trail, json);
+        End(trail, json, isAnonymous: call.Caller.Length == 0);
     }
 
     public static void Write(AuditTrail trail, AuditedTask task, string id)
@@ -67,7 +69,7 @@ internal static class AuditRecord
         json.WriteEndObject();
         int status = task.IsSuccess ? StatusCodes.Status200OK : StatusCodes.Status500InternalServerError;
         WriteAnswer(json, task.IsSuccess ? null : "Failed", status, received: 0, task.SizeBytes, task.Elapsed);
-        End(trail, json);
+        End(trail, json, isAnonymous: false);
     }
 
     /// <summary>Writes a record up to the inside of its object "api".</summary>
@@ -86,13 +88,13 @@ internal static class AuditRecord
         return json;
     }
 
-    private static void End(AuditTrail trail, Utf8JsonWriter json)
+    private static void End(AuditTrail trail, Utf8JsonWriter json, bool isAnonymous)
     {
         ArrayBufferWriter<byte> buffer = t_buffer!;
         json.WriteEndObject();
         json.Flush();
         buffer.Write("\n"u8);
-        trail.Log.Append(buffer.WrittenSpan);
+        trail.Log.Append(buffer.WrittenSpan, isAnonymous);
         if (buffer.Capacity > KeptBytes)
         {
             t_buffer = null;

@@ -77,6 +77,7 @@ public sealed class BodyPipe(PipeReader reader, TimeProvider time, TimeSpan pati
             Timeout.InfiniteTimeSpan);
         _timer.Change(patience, Timeout.InfiniteTimeSpan);
         long started = time.GetTimestamp();
+        _call?.Connection?.IsWaitingForBody = true;
         ReadResult result;
         try
         {
@@ -93,6 +94,7 @@ public sealed class BodyPipe(PipeReader reader, TimeProvider time, TimeSpan pati
         }
         finally
         {
+            _call?.Connection?.IsWaitingForBody = false;
             _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
 

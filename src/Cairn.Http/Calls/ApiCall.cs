@@ -1,6 +1,7 @@
 using Cairn.Http.Errors;
 using Cairn.Http.Targets;
 using Cairn.Primitives.Checksums;
+using Cairn.Primitives.Resources;
 using Cairn.Security.Identities;
 using Cairn.Security.Limits;
 using Cairn.Security.Policies;
@@ -34,7 +35,21 @@ public abstract class ApiCall(HttpContext http, string requestId, TimeProvider t
 
     public S3Query Query { get; set; } = S3Query.Empty;
 
-    public RequestSignature Signature { get; set; } = RequestSignature.Anonymous;
+    /// <summary>Null if the port has no connection limit.</summary>
+    public ConnectionSlot? Connection { get; } = http.Features.Get<ConnectionSlot>();
+
+    public RequestSignature Signature
+    {
+        get;
+        set
+        {
+            field = value;
+            if (value.Signer is not null)
+            {
+                Connection?.NoteAuthenticated();
+            }
+        }
+    } = RequestSignature.Anonymous;
 
     /// <summary>The service name that the signature must contain.</summary>
     public string SignedService { get; set; } = OwnService;

@@ -326,6 +326,12 @@ public sealed record S3Error(string Code, int Status, string Message)
         .Because("Please reduce your request rate. The node does not have enough free memory for another request.")
         .WithHeader("Retry-After", "1");
 
+    public static readonly S3Error NoDescriptors = NoMemory
+        .Because("Please reduce your request rate. The node's limit on open files does not allow another transfer.");
+
+    public static readonly S3Error NoConnections = NoMemory
+        .Because("Please reduce your request rate. The node is at its limit of connections.");
+
     /// <summary>An allocation failed in the middle of the request.</summary>
     public static readonly S3Error OutOfMemory = NoMemory
         .Because("Please reduce your request rate. The node ran out of memory; a write may or may not have taken effect.");

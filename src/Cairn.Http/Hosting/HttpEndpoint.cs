@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Cairn.Cluster.Sockets;
+using Cairn.Primitives.Resources;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -8,7 +9,9 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -42,17 +45,13 @@ public sealed class HttpEndpoint : IAsyncDisposable
     public IReadOnlyCollection<string> Addresses =>
         [.. _server.Features.Get<IServerAddressesFeature>()?.Addresses ?? []];
 
-    /// <summary>Begins to accept connections. Through prepare, gRPC chooses its protocol and sees connections before TLS does.</summary>
+    /// <summary>Begins to accept connections.</summary>
     public static async Task<HttpEndpoint> StartAsync(
-        ReservedAddress reserved,
-        RequestDelegate handler,
-        ILoggerFactory logs,
-        Action<ListenOptions>? prepare = null,
-        int readAheadBytes = 1 << 20,
-        bool ownsProcess = true)
+        ReservedAddress reserved, RequestDelegate handler, ILoggerFactory logs, EndpointOptions? endpoint = null)
     {
         ArgumentNullException.ThrowIfNull(reserved);
-        if (ownsProcess)
+        endpoint ??= new EndpointOptions();
+        if (endpoint.OwnsProcess)
         {
             // Servers disagree on whether a bare line feed ends a line, so a proxy might see two requests where this server sees one.
             // Kestrel has only a switch for this, which affects every server in the process.
@@ -69,13 +68,14 @@ public sealed class HttpEndpoint : IAsyncDisposable
                     .UseSockets(options =>
                     {
                         options.CreateBoundListenSocket = address => Bind(listening, reserved, address);
-                        options.MaxReadBufferSize = readAheadBytes;
+                        options.MaxReadBufferSize = endpoint.ReadAheadBytes;
                     })
-                    .ConfigureKestrel(options => Listen(options.ConfigureForS3(), reserved.Address, reserved.Https, prepare)),
+                    .ConfigureKestrel(options => Listen(options.ConfigureForS3(), reserved.Address, reserved.Https, endpoint.Prepare)),
                 options => options.SuppressEnvironmentConfiguration = true)
             .ConfigureServices(services => services
                 .AddSingleton(logs)
                 .AddSingleton<IMemoryPoolFactory<byte>, ConnectionBuffersFactory>())
+            .ConfigureServices(services => LimitConnections(services, endpoint.Connections))
             .Build();
         try
         {
@@ -107,6 +107,19 @@ public sealed class HttpEndpoint : IAsyncDisposable
         // Disposing the host would stop the server too, but would block a thread meanwhile.
         await _server.StopAsync(new CancellationToken(canceled: true));
         _host.Dispose();
+    }
+
+    private static void LimitConnections(IServiceCollection services, ConnectionLimit? limit)
+    {
+        if (limit is null)
+        {
+            return;
+        }
+
+        services.RemoveAll<IConnectionListenerFactory>();
+        services.AddSingleton<SocketTransportFactory>();
+        services.AddSingleton<IConnectionListenerFactory>(
+            provider => new LimitedTransport(provider.GetRequiredService<SocketTransportFactory>(), limit));
     }
 
     private static void Listen(

@@ -1,4 +1,5 @@
 using Cairn.Http.Targets;
+using Cairn.Primitives.Resources;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Abstractions;
 using Microsoft.AspNetCore.Http;
@@ -40,8 +41,13 @@ internal sealed class RequestApplication(RequestDelegate handler) : IHttpApplica
             request.RawTarget = target.ToOriginForm();
         }
 
+        context.Features.Get<ConnectionSlot>()?.BeginRequest();
         return handler(context);
     }
 
-    public void DisposeContext(DefaultHttpContext context, Exception? exception) => context.Uninitialize();
+    public void DisposeContext(DefaultHttpContext context, Exception? exception)
+    {
+        context.Features.Get<ConnectionSlot>()?.EndRequest();
+        context.Uninitialize();
+    }
 }

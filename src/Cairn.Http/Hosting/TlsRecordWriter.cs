@@ -9,13 +9,15 @@ namespace Cairn.Http.Hosting;
 /// SslStream writes 32 KiB at a time, and Kestrel would send each write separately, with a system call and a change of threads.
 /// Only writes of at least a full record are held back. They are part of a response or a handshake, and both end with a flush.
 /// </remarks>
-internal sealed class TlsRecordWriter(PipeWriter socket) : PipeWriter
+public sealed class TlsRecordWriter(PipeWriter socket) : PipeWriter
 {
+    /// <summary>The encrypted bytes that a connection holds back at most. A download reserves them in the memory budget.</summary>
+    public const int BatchBytes = 256 << 10;
+
     private const int FullRecordBytes = 16 << 10;
-    private const int BatchBytes = 256 << 10;
 
     /// <summary>The connection middleware. Add it directly before TLS.</summary>
-    public static Task AttachAsync(ConnectionContext connection, ConnectionDelegate next)
+    internal static Task AttachAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         connection.Transport = new Transport(connection.Transport.Input, new TlsRecordWriter(connection.Transport.Output));
         return next(connection);

@@ -5,6 +5,8 @@ using Cairn.Objects.Caching;
 using Cairn.Objects.Documents;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Records;
+using Cairn.Primitives.Resources;
+using Cairn.Primitives.Scheduling;
 
 namespace Cairn.Objects.Changes;
 
@@ -46,6 +48,9 @@ public sealed class ChangeLog
     private readonly DocumentCatalog _documents;
     private readonly VersionRequirement _requirement;
 
+    private readonly RecentEvent _halfFull;
+    private readonly RecentEvent _full;
+
     // When it was last in vain to ask who follows; 0: it was not.
     private long _failed;
 
@@ -58,6 +63,9 @@ public sealed class ChangeLog
         News = new ChangeNews(engine, peers);
         Peers = new DeliveryPeers(engine);
         Own = new OwnFollowers(engine, this);
+        _halfFull = new RecentEvent(engine.Environment.Time);
+        _full = new RecentEvent(engine.Environment.Time);
+        engine.Environment.Resources.Add(FindShortage);
     }
 
     /// <summary>True if this node runs the store's own followers. Two nodes may both believe so for a while.</summary>
@@ -268,6 +276,7 @@ public sealed class ChangeLog
     internal async ValueTask GiveUpLapsedAsync(ChangeLogState seen, long last, CancellationToken cancellationToken)
     {
         DateTimeOffset now = _engine.Environment.Time.GetUtcNow();
+        NoteBacklog(seen, last);
         if (seen.Followers.Any(IsLapsed))
         {
             await DropAsync(IsLapsed, cancellationToken);
@@ -290,6 +299,34 @@ public sealed class ChangeLog
         bool IsLapsed(ChangeFollower follower) => follower.Since == default
             ? IsBehind(follower) || now - follower.Seen > MostSilence
             : follower.Name == ChangeListener.Follower && now - follower.Seen > ChangeListener.MostSilence;
+    }
+
+    private void NoteBacklog(ChangeLogState seen, long last)
+    {
+        long backlog = seen.Followers.Select(follower => last - follower.Position).DefaultIfEmpty().Max();
+        if (backlog > MostSegments / 2)
+        {
+            _halfFull.Note();
+        }
+
+        if (backlog >= MostSegments - SkippedAtOnce)
+        {
+            _full.Note();
+        }
+    }
+
+    private ResourceShortage? FindShortage()
+    {
+        if (!_halfFull.IsRecent)
+        {
+            return null;
+        }
+
+        bool isFull = _full.IsRecent;
+        string state = isFull ? "is full, and drops its oldest changes" : "is more than half full";
+        string message = $"The change log {state}, because a target or a site does not keep up. See 'cairn admin events' and "
+            + "'cairn admin replication status'.";
+        return new ResourceShortage("delivery queue", message, isFull);
     }
 
     /// <summary>Segments up to a number are removed.</summary>

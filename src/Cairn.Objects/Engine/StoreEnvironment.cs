@@ -11,6 +11,9 @@ public sealed record StoreEnvironment(TimeProvider Time, IEntropy Entropy, IWork
     /// <summary>The memory budget of the node.</summary>
     public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(Time);
 
+    /// <summary>The limit that all ports of the node share.</summary>
+    public ConnectionLimit Connections { get; init; } = new(static _ => int.MaxValue / 2, Time);
+
     /// <summary>The node's bounded resources, which report their shortages here.</summary>
     public NodeResources Resources { get; init; } = new();
 }

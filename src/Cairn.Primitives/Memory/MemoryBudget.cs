@@ -26,10 +26,14 @@ public sealed class MemoryBudget
     /// <summary>Every part has its full size under this limit.</summary>
     private const long AmpleBytes = 16L << 30;
 
+    /// <summary>The limit allows one connection for each of these. Most connections hold far less, and only while they are busy.</summary>
+    private const int BytesPerConnection = 512 << 10;
+
     /// <param name="limit">A limit below <see cref="MinBytes"/> is divided as if it were that large.</param>
     /// <param name="hasTables">Whether the node runs SQL workers. If not, their share goes to the other parts.</param>
     /// <param name="time">Measures how long reservations wait.</param>
-    public MemoryBudget(MemoryLimit limit, bool hasTables, TimeProvider time)
+    /// <param name="maxTransfers">How many large requests, and how many downloads, the limit on open files allows at once.</param>
+    public MemoryBudget(MemoryLimit limit, bool hasTables, TimeProvider time, int maxTransfers = int.MaxValue)
     {
         Limit = limit;
         long total = Math.Max(limit.Bytes, MinBytes);
@@ -43,10 +47,11 @@ public sealed class MemoryBudget
         CacheBytes = Math.Min(FullCacheBytes, HeapBytes / 5);
         ReadAheadBytes = (int)Math.Clamp(total >> 14, 32 << 10, 1 << 20);
         ShardWindowBytes = (int)Math.Clamp(total >> 12, 256 << 10, 1 << 20);
+        MaxConnections = (int)Math.Min(int.MaxValue / 2, total / BytesPerConnection);
         int maxWaiting = (int)Math.Min(int.MaxValue, total / 16 / ReadAheadBytes);
         SmallRequests = new MemoryShare(HeapBytes / 16, maxWaiting, time);
-        LargeRequests = new MemoryShare(HeapBytes / 6, maxWaiting, time);
-        Downloads = new MemoryShare(HeapBytes / 12, maxWaiting, time);
+        LargeRequests = new MemoryShare(HeapBytes / 6, maxWaiting, time) { MaxLeases = maxTransfers };
+        Downloads = new MemoryShare(HeapBytes / 12, maxWaiting, time) { MaxLeases = maxTransfers };
         Queries = new MemoryShare(queries, maxWaiting, time);
     }
 
@@ -63,6 +68,12 @@ public sealed class MemoryBudget
 
     /// <summary>For pooled buffers between two uses.</summary>
     public long IdleBufferBytes => Math.Min(HeapBytes / 8, Environment.ProcessorCount * (32L << 20));
+
+    /// <summary>For the packs and blocks of a backup or a restore of the whole store.</summary>
+    public long BackupBytes => HeapBytes / 8;
+
+    /// <summary>How many connections the memory allows on all ports together.</summary>
+    public int MaxConnections { get; }
 
     /// <summary>How much a connection receives before its request reads it.</summary>
     public int ReadAheadBytes { get; }

@@ -1,8 +1,11 @@
+using Cairn.Primitives.Scheduling;
+
 namespace Cairn.Primitives.Memory;
 
 /// <summary>A part of the memory budget that work reserves before it allocates, first come, first served.</summary>
 /// <remarks>
 /// Invariants: the leases never add up to more than the capacity. Nobody overtakes a waiter, so a large reservation cannot starve.
+/// The exception is a waiter of low priority, which all others overtake.
 /// Concurrency: any thread. A waiter resumes asynchronously on its own context.
 /// </remarks>
 /// <param name="capacityBytes">The size of the share.</param>
@@ -12,17 +15,32 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
 {
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _waiters = new();
+    private readonly RecentEvent _outOfBytes = new(time);
+    private readonly RecentEvent _outOfLeases = new(time);
     private MemoryShare? _whole;
+    private int _leases;
     private long _usedBytes;
     private long _refused;
 
     public long CapacityBytes => capacityBytes;
 
+    /// <summary>Limits the number of leases as well, for work that holds open files together with its memory.</summary>
+    public int MaxLeases { get; init; } = int.MaxValue;
+
+    /// <summary>All leases are taken, although memory may be free.</summary>
+    public bool IsOutOfLeases => Volatile.Read(ref _leases) >= MaxLeases;
+
+    /// <summary>A reservation was recently refused for lack of memory.</summary>
+    public bool WasOutOfBytes => _outOfBytes.IsRecent;
+
+    /// <summary>A reservation was recently refused because all leases were taken.</summary>
+    public bool WasOutOfLeases => _outOfLeases.IsRecent;
+
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
     public int Waiting => _waiters.Count;
 
-    /// <summary>How many calls of <see cref="TryReserveAsync"/> got no memory.</summary>
+    /// <summary>How many reservations that were willing to wait got no memory.</summary>
     public long Refused => Volatile.Read(ref _refused);
 
     /// <summary>Creates a share for one of several competing users, who must reserve in it first and then in this share.</summary>
@@ -45,23 +63,34 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
     /// <summary>Reserves memory, and waits for it if necessary. A request for more than the capacity gets the whole share.</summary>
     /// <returns>Null if the timeout passed first, or if too many others are waiting.</returns>
     /// <exception cref="OperationCanceledException">The wait was canceled, and nothing is reserved.</exception>
-    public ValueTask<MemoryLease?> TryReserveAsync(long bytes, TimeSpan timeout, CancellationToken cancellationToken)
+    public ValueTask<MemoryLease?> TryReserveAsync(long bytes, TimeSpan timeout, CancellationToken cancellationToken) =>
+        TryReserveAsync(bytes, timeout, isLowPriority: false, cancellationToken);
+
+    /// <summary>The same with a priority. Waiters of low priority stay behind all others, and may fill only half of the queue.</summary>
+    public ValueTask<MemoryLease?> TryReserveAsync(long bytes, TimeSpan timeout, bool isLowPriority, CancellationToken cancellationToken)
     {
         LinkedListNode<Waiter> node;
         lock (_gate)
         {
-            if (_waiters.Count == 0 && TryTake(bytes) is { } lease)
+            LinkedListNode<Waiter>? ahead = _waiters.Last;
+            while (!isLowPriority && ahead is { Value.IsLowPriority: true })
+            {
+                ahead = ahead.Previous;
+            }
+
+            if (ahead is null && TryTake(bytes) is { } lease)
             {
                 return new ValueTask<MemoryLease?>(lease);
             }
 
-            if (_waiters.Count >= maxWaiting)
+            if (_waiters.Count >= (isLowPriority ? maxWaiting / 2 : maxWaiting))
             {
-                Interlocked.Increment(ref _refused);
+                NoteRefused();
                 return default;
             }
 
-            node = _waiters.AddLast(new Waiter(bytes));
+            Waiter waiter = new(bytes, isLowPriority);
+            node = ahead is null ? _waiters.AddFirst(waiter) : _waiters.AddAfter(ahead, waiter);
         }
 
         return WaitAsync(node, timeout, cancellationToken);
@@ -72,6 +101,7 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
         lock (_gate)
         {
             _usedBytes -= bytes;
+            _leases--;
             AdmitWaiters();
         }
     }
@@ -86,8 +116,14 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
         }
 
         cancellationToken.ThrowIfCancellationRequested();
-        Interlocked.Increment(ref _refused);
+        NoteRefused();
         return null;
+    }
+
+    private void NoteRefused()
+    {
+        Interlocked.Increment(ref _refused);
+        (IsOutOfLeases ? _outOfLeases : _outOfBytes).Note();
     }
 
     private void Abandon(LinkedListNode<Waiter> node)
@@ -116,7 +152,7 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
     private MemoryLease? TryTake(long bytes)
     {
         bytes = Math.Min(bytes, capacityBytes);
-        if (_usedBytes + bytes > capacityBytes)
+        if (_usedBytes + bytes > capacityBytes || IsOutOfLeases)
         {
             return null;
         }
@@ -128,11 +164,15 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
 
         MemoryLease lease = new(this, bytes);
         _usedBytes += bytes;
+        _leases++;
         return lease;
     }
 
-    private sealed class Waiter(long bytes) : TaskCompletionSource<MemoryLease?>(TaskCreationOptions.RunContinuationsAsynchronously)
+    private sealed class Waiter(long bytes, bool isLowPriority)
+        : TaskCompletionSource<MemoryLease?>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         public long Bytes => bytes;
+
+        public bool IsLowPriority => isLowPriority;
     }
 }

@@ -120,6 +120,7 @@ public sealed class BackupWorker(RecoveryNode node, BucketArchive archive, Backu
     /// <summary>Returns the error, or null on success.</summary>
     private async Task<string?> TryPerformAsync(BackupTask task, BackupStatus status, BackupProgress progress, CancellationToken stop)
     {
+        archive.MaxWorkers = node.Workers;
         try
         {
             BackupRun run = await TargetCheck.ReadOwnRunAsync(node, archive, status, stop);

@@ -1,5 +1,6 @@
 using Cairn.Http.Bodies;
 using Cairn.Http.Errors;
+using Cairn.Http.Hosting;
 using Cairn.Primitives.Memory;
 
 namespace Cairn.S3.Requests;
@@ -52,8 +53,16 @@ public sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisp
     }
 
     /// <summary>The same for the body of a response, once its length is known.</summary>
-    public ValueTask<S3Error?> ReserveForDownloadAsync(S3Call call, long length) =>
-        ReserveAsync(budget.Downloads, call.Store.Transfers.EstimateRead(length), call);
+    public ValueTask<S3Error?> ReserveForDownloadAsync(S3Call call, long length)
+    {
+        long bytes = call.Store.Transfers.EstimateRead(length);
+        if (bytes > call.Store.Transfers.Opening && call.Request.IsHttps)
+        {
+            bytes += Math.Min(length, TlsRecordWriter.BatchBytes);
+        }
+
+        return ReserveAsync(budget.Downloads, bytes, call);
+    }
 
     public void Dispose()
     {
@@ -74,6 +83,12 @@ public sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisp
         }
 
         Dispose();
+        call.Connection?.HeldShare = null;
+        if (share != budget.SmallRequests && call.Connection?.TryBeginTransfer() == false)
+        {
+            return S3Error.NoConnections;
+        }
+
         if (call.Throttle?.Bandwidth is { } allowance)
         {
             MemoryShare limited = call.Allowances!.GetLimitedShare(share);
@@ -92,7 +107,13 @@ public sealed class RequestMemory(MemoryBudget budget, TimeSpan maxWait) : IDisp
             }
         }
 
-        _lease = await share.TryReserveAsync(bytes, maxWait, call.Cancellation);
-        return _lease is null ? S3Error.NoMemory : null;
+        _lease = await share.TryReserveAsync(bytes, maxWait, isLowPriority: call.Signature.Signer is null, call.Cancellation);
+        if (_lease is null)
+        {
+            return share.IsOutOfLeases ? S3Error.NoDescriptors : S3Error.NoMemory;
+        }
+
+        call.Connection?.HeldShare = share;
+        return null;
     }
 }

@@ -122,7 +122,18 @@ public sealed class LdapSignIn
         }
 
         var answer = new TaskCompletionSource<(LdapOutcome, LdapEntry?)>(TaskCreationOptions.RunContinuationsAsynchronously);
-        new Thread(() => Ask(name, password, address, answer)) { IsBackground = true, Name = "LDAP" }.Start();
+        try
+        {
+            new Thread(() => Ask(name, password, address, answer)) { IsBackground = true, Name = "LDAP" }.Start();
+        }
+        catch (OutOfMemoryException)
+        {
+            // The process may have no more threads. Its place must not stay taken, or sign-ins would never recover.
+            _failures.End(name, address, isFailure: false);
+            _threads.Reader.TryRead(out _);
+            throw;
+        }
+
         return answer.Task;
     }
 

@@ -69,7 +69,12 @@ internal static class TablesCommand
         using ILoggerFactory logs = NodeLog.Open(model.LogLevel, model.IsJsonLog);
         try
         {
-            TableHostParts parts = new(model, new SystemEntropy(), new ThreadPoolScheduler(), logs) { Memory = memory };
+            using ProcessLimits limits = new(SystemLimits.FindDescriptors(), memory, TimeProvider.System);
+            TableHostParts parts = new(model, new SystemEntropy(), new ThreadPoolScheduler(), logs)
+            {
+                Memory = memory,
+                Connections = limits.Connections,
+            };
             return problems.Count > 0 ? ExitCodes.Usage : await TableProcess.RunAsync(parts, audit);
         }
         catch (Exception failure) when (failure is IOException or CertificateException)

@@ -6,6 +6,7 @@ using Cairn.Cluster.Topology;
 using Cairn.Cluster.Transport;
 using Cairn.Http.Hosting;
 using Cairn.Objects.Formation;
+using Cairn.Primitives.Resources;
 using Cairn.Server.Options;
 using Microsoft.Extensions.Logging;
 
@@ -15,11 +16,11 @@ namespace Cairn.Server.Composition;
 internal static class ClusterPortOpening
 {
     /// <exception cref="NodeStartException">The port is taken, or the proof is not usable.</exception>
-    public static ClusterPort Open(ServerModel model, TopologyNode own, TimeProvider time, ILoggerFactory logs)
+    public static ClusterPort Open(ServerModel model, TopologyNode own, TimeProvider time, ConnectionLimit connections, ILoggerFactory logs)
     {
         ILogger logger = logs.CreateLogger("Cairn.Cluster");
         ClusterSecurity security = ReadSecurity(model, time, logger);
-        TcpOptions tcp = new();
+        TcpOptions tcp = new() { Connections = connections };
         RefusalLog refusals = new(time, logger);
         ListenAddress address = model.ClusterAddress
             ?? new ListenAddress(HostFor(model.Address.Host, AddressesOf(own.Host)), own.ClusterPort);

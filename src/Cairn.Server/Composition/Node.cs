@@ -8,6 +8,7 @@ using Cairn.Drives.Mounting;
 using Cairn.Drives.Os;
 using Cairn.Federation.Running;
 using Cairn.Hosting;
+using Cairn.Http.Hosting;
 using Cairn.Objects;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Engine.Quorum;
@@ -17,6 +18,7 @@ using Cairn.Objects.Lifecycle;
 using Cairn.Objects.Scrub;
 using Cairn.Objects.Store;
 using Cairn.Primitives.Memory;
+using Cairn.Primitives.Resources;
 using Cairn.Primitives.Scheduling;
 using Cairn.S3.Settings;
 using Cairn.Security.Identities;
@@ -70,6 +72,8 @@ internal sealed class Node : IAsyncDisposable
 
     public required NodeTelemetry Telemetry { private get; init; }
 
+    public required ProcessLimits Limits { private get; init; }
+
     public required OwnApi OwnApi { get; init; }
 
     /// <summary>The node is not ready until its host has run this work.</summary>
@@ -101,10 +105,10 @@ internal sealed class Node : IAsyncDisposable
         ServerModel model, RootCredential root, ILoggerFactory logs, CancellationToken stop)
     {
         ILogger logger = logs.CreateLogger("Cairn.Server");
-        StoreEnvironment environment = EnvironmentOf(model);
+        (StoreEnvironment environment, ProcessLimits limits) = EnvironmentOf(model);
         TopologyNode own = await FindOwnNodeAsync(model, logger, stop); // (1)
         using ClientAddresses addresses = ClientAddresses.Take(model, environment.Time, logger);
-        AuditLog? audit = AuditLog.Open(model.Audit, environment.Time, logs.CreateLogger("Cairn.Audit"));
+        AuditLog? audit = AuditLog.Open(model.Audit, environment.Time, logs.CreateLogger("Cairn.Audit"), environment.Resources);
         // As given and not sorted: a drive's place in its node is its place among the arguments, also of older nodes.
         string[] paths = [.. model.Topology.AsGiven.Where(own.Endpoints.Contains).Select(endpoint => endpoint.Path)];
         RememberedDriveFile known = new(model.StateDirectory ?? RememberedDriveFile.FolderAbove(paths));
@@ -152,14 +156,14 @@ internal sealed class Node : IAsyncDisposable
                 Logs = logs,
             };
             (ApiEndpoint api, OwnApi ownApi, StartupWork startup) = CreateApis(model, parts);
-            ClientEndpoints endpoints = await ClientEndpoints.StartAsync(addresses, api, environment.Memory, logs); // (5)
+            ClientEndpoints endpoints = await ClientEndpoints.StartAsync(addresses, api, EndpointOf(environment), logs); // (5)
             formation.Connections?.Membership.Agent.Activate();
             store.Healing.StartScrubbing(drives.Bays, new ScrubOptions(model.ScrubPeriod, model.ScrubBytesPerSecond));
             recovery.Start(parts);
             StartLifecycle(model, own, formation);
             await (tables?.StartAsync() ?? Task.CompletedTask); // (6)
             return new(drives, formation, endpoints, driveLog, logger)
-                { Parts = parts, Telemetry = api.Telemetry, Tables = tables, OwnApi = ownApi, Startup = startup };
+                { Parts = parts, Telemetry = api.Telemetry, Tables = tables, OwnApi = ownApi, Startup = startup, Limits = limits };
         }
         catch
         {
@@ -198,6 +202,7 @@ internal sealed class Node : IAsyncDisposable
         _driveLog.Unfollow();
 
         // These are disposed from the last to the first, and each of them even if an earlier one throws.
+        using (Limits)
         await using (Drives)
         await using (_formation)
         await using (Parts.Audit)
@@ -229,11 +234,23 @@ internal sealed class Node : IAsyncDisposable
         return (api, ownApi, startup);
     }
 
-    private static StoreEnvironment EnvironmentOf(ServerModel model) =>
-        new(TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler())
+    private static (StoreEnvironment Environment, ProcessLimits Limits) EnvironmentOf(ServerModel model)
+    {
+        DescriptorBudget descriptors = SystemLimits.FindDescriptors();
+        int maxTransfers = descriptors.CountTransfers(model.Topology.AsGiven.Count);
+        MemoryBudget memory = SystemMemory.Apply(model.Memory, hasTables: model.Tables is not null, maxTransfers);
+        ProcessLimits limits = new(descriptors, memory, TimeProvider.System);
+        StoreEnvironment environment = new(TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler())
         {
-            Memory = SystemMemory.Apply(model.Memory, hasTables: model.Tables is not null),
+            Memory = memory,
+            Connections = limits.Connections,
         };
+        limits.ReportTo(environment.Resources);
+        return (environment, limits);
+    }
+
+    private static EndpointOptions EndpointOf(StoreEnvironment environment) =>
+        new() { Connections = environment.Connections, ReadAheadBytes = environment.Memory.ReadAheadBytes };
 
     private static MasterKeyWatch WatchOf(
         ServerModel model, MasterKeyring keys, StoreFormation formation, StoreEnvironment environment, ILogger logger)
@@ -275,6 +292,8 @@ internal sealed class Node : IAsyncDisposable
         : new TableHost(new TableHostParts(model.Tables, node.Environment.Entropy, node.Environment.Work, logs)
         {
             Memory = node.Environment.Memory,
+            Connections = node.Environment.Connections,
+            Resources = node.Environment.Resources,
             Store = node.Formation.Store,
             AskNodesAsync = new TableNodeTopic(node.Formation.Questions).AskAsync,
             RootPassword = () => root.Password,
@@ -299,7 +318,7 @@ internal sealed class Node : IAsyncDisposable
                 HasOtherNodes = model.Topology.IsDistributed,
             },
             DoNewDrivesRecover = model.Topology.IsDistributed,
-        }.FitInto(environment.Memory, paths.Length);
+        }.FitInto(environment.Memory, paths.Length).FitInto(SystemLimits.FindDescriptors(), paths.Length);
 
     private static async Task<TopologyNode> FindOwnNodeAsync(ServerModel model, ILogger logger, CancellationToken stop)
     {
@@ -340,7 +359,7 @@ internal sealed class Node : IAsyncDisposable
         Quorum = QuorumOptions.WithWaitsOf(model.WaitPercent),
         PublicAddress = $"{(model.Certificate is null ? "http" : "https")}://{own.Name}",
         ProgramVersion = ProgramVersion.Text,
-        OpenPort = () => ClusterPortOpening.Open(model, own, environment.Time, logs),
+        OpenPort = () => ClusterPortOpening.Open(model, own, environment.Time, environment.Connections, logs),
         Logger = logs.CreateLogger("Cairn.Server"),
     };
 

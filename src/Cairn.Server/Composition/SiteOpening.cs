@@ -38,7 +38,7 @@ public static class SiteOpening
             ? Follow(credentials)
             : ClusterSecurity.From(Mark + model.Secret?.Trim(), model.Certificates, environment.Time, logger);
         RefusalLog refusals = new(environment.Time, logger);
-        TcpOptions tcp = new();
+        TcpOptions tcp = new() { Connections = environment.Connections };
         IPAddress host = model.Listen.Host ?? (Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any);
         try
         {

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using Cairn.Hosting;
 using Cairn.Http.Hosting;
-using Cairn.Primitives.Memory;
 using Cairn.Server.Diagnostics;
 using Microsoft.Extensions.Logging;
 
@@ -27,25 +26,26 @@ internal sealed class ClientEndpoints : IAsyncDisposable
     public IReadOnlyCollection<string> WebsiteAddresses { get; private set; } = [];
 
     /// <summary>Begins to accept connections. The console comes last: its port may be one that another program has by now.</summary>
-    public static async Task<ClientEndpoints> StartAsync(ClientAddresses taken, ApiEndpoint api, MemoryBudget memory, ILoggerFactory logs)
+    public static async Task<ClientEndpoints> StartAsync(
+        ClientAddresses taken, ApiEndpoint api, EndpointOptions options, ILoggerFactory logs)
     {
         ClientEndpoints endpoints = new();
         try
         {
             if (taken.Metrics is { } metrics)
             {
-                endpoints._metrics = await HttpEndpoint.StartAsync(metrics, api.HandleMetricsAsync, logs);
+                endpoints._metrics = await HttpEndpoint.StartAsync(metrics, api.HandleMetricsAsync, logs, options);
             }
 
-            endpoints._all.Add(await HttpEndpoint.StartAsync(taken.Api, api.HandleAsync, logs, readAheadBytes: memory.ReadAheadBytes));
+            endpoints._all.Add(await HttpEndpoint.StartAsync(taken.Api, api.HandleAsync, logs, options));
             endpoints.Addresses = endpoints._all[^1].Addresses;
             if (taken.Website is { } website)
             {
-                endpoints._all.Add(await HttpEndpoint.StartAsync(website, api.HandleWebsiteAsync, logs));
+                endpoints._all.Add(await HttpEndpoint.StartAsync(website, api.HandleWebsiteAsync, logs, options));
                 endpoints.WebsiteAddresses = endpoints._all[^1].Addresses;
             }
 
-            await endpoints.StartConsoleAsync(taken.Console, api, logs);
+            await endpoints.StartConsoleAsync(taken.Console, api, options, logs);
             return endpoints;
         }
         catch
@@ -56,7 +56,7 @@ internal sealed class ClientEndpoints : IAsyncDisposable
     }
 
     // Linux lets several sockets have a port until one of them listens. So a port that was free when it was taken may not be now.
-    private async Task StartConsoleAsync(ReservedAddress? taken, ApiEndpoint api, ILoggerFactory logs)
+    private async Task StartConsoleAsync(ReservedAddress? taken, ApiEndpoint api, EndpointOptions options, ILoggerFactory logs)
     {
         if (taken is null)
         {
@@ -65,7 +65,7 @@ internal sealed class ClientEndpoints : IAsyncDisposable
 
         try
         {
-            HttpEndpoint console = await HttpEndpoint.StartAsync(taken, api.HandleConsoleAsync, logs);
+            HttpEndpoint console = await HttpEndpoint.StartAsync(taken, api.HandleConsoleAsync, logs, options);
             _all.Add(console);
             ConsoleAddresses = console.Addresses;
         }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Cairn.Primitives.Resources;
 using Cairn.Sql.Files;
 using Cairn.Sql.Parquet;
 using Cairn.Sql.Safety;
@@ -28,11 +29,15 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     private const int ChangeTimeouts = 10;
     private const long MaxUnpackedBytes = 12L << 30;
 
+    /// <summary>A result of up to this size may use the reserve of free space, so that tables stay readable.</summary>
+    private const long SmallResultBytes = 1 << 20;
+
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromMinutes(30);
 
     private readonly SqlEngineOptions _options;
     private readonly ITableStore _store;
     private readonly ScratchFolder _folder;
+    private readonly ScratchSpace _space;
     private readonly FileCache _cache;
     private readonly ObjectViews _objects;
     private readonly IdleWorkers _workers;
@@ -42,8 +47,10 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     public SqlEngine(SqlEngineOptions options, ITableStore store, CsvDetector detectCsv)
     {
         (_options, _store) = (options, store);
-        _folder = new ScratchFolder(options.Folder ?? Path.GetTempPath());
-        _cache = new FileCache(_folder, store, options.CacheBytes, options.Budget);
+        string parent = options.Folder ?? Path.GetTempPath();
+        _folder = new ScratchFolder(parent);
+        _space = new ScratchSpace(options.ReadSpace ?? (() => ScratchSpace.Read(parent)), TimeProvider.System);
+        _cache = new FileCache(_folder, store, options.CacheBytes, options.Budget) { Space = _space };
         _objects = new ObjectViews(_cache, detectCsv, options.Budget);
         _workers = new IdleWorkers(options, _folder);
         _readers = new WorkerPool(_workers, Plan(options.MemoryBytes), options.Workers, options.MemoryWait);
@@ -63,6 +70,7 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
         FetchAndRunAsync(job, _options.QueryTimeout, async (worker, bound, stop) =>
         {
             bool isPlain = !job.Statement.IsExplain && job.Parameters.Count == 0;
+            long spareBytes = Math.Max(SmallResultBytes, _space.ReadSpareBytes());
             WorkerRequest request = new(job.Statement.IsExplain ? WorkerAction.Explain : WorkerAction.Query, bound.Statement.Sql)
             {
                 Columns = isPlain && worker.Views.Described is var (sql, columns) && sql == job.Statement.Sql ? columns : null,
@@ -70,9 +78,16 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
                 Format = job.Format,
                 IsSorted = job.Statement.IsSorted,
                 MaxRows = job.MaxRows,
-                MaxBytes = job.MaxBytes,
+                MaxBytes = Math.Min(job.MaxBytes, spareBytes),
             };
             QueryOutput output = await worker.ReadResultAsync(request, stop);
+            if (output.IsCut && spareBytes < job.MaxBytes && output.Content.Length > spareBytes)
+            {
+                output.Dispose();
+                _cache.FreeSpace(2 * spareBytes);
+                throw _space.Refuse("the result");
+            }
+
             worker.Views.Described = isPlain ? (job.Statement.Sql, output.Columns) : null;
             return output;
         }, cancellationToken);
@@ -132,6 +147,24 @@ public sealed class SqlEngine : ISqlEngine, IAsyncDisposable
     /// <summary>A new file in the engine's folder, without a buffer. It is deleted when it is closed.</summary>
     public Task<FileStream> OpenTemporaryAsync() => OnLocalFilesAsync(() => Task.FromResult(new FileStream(
         _folder.NewCachePath(), FileMode.CreateNew, FileAccess.ReadWrite, FileShare.Read, 0, FileOptions.DeleteOnClose)));
+
+    /// <summary>Call this before appending to a temporary file. It removes cached files if that is necessary.</summary>
+    /// <exception cref="TableException">Unavailable: the bytes would use the reserve of free space.</exception>
+    public void DemandSpace(long sizeBytes)
+    {
+        if (_space.ReadSpareBytes() >= sizeBytes)
+        {
+            return;
+        }
+
+        _cache.FreeSpace(sizeBytes);
+        if (_space.ReadSpareBytes() < sizeBytes)
+        {
+            throw _space.Refuse("the file");
+        }
+    }
+
+    public ResourceShortage? FindShortage() => _space.FindShortage();
 
     public async ValueTask DisposeAsync()
     {

@@ -28,6 +28,9 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
     private readonly Dictionary<(string Key, bool IsObject), CachedFile> _files = [];
     private long _clock;
 
+    /// <summary>The cache shrinks while its file system is short of space. Null if only its capacity limits it.</summary>
+    public ScratchSpace? Space { get; init; }
+
     /// <summary>Fetches what the scans need, and keeps it until the lease is disposed of.</summary>
     /// <param name="scans">Their data files and delete files.</param>
     /// <param name="names">Of the columns that are read, in lower case; null for all.</param>
@@ -136,8 +139,14 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
         Delete(evicted);
     }
 
-    public void Release(IEnumerable<CachedFile> used)
+    /// <summary>Removes unused files until the file system has this much space beyond its reserve, or until none are left.</summary>
+    public void FreeSpace(long wantedBytes) => Release([], wantedBytes);
+
+    public void Release(IEnumerable<CachedFile> used) => Release(used, wantedBytes: 0);
+
+    private void Release(IEnumerable<CachedFile> used, long wantedBytes)
     {
+        long missingBytes = Space is null ? 0 : wantedBytes - Space.ReadSpareBytes();
         static long SizeOf(CachedFile file) => Math.Max(LeastBytes, file.LocalBytes);
         List<string> evicted = [];
         lock (_gate)
@@ -156,7 +165,7 @@ internal sealed class FileCache(ScratchFolder folder, ITableStore store, long ca
                 }
             }
 
-            long excess = _files.Values.Sum(SizeOf) - capacityBytes;
+            long excess = Math.Max(_files.Values.Sum(SizeOf) - capacityBytes, missingBytes);
             bool IsOverfull() => excess > 0 || _files.Count > _maxFiles;
             foreach ((var key, CachedFile file) in !IsOverfull() ? [] : _files.Where(pair => pair.Value.Users == 0)
                 .OrderBy(pair => pair.Value.LastUse).TakeWhile(_ => IsOverfull()))

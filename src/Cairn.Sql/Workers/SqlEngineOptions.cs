@@ -13,6 +13,9 @@ public sealed record SqlEngineOptions
     /// <summary>Where cached and temporary files go; null for the system's temporary folder. Nothing there needs to last.</summary>
     public string? Folder { get; init; }
 
+    /// <summary>Returns the free and the total bytes of the folder's file system; null to ask the operating system.</summary>
+    public Func<(long FreeBytes, long TotalBytes)>? ReadSpace { get; init; }
+
     public long CacheBytes { get; init; } = 4L << 30;
 
     /// <summary>All workers together stay within its share for queries.</summary>

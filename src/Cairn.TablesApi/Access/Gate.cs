@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using Cairn.Http.Errors;
 using Cairn.Http.Tables;
+using Cairn.Primitives.Resources;
 using Cairn.Tables;
 using Cairn.Tables.Storage;
 using Cairn.TablesApi.Configuration;
@@ -73,6 +74,11 @@ internal sealed class Gate
 
         Caller caller = IsOpen ? Caller.Anybody : await AuthenticateAsync(request);
         Rights.Demand(caller, operation);
+        if (!IsOpen)
+        {
+            request.HttpContext.Features.Get<ConnectionSlot>()?.NoteAuthenticated();
+        }
+
         return caller;
     }
 

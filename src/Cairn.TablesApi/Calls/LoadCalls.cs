@@ -110,13 +110,14 @@ internal sealed class LoadCalls(TableService service, FileImport import, SqlEngi
     }
 
     /// <summary>Appends to the file until it has this size or the body ends.</summary>
-    private static async Task ReceiveAsync(LoadBody body, FileStream file, long sizeBytes, CancellationToken cancellationToken)
+    private async Task ReceiveAsync(LoadBody body, FileStream file, long sizeBytes, CancellationToken cancellationToken)
     {
         byte[] buffer = new byte[1 << 20];
         file.Position = file.Length;
         for (int count = 1; count > 0 && file.Position < sizeBytes;)
         {
             count = await body.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken);
+            engine.DemandSpace(count);
             try
             {
                 await file.WriteAsync(buffer.AsMemory(0, count), cancellationToken);

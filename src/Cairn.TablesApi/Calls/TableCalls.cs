@@ -1,4 +1,6 @@
 using Cairn.Http.Audit;
+using Cairn.Primitives.Memory;
+using Cairn.Primitives.Resources;
 using Cairn.Tables;
 using Cairn.Tables.Service;
 using Cairn.Tables.Storage;
@@ -56,6 +58,9 @@ internal sealed class TableCalls
 
     public required ILogger Logger { get; init; }
 
+    /// <summary>The share in which the service reserves the memory for bodies.</summary>
+    public MemoryShare? BodyShare { get; init; }
+
     /// <summary>Takes the calls to the ports of tables; null where the node has no audit log.</summary>
     public Action<TableCallRecord>? Audit { get; set; }
 
@@ -64,6 +69,9 @@ internal sealed class TableCalls
 
     /// <summary>Reserves the memory for a request's body until the request has ended.</summary>
     /// <exception cref="TableException">Unavailable: other requests have it.</exception>
-    public async Task ReserveBodyAsync(HttpContext http, long sizeBytes) =>
+    public async Task ReserveBodyAsync(HttpContext http, long sizeBytes)
+    {
         http.Response.RegisterForDispose(await Service.ReserveAsync(BodyCopies * sizeBytes, http.RequestAborted));
+        http.Features.Get<ConnectionSlot>()?.HeldShare = BodyShare;
+    }
 }

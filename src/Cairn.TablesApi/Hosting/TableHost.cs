@@ -70,6 +70,7 @@ public sealed class TableHost : IAsyncDisposable
                 : new S3TableStore(_client, _model.Bucket),
             metrics);
         _engine = new SqlEngine(_model.Engine with { Budget = parts.Memory }, Store, CsvDetection.DetectAsync);
+        parts.Resources.Add(_engine.FindShortage);
         TableService service = new(new TableServiceParts(Store, _engine, _model.Tables, TimeProvider.System, parts.Entropy, parts.Work)
         {
             Memory = parts.Memory,
@@ -92,6 +93,7 @@ public sealed class TableHost : IAsyncDisposable
             Gate = new Gate(_model, _secret, Store, TimeProvider.System),
             Loads = new LoadCalls(service, new FileImport(service, _engine), _engine, metrics),
             Logger = logger,
+            BodyShare = parts.Memory.LargeRequests,
             StoreAddress = _model.Store?.Endpoint ?? parts.StoreAddress,
         };
         _rest = new RestEndpoint(_calls);

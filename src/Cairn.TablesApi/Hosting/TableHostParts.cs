@@ -3,6 +3,7 @@ using Cairn.Objects.Encryption;
 using Cairn.Objects.Store;
 using Cairn.Primitives;
 using Cairn.Primitives.Memory;
+using Cairn.Primitives.Resources;
 using Cairn.Primitives.Scheduling;
 using Cairn.TablesApi.Configuration;
 using Cairn.TablesApi.Stores;
@@ -16,6 +17,12 @@ public sealed record TableHostParts(ServiceModel Model, IEntropy Entropy, IWorkS
 {
     /// <summary>The memory budget of the process.</summary>
     public MemoryBudget Memory { get; init; } = MemoryBudget.CreateAmple(TimeProvider.System);
+
+    /// <summary>The limit that all ports of the process share; null if connections are not limited.</summary>
+    public ConnectionLimit? Connections { get; init; }
+
+    /// <summary>Receives the check of the space for temporary files.</summary>
+    public NodeResources Resources { get; init; } = new();
 
     public ObjectStore? Store { get; init; }
 

@@ -47,8 +47,12 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
             reserved,
             _ => Task.CompletedTask,
             parts.Logs,
-            listen => listen.Use(_ => PostgresEndpoint.ServeAsync),
-            PostgresEndpoint.ReadAheadBytes));
+            new EndpointOptions
+            {
+                Connections = parts.Connections,
+                ReadAheadBytes = PostgresEndpoint.ReadAheadBytes,
+                Prepare = listen => listen.Use(_ => PostgresEndpoint.ServeAsync),
+            }));
     }
 
     /// <summary>Lets requests in flight finish. The port for metrics stays open, so that monitors see it.</summary>
@@ -79,8 +83,16 @@ internal sealed class TablePorts(TableHostParts parts, TableCalls calls, HttpsCo
     }
 
     private Task<HttpEndpoint?> OpenAsync(
-        string setting, ListenAddress? address, RequestDelegate handler, Action<ListenOptions>? prepare = null) =>
-        ListenAsync(setting, address, https, reserved => HttpEndpoint.StartAsync(reserved, handler, parts.Logs, prepare));
+        string setting, ListenAddress? address, RequestDelegate handler, Action<ListenOptions>? prepare = null)
+    {
+        EndpointOptions options = new()
+        {
+            Connections = parts.Connections,
+            ReadAheadBytes = parts.Memory.ReadAheadBytes,
+            Prepare = prepare,
+        };
+        return ListenAsync(setting, address, https, reserved => HttpEndpoint.StartAsync(reserved, handler, parts.Logs, options));
+    }
 
     private async Task<HttpEndpoint?> ListenAsync(
         string setting, ListenAddress? address, HttpsConnectionAdapterOptions? tls, Func<ReservedAddress, Task<HttpEndpoint>> start)

@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using Cairn.Primitives.Resources;
 using Cairn.TablesApi.Calls;
 using Cairn.TablesApi.Postgres.Sessions;
 using Cairn.TablesApi.Postgres.Wire;
@@ -120,6 +121,11 @@ internal sealed class PostgresEndpoint(TableCalls calls, HttpsConnectionAdapterO
     private async Task RunSessionAsync(
         MessageChannel channel, SessionSettings settings, ClientIdentity client, ConnectionContext connection)
     {
+        // A session has state that its client cannot restore, so it counts as one long request.
+        ConnectionSlot? slot = connection.Features.Get<ConnectionSlot>();
+        slot?.BeginRequest();
+        slot?.NoteAuthenticated();
+
         // An idle session has no timeout, so only TCP can discover that its client has vanished.
         Socket socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
@@ -140,6 +146,7 @@ internal sealed class PostgresEndpoint(TableCalls calls, HttpsConnectionAdapterO
         }
         finally
         {
+            slot?.EndRequest();
             _sessions.TryRemove(state.ProcessId, out _);
             Interlocked.Decrement(ref _sessionCount);
         }

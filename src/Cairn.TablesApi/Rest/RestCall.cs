@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Unicode;
+using Cairn.Primitives.Resources;
 using Cairn.Tables;
 using Cairn.TablesApi.Access;
 using Cairn.TablesApi.Calls;
@@ -49,7 +50,10 @@ internal sealed record RestCall(HttpContext Http, TableCalls Tables, Caller Call
         (int filled, bool isReserved) = (0, false);
         while (Math.Max(announced, filled) <= limit)
         {
+            ConnectionSlot? connection = Http.Features.Get<ConnectionSlot>();
+            connection?.IsWaitingForBody = true;
             int count = await Http.Request.Body.ReadAsync(bytes.AsMemory(filled), Cancellation);
+            connection?.IsWaitingForBody = false;
             if (count == 0)
             {
                 if (Caller.User?.BodyHash is { } signed && !SHA256.HashData(bytes.AsSpan(0, filled)).AsSpan().SequenceEqual(signed))

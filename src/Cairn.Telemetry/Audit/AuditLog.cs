@@ -1,3 +1,4 @@
+using Cairn.Primitives.Resources;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Telemetry.Audit;
@@ -20,7 +21,7 @@ public sealed class AuditLog : IAsyncDisposable
     /// <summary>Begins to write.</summary>
     /// <returns>Null where there are no options.</returns>
     /// <exception cref="IOException">A destination cannot be written to.</exception>
-    public static AuditLog? Open(AuditOptions? options, TimeProvider time, ILogger logger)
+    public static AuditLog? Open(AuditOptions? options, TimeProvider time, ILogger logger, NodeResources? resources = null)
     {
         if (options is null)
         {
@@ -43,6 +44,7 @@ public sealed class AuditLog : IAsyncDisposable
             log._writers.Add(new AuditWriter(log._queue!, time, logger));
         }
 
+        resources?.Add(log.FindShortage);
         return log;
     }
 
@@ -67,13 +69,17 @@ public sealed class AuditLog : IAsyncDisposable
         }
     }
 
-    public void Append(ReadOnlySpan<byte> line)
+    /// <summary>Takes one line with its end. The records of requests without credentials are the first to be dropped.</summary>
+    public void Append(ReadOnlySpan<byte> line, bool isAnonymous = false)
     {
         foreach (AuditWriter writer in _writers)
         {
-            writer.Append(line);
+            writer.Append(line, isAnonymous);
         }
     }
+
+    private ResourceShortage? FindShortage() =>
+        _writers.Select(writer => writer.FindShortage()).OfType<ResourceShortage>().MaxBy(shortage => shortage.IsExhausted);
 
     private static void Check(Action open, string path)
     {

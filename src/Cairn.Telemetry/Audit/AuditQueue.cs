@@ -70,6 +70,8 @@ internal sealed class AuditQueue : IAuditDestination, IDisposable
         }
     }
 
+    public bool IsHalfFull => WaitingBytes > AuditLimits.MaxQueuedBytes / 2;
+
     private long OldestNumber => _finished.TryPeek(out (long Number, long Length) oldest) ? oldest.Number : _lastNumber;
 
     public void Append(ReadOnlySpan<byte> lines)

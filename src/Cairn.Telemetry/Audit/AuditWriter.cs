@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Text.Json;
+using Cairn.Primitives.Resources;
+using Cairn.Primitives.Scheduling;
 using Microsoft.Extensions.Logging;
 
 namespace Cairn.Telemetry.Audit;
@@ -8,7 +10,8 @@ namespace Cairn.Telemetry.Audit;
 /// <remarks>
 /// Purpose: a request never waits for a disk: it copies its record into memory, and a worker writes all that has gathered.
 /// Failure: what a destination does not take is kept and tried again. While more waits than fits into memory, further records
-/// are lost; they are counted, and the next record that fits follows a line that says how many.
+/// are lost; they are counted, and the next record that fits follows a line that says how many. Requests without credentials may fill only
+/// half of the memory and of the destination, so that a flood of them cannot displace the records of users.
 /// Concurrency: any number of requests, one worker.
 /// </remarks>
 internal sealed class AuditWriter : IAsyncDisposable
@@ -19,32 +22,46 @@ internal sealed class AuditWriter : IAsyncDisposable
     private readonly Lock _gate = new();
     private readonly WakeSignal _arrived = new();
     private readonly CancellationTokenSource _end = new();
+    private readonly RecentEvent _dropped;
     private readonly Task _work;
     private ArrayBufferWriter<byte> _gathered = new();
     private ArrayBufferWriter<byte> _taken = new();
     private long _lost;
+    private long _lostAnonymous;
 
     public AuditWriter(IAuditDestination destination, TimeProvider time, ILogger logger)
     {
         _destination = destination;
         _time = time;
         _logger = logger;
+        _dropped = new RecentEvent(time);
         _work = Task.Run(WorkAsync);
     }
 
+    private bool IsHalfFull => _gathered.WrittenCount > AuditLimits.MaxBufferedBytes / 2 || _destination.IsHalfFull;
+
     /// <summary>Takes one line with its end.</summary>
-    public void Append(ReadOnlySpan<byte> line)
+    public void Append(ReadOnlySpan<byte> line, bool isAnonymous = false)
     {
         lock (_gate)
         {
+            if (isAnonymous && IsHalfFull)
+            {
+                Drop(ref _lostAnonymous);
+                return;
+            }
+
             if (_gathered.WrittenCount + line.Length > AuditLimits.MaxBufferedBytes)
             {
-                if (_lost++ == 0)
-                {
-                    Log.LosingRecords(_logger, _destination.Name);
-                }
-
+                Drop(ref _lost);
                 return;
+            }
+
+            // These are reported when the backlog is gone. Otherwise a flood would add a line to each record of a user.
+            if (_lostAnonymous > 0 && !IsHalfFull)
+            {
+                _lost += _lostAnonymous;
+                _lostAnonymous = 0;
             }
 
             if (_lost > 0)
@@ -58,6 +75,24 @@ internal sealed class AuditWriter : IAsyncDisposable
         }
 
         _arrived.Set();
+    }
+
+    public ResourceShortage? FindShortage()
+    {
+        lock (_gate)
+        {
+            bool isDropping = _dropped.IsRecent;
+            if (!isDropping && !IsHalfFull)
+            {
+                return null;
+            }
+
+            string effect = isDropping
+                ? "The node drops new records, beginning with those of requests without credentials."
+                : "Half of the space for waiting records is used.";
+            string message = $"Audit records are backing up for {_destination.Name}. {effect} Check the webhook and the free space.";
+            return new ResourceShortage("audit queue", message, isDropping);
+        }
     }
 
     /// <summary>Writes what waits, within <see cref="AuditLimits.EndTime"/>.</summary>
@@ -82,6 +117,15 @@ internal sealed class AuditWriter : IAsyncDisposable
         }
 
         buffer.Write("\n"u8);
+    }
+
+    private void Drop(ref long count)
+    {
+        _dropped.Note();
+        if (count++ == 0)
+        {
+            Log.LosingRecords(_logger, _destination.Name);
+        }
     }
 
     private async Task WorkAsync()
@@ -115,7 +159,7 @@ internal sealed class AuditWriter : IAsyncDisposable
             }
             catch (OperationCanceledException)
             {
-                Log.GivenUp(_logger, _destination.Name, _taken.WrittenSpan.Count((byte)'\n') + _lost);
+                Log.GivenUp(_logger, _destination.Name, _taken.WrittenSpan.Count((byte)'\n') + _lost + _lostAnonymous);
                 return;
             }
 

@@ -116,7 +116,7 @@ public sealed class S3Server : IAsyncLifetime
     {
         using ReservedAddress address = ReservedAddress.Take("address", new ListenAddress(IPAddress.Loopback, 0), https: null);
         HttpEndpoint endpoint = await HttpEndpoint.StartAsync(
-            address, handler, NullLoggerFactory.Instance, listen => listen.Protocols = protocols);
+            address, handler, NullLoggerFactory.Instance, new EndpointOptions { Prepare = listen => listen.Protocols = protocols });
         _endpoints.Enqueue(endpoint);
         return new Uri(endpoint.Addresses.First());
     }

@@ -40,6 +40,19 @@ public sealed class WorkerMemoryTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_large_result_is_refused_while_the_folder_is_short_of_space_and_a_small_one_is_not()
+    {
+        const string Large = "select repeat('x', 1000) text from range(2000)";
+        long freeBytes = 0;
+        await using SqlTables tables = new(
+            new MemoryBucket(TimeProvider.System), options => options with { ReadSpace = () => (freeBytes, 1L << 30) });
+        Assert.Contains("no space for the result", await tables.RefuseAsync(Large, TableError.Unavailable), StringComparison.Ordinal);
+        Assert.Equal("{'n':1}", await tables.AskAsync("select 1 n"));
+        freeBytes = 1L << 30;
+        Assert.Contains("xxx", await tables.AskAsync(Large), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_idle_worker_ends_when_a_worker_of_another_size_needs_its_memory()
     {
         await using SqlTables mixed = new(

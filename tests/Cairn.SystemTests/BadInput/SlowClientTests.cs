@@ -24,6 +24,41 @@ public sealed class SlowClientTests
     [Fact]
     public Task Thousands_of_half_open_connections_do_not_keep_others_from_being_served() => StallConnectionsAsync(HangLimit);
 
+    [Fact]
+    public async Task A_small_node_serves_a_download_despite_stalled_ones_and_more_connections_than_it_allows()
+    {
+        // This budget allows 512 connections and five downloads.
+        await using ProcessNode node = await ProcessNode.StartNewAsync(new() { Arguments = ["--memory", "256MiB", "--tables", "off"] });
+        using AmazonS3Client client = S3Clients.Create(TestEndpoint.Of(node));
+        await client.PutBucketAsync(Bucket);
+        using MemoryStream body = new(Payload.Create(1, 16 << 20));
+        await client.PutObjectAsync(new PutObjectRequest { BucketName = Bucket, Key = "big", InputStream = body });
+        string download = PresignedHead.Create(node, HttpVerb.GET, Bucket, "big");
+        int before = node.CountDescriptors();
+        List<RawConnection> open = [];
+        try
+        {
+            for (int i = 0; i < 1_000; i++)
+            {
+                open.Add(await RawConnection.OpenAsync(node));
+            }
+
+            // None of these clients reads its body, so each of the last ones needs the memory of an earlier one.
+            for (int i = 0; i < 7; i++)
+            {
+                open.Add(await RawConnection.OpenAsync(node));
+                await open[^1].SendAsync(download);
+                Assert.StartsWith("HTTP/1.1 200", await open[^1].ReadHeadAsync(HangLimit), StringComparison.Ordinal);
+            }
+
+            Assert.InRange(node.CountDescriptors() - before, 0, 600);
+        }
+        finally
+        {
+            open.ForEach(connection => connection.Dispose());
+        }
+    }
+
     internal static async Task StallTransfersAsync(TimeSpan serviceLimit)
     {
         await using ProcessNode node = await ProcessNode.StartNewAsync();

@@ -34,7 +34,7 @@ internal static unsafe class RocksDbOptions
         RocksDbNative.OptionsSetParanoidChecks(options, 1);
         RocksDbNative.OptionsSetDbWriteBufferSize(options, (nuint)environment.Sizes.WriteBufferBytes);
         RocksDbNative.OptionsSetMaxManifestFileSize(options, 16 << 20);
-        RocksDbNative.OptionsSetMaxOpenFiles(options, 512);
+        RocksDbNative.OptionsSetMaxOpenFiles(options, environment.Sizes.OpenFiles);
 
         // One flush and one compaction at a time, for which RocksDbThreads has the threads.
         RocksDbNative.OptionsSetMaxBackgroundJobs(options, 2);

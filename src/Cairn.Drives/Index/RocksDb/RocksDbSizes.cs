@@ -22,6 +22,9 @@ public sealed record RocksDbSizes
     /// </summary>
     public long LogFileBytes { get; init; } = 64L << 20;
 
+    /// <summary>How many sorted files the index of a drive keeps open. RocksDB raises a value below 20.</summary>
+    public int OpenFiles { get; init; } = 512;
+
     /// <summary>When a drive goes on to the next pack.</summary>
     public long PackBytes { get; init; } = 64L << 20;
 }

@@ -31,6 +31,12 @@ internal static unsafe class RocksDbStatus
 
     public static DriveIoException ToException(string text)
     {
+        // This comes first, because RocksDB reports a table that it cannot open at its start as corruption.
+        if (text.Contains("Too many open files", StringComparison.Ordinal))
+        {
+            return new DriveIoException(DriveFault.Busy, "RocksDB: " + text) { IsOutOfResources = true };
+        }
+
         DriveFault fault = FaultOf(text);
         return new DriveIoException(fault, "RocksDB: " + text) { IsOfIndex = fault == DriveFault.Corrupt };
     }

@@ -61,6 +61,29 @@ public sealed class AuditWriterTests
         Assert.Equal("last", lines[^2]);
     }
 
+    [Fact]
+    public async Task A_flood_of_anonymous_records_does_not_displace_the_records_of_users()
+    {
+        byte[] line = new byte[AuditLimits.MaxBufferedBytes / 4];
+        StubbornDestination destination = new() { Refusals = int.MaxValue };
+        await using (AuditWriter writer = new(destination, TimeProvider.System, NullLogger.Instance))
+        {
+            writer.Append("first\n"u8);
+            await destination.Refused.Task.WaitAsync(Patience, TestContext.Current.CancellationToken);
+            Assert.Null(writer.FindShortage());
+            for (int number = 0; number < 7; number++)
+            {
+                writer.Append(line, isAnonymous: true);
+            }
+
+            writer.Append("user\n"u8);
+            Assert.True(writer.FindShortage() is { Resource: "audit queue", IsExhausted: true });
+            destination.Refusals = 0;
+        }
+
+        Assert.EndsWith("user\n", destination.Text, StringComparison.Ordinal);
+    }
+
     private sealed class StubbornDestination : IAuditDestination
     {
         private readonly StringBuilder _text = new();

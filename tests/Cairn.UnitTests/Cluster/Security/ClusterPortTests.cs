@@ -5,6 +5,7 @@ using Cairn.Cluster.Security;
 using Cairn.Cluster.Sockets;
 using Cairn.Cluster.Transport;
 using Cairn.Primitives.Codecs;
+using Cairn.Primitives.Resources;
 using Cairn.TestSupport.Links;
 using Xunit;
 
@@ -71,10 +72,10 @@ public sealed class ClusterPortTests
     }
 
     [Fact]
-    public async Task Silent_connections_take_only_their_places_and_leave_them()
+    public async Task Silent_connections_replace_each_other_and_do_not_lock_a_node_out()
     {
         HeldTimers timers = new();
-        TcpOptions options = new() { Time = timers, MaxHandshakesPerPeer = 4 };
+        TcpOptions options = new() { Time = timers, Connections = new ConnectionLimit(_ => 4, TimeProvider.System) };
         await using TcpEnds node = TcpEnds.Start(Good, new ServedDrives([]), options);
         List<TcpClient> crowd = [];
         for (int i = 0; i < 50; i++)
@@ -83,10 +84,7 @@ public sealed class ClusterPortTests
         }
 
         await WaitForRefusalsAsync(node, 46);
-        Assert.Equal(46, node.Refusals.CountOf(TransportFault.Refused));
-        await timers.FireAsync(4);
-        await WaitForRefusalsAsync(node, 50);
-        Assert.Equal(4, node.Refusals.CountOf(TransportFault.Slow));
+        Assert.NotNull(options.Connections.FindShortage());
         await ExpectGoodNodeGetsInAsync(node);
         crowd.ForEach(client => client.Dispose());
     }

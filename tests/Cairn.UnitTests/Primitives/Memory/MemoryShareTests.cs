@@ -60,6 +60,31 @@ public sealed class MemoryShareTests
     public void A_reservation_above_the_capacity_runs_alone() =>
         Run(async (_, share) => Assert.Equal(100, (await share.TryReserveAsync(1_000, Wait, default))!.Bytes));
 
+    [Fact]
+    public void A_waiter_of_low_priority_is_overtaken_and_cannot_fill_the_queue() => Run(async (_, share) =>
+    {
+        MemoryLease first = share.TryReserve(100)!;
+        Task<MemoryLease?> low = share.TryReserveAsync(100, Wait, isLowPriority: true, default).AsTask();
+        Assert.Null(await share.TryReserveAsync(100, Wait, isLowPriority: true, default));
+        Task<MemoryLease?> normal = share.TryReserveAsync(100, Wait, default).AsTask();
+        first.Dispose();
+        Assert.NotNull(await normal);
+        Assert.Null(await low);
+    });
+
+    [Fact]
+    public void A_refusal_for_lack_of_leases_is_reported_as_such_for_a_while() => Run(async (world, _) =>
+    {
+        MemoryShare share = new(capacityBytes: 100, maxWaiting: 2, world.Root.Time) { MaxLeases = 1 };
+        MemoryLease first = share.TryReserve(1)!;
+        Assert.Null(await share.TryReserveAsync(1, Wait, default));
+        first.Dispose();
+        Assert.NotNull(share.TryReserve(1));
+        Assert.Equal((true, false), (share.WasOutOfLeases, share.WasOutOfBytes));
+        await world.DelayAsync(TimeSpan.FromMinutes(1));
+        Assert.False(share.WasOutOfLeases);
+    });
+
     private static void Run(Func<World, MemoryShare, Task> scenario)
     {
         World world = new(1);

@@ -1,0 +1,6 @@
+namespace Cairn.Primitives.Resources;
+
+/// <summary>What the operating system reports about a connection.</summary>
+/// <param name="MovedBytes">The bytes that the client has sent or acknowledged since it connected.</param>
+/// <param name="HasUnsentBytes">Part of a response is waiting for the client to accept it.</param>
+public readonly record struct ConnectionProgress(long MovedBytes, bool HasUnsentBytes);

@@ -1,0 +1,144 @@
+using System.Net;
+using Cairn.Primitives.Memory;
+using Cairn.Primitives.Resources;
+using Xunit;
+
+namespace Cairn.UnitTests.Primitives.Resources;
+
+public sealed class ConnectionLimitTests
+{
+    private const int Capacity = 32;
+
+    private readonly TickingTime _time = new();
+    private readonly List<string> _closed = [];
+    private readonly ConnectionLimit _limit;
+    private readonly MemoryBudget _memory;
+    private readonly StallWatch _watch;
+
+    public ConnectionLimitTests()
+    {
+        _limit = new ConnectionLimit(_ => Capacity, _time);
+        _memory = new MemoryBudget(new(512 << 20, MemorySource.Setting), hasTables: true, _time);
+        _watch = new StallWatch(_limit, _memory);
+    }
+
+    [Fact]
+    public void A_flood_replaces_only_its_own_connections_and_is_reported_for_a_while()
+    {
+        BeginRequest("working");
+        BeginRequest("pooled").EndRequest();
+        Connect("anonymous download")!.BeginRequest();
+        Connect("newcomer", address: "10.0.0.2");
+        Assert.Null(_limit.FindShortage());
+
+        Repeat(1_000, () => Connect("flood"));
+
+        Assert.Equal(Enumerable.Repeat("flood", 1_004 - Capacity), _closed);
+        Assert.Equal(("connections", false), (_limit.FindShortage()!.Resource, _limit.FindShortage()!.IsExhausted));
+        _time.Elapsed += TimeSpan.FromMinutes(1);
+        Assert.Null(_limit.FindShortage());
+    }
+
+    [Fact]
+    public void Anonymous_requests_that_never_end_do_not_displace_a_newcomer()
+    {
+        Repeat(Capacity, () => Connect("anonymous")!.BeginRequest());
+        Connect("newcomer");
+        Repeat(100, () => Connect("anonymous")!.BeginRequest());
+        Assert.Equal(Enumerable.Repeat("anonymous", 101), _closed);
+    }
+
+    [Fact]
+    public void Leaked_connections_of_a_real_client_are_closed_oldest_first()
+    {
+        BeginRequest("oldest").EndRequest();
+        Repeat(Capacity, () => BeginRequest("leaked").EndRequest());
+        Assert.Equal(["oldest"], _closed);
+    }
+
+    [Fact]
+    public void Authenticated_requests_are_never_closed_and_leave_space_for_short_ones()
+    {
+        int transfers = Enumerable.Range(0, Capacity).Count(_ => BeginRequest("busy").TryBeginTransfer());
+        Assert.Equal(Capacity * 7 / 8, transfers);
+
+        Repeat(ConnectionLimit.SpareConnections, () => BeginRequest("spare"));
+        Assert.Null(Connect("refused"));
+        Assert.Empty(_closed);
+        Assert.True(_limit.FindShortage()!.IsExhausted);
+    }
+
+    [Fact]
+    public void A_stalled_download_is_closed_only_when_another_request_waits_for_its_memory()
+    {
+        BeginRequest("stalled", () => new(MovedBytes: 1, HasUnsentBytes: true)).HeldShare = _memory.Downloads;
+        BeginRequest("trickling", () => new((long)_time.Elapsed.TotalSeconds * 500, HasUnsentBytes: true)).HeldShare = _memory.Downloads;
+        BeginRequest("slow", () => new((long)_time.Elapsed.TotalSeconds * 20_000, HasUnsentBytes: true)).HeldShare = _memory.Downloads;
+        BeginRequest("waiting for a drive", () => new(1, HasUnsentBytes: false)).HeldShare = _memory.Downloads;
+        BeginRequest("in another share", () => new(1, HasUnsentBytes: true)).HeldShare = _memory.SmallRequests;
+        Repeat(10, Sweep);
+        Assert.Empty(_closed);
+
+        Exhaust(_memory.Downloads);
+        Repeat(10, Sweep);
+        Assert.Equal(["stalled", "trickling"], _closed.Order());
+    }
+
+    [Fact]
+    public void While_uploads_wait_a_stalled_upload_is_closed_and_a_users_paused_download_is_not()
+    {
+        BeginRequest("download", () => new(1, HasUnsentBytes: true)).HeldShare = _memory.Downloads;
+        ConnectionSlot upload = BeginRequest("upload", () => new(1, HasUnsentBytes: false));
+        upload.HeldShare = _memory.LargeRequests;
+        upload.IsWaitingForBody = true;
+        Exhaust(_memory.Downloads);
+        Exhaust(_memory.LargeRequests);
+        Repeat(10, Sweep);
+        Assert.Equal(["upload"], _closed);
+    }
+
+    private static void Repeat(int count, Action action)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            action();
+        }
+    }
+
+    private static void Exhaust(MemoryShare share)
+    {
+        Assert.NotNull(share.TryReserve(long.MaxValue));
+        _ = share.TryReserveAsync(1, Timeout.InfiniteTimeSpan, CancellationToken.None).AsTask();
+    }
+
+    private void Sweep()
+    {
+        _time.Elapsed += StallWatch.Period;
+        _watch.Sweep();
+    }
+
+    private ConnectionSlot? Connect(string name, string address = "10.0.0.1", Func<ConnectionProgress?>? progress = null) =>
+        _limit.TryAdmit(IPAddress.Parse(address), () => _closed.Add(name), progress);
+
+    private ConnectionSlot BeginRequest(string name, Func<ConnectionProgress?>? progress = null)
+    {
+        ConnectionSlot slot = Connect(name, progress: progress)!;
+        slot.BeginRequest();
+        slot.NoteAuthenticated();
+        return slot;
+    }
+
+    /// <summary>Each reading is one tick later than the last, so that no two connections have the same age.</summary>
+    private sealed class TickingTime : TimeProvider
+    {
+        public TimeSpan Elapsed { get; set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp()
+        {
+            Elapsed += TimeSpan.FromTicks(1);
+            return Elapsed.Ticks;
+        }
+    }
+}
