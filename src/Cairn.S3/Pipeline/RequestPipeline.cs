@@ -6,6 +6,7 @@ using Cairn.Http.Targets;
 using Cairn.Http.Tracing;
 using Cairn.Objects.Engine.Data;
 using Cairn.S3.Requests;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
@@ -80,9 +81,10 @@ public sealed class RequestPipeline(S3Services services, ILogger<RequestPipeline
             Log.RequestFailed(logger, exception, call.RequestId, call.OperationName ?? "");
             error = S3Error.OutOfMemory;
         }
-        catch (Exception) when (context.RequestAborted.IsCancellationRequested)
+        catch (Exception exception) when (
+            context.RequestAborted.IsCancellationRequested || exception.GetBaseException() is ConnectionAbortedException)
         {
-            // The client went away: there is nobody to tell, and what failed because of it is no failure.
+            // The client went away or was disconnected: there is nobody to tell, and what failed because of it is no failure.
             call.Error = S3Error.ClientDisconnected;
             context.Abort();
             return;

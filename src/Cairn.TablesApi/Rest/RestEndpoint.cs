@@ -109,7 +109,9 @@ internal sealed class RestEndpoint(TableCalls tables)
             });
             status = context.Response.StatusCode;
         }
-        catch (Exception failure) when (context.RequestAborted.IsCancellationRequested || failure is ConnectionResetException)
+        catch (Exception failure) when (context.RequestAborted.IsCancellationRequested
+            || failure is ConnectionResetException
+            || failure.GetBaseException() is ConnectionAbortedException)
         {
             // The client went away: there is nobody to tell, and what failed because of it is no failure.
             context.Abort();

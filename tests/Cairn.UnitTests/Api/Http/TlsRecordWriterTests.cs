@@ -58,7 +58,8 @@ public sealed class TlsRecordWriterTests
         using X509Certificate2 certificate = X509Certificate2.CreateFromPemFile($"{folder}/node.crt", $"{folder}/node.key");
         using ReservedAddress address = ReservedAddress.Take("test", new(IPAddress.Loopback, 0), new() { ServerCertificate = certificate });
         await using HttpEndpoint endpoint = await HttpEndpoint.StartAsync(
-            address, RespondAsync, NullLoggerFactory.Instance, new() { Prepare = listen => listen.Protocols = protocol, OwnsProcess = false });
+            address, RespondAsync, NullLoggerFactory.Instance,
+            new() { Prepare = listen => listen.Protocols = protocol, OwnsProcess = false });
 
         using SocketsHttpHandler handler = new() { UseProxy = false };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => certificate.Equals(shown);
