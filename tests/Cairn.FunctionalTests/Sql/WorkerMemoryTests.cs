@@ -42,7 +42,7 @@ public sealed class WorkerMemoryTests : IAsyncDisposable
     [Fact]
     public async Task A_large_result_is_refused_while_the_folder_is_short_of_space_and_a_small_one_is_not()
     {
-        const string Large = "select repeat('x', 1000) text from range(2000)";
+        const string Large = "select repeat('x', 1000) as filler from range(2000)";
         long freeBytes = 0;
         await using SqlTables tables = new(
             new MemoryBucket(TimeProvider.System), options => options with { ReadSpace = () => (freeBytes, 1L << 30) });
