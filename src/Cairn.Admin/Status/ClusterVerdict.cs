@@ -27,7 +27,7 @@ internal static class ClusterVerdict
         ("noRedundancy", (_, advice) => Has(advice, SafetyAdvice.NoRedundancy)),
         ("serviceFailing", (_, advice) => Has(advice, "tablesFailing", "backupFailing", "replicationFailing", "eventsFailing")),
         ("unknown", (_, advice) => Has(advice, SafetyAdvice.Unknown)),
-        ("degraded", (safety, advice) => !safety.IsComplete || advice.Any(found => found.Urgency == ClusterAdvice.Bad)),
+        ("degraded", (safety, advice) => !safety.IsComplete || advice.Any(found => IsFailure(found, safety.Layout))),
         (Well, (_, _) => true),
     ];
 
@@ -103,6 +103,9 @@ internal static class ClusterVerdict
     }
 
     private static FailureMargin? Describe(Margin? margin) => margin is { } known ? new(known.Drives, known.Nodes, known.Zones) : null;
+
+    private static bool IsFailure(Advice advice, StoreLayout layout) =>
+        advice.Urgency == ClusterAdvice.Bad || (advice.Code == "nodeAway" && layout.HasNode(advice.Subject));
 
     private static bool Has(Advice[] advice, params string[] codes) => advice.Any(found => codes.Contains(found.Code));
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Cairn.Client.Admin;
 
 namespace Cairn.Admin.Status;
@@ -5,7 +6,8 @@ namespace Cairn.Admin.Status;
 /// <summary>What a node contributes to the verdict about itself. Nodes send it to each other, so fields are never renamed.</summary>
 /// <param name="Advice">The node's problems.</param>
 /// <param name="DrivePaths">The paths of the node's drives, by id.</param>
-internal sealed record NodeAdvice(IReadOnlyList<Advice> Advice, IReadOnlyDictionary<string, string> DrivePaths)
+internal sealed record NodeAdvice(
+    [property: JsonRequired] IReadOnlyList<Advice> Advice, [property: JsonRequired] IReadOnlyDictionary<string, string> DrivePaths)
 {
     /// <summary>The largest number of the node's drives on one device.</summary>
     public int DrivesOnOneDevice { get; init; }

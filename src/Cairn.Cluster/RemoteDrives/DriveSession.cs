@@ -253,12 +253,19 @@ internal sealed partial class DriveSession : IServiceSession
             DriveRequestCodec.WriteGates);
     }
 
-    private static async ValueTask<CallReply> ListMissedAsync(
+    private async ValueTask<CallReply> ListMissedAsync(
         IDrive drive, ReadOnlyMemory<byte> body, CancellationToken token)
     {
         (DriveId missing, RegisterKey? after, int limit) = Read(body, DriveRequestCodec.ReadListMissed);
-        return Answer(
-            drive, await drive.ListMissedAsync(missing, after, limit, token), DriveRequestCodec.WriteMissed);
+        DriveResult<IReadOnlyList<MissedWrite>> page = await drive.ListMissedAsync(missing, after, limit, token);
+
+        // An older node would skip the rest of a register that the page cuts, and declare its drive healed. It retries instead.
+        if (_peer.Version < ProtocolRange.WithSafety && page is { IsOk: true, Value.Count: >= MissedWrite.MaxPageLines })
+        {
+            return Answer(DriveFault.Busy, drive.State);
+        }
+
+        return Answer(drive, page, DriveRequestCodec.WriteMissed);
     }
 
     private static async ValueTask<CallReply> ListNotesAsync(

@@ -224,14 +224,26 @@ internal sealed class OsDriveMount : IAsyncDisposable
 
     private async ValueTask<RocksDbIndex> OpenIndexAsync(string? wal, ReserveFiles reserve)
     {
+        if (await TryOpenForWritingAsync(wal) is { } index)
+        {
+            return index;
+        }
+
+        // The reserve files may be enough for replaying a long log.
+        await Threads.RunAsync(reserve.Release);
+        return await TryOpenForWritingAsync(wal) ?? await RocksDbIndex.OpenAsync(Settings(wal, RocksDbMode.LogOnly), Threads);
+    }
+
+    /// <returns>Null if too few bytes or inodes are free.</returns>
+    private async ValueTask<RocksDbIndex?> TryOpenForWritingAsync(string? wal)
+    {
         try
         {
             return await RocksDbIndex.OpenAsync(Settings(wal, RocksDbMode.Open), Threads);
         }
         catch (DriveIoException e) when (e.Fault == DriveFault.Full)
         {
-            await Threads.RunAsync(reserve.Release);
-            return await RocksDbIndex.OpenAsync(Settings(wal, RocksDbMode.LogOnly), Threads);
+            return null;
         }
     }
 

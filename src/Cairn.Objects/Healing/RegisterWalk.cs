@@ -26,7 +26,10 @@ internal sealed class RegisterWalk(StoreEngine engine)
     /// <summary>Goes over removed buckets too: a drive that missed their end still holds something of them.</summary>
     public bool AreRemovedIncluded { get; init; }
 
-    /// <summary>Pages of rows with all their entries, tombstones included. An entry may lack its value.</summary>
+    /// <summary>Every entry keeps its value. The entries of a key with many versions are then spread over several pages.</summary>
+    public bool AreValuesKept { get; init; }
+
+    /// <summary>Pages of rows with all their entries, tombstones included. An entry may lack its value, unless values are kept.</summary>
     /// <param name="source">The drive.</param>
     /// <param name="wanted">Partitions of interest: the drive leaves out most rows of others, but not all.</param>
     /// <param name="cancellationToken">Ends the walk.</param>
@@ -79,7 +82,7 @@ internal sealed class RegisterWalk(StoreEngine engine)
             ListReply reply = await ListAsync(source, next);
             IReadOnlyList<ListRow> rows = reply.Rows;
             isEnd = reply.IsEnd || rows.Count == 0;
-            if (rows is [.., { IsCut: true, Entries.Count: > 0 } cut])
+            if (!AreValuesKept && rows is [.., { IsCut: true, Entries.Count: > 0 } cut])
             {
                 rows = [.. rows.SkipLast(1), await JoinAsync(source, next, cut, cancellationToken)];
             }

@@ -31,7 +31,11 @@ internal sealed class SafetyModel
         _margins = MarginCount.OfPresent(_layout);
         _views = answers.Given.ToDictionary(given => given.Node, given => given.Answer);
         _ids = [.. _layout.Drives.Select(drive => drive.Id.ToString())];
-        _stalled = [.. answers.Given.SelectMany(given => given.Answer.Stalled)];
+        _stalled =
+        [
+            .. answers.Given.SelectMany(given => given.Answer.Stalled)
+                .Intersect(_ids.Where((_, number) => _layout.Drives[number].Duty != LayoutDuty.Left)),
+        ];
         _unreported =
         [
             .. _layout.Drives

@@ -32,6 +32,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
 
     // What a decision leaves to be done before the next attempt, and the staged bytes that it uses.
     private Func<CancellationToken, ValueTask>? _next;
+    private SharedWrite? _shown;
     private StagedWrite? _used;
 
     /// <summary>Ends the deletion of a bucket that was begun and left.</summary>
@@ -121,6 +122,11 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         {
             _used?.IsKept = false;
         }
+        else if (_shown is { } shown)
+        {
+            // The commit may have waited for a slow drive, and a whole rotation may have marked the key as unused meanwhile.
+            await AdoptKeyAsync(_used, shown, cancellationToken);
+        }
 
         // The drives refuse a bucket that is half deleted, and no client may ever come to end that.
         await Buckets.ExplainAsync(bucket, written.Error, cancellationToken);
@@ -133,6 +139,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
     {
         _used?.IsKept = false;
         (_next, _used) = (null, null);
+        _shown = null;
     }
 
     private async ValueTask<MutationDecision> DecideAsync(BucketDescription? bucket, RegisterValue? value, CancellationToken token)
@@ -173,6 +180,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
         }
 
         MutationDecision decision = Show(bucket!, held, merged, shown);
+        _shown = shown;
         await AdoptKeyAsync(_used, shown, token);
         return decision;
     }
@@ -328,6 +336,7 @@ internal sealed class SlotMerge(StoreEngine engine, SiteRecords records, SlotRea
             },
             cancellationToken);
         written.Demand();
+        await AdoptKeyAsync(staged, write, cancellationToken);
         _logged.Add((write.Id.Birth, write.Amended));
         _outcome = staged?.IsKept == true ? MergeOutcome.Conflict : _outcome;
     }

@@ -5,7 +5,6 @@ using Cairn.Drives.Marks;
 using Cairn.Objects.Engine;
 using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
-using Cairn.Primitives;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Scheduling;
 using Microsoft.Extensions.Logging;

@@ -128,12 +128,13 @@ internal sealed class SnapshotWatch(StoreEngine engine, MarkExchange marks, Heal
 
         // (3)
         int widest = layout.Width - Math.Min(layout.StandardParity, layout.ReducedParity);
+        RegisterWalk walk = new(engine) { AreValuesKept = true };
         int[] narrow = [.. sources.Keys.Where(partition => sources[partition] < widest)];
         try
         {
             foreach (DriveHandle source in narrow.Length > 0 ? online : [])
             {
-                await foreach (WalkPage page in new RegisterWalk(engine).ReadAsync(source, PartitionFilter.Of(narrow), stopping))
+                await foreach (WalkPage page in walk.ReadAsync(source, PartitionFilter.Of(narrow), stopping))
                 {
                     if (page.Rows.Any(row => NeedsMoreShards(page, row, sources)))
                     {

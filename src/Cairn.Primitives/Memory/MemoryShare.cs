@@ -40,6 +40,9 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
 
     public int Waiting => _waiters.Count;
 
+    /// <summary>A reservation that is not of low priority is waiting.</summary>
+    public bool HasPriorityWaiter => _waiters.First is { Value.IsLowPriority: false };
+
     /// <summary>How many reservations that were willing to wait got no memory.</summary>
     public long Refused => Volatile.Read(ref _refused);
 
@@ -49,7 +52,8 @@ public sealed class MemoryShare(long capacityBytes, int maxWaiting, TimeProvider
     /// memory therefore remains for a newcomer. See Choudhury and Hahne, "Dynamic Queue Length Thresholds for Shared-Memory Packet
     /// Switches". Unlike there, a part always gets one lease, because only the end of its own leases wakes its waiters.
     /// </remarks>
-    public MemoryShare CreateFairPart(int maxPartWaiting) => new(capacityBytes / 3, maxPartWaiting, time) { _whole = this };
+    public MemoryShare CreateFairPart(int maxPartWaiting) =>
+        new(capacityBytes / 3, maxPartWaiting, time) { _whole = this, MaxLeases = Math.Max(1, MaxLeases / 3) };
 
     /// <summary>Reserves memory if it is free now. A request for more than the capacity gets the whole share.</summary>
     public MemoryLease? TryReserve(long bytes)

@@ -126,7 +126,7 @@ public sealed class ConnectionLimit(Func<int, int> getCapacity, TimeProvider tim
 
     private ConnectionSlot? ChooseReplaced(IPAddress? peer, int capacity)
     {
-        Candidates silent = default, silentOfPeer = default, anonymous = default, idle = default;
+        Candidates silent = default, silentOfPeer = default, anonymous = default, queued = default, idle = default;
         foreach (ConnectionSlot slot in _slots)
         {
             switch (slot)
@@ -136,6 +136,11 @@ public sealed class ConnectionLimit(Func<int, int> getCapacity, TimeProvider tim
                     break;
                 case { IsAuthenticated: false, IsBusy: true }:
                     anonymous.Add(slot);
+                    if (slot.HeldShare is null)
+                    {
+                        queued.Add(slot);
+                    }
+
                     break;
                 case { IsAuthenticated: false }:
                     silent.Add(slot);
@@ -151,6 +156,9 @@ public sealed class ConnectionLimit(Func<int, int> getCapacity, TimeProvider tim
         // A flood from one address replaces its own connections.
         ConnectionSlot? oldestSilent = silentOfPeer.Count > silent.Count / 2 ? silentOfPeer.Oldest : silent.Oldest;
 
+        // If running transfers went first, a crowd that downloads a public object would let none of them finish.
+        ConnectionSlot? oldestAnonymous = queued.Oldest ?? anonymous.Oldest;
+
         // Every real client is unauthenticated at first. Each kind keeps a quarter of the slots, so that a newcomer has time to sign in.
         if (silent.Count > capacity / 4)
         {
@@ -159,15 +167,15 @@ public sealed class ConnectionLimit(Func<int, int> getCapacity, TimeProvider tim
 
         if (anonymous.Count > capacity / 4)
         {
-            return anonymous.Oldest;
+            return oldestAnonymous;
         }
 
         if (idle.Count > 0 || _slots.Count < capacity + SpareConnections)
         {
-            return idle.Oldest;
+            return idle.Oldest?.IsStillSending() == true ? null : idle.Oldest;
         }
 
-        return silent.Count >= anonymous.Count ? oldestSilent : anonymous.Oldest;
+        return silent.Count >= anonymous.Count ? oldestSilent : oldestAnonymous;
     }
 
     private struct Candidates

@@ -77,6 +77,18 @@ public sealed class ConnectionSlot : IDisposable
         _close();
     }
 
+    /// <summary>Whether the client has yet to accept the end of a response. If so, the connection counts as just used.</summary>
+    internal bool IsStillSending()
+    {
+        if (_readProgress?.Invoke() is not { HasUnsentBytes: true })
+        {
+            return false;
+        }
+
+        ChangedAt = _limit.Time.GetTimestamp();
+        return true;
+    }
+
     /// <summary>Returns for how long the calls of this method have seen the connection wait for its client. One caller at a time.</summary>
     internal TimeSpan MeasureStall()
     {

@@ -16,12 +16,15 @@ public sealed class StallWatch(ConnectionLimit connections, MemoryBudget memory)
     /// <summary>Two periods, less an allowance for the timer. Several rounds of stalled clients then fit into one request's wait.</summary>
     internal static readonly TimeSpan StallTime = TimeSpan.FromSeconds(1.8);
 
+    /// <summary>How long a user may pause while only anonymous requests wait. It is below the time for which those wait.</summary>
+    private static readonly TimeSpan UserStallTime = TimeSpan.FromSeconds(10);
+
     public void Sweep()
     {
         if (connections.IsCrowded())
         {
             List<ConnectionSlot> busy = connections.ListBusy();
-            CloseStalled(busy, maxCount: Math.Max(1, busy.Count / 4));
+            CloseStalled(busy, maxCount: Math.Max(1, busy.Count / 4), StallTime);
         }
 
         Relieve(memory.SmallRequests);
@@ -29,11 +32,11 @@ public sealed class StallWatch(ConnectionLimit connections, MemoryBudget memory)
         Relieve(memory.Downloads);
     }
 
-    private static void CloseStalled(IEnumerable<ConnectionSlot> slots, int maxCount)
+    private static void CloseStalled(IEnumerable<ConnectionSlot> slots, int maxCount, TimeSpan userStallTime)
     {
         IEnumerable<ConnectionSlot> stalled = slots
             .Select(slot => (Slot: slot, Stall: slot.MeasureStall()))
-            .Where(measured => measured.Stall >= StallTime)
+            .Where(measured => measured.Stall >= (measured.Slot.IsAuthenticated ? userStallTime : StallTime))
             .OrderBy(measured => measured.Slot.IsAuthenticated)
             .ThenByDescending(measured => measured.Stall)
             .Select(measured => measured.Slot);
@@ -55,6 +58,6 @@ public sealed class StallWatch(ConnectionLimit connections, MemoryBudget memory)
         bool sparesAuthenticated = share == memory.Downloads && memory.LargeRequests.Waiting > 0;
         IEnumerable<ConnectionSlot> holders = connections.ListBusy()
             .Where(slot => slot.HeldShare == share && !(sparesAuthenticated && slot.IsAuthenticated));
-        CloseStalled(holders, waiting);
+        CloseStalled(holders, waiting, share.HasPriorityWaiter ? StallTime : UserStallTime);
     }
 }

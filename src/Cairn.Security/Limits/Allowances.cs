@@ -40,8 +40,11 @@ public sealed class Allowances(TimeProvider time)
     /// Slowed transfers hold their buffers for long, so a quarter is kept for other requests. The waiters need no bound here, because
     /// each of them already has a lease in the part of its rule.
     /// </remarks>
-    public MemoryShare GetLimitedShare(MemoryShare share) =>
-        _memory.GetOrAdd(share, static (whole, clock) => new MemoryShare(whole.CapacityBytes / 4 * 3, int.MaxValue, clock), time);
+    public MemoryShare GetLimitedShare(MemoryShare share) => _memory.GetOrAdd(
+        share,
+        static (whole, clock) =>
+            new MemoryShare(whole.CapacityBytes / 4 * 3, int.MaxValue, clock) { MaxLeases = Math.Max(1, whole.MaxLeases / 4 * 3) },
+        time);
 
     /// <summary>Applies the report of another node.</summary>
     public void Apply(IEnumerable<Consumption> report)

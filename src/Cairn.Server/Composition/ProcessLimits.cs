@@ -21,6 +21,7 @@ internal sealed class ProcessLimits : IDisposable
     private readonly CancellationTokenSource _stop = new();
     private long? _countedAt;
     private int _capacity;
+    private volatile FileCount? _openFiles;
 
     public ProcessLimits(DescriptorBudget descriptors, MemoryBudget memory, TimeProvider time)
     {
@@ -86,7 +87,7 @@ internal sealed class ProcessLimits : IDisposable
             return new ResourceShortage("descriptors", refusing, IsExhausted: true);
         }
 
-        int open = Math.Min(SystemLimits.CountOpenFiles(), _descriptors.Limit);
+        int open = GetOpenFiles();
         if (open < _descriptors.Limit * 0.9)
         {
             return null;
@@ -94,6 +95,18 @@ internal sealed class ProcessLimits : IDisposable
 
         string message = $"The node has {open} files open, and its limit is {_descriptors.Limit}. It accepts fewer connections. {Remedy}";
         return new ResourceShortage("descriptors", message, IsExhausted: open == _descriptors.Limit);
+    }
+
+    // Anybody may ask for the node's health, as often as they like.
+    private int GetOpenFiles()
+    {
+        if (_openFiles is not { } last || _time.GetElapsedTime(last.CountedAt) >= CountPeriod)
+        {
+            last = new FileCount(Math.Min(SystemLimits.CountOpenFiles(), _descriptors.Limit), _time.GetTimestamp());
+            _openFiles = last;
+        }
+
+        return last.Count;
     }
 
     private ResourceShortage? FindMemoryShortage()
@@ -113,4 +126,6 @@ internal sealed class ProcessLimits : IDisposable
             + "Raise the limit, add nodes, or lower the concurrency of your clients.";
         return new ResourceShortage("memory", message, IsExhausted: true);
     }
+
+    private sealed record FileCount(int Count, long CountedAt);
 }

@@ -98,6 +98,18 @@ internal sealed class AuditWriter : IAsyncDisposable
     /// <summary>Writes what waits, within <see cref="AuditLimits.EndTime"/>.</summary>
     public async ValueTask DisposeAsync()
     {
+        lock (_gate)
+        {
+            // No later record will report these losses.
+            if (_lost + _lostAnonymous > 0)
+            {
+                Log.LostRecords(_logger, _destination.Name, _lost + _lostAnonymous);
+                WriteLoss(_gathered, _lost + _lostAnonymous, _time.GetUtcNow());
+                _lost = 0;
+                _lostAnonymous = 0;
+            }
+        }
+
         _end.CancelAfter(AuditLimits.EndTime);
         _arrived.End();
         await _work;

@@ -1,6 +1,5 @@
 using Cairn.Cluster.Membership;
 using Cairn.Primitives.Clocks;
-using Cairn.TestSupport.Simulation;
 using Cairn.TestSupport.Simulation.Members;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;

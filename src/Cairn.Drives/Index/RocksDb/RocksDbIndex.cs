@@ -166,7 +166,9 @@ internal sealed class RocksDbIndex : IDriveIndex
             };
         }
 
-        if (IsLogOnly && _buffer.SizeBytes >= MaxLogOnlyFiles * _environment.Sizes.LogFileBytes)
+        // Every opening writes a few rows of System. If they were refused, the drive would be reopened forever.
+        bool isLogFull = IsLogOnly && _buffer.SizeBytes >= MaxLogOnlyFiles * _environment.Sizes.LogFileBytes;
+        if (isLogFull && batch.Changes.Any(static change => change.Family != IndexFamily.System))
         {
             throw new DriveIoException(DriveFault.Full, "The index needs free bytes and inodes to store its log.");
         }

@@ -3,7 +3,6 @@ using Cairn.Objects;
 using Cairn.Objects.Layout;
 using Cairn.Objects.Safety;
 using Cairn.Objects.Versions;
-using Cairn.Objects.Writes;
 using Cairn.TestSupport.Simulation.Clusters;
 using Cairn.TestSupport.Simulation.Stores;
 

@@ -79,7 +79,7 @@ public sealed class ClusterVerdictTests
     {
         NodeStatus stopped = new() { Name = "node1", State = "leaving", Drives = [Drive with { State = "offline" }] };
         VerdictReport verdict = ClusterVerdict.Of(new VerdictFacts(Safe, new([], [new MissingNode("node1", false)]), [stopped]), Now);
-        Assert.Equal("nodeAway", Assert.Single(verdict.Advice).Code);
+        Assert.Equal(("degraded", "nodeAway"), (verdict.Code, Assert.Single(verdict.Advice).Code));
         Assert.Equal(["node1"], verdict.Missing);
     }
 

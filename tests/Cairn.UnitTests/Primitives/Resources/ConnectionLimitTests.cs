@@ -49,6 +49,24 @@ public sealed class ConnectionLimitTests
     }
 
     [Fact]
+    public void A_crowd_that_waits_for_a_public_object_does_not_displace_the_running_download()
+    {
+        ConnectionSlot running = Connect("running")!;
+        running.BeginRequest();
+        running.HeldShare = _memory.Downloads;
+        Repeat(2 * Capacity, () => Connect("queued")!.BeginRequest());
+        Assert.Equal(["queued"], _closed.Distinct());
+    }
+
+    [Fact]
+    public void A_connection_that_still_sends_the_end_of_a_response_is_not_idle()
+    {
+        BeginRequest("sending", () => new(1, HasUnsentBytes: true)).EndRequest();
+        Repeat(Capacity, () => BeginRequest("busy"));
+        Assert.Empty(_closed);
+    }
+
+    [Fact]
     public void Leaked_connections_of_a_real_client_are_closed_oldest_first()
     {
         BeginRequest("oldest").EndRequest();

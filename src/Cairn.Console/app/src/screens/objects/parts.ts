@@ -54,7 +54,7 @@ export class Present {
         const page = await listObjects(this.bucket, { isFlat: true, startAfter: this.from, from: next }, signal);
         for (const o of page.objects) this.found.set(o.key, o);
         next = page.next;
-        this.to = next === null ? '\uffff' : page.objects.at(-1)!.key;
+        this.to = next === null ? '\uffff' : (page.objects.at(-1)?.key ?? this.from);
       } while (this.to < key);
     }
 
