@@ -1,5 +1,4 @@
 using Cairn.Admin.Calls;
-using Cairn.Admin.Doctor;
 using Cairn.Admin.Metrics;
 using Cairn.Admin.Metrics.History;
 using Cairn.Admin.Operations;

@@ -19,7 +19,7 @@ internal sealed class MachineSurvey(ApiParts parts, AdminServices services)
     public async ValueTask<MachineReport> ReadAsync(CancellationToken cancellationToken)
     {
         MetricReading reading = await services.Metrics.ReadAsync(cancellationToken);
-        NodeAdvice own = await VerdictSource.ReadOwnAsync(services, parts.Time, cancellationToken);
+        NodeAdvice own = await NodeExamination.RunAsync(services, parts.Time, cancellationToken);
         string[] paths = [.. (reading.Own?.Drives ?? []).Select(drive => drive.Path).OfType<string>().Order(StringComparer.Ordinal)];
         DriveMount?[] mounts = await Task.WhenAll(paths.Select(path => FindMountAsync(path, cancellationToken)));
         return new MachineReport

@@ -24,7 +24,7 @@ public static class TopicHandlers
         MachineSurvey machine = new(parts, services);
         RunningSettings settings = new(setup, node);
         parts.Store.Safety.Serve(questions);
-        Topics.Advice.Answer(questions, (_, cancellationToken) => VerdictSource.ReadOwnAsync(services, parts.Time, cancellationToken));
+        Topics.Advice.Answer(questions, (_, cancellationToken) => NodeExamination.RunAsync(services, parts.Time, cancellationToken));
         parts.Store.Changes.Peers.Start(questions);
         Topics.Trace.Answer(questions, (question, _) => new(tracer.Collect(question)));
         Topics.Log.Answer(questions, (question, _) => new(setup.Log.Find(question, node)));

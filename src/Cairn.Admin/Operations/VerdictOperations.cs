@@ -1,5 +1,4 @@
 using Cairn.Admin.Calls;
-using Cairn.Admin.Doctor;
 using Cairn.Admin.Status;
 using Cairn.Client.Admin;
 using Cairn.Http.Errors;
@@ -19,8 +18,9 @@ internal static class VerdictOperations
         if (services.Layout is not null && verdict is { Missing.Count: 0, PartitionsAtRisk: 0, PartitionsWithoutWrites: 0 })
         {
             LayoutState? layout = await services.Layout.GetAsync(call.Cancellation);
-            IEnumerable<Advice> waiting = (layout?.Candidates ?? []).Select(candidate => new Advice(
-                "drivesWait", candidate.Name, "This node is waiting to join the store. Add it to the layout, or stop it.", ClusterAdvice.Warn));
+            const string Message = "This node is waiting to join the store. Add it to the layout, or stop it.";
+            IEnumerable<Advice> waiting =
+                (layout?.Candidates ?? []).Select(candidate => new Advice("drivesWait", candidate.Name, Message, ClusterAdvice.Warn));
             verdict = verdict with { Advice = [.. verdict.Advice, .. waiting] };
         }
 

@@ -1,7 +1,7 @@
 using System.Text;
 using Cairn.Admin.Calls;
-using Cairn.Admin.Doctor;
 using Cairn.Admin.Metrics;
+using Cairn.Admin.Operations;
 using Cairn.Admin.Status;
 using Cairn.Http.Errors;
 using Cairn.Telemetry.Metrics;

@@ -76,7 +76,8 @@ internal static class SafetyAdvice
             $"Losing the node {node} loses data, because it holds more shards of an object than the parity covers. "
             + "Add nodes, or spread the drives evenly over the nodes.",
         { Name: "" } =>
-            "One lost zone may lose data, because too many nodes have no zone. Assign a zone to every node with 'cairn admin layout apply'.",
+            "One lost zone may lose data, because too many nodes have no zone. "
+            + "Assign a zone to every node with 'cairn admin layout apply'.",
         { Name: var zone } =>
             $"Losing the zone {zone} loses data, because it holds more shards of an object than the parity covers. "
             + "Spread the nodes evenly over the zones.",

@@ -197,7 +197,7 @@ internal sealed class Committer : IAsyncDisposable
                 _scope.BeginWrite(_batch);
                 await _index.WriteAsync(_batch);
                 _scope.EndWrite();
-                BatchCount += _gathered.TrueForAll(static operation => operation is MarkOperation) ? 0 : 1;
+                BatchCount += _gathered.Exists(static operation => operation.IsCounted) ? 1 : 0;
             }
         }
         catch (DriveIoException e)

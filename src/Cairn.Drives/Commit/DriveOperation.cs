@@ -13,6 +13,9 @@ internal abstract class DriveOperation
     /// </summary>
     public virtual bool NeedsRoom => false;
 
+    /// <summary>False for bookkeeping that must not make an idle drive look busy.</summary>
+    public virtual bool IsCounted => true;
+
     /// <summary>The register that it will look at, if that is known before: read together with those of others.</summary>
     public virtual RegisterKey? Register => null;
 

@@ -38,10 +38,13 @@ internal sealed class DriveLock : IDisposable
         try
         {
             // The token is overwritten in place, because a full file system may not give its block back.
-            using SafeFileHandle file = File.OpenHandle(
-                Path.Combine(folder, TokenName), FileMode.OpenOrCreate, FileAccess.Write);
-            RandomAccess.Write(file, token, 0);
-            RandomAccess.SetLength(file, token.Length);
+            using FileStream file = new(Path.Combine(folder, TokenName), FileMode.OpenOrCreate, FileAccess.Write, FileShare.Read, 0);
+            file.Write(token);
+            if (file.CanSeek)
+            {
+                file.SetLength(token.Length);
+            }
+
             return new DriveLock(handle, token);
         }
         catch

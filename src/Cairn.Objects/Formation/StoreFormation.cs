@@ -112,7 +112,7 @@ public sealed class StoreFormation : IAsyncDisposable
             RefuseContradiction(parts.Standard, layout.StandardParity);
             RefuseContradiction(parts.Reduced, layout.ReducedParity);
             await (connections?.Membership.AgreeOnTimeAsync(parts, layout, stop) ?? Task.CompletedTask);
-            await marks.StartAsync(layout, nodes, stop);
+            await marks.StartAsync(layout, nodes.ExchangeMarksAsync, stop);
             ownDrives.Standing.Open(layout);
             ObjectStore store = OpenStore(parts, formed, ownDrives, connections, nodes, marks); // (3)
             service.Forget = store.Forget;

@@ -3,7 +3,6 @@ using Cairn.Drives.Bays;
 using Cairn.Drives.Local;
 using Cairn.Drives.Marks;
 using Cairn.Objects.Engine;
-using Cairn.Objects.Formation;
 using Cairn.Objects.Layout;
 using Cairn.Primitives.Ids;
 using Cairn.Primitives.Scheduling;
@@ -31,28 +30,36 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
     private static readonly TimeSpan WitnessTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
-    private LinkedNodes? _nodes;
+    private Func<string, MarkReport, ValueTask<MarkReport?>>? _askNodeAsync;
     private bool _hasHeardMajority;
     private bool _hasHeardAll;
 
     internal IReadOnlyList<DriveBay> Bays => bays;
 
     /// <summary>The time between the rounds of one node. It grows with the cluster, because every round writes to all drives.</summary>
-    internal TimeSpan Period => TimeSpan.FromSeconds(Math.Max(1, (_nodes?.Count ?? 1) / 4));
+    internal TimeSpan Period { get; private set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Takes the drives out of service, and puts back those that pass the check. Call this before the store opens.</summary>
     /// <param name="layout">Names the nodes to ask.</param>
-    /// <param name="nodes">The links to them; null if this process has all drives.</param>
+    /// <param name="askNodeAsync">Sends a report to one of them; null if this process has all drives.</param>
     /// <param name="stop">Gives up.</param>
-    public async Task StartAsync(StoreLayout layout, LinkedNodes? nodes, CancellationToken stop)
+    internal async Task StartAsync(
+        StoreLayout layout, Func<string, MarkReport, ValueTask<MarkReport?>>? askNodeAsync, CancellationToken stop)
     {
-        _nodes = nodes;
+        _askNodeAsync = askNodeAsync;
         foreach (DriveBay bay in bays)
         {
             bay.RequireTrust();
         }
 
         await UpdateAsync(layout, stop);
+    }
+
+    /// <summary>Makes the engine collect a tombstone only after the marks cover it.</summary>
+    internal void Guard(StoreEngine engine)
+    {
+        engine.Tombstones.GetPeriod = () => Period;
+        engine.Tombstones.ExchangeMarksAsync = async () => (await RunAsync(engine.Layout)).Witnessed;
     }
 
     /// <summary>Checks drives that were opened, and announces new marks. Does nothing on an idle store. One call at a time.</summary>
@@ -80,6 +87,7 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
     {
         // (1)
         string[] nodes = NodesOf(layout);
+        Period = TimeSpan.FromSeconds(Math.Max(1, nodes.Length / 4));
         MarkReport question = new([], GetRemembered());
         MarkReport?[] reports = await Task.WhenAll(nodes.Select(node => AskAsync(layout, node, question)));
         MarkRound round = new([], [.. reports.SelectMany(report => report?.Remembered ?? [])], []);
@@ -156,9 +164,9 @@ public sealed class MarkExchange(IReadOnlyList<DriveBay> bays, StoreEnvironment 
     private async Task<MarkReport?> AskAsync(StoreLayout layout, string node, MarkReport request)
     {
         DriveId[] own = [.. bays.Select(bay => bay.Id)];
-        return _nodes is null || layout.Drives.Any(drive => drive.Node == node && own.Contains(drive.Id))
+        return _askNodeAsync is null || layout.Drives.Any(drive => drive.Node == node && own.Contains(drive.Id))
             ? await AnswerAsync(request)
-            : await _nodes.ExchangeMarksAsync(node, request);
+            : await _askNodeAsync(node, request);
     }
 
     private void Compare(IReadOnlyList<DriveMark> remembered)

@@ -135,7 +135,7 @@ public sealed class ObjectStore : IAsyncDisposable
             parts.Layout, parts.Drives, new RecordPieces(), parts.Environment, parts.Options, parts.Logger);
         Nearness.Measure(engine, parts.OwnDrives);
         RecordNames.UseFor(engine);
-        engine.Tombstones.Marks = parts.Marks;
+        parts.Marks?.Guard(engine);
         ObjectStore store = new(engine, parts);
         engine.Background.Start(store._sweep.RunAsync);
         engine.Background.Start(store._pending.RunAsync);

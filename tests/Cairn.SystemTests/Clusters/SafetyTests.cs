@@ -21,7 +21,8 @@ public sealed class SafetyTests
             await drive.FreezeAsync();
             await WaitForAllAsync(cluster, verdict =>
                 verdict is { Code: "writesAtRisk", Safety: { Reads.Drives: 1, Writes.Drives: 0 } }
-                && verdict.Advice.Any(advice => advice.Code == "driveFailing" && advice.Subject.EndsWith(folder, StringComparison.Ordinal)));
+                && verdict.Advice.Any(advice =>
+                    advice.Code == "driveFailing" && advice.Subject.EndsWith(folder, StringComparison.Ordinal)));
 
             await drive.ThawAsync();
             await WaitForAllAsync(cluster, verdict => verdict is { Code: "well", Safety.Reads.Nodes: 2 });

@@ -1,7 +1,6 @@
 using Cairn.Drives;
 using Cairn.Drives.Registers;
 using Cairn.Objects.Engine.Quorum;
-using Cairn.Objects.Snapshots;
 using Cairn.Primitives.Ids;
 
 namespace Cairn.Objects.Engine.Commit;
@@ -30,15 +29,18 @@ internal sealed class TombstoneQueue(StoreEngine engine)
     private List<Tombstone> _queued = [];
     private bool _isRunning;
 
-    /// <summary>Null if the drives keep no marks. Tombstones are then collected at once.</summary>
-    public MarkExchange? Marks { get; set; }
+    /// <summary>Exchanges marks, and returns the drives that took part. If null, tombstones are collected at once.</summary>
+    public Func<Task<HashSet<DriveId>>>? ExchangeMarksAsync { get; set; }
+
+    /// <summary>Returns the time between two exchanges.</summary>
+    public Func<TimeSpan> GetPeriod { get; set; } = static () => TimeSpan.Zero;
 
     private bool IsClosing => engine.Background.Stopping.IsCancellationRequested;
 
     /// <summary>Collects a tombstone that every drive of the partition has committed, now or soon.</summary>
     public ValueTask AddAsync(Partition partition, RegisterKey key, VersionId slot, Ballot ballot)
     {
-        if (Marks is null || partition.Width == 1)
+        if (ExchangeMarksAsync is null || partition.Width == 1)
         {
             return Forgetting.TryAsync(partition, key, slot, ballot);
         }
@@ -101,7 +103,7 @@ internal sealed class TombstoneQueue(StoreEngine engine)
     {
         try
         {
-            await Task.Delay(Marks!.Period, engine.Environment.Time, stopping);
+            await Task.Delay(GetPeriod(), engine.Environment.Time, stopping);
         }
         catch (OperationCanceledException)
         {
@@ -121,10 +123,10 @@ internal sealed class TombstoneQueue(StoreEngine engine)
 
     private async Task CollectAsync(List<Tombstone> tombstones)
     {
-        MarkRound round = await Marks!.RunAsync(engine.Layout); // (2)
+        HashSet<DriveId> witnessed = await ExchangeMarksAsync!(); // (2)
         foreach (Tombstone[] some in tombstones.Chunk(MaxConcurrent))
         {
-            await Task.WhenAll(some.Select(tombstone => CollectAsync(tombstone, round.Witnessed)));
+            await Task.WhenAll(some.Select(tombstone => CollectAsync(tombstone, witnessed)));
         }
     }
 

@@ -270,7 +270,7 @@ internal sealed class SimNode
             await set.SettleAsync();
         }
 
-        await marks.StartAsync(formed.Layout, nodes, CancellationToken.None);
+        await marks.StartAsync(formed.Layout, nodes.ExchangeMarksAsync, CancellationToken.None);
         standing.Open(formed.Layout);
         ClusterMachinery machinery = new(_cluster, formed, server, others, set.Bays)
         {

@@ -179,7 +179,7 @@ internal sealed class SimStore : StoreAccess
         IDrive[] wrapped = [.. drives.Select((drive, number) => Wrap(drive, number, process))];
         ObjectStoreParts parts = PartsOf(process, _layout, wrapped);
         MarkExchange marks = new(set.Bays, parts.Environment, World.Log);
-        await marks.StartAsync(_layout, nodes: null, CancellationToken.None);
+        await marks.StartAsync(_layout, askNodeAsync: null, CancellationToken.None);
         ObjectStore store = ObjectStore.Open(parts with { Marks = marks });
         _stores = [store];
         return store;

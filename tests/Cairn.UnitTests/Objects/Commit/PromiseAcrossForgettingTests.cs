@@ -125,6 +125,7 @@ public sealed class PromiseAcrossForgettingTests
             Assert.True((await store.WriteAsync(key, "one")).IsOk);
             await store.SettleAsync();
             Task? other = null;
+            TaskCompletionSource prepared = new();
             Task<ObjectResult<RegisterValue?>> deletion = far.Quorum.MutateAsync(
                 key,
                 VersionId.Null,
@@ -134,6 +135,7 @@ public sealed class PromiseAcrossForgettingTests
                     {
                         store.Engine.Clock.Observe(far.Clock.Next());
                         other = MakeCertainLaterAsync(store, key);
+                        prepared.SetResult();
                         await store.DelayAsync(TimeSpan.FromMilliseconds(50));
                         Array.ForEach(way, drive => drive.Hang("Prepare"));
                     }
@@ -143,6 +145,9 @@ public sealed class PromiseAcrossForgettingTests
                         : MutationDecision.Nothing;
                 },
                 default).AsTask();
+
+            // The delay counts from the promises, because a simulated disk is sometimes slower than the delay.
+            await prepared.Task;
             await store.DelayAsync(TimeSpan.FromMilliseconds(120));
             store.DrivesOf(key)[0].Release();
             await store.SettleAsync();

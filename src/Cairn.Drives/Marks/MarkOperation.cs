@@ -1,0 +1,15 @@
+using Cairn.Drives.Commit;
+
+namespace Cairn.Drives.Marks;
+
+/// <summary>Changes the marks of a drive, and responds with the drive's own mark once that is durable.</summary>
+internal sealed class MarkOperation(Func<BatchScope, DriveMark> change) : ReplyOperation<DriveMark>
+{
+    public override bool IsCounted => false;
+
+    public override ValueTask EvaluateAsync(BatchScope scope)
+    {
+        Decide(change(scope));
+        return ValueTask.CompletedTask;
+    }
+}
