@@ -42,6 +42,9 @@ public sealed class ClusterQuestions(string node, TimeProvider time) : INodeServ
     public IEnumerable<string> GetConnected(byte version) =>
         Others().Where(other => other.Link.Peer?.Versions.Newest >= version).Select(other => other.Node);
 
+    /// <summary>Returns the other nodes to which at least one lane of the link is down.</summary>
+    public IEnumerable<string> GetDisconnected() => Others().Where(other => !other.Link.IsFullyConnected).Select(other => other.Node);
+
     /// <summary>Has this node answer a topic. Topics are on the wire: never rename one.</summary>
     public void Answer(string topic, QuestionHandler handler) => _handlers[topic] = handler;
 

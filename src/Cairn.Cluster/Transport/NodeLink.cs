@@ -34,6 +34,9 @@ public sealed class NodeLink : IAsyncDisposable
     /// <summary>The other node answers; of its small calls' lane, which is what counts for its state.</summary>
     public bool IsConnected => Session(LinkLane.Calls) is not null;
 
+    /// <summary>Both lanes are connected to the same process of the other node, so large transfers work too.</summary>
+    public bool IsFullyConnected => Peer is { } peer && peer == Session(LinkLane.Bulk)?.Peer;
+
     /// <summary>The node at the other end; null while there is no connection.</summary>
     public NodeIdentity? Peer => Session(LinkLane.Calls)?.Peer;
 

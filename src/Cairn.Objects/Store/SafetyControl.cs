@@ -63,6 +63,7 @@ public sealed class SafetyControl
         await _engine.Usages.RefreshAsync(cancellationToken);
         string[] stalled = await probing;
         HashSet<string> silent = [.. (await pings).Missing.Where(node => !node.IsOlder).Select(node => node.Node)];
+        silent.UnionWith(questions.GetDisconnected());
 
         HealStatus healing = _healing.GetStatus();
         HashSet<DriveId> complete = [.. healing.Drives.Where(drive => drive.IsComplete).Select(drive => drive.Drive)];

@@ -47,7 +47,9 @@ internal sealed class ShardCallRound(
 
     protected override bool AssessLate(TimeSpan age)
     {
-        _isClosed = Succeeded.Count >= enough && (age >= _patience || IsRestAside());
+        // A drive that is being rebuilt cannot take the place of a slow drive in the quorum.
+        bool isRestNeeded = Partition.Acceptors(Succeeded).Count < enough && !Partition.Acceptors(Outstanding).IsEmpty;
+        _isClosed = Succeeded.Count >= enough && !isRestNeeded && (age >= _patience || IsRestAside());
         return _isClosed;
     }
 

@@ -135,7 +135,19 @@ internal sealed class Partition
             preferred = Drives[position].IsAside ? preferred.Without(position) : preferred;
         }
 
-        return preferred.Count >= WriteQuorum ? preferred : usable;
+        return preferred == usable || Acceptors(preferred).Count >= WriteQuorum ? preferred : usable;
+    }
+
+    /// <summary>Leaves out the drives whose accepts do not count toward a quorum yet, because they are being rebuilt.</summary>
+    public PositionSet Acceptors(PositionSet among)
+    {
+        PositionSet acceptors = among;
+        foreach (int position in among)
+        {
+            acceptors = Drives[position].IsAcceptor ? acceptors : acceptors.Without(position);
+        }
+
+        return acceptors;
     }
 
     private PositionSet Find(Func<Replica, bool> isUsable)

@@ -5,7 +5,10 @@ using Cairn.TestSupport.Simulation.Disks;
 namespace Cairn.TestSupport.Simulation.Safety;
 
 /// <summary>Injects faults that last until they are ended, so that a claim can be tested in the state in which it was made.</summary>
-/// <remarks>Not here: random I/O errors and lossy links. They can fail any request, whatever was known a moment before.</remarks>
+/// <remarks>
+/// Not here: random I/O errors, lossy links, and disks so slow that some calls time out. They can fail any request, whatever was
+/// known a moment before.
+/// </remarks>
 internal sealed class LastingFaults(SimCluster cluster)
 {
     private readonly World _world = cluster.World;
@@ -15,6 +18,8 @@ internal sealed class LastingFaults(SimCluster cluster)
 
     /// <summary>The nodes that have had a fault since the cluster was last whole. Their drives may lack data.</summary>
     public HashSet<SimNode> Disturbed { get; } = [];
+
+    public bool IsAnyNodePaused => cluster.Nodes.Any(node => node.Process.IsPaused);
 
     public void Begin()
     {
@@ -118,7 +123,7 @@ internal sealed class LastingFaults(SimCluster cluster)
     private Action SlowDown(SimDisk disk)
     {
         _world.Record(disk.Name, "slow");
-        disk.Faults.Slowness = _random.Pick([5, 50, 500]);
+        disk.Faults.Slowness = _random.Pick([5, 50]);
         return () => disk.Faults.Slowness = 1;
     }
 

@@ -79,7 +79,14 @@ internal sealed class SafetyRun
         {
             await RunClientsAsync($"round {round}", faults: _random.PickWeighted([1, 4, 2]));
             await _world.DelayAsync(WriteAge);
+            bool wasPaused = _faults.IsAnyNodePaused;
             _faults.End(chance: 0.5);
+            if (wasPaused)
+            {
+                // A node that resumes continues its writes.
+                await _world.DelayAsync(WriteAge);
+            }
+
             await CheckClaimAsync();
             _faults.End(chance: 1);
             if (_random.Chance(0.4))
