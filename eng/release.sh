@@ -7,7 +7,7 @@ cd "$(dirname "$(readlink -f "$0")")/.."
 . eng/prerequisites.sh
 ensure_dotnet
 if [ $# -eq 0 ]; then
-  set -- acf2481 48af523 d2ce8137
+  set -- acf2481 48af523 d2ce8137 3b1aacda
 fi
 
 source=$(mktemp -d)

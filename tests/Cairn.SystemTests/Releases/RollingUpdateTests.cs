@@ -19,9 +19,11 @@ public sealed class RollingUpdateTests
     private const int Nodes = 4;
 
     [Theory]
-    [InlineData("acf2481", "0.1.0")]
-    [InlineData("d2ce8137", "0.2.0")]
-    public async Task Nodes_of_a_release_are_updated_and_one_goes_back_without_a_failed_request(string release, string version)
+    [InlineData("acf2481", "0.1.0", 0)]
+    [InlineData("d2ce8137", "0.2.0", 0)]
+    [InlineData("3b1aacda", "0.2.0", 1)]
+    public async Task Nodes_of_a_release_are_updated_and_one_goes_back_without_a_failed_request(
+        string release, string version, int followers)
     {
         string released = FindRelease(release);
         await using DevProcess dev = await DevProcess.StartAsync(Nodes, drives: 1, released);
@@ -42,9 +44,9 @@ public sealed class RollingUpdateTests
         Assert.All((await StatusAsync(dev)).Nodes, node => Assert.Equal(current, node.Version));
         await objects.WriteAsync("updated", 1);
 
-        // Only a new store tracks usage without being asked to.
+        // The update must not start to track usage. Only the latest release does so in a new store.
         using AdminClient admin = new(dev.Endpoints[0].ToOptions());
-        Assert.Empty(await admin.ListFollowersAsync(default));
+        Assert.Equal(followers, (await admin.ListFollowersAsync(default)).Length);
 
         dev.InstallProgram($"echo old >>{starts}; exec {released} \"$@\"");
         (await dev.AdminAsync("restart", "--patience", "60")).EnsureSuccess();
