@@ -57,7 +57,7 @@ internal sealed class PendingWatch(StoreEngine engine)
         foreach (DriveHandle drive in engine.Drives)
         {
             // (1)
-            IReadOnlyList<PendingSlot> found = FindPending(drive, OrphanAge);
+            IReadOnlyList<PendingSlot> found = drive.State == DriveState.Recovering ? [] : FindPending(drive, OrphanAge);
             if (found.Count > 0)
             {
                 _tried = [.. _tried, .. found];
@@ -83,7 +83,7 @@ internal sealed class PendingWatch(StoreEngine engine)
     }
 
     private static IReadOnlyList<PendingSlot> FindPending(DriveHandle drive, TimeSpan age) =>
-        drive is { IsOwn: true, State: not DriveState.Recovering, Drive: { } own } ? own.FindPending(age) : [];
+        drive is { IsOwn: true, Drive: { } own } ? own.FindPending(age) : [];
 
     // (2)
     private async ValueTask SettleAsync(DriveHandle drive, PendingSlot pending, CancellationToken stopping)

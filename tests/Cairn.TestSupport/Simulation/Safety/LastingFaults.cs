@@ -19,7 +19,8 @@ internal sealed class LastingFaults(SimCluster cluster)
     /// <summary>The nodes that have had a fault since the cluster was last whole. Their drives may lack data.</summary>
     public HashSet<SimNode> Disturbed { get; } = [];
 
-    public bool IsAnyNodePaused => cluster.Nodes.Any(node => node.Process.IsPaused);
+    /// <summary>A paused node or a hanging disk will continue its writes when the fault ends.</summary>
+    public bool AreWritesHeldUp => cluster.Nodes.Any(node => node.Process.IsPaused) || cluster.Disks.Any(disk => disk.Faults.IsHanging);
 
     public void Begin()
     {
@@ -67,6 +68,12 @@ internal sealed class LastingFaults(SimCluster cluster)
     {
         SimNode node = _snapshot?.Node ?? _random.Pick(cluster.Nodes);
         if (safety.Reads is not { Drives: > 0 } || safety.Writes is not { Drives: > 0 } || _active.Count > 0 || !node.IsUp)
+        {
+            return;
+        }
+
+        // With 2+1, a write that is interrupted during the rebuild may stay undecided (docs/design/commit-proof.md).
+        if (cluster.FreshParity == 0)
         {
             return;
         }

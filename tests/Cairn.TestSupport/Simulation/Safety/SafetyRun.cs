@@ -79,11 +79,10 @@ internal sealed class SafetyRun
         {
             await RunClientsAsync($"round {round}", faults: _random.PickWeighted([1, 4, 2]));
             await _world.DelayAsync(WriteAge);
-            bool wasPaused = _faults.IsAnyNodePaused;
+            bool wereWritesHeldUp = _faults.AreWritesHeldUp;
             _faults.End(chance: 0.5);
-            if (wasPaused)
+            if (wereWritesHeldUp)
             {
-                // A node that resumes continues its writes.
                 await _world.DelayAsync(WriteAge);
             }
 
