@@ -38,6 +38,12 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
     /// </summary>
     public AcceptRound? Earlier { get; init; }
 
+    /// <summary>
+    /// The caller restores the shards that drives lack and then sends the proposal again, so it need not wait for a slow drive
+    /// when those drives would complete the quorum.
+    /// </summary>
+    public bool CanRestoreShards { get; init; }
+
     /// <summary>Votes that choose the proposal.</summary>
     public int Need { get; }
 
@@ -140,7 +146,8 @@ internal sealed class AcceptRound : DriveRound<AcceptReply>
         Votes.Count + Outstanding.Count < Need ? Proposal.Positions & Partition.WritableAtAll() : default;
 
     // While it may still be chosen there is something to wait for, up to the deadline.
-    protected override bool AssessLate(TimeSpan age) => Votes.Count + Outstanding.Count < Need;
+    protected override bool AssessLate(TimeSpan age) =>
+        Votes.Count + Outstanding.Count < Need || (CanRestoreShards && Votes.Count + LackingShards.Count >= Need);
 
     protected override void OnFinished() => CommitIfChosen();
 

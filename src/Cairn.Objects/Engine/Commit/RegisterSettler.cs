@@ -190,7 +190,9 @@ internal sealed class RegisterSettler(StoreEngine engine)
         ReplicaViews views, ValueGroup group, Ballot ballot, CancellationToken cancellationToken)
     {
         Proposal proposal = views.ToProposal(group, ballot);
-        AcceptRound round = await ProposeAsync(views.Partition, proposal, cancellationToken);
+        AcceptRound round = new(views.Partition, proposal, engine.Commits, engine) { CanRestoreShards = true };
+        round.Start();
+        await round.WaitAsync(cancellationToken);
         if (round.IsChosen || round.LackingShards.IsEmpty)
         {
             return round;
