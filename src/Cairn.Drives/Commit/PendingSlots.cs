@@ -1,6 +1,5 @@
 using Cairn.Drives.Records;
 using Cairn.Drives.Registers;
-using Cairn.Primitives.Ids;
 
 namespace Cairn.Drives.Commit;
 
@@ -8,8 +7,9 @@ namespace Cairn.Drives.Commit;
 /// <remarks>
 /// Purpose: coordinators die between accept and commit. What they leave is found here, without a walk over the index, and
 /// its age is told by this drive's own clock instead of by the ballot of a clock that may be wrong.
-/// Invariants: of each register the pending value with the lowest ballot is noted; the age begins anew with another one,
-/// so that a register under constant writing does not look abandoned.
+/// Invariants: of each register the pending value with the lowest ballot is noted; the age begins anew with another value,
+/// so that a register under constant writing does not look abandoned. Accepting the same value again does not reset the age,
+/// so that repeated attempts that fail to settle it do not hide it.
 /// Concurrency: noted by the committer, asked by anyone.
 /// </remarks>
 internal sealed class PendingSlots(TimeProvider time)
@@ -40,9 +40,9 @@ internal sealed class PendingSlots(TimeProvider time)
                 {
                     _notes.Remove(key);
                 }
-                else if (!_notes.TryGetValue(key, out Note note) || note.Ballot != pending.Ballot)
+                else if (!_notes.TryGetValue(key, out Note note) || !note.Value.IsSameAs(pending.Value))
                 {
-                    _notes[key] = new Note(pending.Slot, pending.Ballot, now);
+                    _notes[key] = new Note(pending.Value, now);
                 }
             }
         }
@@ -58,7 +58,7 @@ internal sealed class PendingSlots(TimeProvider time)
             {
                 if (time.GetElapsedTime(note.Since) >= age)
                 {
-                    found.Add(new PendingSlot(key, note.Slot));
+                    found.Add(new PendingSlot(key, note.Value.Slot));
                 }
             }
         }
@@ -78,5 +78,5 @@ internal sealed class PendingSlots(TimeProvider time)
         return lowest;
     }
 
-    private readonly record struct Note(VersionId Slot, Ballot Ballot, long Since);
+    private readonly record struct Note(EntryValue Value, long Since);
 }

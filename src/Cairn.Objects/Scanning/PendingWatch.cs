@@ -30,12 +30,10 @@ internal sealed class PendingWatch(StoreEngine engine)
 
     private readonly Dictionary<PendingSlot, Attempt> _attempts = [];
     private readonly Job _job = engine.Jobs.Add("settle");
-    private volatile HashSet<PendingSlot> _tried = [];
 
     /// <summary>Whether a drive of this node holds an abandoned write. Reading its key may need a write quorum.</summary>
-    /// <remarks>Any caller may ask. A failed attempt resets the age of a value, so values that were tried count at any age.</remarks>
-    public bool HasAbandonedWrites => engine.Drives.Any(drive => FindPending(drive, OrphanAge)
-        .Concat(FindPending(drive, TimeSpan.Zero).Where(_tried.Contains))
+    /// <remarks>Any caller may ask.</remarks>
+    public bool HasAbandonedWrites => engine.Drives.Any(drive => FindPending(drive)
         .Any(pending => engine.PartitionOf(pending.Key).PositionOf(drive) >= 0));
 
     public async Task RunAsync(CancellationToken stopping)
@@ -57,12 +55,7 @@ internal sealed class PendingWatch(StoreEngine engine)
         foreach (DriveHandle drive in engine.Drives)
         {
             // (1)
-            IReadOnlyList<PendingSlot> found = drive.State == DriveState.Recovering ? [] : FindPending(drive, OrphanAge);
-            if (found.Count > 0)
-            {
-                _tried = [.. _tried, .. found];
-            }
-
+            IReadOnlyList<PendingSlot> found = drive.State == DriveState.Recovering ? [] : FindPending(drive);
             foreach (PendingSlot pending in found)
             {
                 seen.Add(pending);
@@ -70,7 +63,7 @@ internal sealed class PendingWatch(StoreEngine engine)
             }
         }
 
-        // An attempt in vain gives the value a new ballot, and with it another age: it is not forgotten at once.
+        // A failed attempt may replace the value with a removal, which has a new age, so the attempt is not forgotten at once.
         foreach ((PendingSlot pending, Attempt attempt) in _attempts.ToArray())
         {
             if (!seen.Contains(pending) && engine.Environment.Time.GetElapsedTime(attempt.Since) > Retries.Max)
@@ -78,12 +71,10 @@ internal sealed class PendingWatch(StoreEngine engine)
                 _attempts.Remove(pending);
             }
         }
-
-        _tried = [.. _attempts.Keys];
     }
 
-    private static IReadOnlyList<PendingSlot> FindPending(DriveHandle drive, TimeSpan age) =>
-        drive is { IsOwn: true, Drive: { } own } ? own.FindPending(age) : [];
+    private static IReadOnlyList<PendingSlot> FindPending(DriveHandle drive) =>
+        drive is { IsOwn: true, Drive: { } own } ? own.FindPending(OrphanAge) : [];
 
     // (2)
     private async ValueTask SettleAsync(DriveHandle drive, PendingSlot pending, CancellationToken stopping)
