@@ -119,6 +119,11 @@ public sealed class IndexReclaimTests
             await fixture.Index.WriteAsync(batch);
         }
 
+        // RocksDB would otherwise compact by itself while a test measures the files.
+        await fixture.CloseAsync();
+        RocksDbHandle handle = fixture.OpenHandle();
+        Array.ForEach(Enum.GetValues<IndexFamily>(), handle.Compact);
+        handle.BeginClose();
         await fixture.ReopenAsync();
         return fixture;
     }
