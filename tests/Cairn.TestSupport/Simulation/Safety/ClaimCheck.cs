@@ -4,6 +4,7 @@ using Cairn.Objects.Layout;
 using Cairn.Objects.Safety;
 using Cairn.Objects.Versions;
 using Cairn.TestSupport.Simulation.Clusters;
+using Cairn.TestSupport.Simulation.Drives;
 using Cairn.TestSupport.Simulation.Stores;
 
 namespace Cairn.TestSupport.Simulation.Safety;
@@ -17,6 +18,8 @@ internal sealed class ClaimCheck(SimCluster cluster, StoreWorkload workload, Las
 {
     /// <summary>Takes the test writes, so that the listings of the clients do not show them.</summary>
     public const string Bucket = "claims";
+
+    private const int LargeSize = 20_000;
 
     private readonly World _world = cluster.World;
     private readonly SimRandom _random = SimRandom.Named(cluster.World.Seed, "claims");
@@ -43,6 +46,7 @@ internal sealed class ClaimCheck(SimCluster cluster, StoreWorkload workload, Las
         int count = unit switch { FailureUnit.Drive => margin.Drives, FailureUnit.Node => margin.Nodes, _ => margin.Zones };
         workload.Outcomes.Count(kind, $"claims {count} {unit} while {(safety.IsComplete ? "whole" : "degraded")}");
         _world.Record("claims", $"{kind} survives {count} of {unit}");
+        bool mayRunFull = cluster.Disks.Any(disk => MayRunFull(disk.CapacityBytes - disk.UsedBytes));
         Action[] undo = [.. FindWorst(safety.Layout, key, unit, count).SelectMany(drives => Remove(drives, unit))];
         foreach (SimNode node in cluster.Nodes.Where(node => node.IsUp && safety.Unreported.All(other => other.Node != node.Name)))
         {
@@ -52,7 +56,7 @@ internal sealed class ClaimCheck(SimCluster cluster, StoreWorkload workload, Las
             }
             else
             {
-                await WriteAsync(node, kind);
+                await WriteAsync(node, kind, mayRunFull);
             }
         }
 
@@ -94,7 +98,11 @@ internal sealed class ClaimCheck(SimCluster cluster, StoreWorkload workload, Las
 
     private SimNode NodeOf(LayoutDrive drive) => cluster.Nodes[cluster.NumberOf(drive.Node)];
 
-    private async Task WriteAsync(SimNode node, string kind)
+    // The model does not know the size of the next object. A disk that is not full yet may have too little space for the test writes.
+    private bool MayRunFull(long freeBytes) =>
+        freeBytes >= SimDrive.Options.ReserveBytes && freeBytes < SimDrive.Options.ReserveBytes + (cluster.Count * LargeSize);
+
+    private async Task WriteAsync(SimNode node, string kind, bool mayRunFull)
     {
         string key = "k" + ++_writes;
         ObjectError error;
@@ -105,11 +113,15 @@ internal sealed class ClaimCheck(SimCluster cluster, StoreWorkload workload, Las
         else
         {
             PutRequest request = new() { Bucket = Bucket, Key = key, StorageClass = kind };
-            using SimBody body = new(_world, _random, workload.Contents.Create(_random.Pick([100, 20_000])), breaks: false);
+            using SimBody body = new(_world, _random, workload.Contents.Create(_random.Pick([100, LargeSize])), breaks: false);
             error = (await node.CallAsync(store => store.PutAsync(request, body, CancellationToken.None).AsTask())).Error;
         }
 
-        if (error != ObjectError.None)
+        if (error == ObjectError.StorageFull && mayRunFull && kind != "delete")
+        {
+            workload.Outcomes.Count(kind, "larger than the free space");
+        }
+        else if (error != ObjectError.None)
         {
             throw _world.Fail($"The store claims to accept a write of the kind {kind}, but {node.Name} returns {error}.");
         }

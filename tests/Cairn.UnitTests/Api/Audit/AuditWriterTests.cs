@@ -81,7 +81,9 @@ public sealed class AuditWriterTests
             destination.Refusals = 0;
         }
 
-        Assert.EndsWith("user\n", destination.Text, StringComparison.Ordinal);
+        string[] lines = destination.Text.Split('\n');
+        Assert.EndsWith("user", lines[^3], StringComparison.Ordinal);
+        Assert.Equal(4, JsonDocument.Parse(lines[^2]).RootElement.GetProperty("lostRecords").GetInt32());
     }
 
     private sealed class StubbornDestination : IAuditDestination
