@@ -1,6 +1,6 @@
-using Cairn.Cli.Remote;
 using Cairn.Cli.Transfers.Buckets;
 using Cairn.Client.S3;
+using Cairn.Primitives.Codecs;
 using Cairn.Primitives.Memory;
 
 namespace Cairn.Cli.Transfers;
@@ -18,7 +18,7 @@ internal sealed class TreeComparison(ITree source, ITree target, TransferOptions
     public IAsyncEnumerable<(TreeEntry? Source, TreeEntry? Target)> PairAsync(CancellationToken cancellationToken)
     {
         bool hasMarkers = source is BucketTree && target is BucketTree;
-        return ListingMerge.PairAsync(List(source), List(target), entry => entry.Name, cancellationToken);
+        return ListingMerge.PairAsync(List(source), entry => entry.Name, List(target), entry => entry.Name, cancellationToken);
 
         IAsyncEnumerable<TreeEntry> List(ITree tree) =>
             tree.ListAsync(isSorted: true, cancellationToken).Where(entry => !entry.IsFolderMarker || (hasMarkers && entry.Name != ""));

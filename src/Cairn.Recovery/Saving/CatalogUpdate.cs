@@ -59,10 +59,13 @@ internal sealed class CatalogUpdate
         }
 
         _position = end;
-        IAsyncEnumerable<(KeyHistory Saved, LiveKey? Live)> pairs = JoinAsync(
+        IAsyncEnumerable<(KeyHistory? Saved, LiveKey? Live)> pairs = ListingMerge.PairAsync(
             _saved.ReadFromAsync(first, cancellationToken).TakeWhile(history => KeyOrder.Compare(history.Key, end) < 0),
-            listing.TakeWhile(live => KeyOrder.Compare(live.Key, end) < 0));
-        await foreach ((KeyHistory Saved, LiveKey? Live)[] batch in pairs.Chunk(BatchKeys))
+            history => history.Key,
+            listing.TakeWhile(live => KeyOrder.Compare(live.Key, end) < 0),
+            live => live.Key,
+            cancellationToken);
+        await foreach ((KeyHistory? Saved, LiveKey? Live)[] batch in pairs.Chunk(BatchKeys))
         {
             // A checkpoint never includes the restore point of its own run, because that point is in the last batch.
             if (_progress.Bytes - _committedBytes >= CheckpointBytes)
@@ -91,24 +94,10 @@ internal sealed class CatalogUpdate
             cancellationToken);
     }
 
-    private static async IAsyncEnumerable<(KeyHistory Saved, LiveKey? Live)> JoinAsync(
-        IAsyncEnumerable<KeyHistory> histories, IAsyncEnumerable<LiveKey> listing)
-    {
-        await using IAsyncEnumerator<KeyHistory> saved = histories.GetAsyncEnumerator();
-        await using IAsyncEnumerator<LiveKey> live = listing.GetAsyncEnumerator();
-        (bool hasSaved, bool hasLive) = (await saved.MoveNextAsync(), await live.MoveNextAsync());
-        while (hasSaved || hasLive)
-        {
-            int order = !hasLive ? -1 : !hasSaved ? 1 : KeyOrder.Compare(saved.Current.Key, live.Current.Key);
-            yield return (order <= 0 ? saved.Current : new KeyHistory(live.Current.Key, []), order >= 0 ? live.Current : null);
-            hasSaved = order <= 0 ? await saved.MoveNextAsync() : hasSaved;
-            hasLive = order >= 0 ? await live.MoveNextAsync() : hasLive;
-        }
-    }
-
     /// <summary>Returns the new history of a key, or null if nothing has changed.</summary>
-    private async Task<KeyHistory?> UpdateAsync(KeyHistory history, LiveKey? live, CancellationToken cancellationToken)
+    private async Task<KeyHistory?> UpdateAsync(KeyHistory? history, LiveKey? live, CancellationToken cancellationToken)
     {
+        history ??= new KeyHistory(live!.Key, []);
         SavedVersion[] before = Array.FindAll(history.Versions, entry => entry.Until is null);
         SavedVersion[] after = live is null ? [] : await live.SaveAsync(before, cancellationToken);
         _progress.AddKey();
