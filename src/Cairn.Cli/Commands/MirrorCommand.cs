@@ -6,6 +6,7 @@ using Cairn.Cli.Mirror;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Commands;
@@ -17,6 +18,8 @@ internal sealed class MirrorCommand
     private readonly Argument<string> _target = new("TARGET") { Description = "The URL of a bucket, with an optional prefix." };
     private readonly Option<bool> _watch = new("--watch") { Description = "Keep copying changes until the command is stopped." };
     private readonly Option<bool> _remove = new("--remove") { Description = "Delete objects from the target that are not in the source." };
+    private readonly Option<bool> _allowEmpty = new(DeletionGuard.EmptySourceOption) { Description = DeletionGuard.EmptySourceHelp };
+    private readonly Option<bool> _noVerify = new("--no-verify") { Description = "Do not check downloads against their checksums." };
     private readonly TargetOptions _far = new("The region of the target (default: --region).");
 
     public static Command Build()
@@ -41,6 +44,8 @@ internal sealed class MirrorCommand
         command.Add(mirror._target);
         command.Add(mirror._watch);
         command.Add(mirror._remove);
+        command.Add(mirror._allowEmpty);
+        command.Add(mirror._noVerify);
         mirror._far.AddTo(command);
         AdminAction.Set(command, "mirror", mirror.RunAsync);
         return command;
@@ -72,7 +77,7 @@ internal sealed class MirrorCommand
         string subject = "SOURCE: ";
         try
         {
-            // A misspelt name or a wrong key ends the command; --watch would try again for ever.
+            // A mistyped name or a wrong key ends the command here, because --watch would retry forever.
             await source.ListAsync(cancellationToken).AnyAsync(cancellationToken);
             subject = "TARGET: ";
             await target.ListAsync(cancellationToken).AnyAsync(cancellationToken);
@@ -83,10 +88,20 @@ internal sealed class MirrorCommand
                 return await FailAsync(ExitCodes.Usage, "SOURCE and TARGET overlap in the same store; choose another bucket or prefix");
             }
 
-            BucketMirror mirror = new(source, target, parsed.GetValue(_remove), Console.Out);
+            using BucketMirror mirror = new(source, target, verifies: !parsed.GetValue(_noVerify), Console.Out)
+            {
+                Deletes = parsed.GetValue(_remove),
+                Guard = new DeletionGuard(parsed.GetValue(_allowEmpty)),
+            };
+            if (await mirror.FindRefusalAsync(cancellationToken) is { } refusal)
+            {
+                return await FailAsync(ExitCodes.Failure, $"SOURCE: {refusal}");
+            }
+
             if (!parsed.GetValue(_watch))
             {
-                return await mirror.CompareAsync(cancellationToken) is [] ? ExitCodes.Success : ExitCodes.Findings;
+                await mirror.CompareAsync(cancellationToken);
+                return mirror.HasFailed ? ExitCodes.Findings : ExitCodes.Success;
             }
 
             using AdminClient log = new(home);

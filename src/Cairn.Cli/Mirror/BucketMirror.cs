@@ -1,103 +1,108 @@
-using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
-using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
+using Cairn.Cli.Transfers;
+using Cairn.Cli.Transfers.Buckets;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
-using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cli.Mirror;
 
-/// <summary>Makes the target's objects equal to the current objects of the source.</summary>
+/// <summary>Makes the target's objects equal to the current objects of the source, with the engine of <c>cairn sync</c>.</summary>
 /// <remarks>
-/// Invariant: listings and changes only say which names to look at. What the source has at that moment decides, so neither their order
-/// nor their age matters. Failure: an object that fails is named and left out; many failures end the call.
+/// Invariants: a change only says which name to look at. What the source has at that moment decides, so neither the order nor the
+/// age of the changes matters. Failure: an object that fails is named and left out; many failures end the call.
 /// </remarks>
-internal sealed class BucketMirror(S3Location source, S3Location target, bool mayRemove, TextWriter output)
+internal sealed class BucketMirror : IDisposable
 {
-    /// <summary>Each holds one part in memory.</summary>
-    private const int Workers = 8;
+    /// <summary>Each object in transit needs up to two connections to the source, and a client has 64.</summary>
+    private const int Concurrency = 16;
 
-    /// <summary>With more failures than this, the fault is not in single objects.</summary>
-    public const int MostFailures = 1000;
+    private readonly TransferOptions _options;
+    private readonly MirrorReport _report;
+    private readonly BucketTree _source;
+    private readonly BucketTree _target;
 
-    private readonly ObjectCopy _copy = new(source, target, warning => output.WriteLine($"note     {warning}"));
-
-    /// <summary>Lists both sides, and brings over what differs.</summary>
-    /// <returns>The keys of the source that failed.</returns>
-    public Task<string[]> CompareAsync(CancellationToken cancellationToken) =>
-        BringAsync(FindDifferencesAsync(cancellationToken), cancellationToken);
-
-    /// <summary>Brings over keys of the source that have changed.</summary>
-    /// <returns>The keys of the source that failed.</returns>
-    public Task<string[]> ApplyAsync(IEnumerable<string> keys, CancellationToken cancellationToken) => BringAsync(
-        keys.Where(key => key.StartsWith(source.Prefix, StringComparison.Ordinal))
-            .Distinct()
-            .Select(key => (key[source.Prefix.Length..], (string?)null))
-            .ToAsyncEnumerable(),
-        cancellationToken);
-
-    /// <returns>With the source's ETag where the target may hold that content under another one.</returns>
-    private async IAsyncEnumerable<(string Name, string? ETag)> FindDifferencesAsync(
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+    public BucketMirror(S3Location source, S3Location target, bool verifies, TextWriter output)
     {
-        await using IAsyncEnumerator<S3ListedObject> left = source.ListAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
-        await using IAsyncEnumerator<S3ListedObject> right = target.ListAsync(cancellationToken).GetAsyncEnumerator(cancellationToken);
-        bool hasLeft = await left.MoveNextAsync();
-        bool hasRight = await right.MoveNextAsync();
-        while (hasLeft || (hasRight && mayRemove))
-        {
-            int order = !hasRight ? -1 : !hasLeft ? 1 : KeyOrder.Compare(left.Current.Key, right.Current.Key);
-            if (order < 0 || (order == 0 && left.Current.ETag != right.Current.ETag))
-            {
-                yield return (left.Current.Key, order == 0 && left.Current.Size == right.Current.Size ? left.Current.ETag : null);
-            }
-            else if (order > 0 && mayRemove)
-            {
-                yield return (right.Current.Key, null);
-            }
-
-            hasLeft = order <= 0 ? await left.MoveNextAsync() : hasLeft;
-            hasRight = order >= 0 ? await right.MoveNextAsync() : hasRight;
-        }
+        _options = new TransferOptions { Concurrency = Concurrency, VerifiesDownloads = verifies };
+        _report = new MirrorReport(output);
+        _source = new BucketTree(source, "", _options, _report) { Url = "" };
+        _target = new BucketTree(target, "", _options, _report) { Url = "", RecordsSourceETags = true };
     }
 
-    private async Task<string[]> BringAsync(IAsyncEnumerable<(string Name, string? ETag)> objects, CancellationToken cancellationToken)
-    {
-        ConcurrentQueue<string> failed = [];
-        ParallelOptions options = new() { MaxDegreeOfParallelism = Workers, CancellationToken = cancellationToken };
+    public bool Deletes { get; init; }
 
-        // The object that stands for the folder itself has an empty name, and a request without a key would mean the bucket.
-        await Parallel.ForEachAsync(objects.Where(one => one.Name.Length > 0), options, async (one, token) =>
-        {
-            try
-            {
-                if (one.ETag is null || !await _copy.IsCopyOfAsync(one.Name, one.ETag, token))
-                {
-                    await BringAsync(one.Name, token);
-                }
-            }
-            catch (Exception failure) when (RemoteCall.IsServerFailure(failure) && !token.IsCancellationRequested
-                && failed.Count < MostFailures
-                && failure is not HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError })
-            {
-                failed.Enqueue(source.Prefix + one.Name);
-                await output.WriteLineAsync(SafeText.Of($"FAILED   {one.Name}: {failure.Message}"));
-            }
-        });
-        return [.. failed];
+    public DeletionGuard Guard { get; init; }
+
+    public bool HasFailed => _report.Failures > 0;
+
+    /// <summary>Whether the last comparison has left objects in the target that it should have deleted.</summary>
+    public bool OwesDeletions { get; private set; }
+
+    /// <summary>Asks the guard before anything is copied, so that --watch does not keep running with a mistyped source.</summary>
+    public async Task<string?> FindRefusalAsync(CancellationToken cancellationToken)
+    {
+        return Deletes ? Guard.FindRefusal(await CountFirstAsync(_source), await CountFirstAsync(_target)) : null;
+
+        ValueTask<int> CountFirstAsync(BucketTree tree) =>
+            tree.ListAsync(isSorted: false, cancellationToken).Where(entry => !entry.IsFolderMarker).Take(1).CountAsync(cancellationToken);
     }
 
-    private async Task BringAsync(string name, CancellationToken cancellationToken)
+    /// <summary>Lists both sides, and copies or deletes what differs.</summary>
+    /// <returns>The keys of the source that failed.</returns>
+    public async Task<string[]> CompareAsync(CancellationToken cancellationToken)
     {
-        if (await _copy.TryCopyAsync(name, cancellationToken) is { } size)
+        _report.TakeFailedNames();
+        TreeSync sync = new(_source, _target, _options, _report) { Deletes = Deletes, Guard = Guard, Rule = SyncRule.SourceETag };
+        await sync.RunAsync(cancellationToken);
+        OwesDeletions = sync.OwesDeletions;
+        return TakeFailedKeys();
+    }
+
+    /// <summary>Copies or deletes the keys of the source that have changed.</summary>
+    /// <returns>The keys of the source that failed.</returns>
+    public async Task<string[]> ApplyAsync(IEnumerable<string> keys, CancellationToken cancellationToken)
+    {
+        // The marker of the prefix itself has an empty name, and a request without a key would address the bucket.
+        string prefix = _source.Location.Prefix;
+        IEnumerable<string> names = keys.Distinct()
+            .Where(key => key.Length > prefix.Length && key.StartsWith(prefix, StringComparison.Ordinal))
+            .Select(key => key[prefix.Length..]);
+        _report.TakeFailedNames();
+        await new EntryWorkers(Concurrency, _report).RunAsync(names.ToAsyncEnumerable(), name => name, ApplyAsync, cancellationToken);
+        return TakeFailedKeys();
+    }
+
+    public void Dispose()
+    {
+        _source.Dispose();
+        _target.Dispose();
+    }
+
+    private string[] TakeFailedKeys() => [.. _report.TakeFailedNames().Select(name => _source.Location.Prefix + name)];
+
+    private async Task ApplyAsync(string name, CancellationToken cancellationToken)
+    {
+        TreeEntry entry = new(name, 0, DateTimeOffset.UtcNow);
+        try
         {
-            await output.WriteLineAsync($"copied   {SafeText.Of(name)} ({ByteSize.Format(size)})");
+            entry = await _source.StatAsync(name, cancellationToken);
         }
-        else if (mayRemove)
+        catch (FileNotFoundException)
         {
-            await target.Client.DeleteObjectAsync(target.Bucket, target.Prefix + name, cancellationToken)
-                .WaitAsync(RemoteCall.Timeout, cancellationToken);
-            await output.WriteLineAsync($"removed  {SafeText.Of(name)}");
+            // The response to a HEAD has no error code, so the GET below decides whether the object is gone.
+        }
+
+        try
+        {
+            await new TreeCopy(_source, _target, _options, _report).CopyAsync(entry, name, cancellationToken);
+        }
+        catch (S3Exception missing) when (missing.Code == "NoSuchKey")
+        {
+            // Only this code means that the object is gone. A 404 from a missing bucket or a proxy must not empty the target.
+            if (Deletes)
+            {
+                await _target.DeleteAsync([entry], cancellationToken);
+            }
         }
     }
 }

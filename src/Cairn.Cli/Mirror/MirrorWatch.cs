@@ -11,6 +11,7 @@ namespace Cairn.Cli.Mirror;
 /// Steps: (1) register as a follower of the log; (2) compare both sides, which covers all earlier changes; (3) apply each page of
 /// changes and confirm it.
 /// Failure: after a server was unreachable, the mirror resumes at its last position. Objects that failed are retried every minute.
+/// A comparison with failures deletes nothing, so it is repeated when those objects have been copied.
 /// </remarks>
 internal sealed class MirrorWatch(BucketMirror mirror, ChangeFeed feed, TextWriter messages)
 {
@@ -33,11 +34,13 @@ internal sealed class MirrorWatch(BucketMirror mirror, ChangeFeed feed, TextWrit
             try
             {
                 FollowerReport? following = await TryFollowAsync(cancellationToken); // (1)
-                if (_position is { } reached && !ChangeFeed.HasGap(following, reached))
+                bool isFollowing = _position is { } reached && !ChangeFeed.HasGap(following, reached);
+                if (isFollowing)
                 {
                     _failed = [.. await mirror.ApplyAsync(_failed, cancellationToken)];
                 }
-                else
+
+                if (!isFollowing || (_failed.Count == 0 && mirror.OwesDeletions))
                 {
                     _position = null;
                     _failed.UnionWith(await mirror.CompareAsync(cancellationToken)); // (2)
@@ -88,7 +91,7 @@ internal sealed class MirrorWatch(BucketMirror mirror, ChangeFeed feed, TextWrit
     private async Task ApplyChangesAsync(long position, CancellationToken cancellationToken)
     {
         long began = Stopwatch.GetTimestamp();
-        while (_failed.Count == 0 || (_failed.Count <= BucketMirror.MostFailures && Stopwatch.GetElapsedTime(began) < ComparePause))
+        while (_failed.Count == 0 || (_failed.Count <= MirrorReport.MaxFailures && Stopwatch.GetElapsedTime(began) < ComparePause))
         {
             ChangesReport report = await feed.ReadAsync(position, cancellationToken);
             _failed.UnionWith(await mirror.ApplyAsync(report.Changes.Select(change => change.Key), cancellationToken));

@@ -19,6 +19,9 @@ internal abstract class ContentReader : IDisposable
     /// <summary>The modification time of an object, or null for other content.</summary>
     public DateTimeOffset? ModifiedAt { get; protected set; }
 
+    /// <summary>The ETag of an object, without quotes. It is empty for other content.</summary>
+    public string ETag { get; protected set; } = "";
+
     /// <inheritdoc cref="BufferFill"/>
     public abstract ValueTask<int> FillAsync(Memory<byte> buffer, CancellationToken cancellationToken);
 

@@ -20,6 +20,9 @@ internal interface ITree : IDisposable
     /// <summary>Creates or replaces an entry. If the content cannot be read to its end, the old entry stays as it is.</summary>
     Task WriteAsync(string name, ContentReader content, CancellationToken cancellationToken);
 
+    /// <summary>Throws the IOException that a write would throw because of its name, without changing anything.</summary>
+    void CheckWritable(string name, long size);
+
     /// <summary>Deletes an entry, or throws an IOException if it has changed since it was listed.</summary>
     Task DeleteUnchangedAsync(TreeEntry entry, CancellationToken cancellationToken);
 

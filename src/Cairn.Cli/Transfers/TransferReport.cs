@@ -11,7 +11,7 @@ namespace Cairn.Cli.Transfers;
 /// <param name="command">The name of the command, which starts each message.</param>
 /// <param name="output">Receives the results. It is flushed whenever the progress is shown.</param>
 /// <param name="errors">Receives failures, warnings and the progress.</param>
-internal sealed class TransferReport(string command, TextWriter output, TextWriter errors)
+internal class TransferReport(string command, TextWriter output, TextWriter errors)
 {
     /// <summary>After this many failures without any success, the cause is not in single entries.</summary>
     private const int MaxInitialFailures = 1000;
@@ -59,7 +59,7 @@ internal sealed class TransferReport(string command, TextWriter output, TextWrit
     };
 
     /// <summary>Whether the command should report this failure of one entry and continue with the others.</summary>
-    public bool CanContinueAfter(Exception failure) => IsExpected(failure) && !IsUnreachable(failure) && !IsOutputClosed(failure)
+    public virtual bool CanContinueAfter(Exception failure) => IsExpected(failure) && !IsUnreachable(failure) && !IsOutputClosed(failure)
         && failure is not S3Exception { Code: "NoSuchBucket" or "InvalidAccessKeyId" or "SignatureDoesNotMatch" or "ExpiredToken" }
         && (Results > 0 || Failures < MaxInitialFailures);
 
@@ -73,10 +73,7 @@ internal sealed class TransferReport(string command, TextWriter output, TextWrit
 
     public void Add(string action, string path, long? size, string? target = null)
     {
-        string? line = IsQuiet ? null
-            : IsJson ? new JsonObject { ["action"] = action, ["path"] = path, ["target"] = target, ["size"] = size, ["dryRun"] = IsDryRun }
-                .ToJsonString()
-            : SafeText.Of($"{(IsDryRun ? "(dry run) " : "")}{action}: {path}{(target is null ? "" : " to ")}{target}");
+        string? line = IsQuiet ? null : Format(action, path, size, target);
         lock (_lock)
         {
             Results++;
@@ -93,15 +90,11 @@ internal sealed class TransferReport(string command, TextWriter output, TextWrit
         lock (_lock)
         {
             Failures++;
-            Warn($"{path}: {reason}");
-            if (IsJson)
-            {
-                output.WriteLine(new JsonObject { ["action"] = "error", ["path"] = path, ["error"] = reason }.ToJsonString());
-            }
+            WriteFailure(path, reason);
         }
     }
 
-    public void Warn(string message)
+    public virtual void Warn(string message)
     {
         lock (_lock)
         {
@@ -145,6 +138,20 @@ internal sealed class TransferReport(string command, TextWriter output, TextWrit
         if (Failures > 1)
         {
             Warn($"{Failures:N0} files or objects failed");
+        }
+    }
+
+    protected virtual string Format(string action, string path, long? size, string? target) => IsJson
+        ? new JsonObject { ["action"] = action, ["path"] = path, ["target"] = target, ["size"] = size, ["dryRun"] = IsDryRun }
+            .ToJsonString()
+        : SafeText.Of($"{(IsDryRun ? "(dry run) " : "")}{action}: {path}{(target is null ? "" : " to ")}{target}");
+
+    protected virtual void WriteFailure(string path, string reason)
+    {
+        Warn($"{path}: {reason}");
+        if (IsJson)
+        {
+            output.WriteLine(new JsonObject { ["action"] = "error", ["path"] = path, ["error"] = reason }.ToJsonString());
         }
     }
 

@@ -24,7 +24,7 @@ internal sealed class TreeCopy(ITree source, ITree target, TransferOptions optio
     {
         // The marker of the source's own prefix has no name in the target.
         bool needsCopy = targetName.Length > 0 || !entry.IsFolderMarker;
-        if (needsCopy && !options.IsDryRun)
+        if (needsCopy)
         {
             await WriteAsync(entry, targetName, cancellationToken);
         }
@@ -39,14 +39,24 @@ internal sealed class TreeCopy(ITree source, ITree target, TransferOptions optio
             await source.DeleteUnchangedAsync(entry, cancellationToken);
         }
 
-        report.Add(_action, source.Describe(entry.Name), entry.Size, target.Describe(targetName));
+        Report(entry, targetName);
     }
+
+    /// <summary>Reports a copy without making it.</summary>
+    public void Report(TreeEntry entry, string targetName) =>
+        report.Add(_action, source.Describe(entry.Name), entry.Size, target.Describe(targetName));
 
     private async Task WriteAsync(TreeEntry entry, string targetName, CancellationToken cancellationToken)
     {
         if (targetName.Length == 0)
         {
             throw new IOException("the key is the prefix itself, so the copy would have no name; read the object with cairn cat");
+        }
+
+        if (options.IsDryRun)
+        {
+            target.CheckWritable(targetName, entry.Size);
+            return;
         }
 
         if (source is not BucketTree from || target is not BucketTree to

@@ -1,13 +1,16 @@
+using System.Runtime.CompilerServices;
 using Cairn.Cli.Transfers.Buckets;
 using Cairn.Cli.Transfers.Local;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Transfers;
 
 /// <summary>Copies the entries that are missing or different in the target, and optionally deletes those that the source lacks.</summary>
 /// <remarks>
-/// Invariants: nothing is deleted until both trees have been listed completely and every copy is durable. The entries to delete are found
-/// by a second listing, so that their names do not have to be kept in memory.
+/// Invariants: nothing is deleted until both trees have been listed completely and every copy is durable, except for the copies that
+/// a deleted file is in the way of. The entries to delete are found by a second listing, so that their names do not have to be kept
+/// in memory. A dry run takes the same decisions as the real run.
 /// </remarks>
 internal sealed class TreeSync(ITree source, ITree target, TransferOptions options, TransferReport report)
 {
@@ -19,35 +22,63 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
 
     private readonly TreeComparison _comparison = new(source, target, options, report);
     private readonly TreeCopy _copy = new(source, target, options, report);
+    private readonly long _earlierFailures = report.Failures;
+    private BlockedDownloads? _blocked;
     private bool _hasSourceEntries;
     private bool _hasMissingEntries;
+    private long _sourceCount;
     private long _extraCount;
 
     public bool Deletes { get; init; }
 
-    /// <summary>Whether an entry may be skipped because of its size and time alone.</summary>
-    public bool TrustsTimes { get; init; } = true;
+    public DeletionGuard Guard { get; init; }
+
+    public SyncRule Rule { get; init; }
+
+    /// <summary>Whether the sync should have deleted entries, but has failed.</summary>
+    public bool OwesDeletions { get; private set; }
+
+    private bool HasFailed => report.Failures > _earlierFailures;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        if (Deletes && target is FolderTree folder)
+        {
+            _blocked = new BlockedDownloads(folder, _copy, options, report);
+        }
+
         await new EntryWorkers(options.Concurrency, report).RunAsync(
             _comparison.PairAsync(cancellationToken).Where(pair => Admit(pair.Source, pair.Target)),
             pair => source.Describe(pair.Source!.Name),
             (pair, token) => UpdateAsync(pair.Source!, pair.Target, token),
             cancellationToken);
         target.Flush();
-        if (!Deletes || _extraCount == 0)
+        if (Deletes && _extraCount > 0)
         {
-            return;
+            await DeleteAsync(cancellationToken);
+            OwesDeletions = HasFailed;
+        }
+        else if (!_hasSourceEntries && !HasFailed && !Guard.AllowsEmptySource)
+        {
+            await EmptySource.ReportAsync(source, report, isPrefixRequired: false, cancellationToken);
         }
 
-        if (report.Failures > 0)
+        if (_blocked is not null)
+        {
+            await _blocked.RunAsync(entry => source.Describe(entry.Name), cancellationToken);
+            target.Flush();
+        }
+    }
+
+    private async Task DeleteAsync(CancellationToken cancellationToken)
+    {
+        if (HasFailed)
         {
             report.Warn("nothing was deleted, because not everything could be copied");
         }
-        else if (!_hasSourceEntries)
+        else if (Guard.FindRefusal(_sourceCount, _extraCount) is { } refusal)
         {
-            report.Fail(source.Describe(""), "the source is empty, so nothing was deleted; check its name, or empty the target with rm");
+            report.Fail(source.Describe(""), refusal);
         }
         else if (await FindRespelledAsync(cancellationToken) is { } name)
         {
@@ -57,28 +88,45 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
         }
         else
         {
-            IAsyncEnumerable<TreeEntry> extra = _comparison.PairAsync(cancellationToken)
-                .TakeWhile(_ => report.Failures == 0)
-                .Where(pair => pair.Source is null && !(source is FolderTree folder && folder.MayContain(pair.Target!.Name)))
-                .Select(pair => pair.Target!)
-                .TakeWhile(_ => MayDeleteAnother());
-            await TreeDeletion.RunAsync(target, extra, options, report, cancellationToken);
+            await TreeDeletion.RunAsync(target, ListExtraAsync(cancellationToken), options, report, cancellationToken);
         }
     }
 
-    /// <summary>Finds a download that exists but is not listed under its name, as happens on a file system that ignores case.</summary>
-    /// <remarks>The source lacks the name under which such a file is listed, so the file would be deleted.</remarks>
+    private async IAsyncEnumerable<TreeEntry> ListExtraAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach ((TreeEntry? original, TreeEntry? copy) in _comparison.PairAsync(cancellationToken).TakeWhile(_ => !HasFailed))
+        {
+            if (original is not null || (source is FolderTree folder && folder.MayContain(copy!.Name)))
+            {
+                continue;
+            }
+
+            if (!MayDeleteAnother())
+            {
+                yield break;
+            }
+
+            _blocked?.NoteDeletion(copy!.Name);
+            yield return copy!;
+        }
+    }
+
+    /// <summary>Finds a download that is not listed under its name, as happens on a file system that ignores case.</summary>
+    /// <remarks>
+    /// The source lacks the name under which such a file is listed, so the file would be deleted. In a dry run the file may not
+    /// exist yet, but then the folder that would receive it does.
+    /// </remarks>
     private async Task<string?> FindRespelledAsync(CancellationToken cancellationToken)
     {
-        if (options.IsDryRun || !_hasMissingEntries || target is not FolderTree folder)
+        if (!_hasMissingEntries || target is not FolderTree folder)
         {
             return null;
         }
 
         return await _comparison.PairAsync(cancellationToken)
-            .Where(pair => pair.Target is null && folder.MayContain(pair.Source!.Name))
+            .Where(pair => pair.Target is null)
             .Select(pair => pair.Source!.Name)
-            .FirstOrDefaultAsync(cancellationToken);
+            .FirstOrDefaultAsync(name => folder.MayContain(name) || folder.Probe.HasRespelledFolder(name), cancellationToken);
     }
 
     /// <summary>Limits the deletions to the number that the first listing found, in case the source is being emptied.</summary>
@@ -98,8 +146,9 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
     {
         _hasSourceEntries |= original is not null;
         _hasMissingEntries |= copy is null;
+        _sourceCount += original is { IsFolderMarker: false } ? 1 : 0;
         _extraCount += original is null ? 1 : 0;
-        if (original is null || (TrustsTimes && original.Size == copy?.Size && IsCurrentByTime(original, copy)))
+        if (original is null || (original.Size == copy?.Size && IsCurrentByListing(original, copy)))
         {
             report.CountHandled(original is null ? 0 : 1);
             return false;
@@ -108,6 +157,14 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
         report.Expect(original.Size);
         return true;
     }
+
+    private bool IsCurrentByListing(TreeEntry original, TreeEntry copy) => Rule switch
+    {
+        SyncRule.Size => true,
+        SyncRule.Content => false,
+        SyncRule.SourceETag => original.ETag == copy.ETag,
+        _ => IsCurrentByTime(original, copy),
+    };
 
     private bool IsCurrentByTime(TreeEntry original, TreeEntry copy)
     {
@@ -126,11 +183,33 @@ internal sealed class TreeSync(ITree source, ITree target, TransferOptions optio
             return;
         }
 
-        await _copy.CopyAsync(original, original.Name, cancellationToken);
+        if (copy is null && _blocked?.TryPostpone(original) == true)
+        {
+            return;
+        }
+
+        try
+        {
+            await _copy.CopyAsync(original, original.Name, cancellationToken);
+        }
+        catch (S3Exception missing) when (missing.Code == "NoSuchKey" && Rule == SyncRule.SourceETag)
+        {
+            // A mirror follows a bucket that is in use, so an object may be deleted after it was listed.
+        }
     }
 
     private async Task<bool> IsEqualAsync(TreeEntry original, TreeEntry copy, CancellationToken cancellationToken)
     {
+        if (original.Size != copy.Size || (Rule == SyncRule.ExactTimes && target is FolderTree && copy.ModifiedAt != original.ModifiedAt))
+        {
+            return false;
+        }
+
+        if (Rule == SyncRule.SourceETag && target is BucketTree bucket)
+        {
+            return await SourceETag.IsRecordedAsync(bucket.Location, original, cancellationToken);
+        }
+
         try
         {
             return await _comparison.HasSameContentAsync(original, copy, cancellationToken);

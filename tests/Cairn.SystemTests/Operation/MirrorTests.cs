@@ -39,10 +39,15 @@ public sealed class MirrorTests
         Assert.True(large.AsSpan().SequenceEqual(content));
 
         Assert.Equal(1, (await cairn.RunAsync([.. mirror, "misspelt", target, "--remove"])).ExitCode);
+        Assert.Equal(1, (await cairn.RunAsync([.. mirror, "from/ni", target, "--remove"])).ExitCode);
+        Assert.Equal(1, (await cairn.RunAsync([.. mirror, "from/ni", target, "--remove", "--watch"])).ExitCode);
         Assert.Equal(2, (await cairn.RunAsync([.. mirror, "from/in", $"http://localhost:{node.Port}/from", "--remove"])).ExitCode);
         await client.PutObjectAsync("from", $"in/{Odd}", "new"u8.ToArray(), Token);
         ProgramResult again = await cairn.CallAsync([.. mirror, "from/in", target, "--remove"]);
         Assert.Equal([$"copied   {Odd} (3 B)", "removed  own"], again.Lines.Order());
+
+        await cairn.CallAsync([.. mirror, "from/ni", target, "--remove", "--allow-empty-source"]);
+        Assert.Empty(await ListAsync(client));
     }
 
     [Fact]

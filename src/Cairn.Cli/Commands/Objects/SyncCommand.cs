@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Cairn.Cli.Transfers;
+using Cairn.Client.Copying;
 
 namespace Cairn.Cli.Commands.Objects;
 
@@ -20,9 +21,11 @@ internal static class SyncCommand
             });
         Func<ObjectSession, Task<(Operand, Operand)>> readSides = AddSides(command);
         Option<bool> delete = command.AddFlag("--delete", "Delete what the source lacks from the target, unless anything has failed.");
-        Option<bool> checksum = command.AddFlag("--checksum", "Compare all content, even where the sizes and times show no change.");
+        Option<bool> allowEmpty = command.AddFlag(DeletionGuard.EmptySourceOption, DeletionGuard.EmptySourceHelp);
+        Func<ParseResult, SyncRule> readRule = AddRules(command);
         return command.WithChanges().WithTwoSides().WithDownloads().WithUploads().Build(async session =>
         {
+            SyncRule rule = readRule(session.Parsed);
             (Operand source, Operand target) = await readSides(session);
             await OperandPair.RefuseOverlapAsync(session, source, target);
             using ITree from = session.OpenTree(source);
@@ -30,7 +33,8 @@ internal static class SyncCommand
             TreeSync sync = new(from, to, session.Options, session.Report)
             {
                 Deletes = session.Parsed.GetValue(delete),
-                TrustsTimes = !session.Parsed.GetValue(checksum),
+                Guard = new DeletionGuard(session.Parsed.GetValue(allowEmpty)),
+                Rule = rule,
             };
             await session.RunWithProgressAsync(() => sync.RunAsync(session.Token));
         });
@@ -59,10 +63,34 @@ internal static class SyncCommand
                 new(left, right, session.Options, session.Report) { TrustsETags = !session.Parsed.GetValue(download) };
             long names = 0;
             await session.RunWithProgressAsync(async () => names = await comparison.ReportDifferencesAsync(session.Token));
+            if (names == 0 && session.Report.Failures == 0)
+            {
+                await EmptySource.ReportAsync(left, session.Report, isPrefixRequired: true, session.Token);
+                await EmptySource.ReportAsync(right, session.Report, isPrefixRequired: true, session.Token);
+            }
+
             string counts = $"{names:N0} compared, {session.Report.Results:N0} different";
             session.Report.Warn(session.Report.Failures > 0 ? "the comparison is incomplete" : counts);
             session.ExitCode = session.Report.Results > 0 ? ExitCodes.Findings : ExitCodes.Success;
         });
+    }
+
+    /// <summary>Adds the options that say which entries are current, and returns a function that reads them.</summary>
+    private static Func<ParseResult, SyncRule> AddRules(ObjectCommand command)
+    {
+        Option<bool> checksum = command.AddFlag("--checksum", "Compare all content, even where the sizes and times show no change.");
+        Option<bool> sizeOnly = command.AddFlag("--size-only", "Skip every entry that has the same size on both sides.");
+        Option<bool> exactTimes = command.AddFlag("--exact-timestamps", "Download every object whose time differs from that of its file.");
+        return parsed => (parsed.GetValue(checksum), parsed.GetValue(sizeOnly), parsed.GetValue(exactTimes)) switch
+        {
+            (true, false, false) => SyncRule.Content,
+            (true, _, _) => throw new UsageException("--checksum cannot be combined with --size-only or --exact-timestamps; choose one"),
+
+            // As in the AWS CLI, --exact-timestamps overrides --size-only.
+            (_, _, true) => SyncRule.ExactTimes,
+            (_, true, _) => SyncRule.Size,
+            _ => SyncRule.TimesThenContent,
+        };
     }
 
     /// <summary>Adds the two arguments, and returns a function that reads and checks them.</summary>

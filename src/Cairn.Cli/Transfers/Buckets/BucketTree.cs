@@ -7,7 +7,6 @@ namespace Cairn.Cli.Transfers.Buckets;
 /// <summary>The objects below a prefix.</summary>
 internal sealed class BucketTree : ITree
 {
-    private readonly string _url;
     private readonly TransferOptions _options;
     private readonly TransferReport _report;
     private readonly ParallelTransfer _uploads;
@@ -18,7 +17,7 @@ internal sealed class BucketTree : ITree
     /// <param name="report">Receives progress and warnings.</param>
     public BucketTree(S3Location location, string server, TransferOptions options, TransferReport report)
     {
-        (Location, _url, _options, _report) = (location, server + location, options, report);
+        (Location, Url, _options, _report) = (location, server + location, options, report);
         Transfer transfer = new(location.Client, location.Bucket, _ => RemoteCall.Timeout) { AcceptsOtherETags = true };
 
         // A part of an upload is held in memory as a whole, but a part of a download only one chunk at a time.
@@ -30,6 +29,12 @@ internal sealed class BucketTree : ITree
 
     public S3Location Location { get; }
 
+    /// <summary>The text before the name of an entry in messages.</summary>
+    public string Url { get; init; }
+
+    /// <summary>Whether each object that is written records the ETag of its source in its metadata.</summary>
+    public bool RecordsSourceETags { get; init; }
+
     public TagReader Tags { get; }
 
     public int MaxPartDownloads { get; }
@@ -37,7 +42,7 @@ internal sealed class BucketTree : ITree
     /// <summary>Limits the parts that all downloads read at once.</summary>
     public SemaphoreSlim PartDownloads { get; }
 
-    public string Describe(string name) => _url + name;
+    public string Describe(string name) => Url + name;
 
     public IAsyncEnumerable<TreeEntry> ListAsync(bool isSorted, CancellationToken cancellationToken) => Location
         .ListAsync(cancellationToken)
@@ -77,6 +82,11 @@ internal sealed class BucketTree : ITree
         foreach ((string header, string value) in _options.Headers)
         {
             headers[header] = value;
+        }
+
+        if (RecordsSourceETags)
+        {
+            SourceETag.AddTo(headers, content.ETag);
         }
 
         await _uploads.SendAsync(Location.Prefix + name, headers, content.Size, content.FillAsync, cancellationToken);
@@ -125,13 +135,13 @@ internal sealed class BucketTree : ITree
     {
         using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
         string[] batch = [.. entries.Select(entry => Location.Prefix + entry.Name).Where(IsSafeInXml)];
-        ILookup<string, string> refusals =
-            (batch.Length == 0 ? [] : await Location.Client.DeleteObjectsAsync(Location.Bucket, batch, limit.Token))
-            .ToLookup(refusal => refusal.Key, refusal => refusal.Value);
+        ILookup<string, string>? refusals = await TryDeleteBatchAsync(batch, limit.Token);
         foreach (TreeEntry entry in entries)
         {
             string key = Location.Prefix + entry.Name;
-            if ((IsSafeInXml(key) ? refusals[key].FirstOrDefault() : await TryDeleteAsync(key, limit.Token)) is { } code)
+            bool wasInBatch = refusals is not null && IsSafeInXml(key);
+            string? code = wasInBatch ? refusals![key].FirstOrDefault() : await TryDeleteAsync(key, limit.Token);
+            if (code is not null)
             {
                 _report.Fail(Describe(entry.Name), $"the server refused to delete the object ({code})");
             }
@@ -140,6 +150,11 @@ internal sealed class BucketTree : ITree
                 _report.Add(TreeDeletion.Action, Describe(entry.Name), entry.Size);
             }
         }
+    }
+
+    public void CheckWritable(string name, long size)
+    {
+        // Only the server can tell whether it accepts an object.
     }
 
     public void Flush()
@@ -156,6 +171,26 @@ internal sealed class BucketTree : ITree
     /// <summary>XML parsers reject or rewrite control characters, and some trim spaces. A batch could then delete another key.</summary>
     private static bool IsSafeInXml(string key) =>
         key.AsSpan().Trim().Length == key.Length && !key.Any(unit => char.IsControl(unit) || unit >= '\ufffe');
+
+    /// <returns>The error codes by key, or null if the keys have to be deleted one by one.</returns>
+    private async Task<ILookup<string, string>?> TryDeleteBatchAsync(string[] keys, CancellationToken cancellationToken)
+    {
+        if (keys.Length == 0)
+        {
+            return null;
+        }
+
+        try
+        {
+            return (await Location.Client.DeleteObjectsAsync(Location.Bucket, keys, cancellationToken))
+                .ToLookup(refusal => refusal.Key, refusal => refusal.Value);
+        }
+        catch (S3Exception unsupported) when (unsupported.Code == "NotImplemented")
+        {
+            // Google Cloud Storage has no DeleteObjects.
+            return null;
+        }
+    }
 
     /// <returns>The server's error code, or null on success.</returns>
     private async Task<string?> TryDeleteAsync(string key, CancellationToken cancellationToken)

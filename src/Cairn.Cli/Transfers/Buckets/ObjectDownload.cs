@@ -14,6 +14,7 @@ internal sealed class ObjectDownload : ContentReader
     public ObjectDownload(BucketTree tree, ObjectParts parts, TreeEntry listed)
     {
         (_tree, _parts, _current, Size) = (tree, parts, parts.First, parts.First.ObjectSize);
+        ETag = parts.First.ETag;
 
         // The time in the listing is more precise, but the object may have been replaced since.
         ModifiedAt = _current.ETag == listed.ETag ? listed.ModifiedAt : _current.Response.Description.ModifiedAt;

@@ -16,6 +16,7 @@ internal static class FileCalls
     private const int CreateNewForWriting = 0x1 | 0x40 | 0x80;
     private const int StatLinkItself = 0x100;
     private const int StatHandleItself = 0x1000;
+    private const int RemoveFolder = 0x200;
     private const int BasicStatus = 0x7FF;
     private const int StartWrite = 2;
     private const int AllPermissions = 0x1FF;
@@ -48,10 +49,13 @@ internal static class FileCalls
         return (descriptor < 0 ? Marshal.GetLastPInvokeError() : 0) switch
         {
             NoEntry => null,
-            NotAFolder => throw new IOException($"a folder named {name} is needed, but a file or a symbolic link has that name"),
+            NotAFolder => throw FolderNeeded(name),
             _ => Own(descriptor),
         };
     }
+
+    public static IOException FolderNeeded(string name) =>
+        new($"a folder named {name} is needed, but a file or a symbolic link has that name");
 
     public static void EnsureFolder(SafeFileHandle parent, string name)
     {
@@ -67,6 +71,8 @@ internal static class FileCalls
     public static void Rename(SafeFileHandle folder, string from, string to) => Check(RenameAt(folder, Encode(from), folder, Encode(to)));
 
     public static void Delete(SafeFileHandle folder, string name) => Check(UnlinkAt(folder, Encode(name), 0));
+
+    public static void DeleteEmptyFolder(SafeFileHandle parent, string name) => Check(UnlinkAt(parent, Encode(name), RemoveFolder));
 
     /// <summary>Starts writing a file to its device without waiting. The later sync reports any error.</summary>
     public static void StartWriteback(SafeFileHandle file) => _ = SyncRange(file, 0, 0, StartWrite);

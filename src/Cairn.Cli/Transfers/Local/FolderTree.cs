@@ -9,6 +9,8 @@ internal sealed class FolderTree(string root, TransferOptions options, TransferR
     /// <summary>Whether the folder receives the copies. It may then be missing, and its links are never followed.</summary>
     public bool IsTarget { get; init; }
 
+    public FolderProbe Probe { get; } = new(root);
+
     public string Describe(string name) => Path.Join(root, name);
 
     public IAsyncEnumerable<TreeEntry> ListAsync(bool isSorted, CancellationToken cancellationToken)
@@ -52,6 +54,11 @@ internal sealed class FolderTree(string root, TransferOptions options, TransferR
 
     public Task WriteAsync(string name, ContentReader content, CancellationToken cancellationToken) =>
         _writer.WriteAsync(name, content, cancellationToken);
+
+    public void CheckWritable(string name, long size) => _writer.CheckWritable(name, size);
+
+    /// <inheritdoc cref="FolderWriter.DeleteEmptyFolders"/>
+    public void DeleteEmptyFolders(string name) => _writer.DeleteEmptyFolders(name);
 
     public Task DeleteUnchangedAsync(TreeEntry entry, CancellationToken cancellationToken)
     {

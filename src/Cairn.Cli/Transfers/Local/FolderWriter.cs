@@ -60,6 +60,49 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
         }
     }
 
+    /// <summary>Throws what <see cref="WriteAsync"/> would throw because of the name, without changing anything.</summary>
+    public void CheckWritable(string name, long size)
+    {
+        bool isMarker = size == 0 && name.EndsWith('/');
+        string[] segments = Split(isMarker ? name[..^1] : name);
+        string path = root;
+        foreach ((int index, string segment) in segments.Index())
+        {
+            path = Path.Join(path, segment);
+            if (FileCalls.Find(FileCalls.WorkingFolder, path, followsLink: false) is not { } found)
+            {
+                return;
+            }
+
+            if (!isMarker && index == segments.Length - 1)
+            {
+                RequireFile(found, segment);
+            }
+            else if (!found.IsFolder)
+            {
+                throw FileCalls.FolderNeeded(segment);
+            }
+        }
+    }
+
+    /// <summary>Deletes the folder with this name, if there is one. It must hold nothing but other folders.</summary>
+    public void DeleteEmptyFolders(string name)
+    {
+        string[] segments = Split(name.TrimEnd('/'));
+        if (FileCalls.Find(FileCalls.WorkingFolder, Path.Join(root, name), followsLink: false) is not { IsFolder: true })
+        {
+            return;
+        }
+
+        using SafeFileHandle parent = OpenFolder(segments.AsSpan(..^1), creates: false, syncs: false);
+        foreach (string child in Directory.GetDirectories(Path.Join(root, name)))
+        {
+            DeleteEmptyFolders(Path.Join(name, Path.GetFileName(child)));
+        }
+
+        FileCalls.DeleteEmptyFolder(parent, segments[^1]);
+    }
+
     public void DeleteUnchanged(TreeEntry entry)
     {
         string[] segments = Split(entry.Name);
@@ -90,6 +133,14 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
             ? segments
             : throw new IOException("the key is not a safe path, because a segment is empty, '.', '..', too long or contains NUL; "
                 + "read the object with cairn cat, or leave it out with --exclude");
+    }
+
+    private static void RequireFile(FileStatus? old, string name)
+    {
+        if (old is { IsFile: false })
+        {
+            throw new IOException($"the target {name} is a folder, a symbolic link or a device; only regular files are replaced");
+        }
     }
 
     private static SafeFileHandle OpenRoot(string path)
@@ -157,11 +208,7 @@ internal sealed class FolderWriter(string root, bool isMove, Action<long> onWrit
         SafeFileHandle folder, string draft, string name, ContentReader content, bool syncs, CancellationToken cancellationToken)
     {
         FileStatus? old = FileCalls.Find(folder, name, followsLink: false);
-        if (old is { IsFile: false })
-        {
-            throw new IOException($"the target {name} is a folder, a symbolic link or a device; only regular files are replaced");
-        }
-
+        RequireFile(old, name);
         using SafeFileHandle file = FileCalls.Create(folder, draft, old?.Permissions);
         try
         {

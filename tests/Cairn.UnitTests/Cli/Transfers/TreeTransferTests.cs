@@ -3,6 +3,7 @@ using Cairn.Cli.Remote;
 using Cairn.Cli.Transfers;
 using Cairn.Cli.Transfers.Buckets;
 using Cairn.Cli.Transfers.Local;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 using Xunit;
 
@@ -189,6 +190,65 @@ public sealed class TreeTransferTests : IAsyncLifetime
         Assert.Equal(("a=34", 4, 0), (Files, _report.Results, _report.Failures));
     }
 
+    [Fact]
+    public async Task An_empty_source_empties_the_target_if_that_is_allowed()
+    {
+        Arrange("", "a=1");
+
+        await new TreeSync(Folder, Bucket, _options, _report) { Deletes = true, Guard = new DeletionGuard(true) }.RunAsync(Token);
+
+        Assert.Equal(("", 0), (Objects, _report.Failures));
+    }
+
+    [Theory]
+    [InlineData("about=1 gone=1", "about/a/index=2 about/b=2", "about/a/index=2 about/b=2", 0)]
+    [InlineData("about/a/index=1 about/b=1 gone=1", "about=2", "about=2", 0)]
+    [InlineData("about/own.log=1 gone=1", "about=2", "about/own.log=1 gone=1", 1)]
+    [InlineData("own.log=1 gone=1", "own.log/a=2", "gone=1 own.log=1", 1)]
+    [InlineData("a=1", "a=1 a/b=2", "a=1", 1)]
+    public async Task Sync_replaces_a_file_by_a_folder_or_the_reverse_unless_the_obstacle_has_to_stay(
+        string files, string objects, string expected, int failures)
+    {
+        Arrange(files, objects);
+        _options = new() { Filter = new([("*.log", false)]) };
+
+        await SyncAsync(Bucket, Folder);
+
+        Assert.Equal((expected, failures), (Files, _report.Failures));
+    }
+
+    [Fact]
+    public async Task A_dry_run_of_a_random_sync_prints_what_the_real_run_prints()
+    {
+        Random random = new(1);
+        for (int round = 0; round < 60; round++)
+        {
+            Directory.Delete(Root, recursive: true);
+            _server.Objects.Clear();
+            Arrange(ChooseTree(random, "a", "b", "c.log"), ChooseTree(random, "a", "b", "c.log", "link", "..x"));
+            Directory.CreateSymbolicLink($"{Root}/link", "../outside");
+            bool isUpload = random.Next(3) == 0;
+            string before = $"{Files} | {Objects}";
+
+            string predicted = await RecordSyncAsync(isUpload, isDryRun: true);
+            Assert.Equal(before, $"{Files} | {Objects}");
+
+            Assert.Equal($"{before}: {predicted}", $"{before}: {await RecordSyncAsync(isUpload, isDryRun: false)}");
+        }
+    }
+
+    [Theory]
+    [InlineData(false, "a=2 b=33")]
+    [InlineData(true, "a=1 b=33")]
+    public async Task Sync_by_size_skips_content_of_equal_size(bool isBySize, string expected)
+    {
+        Arrange("a=1 b=1", "a=2 b=33");
+
+        await new TreeSync(Bucket, Folder, _options, _report) { Rule = isBySize ? SyncRule.Size : default }.RunAsync(Token);
+
+        Assert.Equal(expected, Files);
+    }
+
     [Theory]
     [InlineData(true, "")]
     [InlineData(false, " content-differs: rotten")]
@@ -205,6 +265,33 @@ public sealed class TreeTransferTests : IAsyncLifetime
     }
 
     private static string Join(IEnumerable<string> texts) => string.Join(' ', texts.Order(StringComparer.Ordinal));
+
+    /// <summary>Returns up to five entries, of which none is also the folder of another.</summary>
+    private static string ChooseTree(Random random, params string[] segments)
+    {
+        List<string> names = [];
+        for (int attempt = random.Next(6); attempt > 0; attempt--)
+        {
+            string name = string.Join('/', random.GetItems(segments, random.Next(1, 4))) + "/";
+            if (!names.Exists(other => name.AsSpan().CommonPrefixLength(other) == Math.Min(name.Length, other.Length)))
+            {
+                names.Add(name);
+            }
+        }
+
+        return string.Join(' ', names.Select(name => $"{name[..^1]}={random.Next(2)}"));
+    }
+
+    private async Task<string> RecordSyncAsync(bool isUpload, bool isDryRun)
+    {
+        await using StringWriter lines = new();
+        TransferReport report = new("test", lines, lines);
+        TransferOptions options = new() { IsDryRun = isDryRun, Filter = new([("*.log", false)]) };
+        using FolderTree folder = new(Root, options, report) { IsTarget = !isUpload };
+        using BucketTree bucket = new(new S3Location(_client, "b", ""), "s3://", options, report);
+        await new TreeSync(isUpload ? folder : bucket, isUpload ? bucket : folder, options, report) { Deletes = true }.RunAsync(Token);
+        return Join(lines.ToString().Split('\n'));
+    }
 
     private ITree Keep(ITree tree)
     {

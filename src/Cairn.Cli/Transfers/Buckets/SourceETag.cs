@@ -1,0 +1,33 @@
+using System.Text;
+using Cairn.Cli.Remote;
+using Cairn.Client.S3;
+
+namespace Cairn.Cli.Transfers.Buckets;
+
+/// <summary>The metadata entry in which a mirror records the ETag of its source. Encryption or parts can change the ETag.</summary>
+internal static class SourceETag
+{
+    private const string MetadataPrefix = "x-amz-meta-";
+    private const string Name = "cairn-source-etag";
+
+    /// <summary>S3 allows 2 KiB of metadata. Above this size the entry is left out, so the object may be copied again.</summary>
+    private const int MaxMetadataBytes = 1900;
+
+    public static void AddTo(Dictionary<string, string> headers, string eTag)
+    {
+        int metadataBytes = headers.Where(header => header.Key.StartsWith(MetadataPrefix, StringComparison.Ordinal))
+            .Sum(header => Encoding.UTF8.GetByteCount(header.Key + header.Value) - MetadataPrefix.Length);
+        if (metadataBytes <= MaxMetadataBytes)
+        {
+            headers[MetadataPrefix + Name] = eTag;
+        }
+    }
+
+    /// <summary>Whether the target's object with the same name was copied from this content.</summary>
+    public static async Task<bool> IsRecordedAsync(S3Location target, TreeEntry original, CancellationToken cancellationToken)
+    {
+        S3ObjectDescription? copy =
+            await target.Client.DescribeObjectAsync(target.Bucket, target.Prefix + original.Name, cancellationToken);
+        return copy?.Metadata.GetValueOrDefault(Name) == original.ETag;
+    }
+}
