@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Cairn.Cli.Commands.Admin;
 using Cairn.Cli.Output;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 using Cairn.Provisioning;
 using Cairn.Provisioning.Applying;
@@ -42,11 +43,16 @@ internal static class ProvisioningCommands
         {
             Description = "Remove the users, groups, policies and keys that their sections omit, and the settings that a bucket omits.",
         };
+        Option<bool> allowEmpty = new(DeletionGuard.EmptySourceOption) { Description = "Prune even if every section is empty." };
         command.Add(file);
         command.Add(dryRun);
         command.Add(prune);
+        command.Add(allowEmpty);
         AdminAction.Set(command, "apply", (parsed, endpoint, token) =>
-            ApplyAsync(parsed.GetRequiredValue(file), endpoint, parsed.GetValue(dryRun), parsed.GetValue(prune), token));
+        {
+            DeletionGuard guard = new(parsed.GetValue(allowEmpty));
+            return ApplyAsync(parsed.GetRequiredValue(file), endpoint, parsed.GetValue(dryRun), parsed.GetValue(prune), guard, token);
+        });
         return command;
     }
 
@@ -75,7 +81,8 @@ internal static class ProvisioningCommands
         return command;
     }
 
-    private static async Task<int> ApplyAsync(string file, S3ClientOptions endpoint, bool isDryRun, bool prunes, CancellationToken token)
+    private static async Task<int> ApplyAsync(
+        string file, S3ClientOptions endpoint, bool isDryRun, bool prunes, DeletionGuard guard, CancellationToken token)
     {
         Declaration? declaration = null;
         IReadOnlyList<Change>? changes = null;
@@ -91,7 +98,13 @@ internal static class ProvisioningCommands
                 Applied = _ => applied++,
                 ShowSeedProgress = (uploaded, total) => progress.Show($"Uploaded {uploaded:N0} of {total:N0} files"),
             };
-            changes = await provisioner.PlanAsync(declaration, prunes, token);
+            IReadOnlyList<Change> planned = await provisioner.PlanAsync(declaration, prunes, token);
+            if (guard.FindRefusal(declaration.ItemIds.Count(), planned.Count(change => change.Kind == ChangeKind.Remove)) is { } refusal)
+            {
+                throw new ProvisioningException($"{file}: {refusal}.");
+            }
+
+            changes = planned;
             Show(changes);
             await provisioner.ApplyAsync(isDryRun ? [] : changes, token);
         }

@@ -63,6 +63,14 @@ public sealed class InitTests : IDisposable
             ["~ bucket photos", "- quota: 1GiB", "+ quota: 2GiB", "Dry run: 0 to create, 1 to change, 0 to remove."],
             (await cairn.CallAsync("apply", InitFile, "--dry-run", "--prune", endpoint)).Lines);
         Assert.Equal("Done: 0 created, 1 changed, 0 removed.", (await cairn.CallAsync("apply", InitFile, endpoint)).Lines[^1]);
+
+        await File.WriteAllTextAsync(InitFile, "keys: {}");
+        ProgramResult refused = await cairn.RunAsync(["apply", InitFile, "--prune", endpoint]);
+        Assert.Equal(1, refused.ExitCode);
+        Assert.Contains("--allow-empty-source", refused.Errors, StringComparison.Ordinal);
+        Assert.Equal(
+            "Dry run: 0 to create, 0 to change, 1 to remove.",
+            (await cairn.CallAsync("apply", InitFile, "--dry-run", "--prune", "--allow-empty-source", endpoint)).Lines[^1]);
     }
 
     [Fact]
