@@ -5,4 +5,7 @@ public sealed class BackupException(string message) : Exception(message)
 {
     /// <summary>The backup lacks the bytes of a version. Unlike after an outage, trying again does not help.</summary>
     public bool IsContentLost { get; init; }
+
+    /// <summary>The backup was written with another key.</summary>
+    public bool IsKeyWrong { get; init; }
 }

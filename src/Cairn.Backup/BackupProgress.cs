@@ -8,6 +8,7 @@ public sealed class BackupProgress(Action<string> tell)
     private long _versionCount;
     private long _bytes;
     private long _failureCount;
+    private long _damagedCopyCount;
 
     public long KeyCount => Interlocked.Read(ref _keyCount);
 
@@ -16,6 +17,9 @@ public sealed class BackupProgress(Action<string> tell)
     public long Bytes => Interlocked.Read(ref _bytes);
 
     public long FailureCount => Interlocked.Read(ref _failureCount);
+
+    /// <summary>The number of items that are intact in only one of their two files.</summary>
+    public long DamagedCopyCount => Interlocked.Read(ref _damagedCopyCount);
 
     public void AddKey() => Interlocked.Increment(ref _keyCount);
 
@@ -29,5 +33,11 @@ public sealed class BackupProgress(Action<string> tell)
     {
         Interlocked.Increment(ref _failureCount);
         Tell($"FAILED   {subject}: {reason}");
+    }
+
+    public void FailCopy(string subject, string reason)
+    {
+        Interlocked.Increment(ref _damagedCopyCount);
+        Tell($"FAILED   one copy of {subject}: {reason} The other copy is intact, so nothing is lost.");
     }
 }

@@ -27,4 +27,10 @@ internal static partial class Log
 
     [LoggerMessage(8508, LogLevel.Information, "{Task} is in progress: {Keys} keys and {Bytes} bytes so far")]
     public static partial void TaskContinues(ILogger logger, string task, long keys, long bytes);
+
+    [LoggerMessage(8509, LogLevel.Error, "{Task} ended with an unexpected error")]
+    public static partial void UnexpectedFailure(ILogger logger, Exception failure, string task);
+
+    [LoggerMessage(8511, LogLevel.Warning, "{Warning}")]
+    public static partial void LaterRunMayBeLost(ILogger logger, string warning);
 }

@@ -8,38 +8,16 @@ namespace Cairn.Backup.Files;
 /// <remarks>Failure: a killed process may leave a file that ends in .tmp, which pruning removes.</remarks>
 public sealed class FolderFiles(string root) : IBackupFiles
 {
+    /// <summary>EIO, which the runtime passes on as the HResult.</summary>
+    private const int IoErrorNumber = 5;
+
     private readonly Lock _naming = new();
 
-    public async Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
-    {
-        string path = Path.Combine(root, name);
-        string folder = Path.GetDirectoryName(path)!;
-        string draft = $"{path}.{Guid.NewGuid():N}.tmp";
-        try
-        {
-            EnsureFolder(folder);
-            using (SafeFileHandle file = File.OpenHandle(draft, FileMode.CreateNew, FileAccess.Write))
-            {
-                await RandomAccess.WriteAsync(file, content, 0, cancellationToken);
-                RandomAccess.FlushToDisk(file);
-            }
+    public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
+        TryWriteAsync(name, content, mayReplace: false, cancellationToken);
 
-            bool isNew = TryName(draft, path, isContested: name.StartsWith("runs/", StringComparison.Ordinal));
-            Flush(folder);
-            return isNew;
-        }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
-        {
-            throw new BackupException($"The backup cannot be written: {failure.Message.TrimEnd('.')}. Any earlier runs are intact.");
-        }
-        finally
-        {
-            if (File.Exists(draft))
-            {
-                File.Delete(draft);
-            }
-        }
-    }
+    public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
+        TryWriteAsync(name, content, mayReplace: true, cancellationToken);
 
     public async Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken)
     {
@@ -54,6 +32,11 @@ public sealed class FolderFiles(string root) : IBackupFiles
         catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
         {
             return null;
+        }
+        catch (IOException badSector) when (badSector.HResult == IoErrorNumber)
+        {
+            // Like a truncated file, this costs only the block that was requested.
+            return [];
         }
     }
 
@@ -73,7 +56,39 @@ public sealed class FolderFiles(string root) : IBackupFiles
         return Task.CompletedTask;
     }
 
-    private bool TryName(string draft, string path, bool isContested)
+    private async Task<bool> TryWriteAsync(string name, ReadOnlyMemory<byte> content, bool mayReplace, CancellationToken cancellationToken)
+    {
+        string path = Path.Combine(root, name);
+        string folder = Path.GetDirectoryName(path)!;
+        string draft = $"{path}.{Guid.NewGuid():N}.tmp";
+        try
+        {
+            EnsureFolder(folder);
+            using (SafeFileHandle file = File.OpenHandle(draft, FileMode.CreateNew, FileAccess.Write))
+            {
+                await RandomAccess.WriteAsync(file, content, 0, cancellationToken);
+                RandomAccess.FlushToDisk(file);
+            }
+
+            bool isContested = name.StartsWith("runs/", StringComparison.Ordinal) && !Path.HasExtension(name);
+            bool isWritten = TryName(draft, path, isContested, mayReplace);
+            Flush(folder);
+            return isWritten;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            throw new BackupException($"The backup cannot be written: {failure.Message.TrimEnd('.')}. Any earlier runs are intact.");
+        }
+        finally
+        {
+            if (File.Exists(draft))
+            {
+                File.Delete(draft);
+            }
+        }
+    }
+
+    private bool TryName(string draft, string path, bool isContested, bool mayReplace)
     {
         lock (_naming)
         {
@@ -81,12 +96,12 @@ public sealed class FolderFiles(string root) : IBackupFiles
             using SafeFileHandle? turn = isContested
                 ? File.OpenHandle(Path.Combine(root, "lock"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None)
                 : null;
-            if (File.Exists(path))
+            if (!mayReplace && File.Exists(path))
             {
                 return false;
             }
 
-            File.Move(draft, path);
+            File.Move(draft, path, mayReplace);
             return true;
         }
     }

@@ -13,6 +13,7 @@ public sealed class S3Files(S3Client client, Uri url, Action<string> warn) : IBa
 
     private readonly string[] _path = (Uri.UnescapeDataString(url.AbsolutePath).Trim('/') + "/").Split('/', 2);
     private bool _isProbed;
+    private bool _isConditionRefused;
 
     public string Bucket => _path[0];
 
@@ -41,13 +42,16 @@ public sealed class S3Files(S3Client client, Uri url, Action<string> warn) : IBa
             _isProbed = true;
             if (await TryPutAsync(name, content, cancellationToken))
             {
-                warn("The backup server ignores If-None-Match, so concurrent runs can overwrite each other. "
-                    + "Make sure that only one command writes to this backup at a time.");
+                warn($"The backup server {(_isConditionRefused ? "refuses" : "ignores")} If-None-Match, so only its listings can reveal "
+                    + "a concurrent run. Make sure that only one command writes to this backup at a time.");
             }
         }
 
         return true;
     }
+
+    public Task PutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) =>
+        AskAsync(token => client.PutObjectAsync(Bucket, Prefix + name, content, [], token), cancellationToken);
 
     public Task<byte[]?> ReadAsync(string name, long offset, int length, CancellationToken cancellationToken) => AskAsync<byte[]?>(
         async token =>
@@ -95,15 +99,27 @@ public sealed class S3Files(S3Client client, Uri url, Action<string> warn) : IBa
     private Task<bool> TryPutAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancellationToken) => AskAsync(
         async token =>
         {
-            try
+            if (!_isConditionRefused)
             {
-                await client.PutObjectAsync(Bucket, Prefix + name, content, [new("if-none-match", "*")], token);
-                return true;
+                try
+                {
+                    await client.PutObjectAsync(Bucket, Prefix + name, content, [new("if-none-match", "*")], token);
+                    return true;
+                }
+                catch (S3Exception taken) when (taken.Status == HttpStatusCode.PreconditionFailed)
+                {
+                    return false;
+                }
+                catch (S3Exception refused) when (refused.Status is HttpStatusCode.NotImplemented or HttpStatusCode.BadRequest
+                    && !refused.IsTransient)
+                {
+                    // If the condition was not the cause, the next request fails too.
+                }
             }
-            catch (S3Exception taken) when (taken.Status == HttpStatusCode.PreconditionFailed)
-            {
-                return false;
-            }
+
+            await client.PutObjectAsync(Bucket, Prefix + name, content, [], token);
+            _isConditionRefused = true;
+            return true;
         },
         cancellationToken);
 

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Cairn.Backup.Format;
 
 /// <summary>The root of a bucket's backup. The newest run leads to the whole history. See docs/formats/backup.md.</summary>
@@ -39,4 +41,17 @@ public sealed record BackupRun(long Number, CatalogueLayer[] Layers, SavedSettin
 
     /// <summary>In a whole-store backup, the latest time in the catalog. A checkpoint advances it too.</summary>
     public DateTimeOffset? LatestChange { get; init; }
+
+    /// <summary>
+    /// If this is not null, the run file and the catalog are stored twice, and so is the content of the keys with these prefixes.
+    /// A release that writes no copies drops this field, so the next run of a later release adds the missing ones.
+    /// </summary>
+    public string[]? Copied { get; init; }
+
+    /// <summary>The copy that this run was read from, or null if its original file is intact.</summary>
+    [JsonIgnore]
+    internal string? SourceCopy { get; init; }
+
+    /// <summary>Whether the content of a key is stored twice.</summary>
+    public bool IsCopied(string key) => Copied?.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal)) == true;
 }

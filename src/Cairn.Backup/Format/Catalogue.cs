@@ -33,6 +33,20 @@ public sealed class Catalogue(BucketArchive archive, IEnumerable<CatalogueLayer>
         return [.. layers[..first], .. await merged.FinishAsync(cancellationToken)];
     }
 
+    /// <summary>Lists the blocks that hold the layers themselves: each index and its pages.</summary>
+    public static async Task<List<BlockAddress>> ListBlocksAsync(
+        BucketArchive archive, CatalogueLayer[] layers, CancellationToken cancellationToken)
+    {
+        List<BlockAddress> blocks = [];
+        foreach (CatalogueLayer layer in layers)
+        {
+            PageAddress[] pages = await archive.ReadRecordAsync(layer.Index, BackupJson.Default.PageAddressArray, cancellationToken);
+            blocks.AddRange([layer.Index, .. pages.Select(page => page.Block)]);
+        }
+
+        return blocks;
+    }
+
     public IAsyncEnumerable<KeyHistory> ReadAsync(string prefix, CancellationToken cancellationToken) =>
         ReadFromAsync(prefix, cancellationToken).TakeWhile(history => history.Key.StartsWith(prefix, StringComparison.Ordinal));
 

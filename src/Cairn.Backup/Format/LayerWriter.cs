@@ -7,7 +7,7 @@ internal sealed class LayerWriter(BucketArchive archive, long run)
     /// <summary>Versions and blocks in a page: about 100 KiB of JSON, which a look-up of one key has to read.</summary>
     private const int PageWeight = 600;
 
-    private readonly PackWriter _packs = new(archive, run);
+    private readonly PackWriter _packs = new(archive, run) { WritesCopies = true };
     private readonly List<PageAddress> _index = [];
     private readonly List<KeyHistory> _page = [];
     private int _weight;
@@ -36,11 +36,6 @@ internal sealed class LayerWriter(BucketArchive archive, long run)
         await WritePageAsync(cancellationToken);
         BlockAddress index = await _packs.AddAsync(BackupJson.Encode([.. _index], BackupJson.Default.PageAddressArray), cancellationToken);
         await _packs.FinishAsync(cancellationToken);
-        foreach (BlockAddress block in _index.Select(page => page.Block).Append(index))
-        {
-            _ = await archive.ReadBlockAsync(block, cancellationToken);
-        }
-
         return [new CatalogueLayer(index, _keyCount)];
     }
 

@@ -17,6 +17,9 @@ public sealed class PackWriter(BucketArchive archive, long run)
     private ArrayBufferWriter<byte> _open = new();
     private string _name = NewName(run);
 
+    /// <summary>Whether each pack is written twice. Both files are then read back completely.</summary>
+    public bool WritesCopies { get; init; }
+
     public async Task<BlockAddress> AddAsync(ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
         BlockAddress block;
@@ -37,13 +40,6 @@ public sealed class PackWriter(BucketArchive archive, long run)
         return block;
     }
 
-    /// <summary>Writes the open pack and starts a new one. No caller may be adding a block.</summary>
-    public async Task FlushAsync(CancellationToken cancellationToken)
-    {
-        await WriteAsync(_name, _open.WrittenMemory, cancellationToken);
-        (_open, _name) = (new(), NewName(run));
-    }
-
     /// <summary>Writes the last pack, and checks that the target lists all of them with their sizes.</summary>
     public async Task FinishAsync(CancellationToken cancellationToken)
     {
@@ -52,7 +48,7 @@ public sealed class PackWriter(BucketArchive archive, long run)
             return;
         }
 
-        await FlushAsync(cancellationToken);
+        await WriteAsync(_name, _open.WrittenMemory, cancellationToken);
         await foreach ((string name, long size) in
             archive.Files.ListAsync(archive.PackFolder + BucketArchive.FormatNumber(run), cancellationToken))
         {
@@ -71,12 +67,26 @@ public sealed class PackWriter(BucketArchive archive, long run)
     private static string NewName(long run) =>
         $"{BucketArchive.FormatNumber(run)}-{RandomNumberGenerator.GetHexString(32, lowercase: true)}";
 
-    private async Task WriteAsync(string name, ReadOnlyMemory<byte> pack, CancellationToken cancellationToken)
+    private async Task WriteAsync(string pack, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
-        if (!pack.IsEmpty && !await archive.Files.TryCreateAsync(archive.PackFolder + name, pack, cancellationToken))
+        if (content.IsEmpty)
         {
-            throw new BackupException($"The backup storage reports that the new file {archive.PackFolder}{name} already exists. "
-                + "Check the storage.");
+            return;
+        }
+
+        string original = archive.PackFolder + pack;
+        string[] names = WritesCopies ? [original, original + BucketArchive.CopySuffix] : [original];
+        foreach (string name in names)
+        {
+            if (!await archive.Files.TryCreateAsync(name, content, cancellationToken))
+            {
+                throw new BackupException($"The backup storage reports that the new file {name} already exists. Check the storage.");
+            }
+
+            if (WritesCopies)
+            {
+                await archive.ReadBackAsync(name, content, cancellationToken);
+            }
         }
     }
 }

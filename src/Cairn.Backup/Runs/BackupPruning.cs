@@ -38,7 +38,8 @@ public sealed class BackupPruning(BucketArchive archive, BackupProgress progress
             Dictionary<BlockAddress, BlockAddress> places = [];
             foreach (BlockAddress block in BlocksOf(history).Where(block => thin.Contains(block.Pack)))
             {
-                places[block] = await draft.Packs.AddAsync(await archive.ReadBlockAsync(block, cancellationToken), cancellationToken);
+                byte[] content = await archive.ReadBlockAsync(block, cancellationToken);
+                places[block] = await draft.GetPacks(run, history.Key).AddAsync(content, cancellationToken);
                 progress.AddBytes(block.Length);
             }
 
@@ -56,7 +57,7 @@ public sealed class BackupPruning(BucketArchive archive, BackupProgress progress
         _ = await DeleteAsync(archive.RunFolder, name => BucketArchive.FindNumber(name) < run.Number, cancellationToken); // (3)
         return await DeleteAsync( // (4)
             archive.PackFolder,
-            name => BucketArchive.FindNumber(name) <= run.Number && !kept.Contains(name[archive.PackFolder.Length..]),
+            name => BucketArchive.FindNumber(name) <= run.Number && !kept.Contains(archive.PackOf(name)),
             cancellationToken);
     }
 
@@ -89,12 +90,7 @@ public sealed class BackupPruning(BucketArchive archive, BackupProgress progress
             packs.Add(block.Pack);
         }
 
-        foreach (CatalogueLayer layer in run.Layers)
-        {
-            PageAddress[] pages = await archive.ReadRecordAsync(layer.Index, BackupJson.Default.PageAddressArray, cancellationToken);
-            packs.UnionWith(pages.Select(page => page.Block.Pack).Append(layer.Index.Pack));
-        }
-
+        packs.UnionWith((await Catalogue.ListBlocksAsync(archive, run.Layers, cancellationToken)).Select(block => block.Pack));
         return packs;
     }
 

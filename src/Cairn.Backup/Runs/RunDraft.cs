@@ -12,12 +12,16 @@ public sealed class RunDraft(BucketArchive archive, long number)
     private readonly LayerWriter _layer = new(archive, number);
     private readonly List<BlockAddress> _samples = [];
     private readonly string _ownPacks = BucketArchive.FormatNumber(number);
+    private readonly PackWriter _copiedPacks = new(archive, number) { WritesCopies = true };
     private long _blockCount;
 
     public PackWriter Packs { get; } = new(archive, number);
 
     /// <summary>All new blocks are read back before the commit, and not only samples.</summary>
     public bool ChecksAll { get; init; }
+
+    /// <summary>Chooses the packs for the content of a key.</summary>
+    public PackWriter GetPacks(BackupRun run, string key) => run.IsCopied(key) ? _copiedPacks : Packs;
 
     /// <summary>Adds a history, in the order of the keys.</summary>
     public Task AddAsync(KeyHistory history, CancellationToken cancellationToken)
@@ -43,6 +47,7 @@ public sealed class RunDraft(BucketArchive archive, long number)
     public async Task<BackupRun> CommitAsync(BackupRun run, CancellationToken cancellationToken)
     {
         await Packs.FinishAsync(cancellationToken);
+        await _copiedPacks.FinishAsync(cancellationToken);
         await Parallel.ForEachAsync(
             _samples,
             BackupWorkers.InParallel(archive.MaxWorkers, cancellationToken),
@@ -50,6 +55,6 @@ public sealed class RunDraft(BucketArchive archive, long number)
         CatalogueLayer[] layers = [.. run.Layers, .. await _layer.FinishAsync(cancellationToken)];
         run = run with { Number = number, Layers = await Catalogue.CompactAsync(archive, layers, number, cancellationToken) };
         await archive.CommitAsync(run, cancellationToken);
-        return run;
+        return run with { SourceCopy = null };
     }
 }

@@ -3,6 +3,7 @@ using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
 using Cairn.Cli.Backup.Buckets;
 using Cairn.Client.Admin;
+using Cairn.Client.S3;
 using Cairn.Primitives.Codecs;
 
 namespace Cairn.Cli.Backup;
@@ -46,6 +47,7 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
         }
 
         Dictionary<string, string> settings = await bucket.ReadSettingsAsync(cancellationToken);
+        _run = await new BackupRepair(archive, progress, ReadAgainAsync).RunAsync(_run, copied: [], cancellationToken);
         if (!mustList && _run.Follower is { } follower && _run.Unread.Length < MostUnread)
         {
             if (await TryFollowLogAsync(follower, settings, cancellationToken)) // (1)
@@ -76,6 +78,21 @@ internal sealed class BucketBackup(IBucket bucket, BucketArchive archive, string
         _run = await draft.CommitAsync(listed, cancellationToken); // (4)
         await (before is null ? Task.CompletedTask : bucket.EndFollowingAsync(before, cancellationToken));
         return _run;
+    }
+
+    private async Task<bool> ReadAgainAsync(
+        string key, SavedVersion version, Func<ReadOnlyMemory<byte>, Task> takeBlock, CancellationToken cancellationToken)
+    {
+        try
+        {
+            S3ListedVersion listed = new(key, version.Id, version.Modified, false, version.Size, version.ETag);
+            return await bucket.ReadAsync(listed, takeBlock, cancellationToken) is not null;
+        }
+        catch (RefusedException refused)
+        {
+            progress.Fail(key, $"The backup of this version is damaged, and the store cannot read it: {refused.Message}");
+            return false;
+        }
     }
 
     private async Task<bool> TryFollowLogAsync(string follower, Dictionary<string, string> settings, CancellationToken cancellationToken)

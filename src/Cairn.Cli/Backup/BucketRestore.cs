@@ -36,6 +36,11 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         options = options with { Time = options.Time ?? (run.IsCheckpoint ? run.Time : null) };
         Dictionary<string, string> settings = await CheckAsync(run, cancellationToken);
         bool exists = await target.ExistsAsync(cancellationToken);
+        if (exists && options.MayRemove)
+        {
+            await RefuseEmptySourceAsync(run, cancellationToken);
+        }
+
         bool setsUp = !exists || options.WithSettings;
         Dictionary<string, string> present = exists ? await target.ReadSettingsAsync(cancellationToken) : [];
 
@@ -117,6 +122,25 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         }
 
         return problem is null ? settings : throw new BackupException($"The backup of this bucket {problem}");
+    }
+
+    private async Task RefuseEmptySourceAsync(BackupRun run, CancellationToken cancellationToken)
+    {
+        bool hasObjects = await new Catalogue(archive, run.Layers).ReadAsync(options.Prefix, cancellationToken).AnyAsync(
+            history => history.Versions.LastOrDefault(version => version.IsThereAt(options.Time)) is { IsDeleteMarker: false },
+            cancellationToken);
+        if (hasObjects)
+        {
+            return;
+        }
+
+        IAsyncEnumerable<S3ListedVersion> listing = target.ListAsync(options.NewPrefix, isFewWanted: true, cancellationToken);
+        bool removesAny = await KeyPair.JoinAsync(AsyncEnumerable.Empty<KeyHistory>(), listing, cancellationToken)
+            .AnyAsync(pair => pair.Listed is [.., { IsDeleteMarker: false }], cancellationToken);
+        if (options.Guard.FindRefusal(sourceCount: 0, removesAny ? 1 : 0) is { } refusal)
+        {
+            throw new BackupException($"The backup has no objects at {BackupTime.Format(options.Time ?? run.Time)}: {refusal}.");
+        }
     }
 
     private async Task SetAsync(string[] names, Dictionary<string, string> settings, CancellationToken cancellationToken)
@@ -238,6 +262,12 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
     {
         string key = pair.Key;
         IAsyncEnumerable<byte[]> blocks = BackupCheck.ReadAsync(archive, version, progress, cancellationToken);
+        if (!options.IsApplied)
+        {
+            // A dry run reads the content too, so that it names the same damaged objects as the real run.
+            await DemandContentAsync(version, cancellationToken);
+        }
+
         string act = pair.Listed is [.., { IsDeleteMarker: false }] && !options.WithVersions ? "replace" : "restore";
         await DoAsync(
             $"{act}  {key} ({(version.IsDeleteMarker ? "delete marker" : ByteSize.Format(version.Size))} "
@@ -246,7 +276,6 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
                 ? target.DeleteAsync(key, cancellationToken)
                 : target.PutAsync(key, HeadersOf(version), version.Size, blocks, cancellationToken));
         progress.AddVersion();
-        progress.AddBytes(options.IsApplied ? 0 : version.Size);
     }
 
     /// <summary>Leaves out the locks that a store would refuse: all in a bucket without locks, and a retention that has ended.</summary>

@@ -1,3 +1,5 @@
+using Cairn.Client.Copying;
+
 namespace Cairn.Cli.Backup;
 
 /// <summary>What a restore is asked to do.</summary>
@@ -20,6 +22,9 @@ internal sealed record RestoreOptions
 
     /// <summary>Deletes objects that did not exist at the time.</summary>
     public bool MayRemove { get; init; }
+
+    /// <summary>Decides whether <see cref="MayRemove"/> applies if the backup has no objects at the time.</summary>
+    public DeletionGuard Guard { get; init; }
 
     /// <summary>False: a dry run, which tells each step and changes nothing.</summary>
     public bool IsApplied { get; init; }

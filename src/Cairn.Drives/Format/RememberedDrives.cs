@@ -68,7 +68,7 @@ public sealed record RememberedDrives(IReadOnlyDictionary<string, RememberedDriv
             ? null
             : "its drives, which are all missing: "
                 + string.Join("; ", judged.Select(probe => $"{probe.Path}: {probe.Problem ?? "it is empty"}"))
-                + ". They will be used as soon as they are back. To abandon their store and create a new one, use "
+                + ". They will be used as soon as they are back. To abandon their store, and create a new one or restore a backup, use "
                 + $"{ForgetOption} {awaited.Deployment}";
     }
 }

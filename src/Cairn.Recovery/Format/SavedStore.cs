@@ -31,7 +31,17 @@ public sealed class SavedStore(BucketArchive archive, BackupRun run, RestorePoin
     public async Task<StoreManifest> ReadManifestAsync(CancellationToken cancellationToken)
     {
         (_, SavedVersion entry) = await ListAsync(CatalogKeys.Manifest, cancellationToken).SingleAsync(cancellationToken);
-        byte[] json = await ReadBlockAsync(entry, 0, cancellationToken);
+        byte[] json;
+        try
+        {
+            json = await ReadBlockAsync(entry, 0, cancellationToken);
+        }
+        catch (BackupException lost) when (lost.IsContentLost)
+        {
+            throw new BackupException($"{lost.Message} It holds the store's keys and has no intact copy, so the restore point "
+                + $"{point.Name} cannot be restored. Replace the file with an intact one.");
+        }
+
         StoreManifest manifest = JsonSerializer.Deserialize(json, RecoveryJson.Default.StoreManifest)!;
         return manifest.Format <= StoreManifest.CurrentFormat && manifest.LeastVersion <= ExactCopies.NewestVersion
             ? manifest

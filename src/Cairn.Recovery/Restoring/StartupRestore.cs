@@ -110,6 +110,11 @@ public sealed class StartupRestore(RecoveryNode node, RestoreRequest request)
         }
 
         SavedStore saved = await SavedStore.OpenAsync(request.Archive, state?.Point.Ended ?? request.Time, stop);
+        if (await request.Archive.FindLaterRunWarningAsync(saved.Run, stop) is { } warning)
+        {
+            Log.LaterRunMayBeLost(node.Logger, warning);
+        }
+
         if (saved.Point.FailureCount > 0 && !request.IsPartialAllowed)
         {
             throw new BackupException($"The restore point {saved.Point.Name} lacks {saved.Point.FailureCount} items that could not be "
@@ -140,16 +145,21 @@ public sealed class StartupRestore(RecoveryNode node, RestoreRequest request)
             _ => Log.Restoring(node.Logger, point, progress.VersionCount, progress.Bytes >> 20), null, TimeSpan.Zero, ProgressPeriod);
         StoreRestore restore = new(node, saved, progress);
         await restore.RestoreObjectsAsync(stop);
+        RefuseLosses(progress);
+        await restore.RestoreDocumentsAsync(stop);
+        RefuseLosses(progress);
+        node.Audit(Operation, request.Location, new BackupOutcome(started, node.Now, node.Name) { SizeBytes = progress.Bytes });
+        Log.TaskSucceeded(node.Logger, Operation, progress.VersionCount, progress.Bytes);
+        return Math.Max(progress.FailureCount, saved.Point.FailureCount);
+    }
+
+    private void RefuseLosses(BackupProgress progress)
+    {
         if (progress.FailureCount > 0 && !request.IsPartialAllowed)
         {
             throw new BackupException($"{progress.FailureCount} versions are damaged or missing in the backup; the log names them. "
                 + "Start again with an intact copy of the backup, or pass '--restore-partial on' to use the store without them.");
         }
-
-        await restore.RestoreDocumentsAsync(stop);
-        node.Audit(Operation, request.Location, new BackupOutcome(started, node.Now, node.Name) { SizeBytes = progress.Bytes });
-        Log.TaskSucceeded(node.Logger, Operation, progress.VersionCount, progress.Bytes);
-        return Math.Max(progress.FailureCount, saved.Point.FailureCount);
     }
 
     /// <summary>Writes the checkpoint unless another node has changed it. The next step reads it again in either case.</summary>

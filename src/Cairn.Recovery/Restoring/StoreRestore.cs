@@ -24,10 +24,17 @@ internal sealed class StoreRestore(RecoveryNode node, SavedStore saved, BackupPr
     {
         await node.Store.Exact.RequireNewestVersionAsync(cancellationToken);
         Dictionary<string, BucketId> buckets = [];
+        HashSet<string> lostBuckets = [];
         await foreach ((string name, SavedVersion entry) in saved.ListAsync(CatalogKeys.Buckets, cancellationToken))
         {
-            byte[] record = await saved.ReadBlockAsync(entry, 0, cancellationToken);
-            buckets[name] = await node.Store.Exact.EnsureBucketAsync(name, entry.Modified, record, cancellationToken);
+            if (await TryReadRecordAsync(CatalogKeys.Buckets + name, entry, cancellationToken) is { } record)
+            {
+                buckets[name] = await node.Store.Exact.EnsureBucketAsync(name, entry.Modified, record, cancellationToken);
+            }
+            else
+            {
+                lostBuckets.Add(name);
+            }
         }
 
         ParallelOptions workers = node.InParallel(cancellationToken);
@@ -37,9 +44,14 @@ internal sealed class StoreRestore(RecoveryNode node, SavedStore saved, BackupPr
             try
             {
                 // A bucket has no record if it was deleted while the backup ran.
-                if (item.Name.Split('/', 2) is [var name, var key] && buckets.TryGetValue(name, out BucketId bucket))
+                string[] path = item.Name.Split('/', 2);
+                if (buckets.TryGetValue(path[0], out BucketId bucket))
                 {
-                    await RestoreVersionAsync(bucket, key, item.Entry, token);
+                    await RestoreVersionAsync(bucket, path[1], item.Entry, token);
+                }
+                else if (lostBuckets.Contains(path[0]))
+                {
+                    progress.Fail($"{item.Name} (version {item.Entry.Id})", "The record of its bucket is lost.");
                 }
             }
             catch (BackupException lost) when (lost.IsContentLost)
@@ -56,7 +68,11 @@ internal sealed class StoreRestore(RecoveryNode node, SavedStore saved, BackupPr
         StoreKeyring keyring = new(node.Root().SecretKey, manifest.RootPassword, node.Environment);
         await foreach ((string name, SavedVersion entry) in saved.ListAsync(CatalogKeys.Documents, cancellationToken))
         {
-            byte[] content = await saved.ReadBlockAsync(entry, 0, cancellationToken);
+            if (await TryReadRecordAsync(CatalogKeys.Documents + name, entry, cancellationToken) is not { } content)
+            {
+                continue;
+            }
+
             if (IdentityRecovery.IsIdentityDocument(name))
             {
                 content = await IdentityRecovery.RewrapAsync(content, keyring, cancellationToken);
@@ -83,6 +99,20 @@ internal sealed class StoreRestore(RecoveryNode node, SavedStore saved, BackupPr
         {
             Keys = [.. used.Keys.Select(key => saved.Contains(key.Fingerprint) ? key with { Leaving = null, Unused = null } : key)],
         };
+    }
+
+    /// <summary>Reads a bucket record or a document. If it has no intact copy, reports that and returns null.</summary>
+    private async Task<byte[]?> TryReadRecordAsync(string key, SavedVersion entry, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await saved.ReadBlockAsync(entry, 0, cancellationToken);
+        }
+        catch (BackupException lost) when (lost.IsContentLost)
+        {
+            progress.Fail(key, lost.Message);
+            return null;
+        }
     }
 
     private async Task RestoreVersionAsync(BucketId bucket, string key, SavedVersion entry, CancellationToken token)

@@ -2,7 +2,6 @@ using Cairn.Backup;
 using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
 using Cairn.Primitives.Codecs;
-using Cairn.Recovery.Format;
 
 namespace Cairn.Recovery.Saving;
 
@@ -40,13 +39,11 @@ internal sealed class CatalogUpdate
     /// <summary>A long run commits a checkpoint after this many bytes, so that little work is lost if its node fails.</summary>
     public long CheckpointBytes { get; init; } = 1L << 30;
 
-    public Task<BlockAddress> AddBlockAsync(ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
+    public Task<BlockAddress> AddBlockAsync(string key, ReadOnlyMemory<byte> content, CancellationToken cancellationToken)
     {
         _progress.AddBytes(content.Length);
-        return _draft.Packs.AddAsync(content, cancellationToken);
+        return _draft.GetPacks(_run, key).AddAsync(content, cancellationToken);
     }
-
-    public Task StartNewPackAsync(CancellationToken cancellationToken) => _draft.Packs.FlushAsync(cancellationToken);
 
     /// <summary>Makes the keys from a first one (inclusive) to an end (exclusive) equal to a sorted listing.</summary>
     public async Task SyncAsync(string first, string end, IAsyncEnumerable<LiveKey> listing, CancellationToken cancellationToken)

@@ -66,7 +66,7 @@ internal sealed class ObjectCapture(ExactCopies store, BucketDescription bucket,
         try
         {
             ExactVersion? read = await store.ReadAsync(
-                bucket.Id, key, listed.Id, async block => blocks.Add(await update.AddBlockAsync(block, token)), token);
+                bucket.Id, key, listed.Id, async block => blocks.Add(await update.AddBlockAsync(_prefix + key, block, token)), token);
             if (read is null)
             {
                 return null;

@@ -1,15 +1,6 @@
-using System.Runtime.CompilerServices;
-using System.Security.Cryptography;
-using System.Text.Json;
 using Cairn.Backup;
 using Cairn.Backup.Format;
-using Cairn.Federation.Members;
 using Cairn.Objects.Buckets;
-using Cairn.Objects.Changes;
-using Cairn.Objects.Documents;
-using Cairn.Recovery.Format;
-using Cairn.Security.Identities;
-using Cairn.Security.Keys;
 using Cairn.Tables.Backups;
 
 namespace Cairn.Recovery.Saving;
@@ -21,18 +12,9 @@ namespace Cairn.Recovery.Saving;
 /// </remarks>
 internal sealed class StoreBackup(RecoveryNode node, CatalogUpdate update, BackupProgress progress)
 {
-    /// <summary>Each document can have a megabyte.</summary>
-    private const int PageDocuments = 16;
-
-    /// <summary>These documents and prefixes describe the work of one deployment. All others are saved, including future kinds.</summary>
-    private static readonly string[] LocalDocuments =
-        ["backup/", "changes/", "events/", "passes/", "replication/state/", "site/", "sites/", "usage/"];
-
-    // A rotation may retire a master key after the run has saved versions that need it.
-    private readonly string[] _keysAtStart = node.MasterKeys.Export();
-
     public async Task<BackupRun> RunAsync(CancellationToken cancellationToken)
     {
+        SystemRecords records = new(node, progress);
         List<BucketDescription> buckets = await node.Store.Exact.ListBucketsAsync(cancellationToken);
         string position = CatalogKeys.Objects;
         foreach (BucketDescription bucket in buckets.OrderBy(bucket => CatalogKeys.ObjectsOf(bucket.Name), StringComparer.Ordinal))
@@ -44,9 +26,8 @@ internal sealed class StoreBackup(RecoveryNode node, CatalogUpdate update, Backu
             position = CatalogKeys.EndOf(prefix);
         }
 
-        // No restore works without the remaining entries, so they must not share a pack with object data.
-        await update.StartNewPackAsync(cancellationToken);
-        await update.SyncAsync(position, RestorePoint.Prefix, ListSystemAsync(buckets, cancellationToken), cancellationToken); // (2)
+        IAsyncEnumerable<LiveKey> system = records.ListAsync(buckets, cancellationToken).Select(Describe);
+        await update.SyncAsync(position, RestorePoint.Prefix, system, cancellationToken); // (2)
         return await update.CommitAsync(cancellationToken); // (3)
     }
 
@@ -59,86 +40,20 @@ internal sealed class StoreBackup(RecoveryNode node, CatalogUpdate update, Backu
             : capture.SaveRangeAsync("", null, cancellationToken);
     }
 
-    private async IAsyncEnumerable<LiveKey> ListSystemAsync(
-        List<BucketDescription> buckets, [EnumeratorCancellation] CancellationToken cancellationToken)
+    private LiveKey Describe(SystemRecord record) => new(record.Key, async (saved, token) =>
     {
-        foreach (BucketDescription bucket in buckets)
-        {
-            yield return Describe(
-                CatalogKeys.Buckets + bucket.Name, bucket.Created, token => node.Store.Exact.ReadBucketAsync(bucket, token));
-        }
-
-        Credential root = node.Root();
-        StoreKeyring keyring = new(root.SecretKey, oldPassword: null, node.Environment);
-        for (string? after = ""; after is not null;)
-        {
-            DocumentPage page = (await node.Store.Documents.ListAsync("", after, PageDocuments, cancellationToken)).Demand();
-            foreach (string name in page.Documents.Select(document => document.Name).Where(IsSaved))
-            {
-                yield return Describe(CatalogKeys.Documents + name, update.Time, token => ReadDocumentAsync(name, keyring, token));
-            }
-
-            after = page.Next;
-        }
-
-        yield return Describe(CatalogKeys.Manifest, update.Time, token => ReadManifestAsync(root, token));
-    }
-
-    private static bool IsSaved(string document) => document == RosterBackup.DocumentName
-        || !Array.Exists(LocalDocuments, prefix => (document + "/").StartsWith(prefix, StringComparison.Ordinal));
-
-    /// <summary>Describes an entry of one block. Its content is read only when a worker saves it, which limits memory use.</summary>
-    private LiveKey Describe(
-        string key, DateTimeOffset date, Func<CancellationToken, Task<byte[]?>> read) => new(key, async (saved, token) =>
-    {
-        if (await read(token) is not { } content)
+        if (await record.ReadAsync(token) is not { } content)
         {
             return [];
         }
 
-        string digest = Convert.ToHexStringLower(SHA256.HashData(content));
-        return saved is [var old] && old.ETag == digest
-            ? saved
-            : [new SavedVersion("", date, false, content.Length, digest, update.Time, [], [await update.AddBlockAsync(content, token)])];
+        string digest = SystemRecord.ComputeETag(content);
+        if (saved is [var old] && old.ETag == digest)
+        {
+            return saved;
+        }
+
+        BlockAddress block = await update.AddBlockAsync(record.Key, content, token);
+        return [new SavedVersion("", record.Date ?? update.Time, false, content.Length, digest, update.Time, [], [block])];
     });
-
-    private async Task<byte[]?> ReadDocumentAsync(string name, StoreKeyring keyring, CancellationToken cancellationToken)
-    {
-        if ((await node.Store.Documents.ReadAsync(name, cancellationToken)).OrNone().Demand() is not { Content: var content })
-        {
-            return null;
-        }
-
-        if (IdentityRecovery.IsIdentityDocument(name) && await IdentityRecovery.IsLockedAsync(content, keyring, cancellationToken))
-        {
-            progress.Fail(name, "This node's root password does not decrypt the users' secret keys. Set CAIRN_ROOT_PASSWORD_OLD.");
-        }
-
-        UsedMasterKeys used = name == UsedMasterKeys.DocumentName ? UsedMasterKeys.Decode(content) : UsedMasterKeys.None;
-        foreach (UsedMasterKey key in node.MasterKeys.FindMissing(used))
-        {
-            progress.Fail($"master key {key.Name}", "Objects need this key, but this node does not have it. Add it to the key file.");
-        }
-
-        foreach (string problem in used.DescribeUnidentified())
-        {
-            progress.Fail(name, problem);
-        }
-
-        return name == RosterBackup.DocumentName ? RosterBackup.KeepOnlyRules(content.Span) : content.ToArray();
-    }
-
-    private async Task<byte[]?> ReadManifestAsync(Credential root, CancellationToken cancellationToken)
-    {
-        IEnumerable<string> followers = (await node.Store.Changes.ListFollowersAsync(cancellationToken)).Demand()
-            .Select(follower => follower.Name).Where(name => name.StartsWith(ChangeLog.OwnPrefix, StringComparison.Ordinal));
-        StoreManifest manifest = new(
-            StoreManifest.CurrentFormat,
-            node.Store.Layout.LeastVersion,
-            root.AccessKey,
-            root.SecretKey,
-            [.. node.MasterKeys.Export().Union(_keysAtStart)],
-            [.. followers.Order(StringComparer.Ordinal)]);
-        return JsonSerializer.SerializeToUtf8Bytes(manifest, RecoveryJson.Default.StoreManifest);
-    }
 }

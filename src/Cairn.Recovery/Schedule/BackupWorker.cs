@@ -128,6 +128,7 @@ public sealed class BackupWorker(RecoveryNode node, BucketArchive archive, Backu
             switch (task)
             {
                 case BackupTask.BackupRun:
+                    run = await new StoreRepair(node, progress).RunAsync(archive, run, stop);
                     CatalogUpdate update = new(node, archive, run, progress);
                     _runNumber = (await new StoreBackup(node, update, progress).RunAsync(stop)).Number;
                     break;
@@ -144,11 +145,34 @@ public sealed class BackupWorker(RecoveryNode node, BucketArchive archive, Backu
                     break;
             }
 
-            return progress.FailureCount == 0 ? null : $"{progress.FailureCount} items failed. The log of {node.Name} names each of them.";
+            return DescribeFindings(progress);
+        }
+        catch (Exception failure) when (failure is BackupException or IOException)
+        {
+            return failure.Message;
         }
         catch (Exception failure)
         {
-            return failure is BackupException or IOException ? failure.Message : $"{failure.GetType().Name}: {failure.Message}";
+            if (!stop.IsCancellationRequested)
+            {
+                string name = task.ToString();
+                Log.UnexpectedFailure(node.Logger, failure, name);
+            }
+
+            return $"{failure.GetType().Name}: {failure.Message}";
         }
+    }
+
+    private string? DescribeFindings(BackupProgress progress)
+    {
+        if (progress.FailureCount > 0)
+        {
+            return $"{progress.FailureCount} items failed. The log of {node.Name} names each of them.";
+        }
+
+        return progress.DamagedCopyCount == 0
+            ? null
+            : $"{progress.DamagedCopyCount} redundant copies are damaged. Nothing is lost, and the next run repairs them. "
+                + $"The log of {node.Name} names each of them.";
     }
 }

@@ -80,6 +80,15 @@ internal sealed class BackupSettings(ServerOptions options, string[] drives, Act
         IsSecret = true,
     };
 
+    private static readonly Setting SessionToken = new(
+        "BACKUP_SESSION_TOKEN",
+        "token",
+        "The session token for the S3 server that holds the backup, if its credentials are temporary.",
+        "a session token")
+    {
+        IsSecret = true,
+    };
+
     private static readonly Setting Region = new(
         "BACKUP_REGION",
         "name",
@@ -126,7 +135,7 @@ internal sealed class BackupSettings(ServerOptions options, string[] drives, Act
     };
 
     public static IReadOnlyList<Setting> All { get; } =
-        [To, Key, Every, Keep, VerifyEvery, AccessKey, SecretKey, Region, VirtualHost, RestoreFrom, RestoreAt, RestorePartial];
+        [To, Key, Every, Keep, VerifyEvery, AccessKey, SecretKey, SessionToken, Region, VirtualHost, RestoreFrom, RestoreAt, RestorePartial];
 
     public BackupModel Read()
     {
@@ -193,6 +202,7 @@ internal sealed class BackupSettings(ServerOptions options, string[] drives, Act
             Endpoint = url,
             AccessKey = options[AccessKey] ?? "",
             SecretKey = options[SecretKey] ?? "",
+            SessionToken = options[SessionToken],
             Region = options[Region]!,
             IsPathStyle = !ReadSwitch(VirtualHost),
             MaxAttempts = MaxAttempts,

@@ -26,7 +26,7 @@ internal static class BackupCommand
         new("BUCKET") { Description = "The buckets (default: all).", Arity = ArgumentArity.ZeroOrMore };
 
     public static Option<long?> BuildRunNumber() =>
-        new("--run") { Description = "Read this backup run of the bucket, if the newest one is damaged.", HelpName = "number" };
+        new("--run") { Description = "Read this backup run of the bucket instead of the newest one.", HelpName = "number" };
 
     public static Option<TimeSpan?> BuildDuration(string name, string description) => new(name)
     {
@@ -73,16 +73,22 @@ internal static class BackupCommand
             "Reads and checks every byte that a restore could need.",
             [new("Check the whole backup", "cairn backup verify /mnt/backup")])
         {
-            Notes = BackupLocation.Notes + "\nThe exit code is 4 if versions are damaged or missing, "
-                + "and 1 if the backup's catalog (its index of versions) is damaged or missing.",
+            Notes = BackupLocation.Notes + "\nThe exit code is 4 if versions or redundant copies are damaged or missing, "
+                + "and 1 if the backup's catalog (its index of versions) has no intact copy.",
         };
         Option<long?> number = BuildRunNumber();
         Set(command, (parsed, backup, buckets, token) => backup.ForEachAsync(buckets, async (archive, progress) =>
         {
-            BackupRun run = await backup.ReadRunAsync(archive, parsed.GetValue(number), token);
+            BackupRun run = await backup.ReadRunToRestoreAsync(archive, parsed.GetValue(number), token);
+            if (run.Copied is null)
+            {
+                progress.Tell("An earlier release wrote this run, so its catalog has no redundant copy. The next run adds one.");
+            }
+
             await BackupCheck.RunAsync(archive, run, progress, token);
             return $"run {run.Number} at {BackupTime.Format(run.Time)}: {progress.Describe()} are intact"
-                + (progress.FailureCount > 0 ? $"; {progress.FailureCount} versions CANNOT be restored" : "");
+                + (progress.FailureCount > 0 ? $"; {progress.FailureCount} versions CANNOT be restored" : "")
+                + (progress.DamagedCopyCount > 0 ? $"; {progress.DamagedCopyCount} redundant copies need repair by the next run" : "");
         }));
         command.Add(number);
         return command;
@@ -110,7 +116,7 @@ internal static class BackupCommand
     {
         if (archive.Bucket == BucketArchive.WholeStore)
         {
-            BackupRun newest = await backup.ReadRunAsync(archive, number: null, cancellationToken);
+            BackupRun newest = await backup.ReadRunToRestoreAsync(archive, number: null, cancellationToken);
             return await DescribeStoreAsync(archive, newest, cancellationToken);
         }
 
@@ -133,7 +139,7 @@ internal static class BackupCommand
             table.Write(Console.Out);
         }
 
-        BackupRun run = await backup.ReadRunAsync(archive, number: null, cancellationToken);
+        BackupRun run = await backup.ReadRunToRestoreAsync(archive, number: null, cancellationToken);
         DateTimeOffset? first = run.PrunedUntil > run.FirstTime ? run.PrunedUntil : run.FirstTime;
         return run.Time is null
             ? "the first run has not finished"

@@ -6,6 +6,7 @@ using Cairn.Cli.Backup.Buckets;
 using Cairn.Cli.Commands.Admin;
 using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 
 namespace Cairn.Cli.Commands.Backup;
@@ -27,6 +28,7 @@ internal sealed class BackupRestoreCommand
     private readonly Option<bool> _settings =
         new("--settings") { Description = "Restore the bucket's settings even if the bucket exists." };
     private readonly Option<bool> _remove = new("--remove") { Description = "Delete objects that did not exist at the restore time." };
+    private readonly Option<bool> _allowEmpty = new(DeletionGuard.EmptySourceOption) { Description = DeletionGuard.EmptySourceHelp };
     private readonly Option<bool> _apply = new("--apply") { Description = "Perform the restore. By default, only show its steps." };
     private readonly Option<long?> _number = BackupCommand.BuildRunNumber();
 
@@ -48,7 +50,10 @@ internal sealed class BackupRestoreCommand
         restore._location.AddTo(command);
         command.Add(restore._source);
         Option[] options =
-            [restore._at, restore._to, restore._versions, restore._settings, restore._remove, restore._apply, restore._number];
+        [
+            restore._at, restore._to, restore._versions, restore._settings, restore._remove, restore._allowEmpty, restore._apply,
+            restore._number,
+        ];
         Array.ForEach(options, command.Add);
         AdminAction.Set(command, "backup restore", restore.RunAsync);
         return command;
@@ -68,6 +73,7 @@ internal sealed class BackupRestoreCommand
             WithVersions = parsed.GetValue(_versions),
             WithSettings = parsed.GetValue(_settings),
             MayRemove = parsed.GetValue(_remove),
+            Guard = new DeletionGuard(parsed.GetValue(_allowEmpty)),
             IsApplied = parsed.GetValue(_apply),
         };
         if (options.Time is null && parsed.GetValue(_at) is not null)
@@ -87,7 +93,7 @@ internal sealed class BackupRestoreCommand
 
         return await _location.UseAsync(parsed, backup => backup.ForEachAsync([source.Bucket], async (archive, progress) =>
         {
-            BackupRun run = await backup.ReadRunAsync(archive, parsed.GetValue(_number), cancellationToken);
+            BackupRun run = await backup.ReadRunToRestoreAsync(archive, parsed.GetValue(_number), cancellationToken);
             BucketRestore restore = new(archive, new RemoteBucket(client, admin, target.Bucket, progress.Tell), options, progress);
             await restore.RunAsync(run, cancellationToken);
             return $"{(options.IsApplied ? "restored" : "would restore")} {progress.Describe()} "

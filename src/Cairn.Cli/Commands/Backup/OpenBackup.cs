@@ -37,6 +37,18 @@ internal sealed class OpenBackup(string command, string place, IBackupFiles file
                 ?? throw new BackupException($"There is no backup of this bucket in {place}. 'cairn backup list' shows its buckets. "
                 + $"To restore a whole-store backup ({BucketArchive.WholeStore}), use 'cairn server --restore-from'.");
 
+    /// <summary>Reads a run like <see cref="ReadRunAsync"/>, and warns if a newer one may have been lost.</summary>
+    public async Task<BackupRun> ReadRunToRestoreAsync(BucketArchive archive, long? number, CancellationToken cancellationToken)
+    {
+        BackupRun run = await ReadRunAsync(archive, number, cancellationToken);
+        if (number is null && await archive.FindLaterRunWarningAsync(run, cancellationToken) is { } warning)
+        {
+            Console.Error.WriteLine($"cairn {command}: {archive.Bucket}: {warning}");
+        }
+
+        return run;
+    }
+
     /// <summary>Does a piece of work for each bucket, with a line of progress. A bucket that fails does not stop the others.</summary>
     /// <param name="buckets">Their names.</param>
     /// <param name="work">Returns the line that sums it up.</param>
@@ -59,7 +71,7 @@ internal sealed class OpenBackup(string command, string place, IBackupFiles file
                 }
 
                 Console.WriteLine($"{bucket}: {SafeText.Of(await summary)}");
-                codes.Add(progress.FailureCount > 0 ? ExitCodes.Findings : ExitCodes.Success);
+                codes.Add(progress.FailureCount + progress.DamagedCopyCount > 0 ? ExitCodes.Findings : ExitCodes.Success);
             }
             catch (Exception failure) when (failure is BackupException or UnauthorizedAccessException
                 || RemoteCall.IsServerFailure(failure))

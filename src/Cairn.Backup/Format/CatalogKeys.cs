@@ -1,9 +1,10 @@
-namespace Cairn.Recovery.Format;
+namespace Cairn.Backup.Format;
 
 /// <summary>The keys in the catalog of a whole-store backup, in their sort order. See docs/formats/backup.md.</summary>
-internal static class CatalogKeys
+public static class CatalogKeys
 {
     public const string Objects = "objects/";
+    public const string SystemRecords = "system/";
     public const string Buckets = "system/buckets/";
     public const string Documents = "system/documents/";
     public const string Manifest = "system/manifest";
