@@ -17,6 +17,7 @@ gate    Cairn.SimulationTests  100
 gate    Cairn.SystemTests        5
 gate    console                100
 sim     Cairn.SimulationTests  125
+sim     Cairn.FunctionalTests    4
 sim     memory-drives         1100
 system  Cairn.SystemTests      100
 interop Cairn.SystemTests      145

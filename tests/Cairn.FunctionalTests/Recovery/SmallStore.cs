@@ -13,6 +13,7 @@ using Cairn.Recovery.Schedule;
 using Cairn.Security.Keys;
 using Cairn.Server.Composition;
 using Cairn.Server.Options;
+using Cairn.TablesApi.Stores;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
@@ -21,12 +22,11 @@ namespace Cairn.FunctionalTests.Recovery;
 /// <summary>A real node on one drive, whose backups and restores a test starts by hand.</summary>
 internal sealed class SmallStore(Node node, string folder) : IAsyncDisposable
 {
-    public S3Client Client { get; } = new(new S3ClientOptions
-    {
-        Endpoint = new Uri(node.Addresses.First()),
-        AccessKey = S3Server.AccessKey,
-        SecretKey = S3Server.SecretKey,
-    });
+    public const string TablesBucket = "lake";
+
+    public S3Client Client { get; } = new(OptionsOf(node));
+
+    public S3ClientOptions Options => OptionsOf(node);
 
     public Uri Address => new(node.Addresses.First());
 
@@ -36,11 +36,12 @@ internal sealed class SmallStore(Node node, string folder) : IAsyncDisposable
         node.Parts.Store,
         node.Parts.Cluster.Deployment,
         "node",
-        new StoreEnvironment(TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler()),
+        CreateEnvironment(),
         NullLogger.Instance)
     {
         Root = () => node.Parts.Credentials.Root,
         MasterKeys = (MasterKeyring)node.Parts.Store.MasterKeys!,
+        Tables = NodeTables.OpenForReading(node.Parts.Store, TablesBucket, CreateEnvironment()),
     };
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -70,6 +71,7 @@ internal sealed class SmallStore(Node node, string folder) : IAsyncDisposable
     {
         BackupProgress progress = Parts.CreateProgress();
         BackupRun previous = await archive.FindNewestRunAsync(Token) ?? BackupRun.None;
+        previous = await new StoreRepair(Parts, progress).RunAsync(archive, previous, Token);
         CatalogUpdate update = new(Parts, archive, previous, progress) { CheckpointBytes = checkpointBytes };
         await new StoreBackup(Parts, update, progress).RunAsync(Token);
         return progress;
@@ -114,4 +116,9 @@ internal sealed class SmallStore(Node node, string folder) : IAsyncDisposable
         Client.Dispose();
         return node.DisposeAsync();
     }
+
+    private static S3ClientOptions OptionsOf(Node node) =>
+        new() { Endpoint = new Uri(node.Addresses.First()), AccessKey = S3Server.AccessKey, SecretKey = S3Server.SecretKey };
+
+    private static StoreEnvironment CreateEnvironment() => new(TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler());
 }

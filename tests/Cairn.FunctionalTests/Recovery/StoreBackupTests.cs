@@ -3,12 +3,14 @@ using Cairn.Backup;
 using Cairn.Backup.Files;
 using Cairn.Backup.Format;
 using Cairn.Backup.Runs;
+using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Records;
 using Cairn.Recovery.Format;
 using Cairn.Recovery.Restoring;
 using Cairn.Recovery.Schedule;
+using Microsoft.Extensions.Logging;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Recovery;
@@ -26,7 +28,7 @@ public sealed class StoreBackupTests : IAsyncLifetime
 
     public StoreBackupTests()
     {
-        _files = new WatchedFiles($"{_root}/backup");
+        _files = new WatchedFiles(new FolderFiles($"{_root}/backup"));
         _archive = new BucketArchive(_files, new BackupKey(new byte[32]), BucketArchive.WholeStore);
     }
 
@@ -84,7 +86,7 @@ public sealed class StoreBackupTests : IAsyncLifetime
         List<string> before = await _old.DescribeAsync();
         await _old.PutAsync("abc", "small");
         await _old.PutAsync("later", "key");
-        _files.BeforeAccess = name => KillIf(name.EndsWith(BucketArchive.FormatNumber(3), StringComparison.Ordinal));
+        _files.BeforeAccess = name => KillIf(name.StartsWith(_archive.RunFolder + BucketArchive.FormatNumber(3), StringComparison.Ordinal));
         await Assert.ThrowsAsync<TimeoutException>(() => _old.BackUpAsync(_archive, checkpointBytes: 1));
         _files.BeforeAccess = _ => { };
 
@@ -99,7 +101,7 @@ public sealed class StoreBackupTests : IAsyncLifetime
         await _old.BackUpAsync(_archive);
         List<string> before = await _old.DescribeAsync();
         await _old.PutAsync("abc", "small");
-        _files.BeforeAccess = name => KillIf(name.EndsWith(BucketArchive.FormatNumber(3), StringComparison.Ordinal));
+        _files.BeforeAccess = name => KillIf(name.StartsWith(_archive.RunFolder + BucketArchive.FormatNumber(3), StringComparison.Ordinal));
         await Assert.ThrowsAsync<TimeoutException>(() => _old.BackUpAsync(_archive, checkpointBytes: 1));
         _files.BeforeAccess = _ => { };
         DateTimeOffset killed = DateTimeOffset.UtcNow;
@@ -220,6 +222,64 @@ public sealed class StoreBackupTests : IAsyncLifetime
         Assert.Equal("01a2bd72578a0000d845b5408386de71", read.GetHeaders()["x-amz-version-id"]);
     }
 
+    [Fact]
+    public async Task A_released_backup_gets_its_copies_with_the_next_run()
+    {
+        await CopySampleAsync();
+        await _new.RestoreAsync(_archive);
+        await _new.BackUpAsync(_archive);
+
+        // The packs of the released runs that hold the catalog and the records now have copies.
+        string[] copies = Directory.GetFiles($"{_root}/backup/packs/_store", "*.copy");
+        Assert.Contains(copies, copy => BucketArchive.FindNumber(copy) == 1);
+        Array.ForEach(copies, copy => File.Delete(Path.ChangeExtension(copy, null)));
+        BackupProgress progress = new(_ => { });
+        await BackupCheck.RunAsync(_archive, (await _archive.FindNewestRunAsync(Token))!, progress, Token);
+        Assert.Equal(0, progress.FailureCount);
+        Assert.NotEqual(0, progress.DamagedCopyCount);
+    }
+
+    [Fact]
+    public async Task A_bucket_record_without_a_copy_costs_only_its_bucket()
+    {
+        await CopySampleAsync();
+        SavedStore saved = await SavedStore.OpenAsync(_archive, time: null, Token);
+        BlockAddress record = (await saved.ListAsync(CatalogKeys.Buckets + "photos", Token).SingleAsync(Token)).Entry.Blocks[0];
+        string pack = $"{_root}/backup/{_archive.PackFolder}{record.Pack}";
+        byte[] bytes = await File.ReadAllBytesAsync(pack, Token);
+        bytes[record.Offset] ^= 1;
+        await File.WriteAllBytesAsync(pack, bytes, Token);
+
+        List<string> report = [];
+        await BackupCheck.RunAsync(_archive, saved.Run, new(report.Add), Token);
+        Assert.EndsWith("all of its objects cannot be restored without it.", Assert.Single(report), StringComparison.Ordinal);
+        await RefusesAsync("2 versions are damaged", _new.RestoreAsync(_archive));
+        await _new.RestoreAsync(_archive, isPartial: true);
+        Assert.Empty(await _new.DescribeAsync());
+        using AdminClient admin = new(_new.Options);
+        Assert.Contains(await admin.ListUsersAsync(Token), user => user.Name == "alice");
+    }
+
+    [Fact]
+    public async Task An_unexpected_error_of_a_task_is_logged_with_its_stack_trace()
+    {
+        ExceptionLog log = new();
+        _files.BeforeAccess = _ => KillIf(isDue: true);
+        TimeSpan day = TimeSpan.FromDays(1);
+        BackupWorker worker = new(_old.Parts with { Logger = log }, _archive, new("backup", _old.Parts.Now, day, day, day));
+        await worker.TakeStepAsync(Token);
+        Assert.Contains(nameof(WatchedFiles), Assert.Single(log.Exceptions).StackTrace, StringComparison.Ordinal);
+    }
+
+    private async Task CopySampleAsync()
+    {
+        string sample = FindSample();
+        foreach (string path in Directory.GetFiles(sample, "*", SearchOption.AllDirectories))
+        {
+            await _files.PutAsync(Path.GetRelativePath(sample, path), await File.ReadAllBytesAsync(path, Token), Token);
+        }
+    }
+
     private static string FindSample([CallerFilePath] string source = "") => Path.Combine(Path.GetDirectoryName(source)!, "sample-v1");
 
     private static async Task RefusesAsync(string reason, Task attempt) =>
@@ -239,5 +299,19 @@ public sealed class StoreBackupTests : IAsyncLifetime
         byte[] bytes = File.ReadAllBytes(path);
         bytes[bytes.Length * 3 / 4] ^= 1;
         File.WriteAllBytes(path, bytes);
+    }
+
+    private sealed class ExceptionLog : ILogger
+    {
+        public List<Exception> Exceptions { get; } = [];
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            Exceptions.AddRange(exception is null ? [] : [exception]);
     }
 }

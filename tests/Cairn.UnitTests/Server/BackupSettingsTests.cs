@@ -28,4 +28,20 @@ public sealed class BackupSettingsTests
         Assert.Contains(expected, problems, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", problems, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void The_session_token_reaches_the_client_of_the_backup_server()
+    {
+        Dictionary<string, string?> variables = new()
+        {
+            ["CAIRN_BACKUP_TO"] = "https://far/bucket",
+            ["CAIRN_BACKUP_KEY"] = Convert.ToBase64String(new byte[32]),
+            ["CAIRN_BACKUP_ACCESS_KEY"] = "key",
+            ["CAIRN_BACKUP_SECRET_KEY"] = "secret",
+            ["CAIRN_BACKUP_SESSION_TOKEN"] = "token",
+        };
+        ServerOptions options = ServerOptions.Read(["/mnt/drive"], _ => null, variables.GetValueOrDefault, variables.Keys);
+        Assert.Empty(ServerOptionsValidator.Validate(options, out ServerModel? model));
+        Assert.Equal("token", model!.Backup.Target!.Server!.SessionToken);
+    }
 }

@@ -28,7 +28,7 @@ public sealed class BackupDamageTests
     }
 
     [Fact]
-    public async Task No_damage_to_a_file_is_restored_in_silence()
+    public async Task A_damaged_or_swapped_file_is_reported_and_costs_only_what_the_verification_counts()
     {
         BackupBench bench = await FillAsync();
         await bench.PruneAsync(DateTimeOffset.UnixEpoch);
@@ -37,30 +37,77 @@ public sealed class BackupDamageTests
         Random random = new(1);
         for (int trial = 0; trial < 600; trial++)
         {
-            int index = random.Next(files.Length);
-            (string name, byte[] whole) = files[index];
+            (string name, byte[] whole) = files[random.Next(files.Length)];
             byte[] flipped = [.. whole];
             flipped[random.Next(whole.Length)] ^= (byte)(1 << random.Next(8));
+            byte[][] others = [.. files.Select(file => file.Value).Where(other => !other.SequenceEqual(whole))];
             bench.Files.Content[name] = random.Next(3) switch
             {
                 0 => flipped,
                 1 => whole[..random.Next(whole.Length)],
-                _ => files[(index + random.Next(1, files.Length)) % files.Length].Value,
+                _ => others[random.Next(others.Length)],
             };
 
-            BackupProgress check = new(_ => { });
-            Exception? refusal = await Record.ExceptionAsync(async () =>
-            {
-                await BackupCheck.RunAsync(bench.Archive, await bench.ReadRunAsync(), check, Token);
-                Assert.Empty((await bench.ReadAtAsync(null)).Except(expected));
-            });
-            Assert.True(
-                refusal is BackupException || (refusal is null && check.FailureCount > 0 && bench.Progress.FailureCount > 0),
-                $"trial {trial}, {name}: {refusal}");
+            BackupProgress check = await VerifyAsync(bench);
+            string[] restored = await bench.ReadAtAsync(null);
+            Assert.True(check.FailureCount + check.DamagedCopyCount > 0, $"trial {trial}, {name}");
+            Assert.Empty(restored.Except(expected));
+            Assert.Equal(expected.Length - check.FailureCount, restored.Length);
+            Assert.Equal(check.FailureCount, bench.Progress.FailureCount);
             bench.Files.Content[name] = whole;
         }
 
         Assert.Equal(expected, await bench.ReadAtAsync(null));
+    }
+
+    [Fact]
+    public async Task Without_a_verification_a_run_repairs_two_damaged_copies_and_a_missing_pack()
+    {
+        BackupBench bench = await FillAsync();
+        BlockAddress index = (await bench.ReadRunAsync()).Layers[0].Index;
+        bench.Files.Content.Remove(bench.Archive.PackFolder + (await FindFirstBlockAsync(bench, "same")).Pack, out _);
+        bench.Files.Content[bench.Archive.PackFolder + index.Pack][index.Offset] ^= 1;
+        bench.Files.Content[bench.Archive.PackFolder + index.Pack + BucketArchive.CopySuffix][0] ^= 1;
+
+        await bench.RunAsync();
+
+        BackupProgress check = await VerifyAsync(bench);
+        Assert.Equal((0, 0), (check.FailureCount, check.DamagedCopyCount));
+        Assert.Equal(bench.Bucket.Describe(withVersions: true), await bench.ReadAtAsync(null));
+    }
+
+    [Fact]
+    public async Task A_run_fails_while_it_cannot_replace_a_damaged_version_that_the_store_still_has()
+    {
+        BackupBench bench = await FillAsync();
+        BlockAddress first = await FindFirstBlockAsync(bench, "same");
+        bench.Files.Content[bench.Archive.PackFolder + first.Pack][first.Offset] ^= 1;
+        await VerifyAsync(bench);
+        bench.Bucket.Unreadable.Add("same");
+        await bench.RunAsync();
+        Assert.Equal(1, bench.Progress.FailureCount);
+
+        bench.Bucket.Unreadable.Clear();
+        await bench.RunAsync();
+        Assert.DoesNotContain(bench.Files.Content.Keys, name => name.StartsWith("damaged/", StringComparison.Ordinal));
+        Assert.Equal(bench.Bucket.Describe(withVersions: true), await bench.ReadAtAsync(null));
+    }
+
+    [Fact]
+    public async Task A_run_without_an_intact_file_is_never_passed_over_in_silence_and_the_remedy_works()
+    {
+        BackupBench bench = await FillAsync();
+        string[] names = [.. bench.Files.Content.Keys.Where(name => name.StartsWith("runs/photos/0000000003", StringComparison.Ordinal))];
+        Array.ForEach(names, name => bench.Files.Content[name] = []);
+        Assert.Null(await bench.Archive.FindLaterRunWarningAsync(BackupRun.None with { Number = 3 }, Token));
+
+        BackupException damage = await Assert.ThrowsAsync<BackupException>(() => bench.ReadAtAsync(null));
+        await Assert.ThrowsAsync<BackupException>(() => bench.PruneAsync(bench.Bucket.Now));
+        Assert.Contains($"move {string.Join(" and ", names.Order(StringComparer.Ordinal))} out", damage.Message, StringComparison.Ordinal);
+
+        Array.ForEach(names, name => bench.Files.Content.Remove(name, out _));
+        Assert.Equal(4, (await bench.ReadAtAsync(null)).Length);
+        Assert.NotNull(await bench.Archive.FindLaterRunWarningAsync(await bench.ReadRunAsync(), Token));
     }
 
     [Fact]
@@ -156,6 +203,13 @@ public sealed class BackupDamageTests
         Assert.StartsWith("The key is wrong", wrong.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(bench.Files.Content.Values, file => Encoding.ASCII.GetString(file).Contains("secret"));
         Assert.Throws<BackupException>(() => new BucketArchive(bench.Files, bench.Archive.Key, "../up"));
+    }
+
+    private static async Task<BackupProgress> VerifyAsync(BackupBench bench)
+    {
+        BackupProgress check = new(_ => { });
+        await BackupCheck.RunAsync(bench.Archive, await bench.ReadRunAsync(), check, Token);
+        return check;
     }
 
     private static async Task<BlockAddress> FindFirstBlockAsync(BackupBench bench, string key) =>

@@ -152,7 +152,7 @@ public sealed class BackupHistoryTests
         await bench.PruneAsync(DateTimeOffset.MaxValue);
         await Assert.ThrowsAsync<BackupException>(() => bench.ReadAtAsync(first.Time));
         Assert.Equal(["small=stays"], await bench.ReadAtAsync(last.Time));
-        Assert.InRange(bench.Files.Content.Values.Sum(file => file.Length), 1, 2000);
+        Assert.InRange(bench.Files.Content.Values.Sum(file => file.Length), 1, 4000);
     }
 
     [Fact]
@@ -165,7 +165,7 @@ public sealed class BackupHistoryTests
         }
 
         await new BucketBackup(bench.Bucket, bench.Archive, "test", bench.Bucket.Tick(), new(_ => { })).RunAsync(mustList: false, Token);
-        Assert.Equal(3, bench.Files.Content.Count);
+        Assert.Equal(5, bench.Files.Content.Count);
         bench.Bucket.Write("777", "y");
         Assert.Equal([1500, 1], (await bench.RunAsync()).Layers.Select(layer => layer.KeyCount));
         Assert.Equal(bench.Bucket.Describe(withVersions: true), await bench.ReadAtAsync(null));

@@ -23,6 +23,26 @@ public sealed class BackupRestoreTests
         Assert.Empty(await bench.ReadAtAsync(null));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_backup_without_objects_empties_a_bucket_only_with_the_explicit_option(bool isApplied)
+    {
+        BackupBench bench = new(isVersioned: true);
+        bench.Bucket.Write("gone", "old");
+        bench.Bucket.Write("gone", content: null);
+        await bench.RunAsync();
+        RestoreOptions options = new() { MayRemove = true, IsApplied = isApplied };
+        await bench.RestoreAsync(options, bench.Bucket);
+        bench.Bucket.Write("a", "only copy");
+
+        BackupException refusal = await Assert.ThrowsAsync<BackupException>(() => bench.RestoreAsync(options, bench.Bucket));
+        Assert.Contains("--allow-empty-source", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(["a=only copy"], bench.Bucket.Describe(withVersions: false));
+        await bench.RestoreAsync(options with { Guard = new(AllowsEmptySource: true) }, bench.Bucket);
+        Assert.Equal(isApplied ? 0 : 1, bench.Bucket.Describe(withVersions: false).Length);
+    }
+
     [Fact]
     public async Task Last_state_after_a_run_that_failed_behind_a_checkpoint_is_that_of_the_run_before()
     {
