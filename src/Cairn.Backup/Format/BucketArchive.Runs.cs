@@ -55,17 +55,20 @@ public sealed partial class BucketArchive
         string remedy = await ListRunsAsync(cancellationToken) is [var first, .., var newest] && first < number && newest == number
             ? $"To use the previous run instead, move {string.Join(" and ", names)} out of the backup."
             : "Replace the file with an intact one, or start a new backup in another location.";
-        throw new BackupException($"{names[0]} is damaged, truncated or has been replaced, and has no intact copy. {remedy}");
+        throw new BackupException($"{names[0]} is damaged, truncated or has been replaced, and has no intact copy. {remedy}")
+        {
+            IsContentLost = true,
+        };
     }
 
-    /// <summary>Fails if the newest run was written with another key. Damage is not looked for.</summary>
+    /// <summary>Fails if the newest run was written with another key, but not if it is damaged.</summary>
     public async Task CheckKeyAsync(CancellationToken cancellationToken)
     {
         try
         {
             _ = await FindNewestRunAsync(cancellationToken);
         }
-        catch (BackupException damage) when (!damage.IsKeyWrong)
+        catch (BackupException damage) when (damage.IsContentLost)
         {
             // The run of this bucket reports the damage, which must not keep the other buckets from being saved.
         }
@@ -207,16 +210,16 @@ public sealed partial class BucketArchive
         if (!file.AsSpan().StartsWith(Magic))
         {
             throw new BackupException($"{name} has format version {file[Magic.Length - 1]}, which is not supported. "
-                + "Use the version of Cairn that wrote it.");
+                + "Use the version of Cairn that wrote it.")
+            {
+                IsContentLost = true,
+            };
         }
 
         // If the key opens the block, only the id in the header is damaged.
         if (!file.AsSpan(Magic.Length).StartsWith(key.Id) && key.TryOpen(original, HeaderBytes, file.AsSpan(HeaderBytes)) is null)
         {
-            throw new BackupException($"The key is wrong: {name} was written with a different key. Provide this backup's encryption key.")
-            {
-                IsKeyWrong = true,
-            };
+            throw new BackupException($"The key is wrong: {name} was written with a different key. Provide this backup's encryption key.");
         }
 
         return null;

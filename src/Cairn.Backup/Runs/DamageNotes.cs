@@ -11,10 +11,20 @@ internal sealed class DamageNotes(BucketArchive archive, BackupProgress progress
 {
     private readonly string _folder = $"damaged/{archive.Bucket}/";
 
-    public async Task<HashSet<string>> ListAsync(CancellationToken cancellationToken) => await archive.Files
-        .ListAsync(_folder, cancellationToken)
-        .Select(file => file.Name[_folder.Length..])
-        .ToHashSetAsync(cancellationToken: cancellationToken);
+    public async Task<HashSet<string>> ListAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await archive.Files.ListAsync(_folder, cancellationToken)
+                .Select(file => file.Name[_folder.Length..]).ToHashSetAsync(cancellationToken: cancellationToken);
+        }
+        catch (UnauthorizedAccessException refused)
+        {
+            // Another user may have run the verification, which must not end the backups.
+            progress.Tell($"The list of packs that need repair ({_folder}) cannot be read. {refused.Message}");
+            return [];
+        }
+    }
 
     public Task AddAsync(IEnumerable<string> packs, CancellationToken cancellationToken) =>
         ChangeAsync(packs, name => archive.Files.PutAsync(name, ReadOnlyMemory<byte>.Empty, cancellationToken));
