@@ -36,8 +36,8 @@ internal sealed partial class DamageSweep(SmallStore store, BucketArchive archiv
         string root = Directory.CreateTempSubdirectory("cairn-damage-").FullName;
         try
         {
-            await using SmallStore store = await SmallStore.StartAsync($"{root}/store");
-            await using SmallStore? far = isOnS3 ? await SmallStore.StartAsync($"{root}/far") : null;
+            await using SmallStore store = await SmallStore.StartInMemoryAsync();
+            await using SmallStore? far = isOnS3 ? await SmallStore.StartInMemoryAsync() : null;
             IBackupFiles target = new FolderFiles($"{root}/backup");
             if (far is not null)
             {
@@ -221,7 +221,7 @@ internal sealed partial class DamageSweep(SmallStore store, BucketArchive archiv
     {
         if (IsWholeStore)
         {
-            await using SmallStore fresh = await SmallStore.StartAsync($"{store.Folder}-{_trial}");
+            await using SmallStore fresh = await SmallStore.StartInMemoryAsync();
             if (lostCount > 0)
             {
                 BackupException refusal = await Assert.ThrowsAsync<BackupException>(() => fresh.RestoreAsync(archive));

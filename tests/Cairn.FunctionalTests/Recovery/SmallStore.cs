@@ -1,47 +1,49 @@
+using System.Net;
 using System.Security.Cryptography;
+using Cairn.Admin.Calls;
 using Cairn.Backup;
 using Cairn.Backup.Format;
 using Cairn.Client.S3;
 using Cairn.FunctionalTests.Hosting;
 using Cairn.Hosting;
+using Cairn.Http.Hosting;
 using Cairn.Objects.Backups;
 using Cairn.Objects.Engine;
 using Cairn.Recovery;
+using Cairn.Recovery.Format;
 using Cairn.Recovery.Restoring;
 using Cairn.Recovery.Saving;
 using Cairn.Recovery.Schedule;
+using Cairn.S3.Settings;
 using Cairn.Security.Keys;
 using Cairn.Server.Composition;
 using Cairn.Server.Options;
 using Cairn.TablesApi.Stores;
+using Cairn.Testing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Xunit;
 
 namespace Cairn.FunctionalTests.Recovery;
 
 /// <summary>A real node on one drive, whose backups and restores a test starts by hand.</summary>
-internal sealed class SmallStore(Node node, string folder) : IAsyncDisposable
+internal sealed class SmallStore(ApiParts parts, Uri address, IAsyncDisposable[] owned) : IAsyncDisposable
 {
     public const string TablesBucket = "lake";
 
-    public S3Client Client { get; } = new(OptionsOf(node));
+    public S3Client Client { get; } = new(OptionsOf(address));
 
-    public S3ClientOptions Options => OptionsOf(node);
+    public S3ClientOptions Options => OptionsOf(address);
 
-    public Uri Address => new(node.Addresses.First());
+    public Uri Address => address;
 
-    public string Folder => folder;
+    /// <summary>The directory that holds the drive, or null if the drive is in memory.</summary>
+    public string? Folder { get; private init; }
 
-    public RecoveryNode Parts { get; } = new(
-        node.Parts.Store,
-        node.Parts.Cluster.Deployment,
-        "node",
-        CreateEnvironment(),
-        NullLogger.Instance)
+    public RecoveryNode Parts { get; } = new(parts.Store, parts.Cluster.Deployment, "node", CreateEnvironment(), NullLogger.Instance)
     {
-        Root = () => node.Parts.Credentials.Root,
-        MasterKeys = (MasterKeyring)node.Parts.Store.MasterKeys!,
-        Tables = NodeTables.OpenForReading(node.Parts.Store, TablesBucket, CreateEnvironment()),
+        Root = () => parts.Credentials.Root,
+        MasterKeys = (MasterKeyring)parts.Store.MasterKeys!,
+        Tables = NodeTables.OpenForReading(parts.Store, TablesBucket, CreateEnvironment()),
     };
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -58,7 +60,20 @@ internal sealed class SmallStore(Node node, string folder) : IAsyncDisposable
         ServerOptions options = ServerOptions.Read([$"{folder}/drive"], _ => null, variables.GetValueOrDefault, variables.Keys);
         Assert.Empty(ServerOptionsValidator.Validate(options, out ServerModel? model));
         RootCredential root = new(S3Server.AccessKey, S3Server.SecretKey);
-        return new SmallStore(await Node.StartAsync(model!, root, NullLoggerFactory.Instance, Token), folder);
+        Node node = await Node.StartAsync(model!, root, NullLoggerFactory.Instance, Token);
+        return new SmallStore(node.Parts, new Uri(node.Addresses.First()), [node]) { Folder = folder };
+    }
+
+    /// <summary>Starts the same store on a drive in memory, which is much faster. Its master key is random.</summary>
+    public static async Task<SmallStore> StartInMemoryAsync()
+    {
+        MemoryNode? node = null;
+        using ReservedAddress reserved = ReservedAddress.Take("address", new ListenAddress(IPAddress.Loopback, 0), https: null);
+        HttpEndpoint endpoint = await HttpEndpoint.StartAsync(
+            reserved, context => node!.TryHandleAsync(context, isForConsole: false), NullLoggerFactory.Instance, new EndpointOptions());
+        Uri address = new(endpoint.Addresses.First());
+        node = await MemoryNode.StartAsync(new(new(S3Server.AccessKey, S3Server.SecretKey), new S3Options(), ["key"]), address, Token);
+        return new SmallStore(node.Parts, address, [node, endpoint]);
     }
 
     public async Task PutAsync(string bucket, string key, int size = 10)
@@ -78,7 +93,7 @@ internal sealed class SmallStore(Node node, string folder) : IAsyncDisposable
     }
 
     public Task RestoreAsync(BucketArchive archive, DateTimeOffset? time = null, bool isPartial = false) =>
-        new StartupRestore(Parts, new(archive, "backup", [Parts.Name], _ => { }) { Time = time, IsPartialAllowed = isPartial })
+        new StartupRestore(Parts, new(archive, "backup", [Parts.Name], InstallKeys) { Time = time, IsPartialAllowed = isPartial })
             .RunAsync(Token);
 
     /// <summary>Performs all tasks that are due in a daily schedule, which keeps only the latest restore point.</summary>
@@ -111,14 +126,26 @@ internal sealed class SmallStore(Node node, string folder) : IAsyncDisposable
         return lines;
     }
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         Client.Dispose();
-        return node.DisposeAsync();
+        foreach (IAsyncDisposable part in owned)
+        {
+            await part.DisposeAsync();
+        }
     }
 
-    private static S3ClientOptions OptionsOf(Node node) =>
-        new() { Endpoint = new Uri(node.Addresses.First()), AccessKey = S3Server.AccessKey, SecretKey = S3Server.SecretKey };
+    private static S3ClientOptions OptionsOf(Uri address) =>
+        new() { Endpoint = address, AccessKey = S3Server.AccessKey, SecretKey = S3Server.SecretKey };
 
     private static StoreEnvironment CreateEnvironment() => new(TimeProvider.System, new SystemEntropy(), new ThreadPoolScheduler());
+
+    /// <summary>All stores with a directory are started with the same master key.</summary>
+    private void InstallKeys(StoreManifest manifest)
+    {
+        if (Folder is null)
+        {
+            Parts.MasterKeys.Take(manifest.ParseMasterKeys(), source: null);
+        }
+    }
 }
