@@ -135,7 +135,10 @@ internal sealed class BackupSettings(ServerOptions options, string[] drives, Act
     };
 
     public static IReadOnlyList<Setting> All { get; } =
-        [To, Key, Every, Keep, VerifyEvery, AccessKey, SecretKey, SessionToken, Region, VirtualHost, RestoreFrom, RestoreAt, RestorePartial];
+    [
+        To, Key, Every, Keep, VerifyEvery, AccessKey, SecretKey, SessionToken, Region, VirtualHost, RestoreFrom, RestoreAt,
+        RestorePartial,
+    ];
 
     public BackupModel Read()
     {

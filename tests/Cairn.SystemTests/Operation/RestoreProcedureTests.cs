@@ -68,7 +68,8 @@ public sealed partial class RestoreProcedureTests : IDisposable
             await FillAndDestroyAsync(old);
         }
 
-        Dictionary<string, string> target = new() { ["TARGET_ACCESS_KEY_ID"] = far.AccessKey, ["TARGET_SECRET_ACCESS_KEY"] = far.SecretKey };
+        Dictionary<string, string> target =
+            new() { ["TARGET_ACCESS_KEY_ID"] = far.AccessKey, ["TARGET_SECRET_ACCESS_KEY"] = far.SecretKey };
         Assert.Contains("complete", await ListAsync(backup, target), StringComparison.Ordinal);
 
         _variables["CAIRN_RESTORE_FROM"] = backup;
