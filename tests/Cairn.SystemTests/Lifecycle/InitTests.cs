@@ -64,7 +64,9 @@ public sealed class InitTests : IDisposable
             (await cairn.CallAsync("apply", InitFile, "--dry-run", "--prune", endpoint)).Lines);
         Assert.Equal("Done: 0 created, 1 changed, 0 removed.", (await cairn.CallAsync("apply", InitFile, endpoint)).Lines[^1]);
 
-        await File.WriteAllTextAsync(InitFile, "keys: {}");
+        await File.WriteAllTextAsync(InitFile, "groups: {staff: {}}");
+        await cairn.CallAsync("apply", InitFile, endpoint);
+        await File.WriteAllTextAsync(InitFile, "groups: {}");
         ProgramResult refused = await cairn.RunAsync(["apply", InitFile, "--prune", endpoint]);
         Assert.Equal(1, refused.ExitCode);
         Assert.Contains("--allow-empty-source", refused.Errors, StringComparison.Ordinal);
