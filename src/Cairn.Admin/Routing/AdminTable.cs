@@ -68,6 +68,8 @@ public static class AdminTable
         new("EndShare", "DELETE", AdminPaths.Shares, ShareOperations.Action, ShareOperations.EndAsync) { IsAuthorizedByObject = true },
         new("TryLifecycleDraft", "POST", AdminPaths.LifecycleTry, "admin:DataUsageInfo", TryLifecycle.HandleDraftAsync),
         new("ListLimits", "GET", AdminPaths.Limits, "admin:ServerInfo", LimitOperations.ListAsync),
+        new("GetMigrationRecord", "GET", AdminPaths.MigrationRecord, "admin:ImportIAM", MigrationRecords.GetAsync),
+        new("PutMigrationRecord", "PUT", AdminPaths.MigrationRecord, "admin:ImportIAM", MigrationRecords.PutAsync),
         new("ListUsers", "GET", AdminPaths.Users, "admin:ListUsers", UserOperations.ListAsync),
         new("AddUser", "POST", AdminPaths.Users, "admin:CreateUser", UserOperations.AddAsync),
         new("RemoveUser", "DELETE", AdminPaths.Users, "admin:DeleteUser", UserOperations.RemoveAsync),

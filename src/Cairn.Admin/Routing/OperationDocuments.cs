@@ -77,6 +77,8 @@ internal static class OperationDocuments
             ["KeepUsage"] = (null, null, []),
             ["GetQuota"] = (null, Cluster.QuotaSetting, ["bucket"]),
             ["SetQuota"] = (Cluster.QuotaSetting, null, ["bucket"]),
+            ["GetMigrationRecord"] = (null, Cluster.MigrationRecord, ["bucket"]),
+            ["PutMigrationRecord"] = (Cluster.MigrationRecord, null, ["bucket"]),
             ["ListEventTargets"] = (null, Cluster.EventTargetReportArray, []),
             ["ListRemoteTargets"] = (null, Cluster.RemoteTargetReportArray, []),
             ["SetRemoteTarget"] = (Cluster.RemoteTargetRequest, Cluster.RemoteTargetReport, ["bucket"]),

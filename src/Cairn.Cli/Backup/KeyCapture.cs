@@ -60,7 +60,7 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
         foreach (S3ListedVersion listed in pair.Listed)
         {
             live.Remove(listed.Id, out SavedVersion? old);
-            bool isKnown = old is not null && old.Modified == listed.ModifiedAt && old.ETag == listed.ETag;
+            bool isKnown = old is not null && IsSameDate(old.Modified, listed.ModifiedAt) && old.ETag == listed.ETag;
             SavedVersion? saved = old;
             try
             {
@@ -95,6 +95,10 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
         next.AddRange(live.Values.Select(gone => gone with { Until = start, IsUntilEstimated = true }));
         return (Sort(next.Select(version => DateRemoval(version, next, times)), pair.Saved), isStale, problem);
     }
+
+    /// <summary>Older releases list a version from another store without its milliseconds.</summary>
+    private static bool IsSameDate(DateTimeOffset saved, DateTimeOffset listed) => saved == listed
+        || (saved.ToUnixTimeSeconds() == listed.ToUnixTimeSeconds() && (saved.Millisecond == 0 || listed.Millisecond == 0));
 
     /// <summary>The times of the changes, by their kind and by the version id that S3 shows.</summary>
     /// <remarks>The log knows a version from another store by an internal id, which ends with the last 16 digits of its UUID.</remarks>

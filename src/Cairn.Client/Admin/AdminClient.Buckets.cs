@@ -50,6 +50,22 @@ public sealed partial class AdminClient
             Request(HttpMethod.Put, AdminPaths.Quota, body).With("bucket", bucket), cancellationToken);
     }
 
+    /// <summary>Reads the record of a bucket, or that of the identities if the bucket is null.</summary>
+    /// <remarks>The bucket need not exist. Requires admin:ImportIAM.</remarks>
+    public Task<MigrationRecord> GetMigrationRecordAsync(string? bucket, CancellationToken cancellationToken) => SendAsync(
+        Request(HttpMethod.Get, AdminPaths.MigrationRecord).With("bucket", bucket),
+        AdminJson.Default.MigrationRecord,
+        cancellationToken);
+
+    /// <summary>Replaces the record of a bucket, or that of the identities if the bucket is null.</summary>
+    /// <remarks>The record is durable on return. Requires admin:ImportIAM.</remarks>
+    public async Task PutMigrationRecordAsync(string? bucket, MigrationRecord record, CancellationToken cancellationToken)
+    {
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(record, AdminJson.Default.MigrationRecord);
+        using HttpResponseMessage response = await SendAsync(
+            Request(HttpMethod.Put, AdminPaths.MigrationRecord, body).With("bucket", bucket), cancellationToken);
+    }
+
     /// <summary>The receivers of events, and how the delivery to each stands.</summary>
     public Task<EventTargetReport[]> ListEventTargetsAsync(CancellationToken cancellationToken) => SendAsync(
         Request(HttpMethod.Get, AdminPaths.EventTargets), AdminJson.Default.EventTargetReportArray, cancellationToken);

@@ -28,6 +28,7 @@ namespace Cairn.Client.Admin;
 [JsonSerializable(typeof(LayoutReport))]
 [JsonSerializable(typeof(LifecycleForecast))]
 [JsonSerializable(typeof(MetricHistory))]
+[JsonSerializable(typeof(MigrationRecord))]
 [JsonSerializable(typeof(PrefixReport))]
 [JsonSerializable(typeof(QuotaSetting))]
 [JsonSerializable(typeof(ReadinessReport))]

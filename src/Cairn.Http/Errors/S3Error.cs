@@ -214,7 +214,10 @@ public sealed record S3Error(string Code, int Status, string Message)
 
     /// <summary>AWS's name for a master key that is not there.</summary>
     public static readonly S3Error KmsKeyNotFound = new(
-        "KMS.NotFoundException", 400, "This node has no master key with the requested name.");
+        "KMS.NotFoundException",
+        400,
+        "This node has no master key with the requested name. Name a key that 'cairn admin encryption status' lists, or add "
+        + "the output of 'cairn admin encryption create-key NAME' to the master key file of every node.");
 
     public static readonly S3Error NoSuchPublicAccessBlock = new(
         "NoSuchPublicAccessBlockConfiguration", 404, "The public access block configuration was not found");

@@ -126,14 +126,10 @@ public sealed class XmlOutput : IDisposable
     }
 
     /// <summary>A date as S3's documents have it: to the second, written to the millisecond.</summary>
-    public void Element(ReadOnlySpan<byte> name, DateTimeOffset time)
-    {
-        Open(name);
-        time.UtcDateTime.TryFormat(
-            Reserve(32), out int written, "yyyy-MM-dd'T'HH:mm:ss'.000Z'", CultureInfo.InvariantCulture);
-        _length += written;
-        Close(name);
-    }
+    public void Element(ReadOnlySpan<byte> name, DateTimeOffset time) => Date(name, time, "yyyy-MM-dd'T'HH:mm:ss'.000Z'");
+
+    /// <summary>A date that keeps its milliseconds.</summary>
+    public void PreciseDate(ReadOnlySpan<byte> name, DateTimeOffset time) => Date(name, time, "yyyy-MM-dd'T'HH:mm:ss.fff'Z'");
 
     /// <summary>An ETag, in its quotes.</summary>
     public void ETag(ReadOnlySpan<char> etag)
@@ -259,5 +255,13 @@ public sealed class XmlOutput : IDisposable
         }
 
         return _buffer.Span[_length..];
+    }
+
+    private void Date(ReadOnlySpan<byte> name, DateTimeOffset time, string format)
+    {
+        Open(name);
+        time.UtcDateTime.TryFormat(Reserve(32), out int written, format, CultureInfo.InvariantCulture);
+        _length += written;
+        Close(name);
     }
 }

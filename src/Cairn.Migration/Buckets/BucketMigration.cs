@@ -9,9 +9,20 @@ namespace Cairn.Migration.Buckets;
 
 /// <summary>The three passes over one bucket. Each pass merges the listings of both sides, so memory does not grow with the keys.</summary>
 /// <remarks>Failure: a bucket that cannot be listed or created is reported, and its remaining passes are skipped.</remarks>
-internal sealed class BucketMigration(IMigrationSource source, TargetBucket target, SettingMigration settings, RunState run)
+internal sealed class BucketMigration(
+    IMigrationSource source, SourceBucket original, TargetBucket target, SettingMigration settings, BucketGuard guard, RunState run)
 {
-    private bool _hasFailed;
+    /// <summary>Enough to recognize a pattern among the keys that may hide others.</summary>
+    private const int MaxNamedKeys = 10;
+
+    /// <summary>The findings of the planning pass, which must follow the plan in the report.</summary>
+    private readonly List<Finding> _early = [];
+
+    private readonly List<string> _deletedKeys = [];
+    private long _deletedKeyCount;
+    private bool _isPlanReported;
+    private bool _exists;
+    private bool _isSkipped;
     private bool _hasDifferences;
     private bool _areObjectsEqual;
 
@@ -19,15 +30,21 @@ internal sealed class BucketMigration(IMigrationSource source, TargetBucket targ
 
     public SettingMigration Settings => settings;
 
+    public BucketGuard Guard => guard;
+
     /// <summary>Whether copies may be deleted. It turns false if part of the source is unreadable, which looks like a deletion.</summary>
     public required bool Deletes { get; set; }
+
+    /// <summary>Whether the target's bucket only shares its name with the source's, so that the run leaves it alone.</summary>
+    public bool IsNamesake { get; private set; }
 
     public async Task<BucketPlan> PlanAsync(CancellationToken cancellationToken)
     {
         BucketPlan sum = new(target.Name, 0, 0, 0, 0, 0);
         await TryAsync(async () =>
         {
-            await foreach (KeyPair pair in ListAsync(await target.Client.HasBucketAsync(target.Name, cancellationToken), cancellationToken))
+            _exists = await target.Client.HasBucketAsync(target.Name, cancellationToken);
+            await foreach (KeyPair pair in ListAsync(cancellationToken))
             {
                 KeyPlan key = await PlanKeyAsync(pair, cancellationToken);
                 long bytes = key.Versions.Sum(version => version.Source.Size);
@@ -39,52 +56,93 @@ internal sealed class BucketMigration(IMigrationSource source, TargetBucket targ
                     sum.BytesToCopy + key.Missing.Sum(version => version.Source.Size),
                     sum.VersionsOnlyInTarget + key.Extra.Count);
                 _hasDifferences |= key.HasDifferences;
-                run.Advance(MigrationPhase.Planning, key.Versions.Count, bytes);
-                foreach (string problem in run.Options.IsDryRun ? pair.Source.Problems : [])
+                await guard.Survey.ObserveAsync(pair, key, cancellationToken);
+                if (original.HidesNestedKeys && pair.Source is { Versions: [{ IsDeleteMarker: true }, ..], Key: [.., not '/'] }
+                    && ++_deletedKeyCount <= MaxNamedKeys)
                 {
-                    run.Add(FindingKind.ObjectProblem, $"{target.Name}/{pair.Source.Key}", problem);
+                    _deletedKeys.Add(pair.Source.Key);
                 }
+
+                run.Advance(MigrationPhase.Planning, key.Versions.Count, bytes);
             }
         });
+        return sum;
+    }
 
-        // A user who has emptied the old bucket after the move must not lose the only remaining copies.
-        if (Deletes && !_hasFailed && sum is { Versions: 0, VersionsOnlyInTarget: > 0 })
+    /// <summary>Reports what the plan has shown, and decides whether the bucket may be changed or emptied.</summary>
+    /// <returns>A clause that says what was changed in Cairn since the last run, or null if nothing shows a change.</returns>
+    public async Task<string?> ReviewAsync(BucketPlan plan, CancellationToken cancellationToken)
+    {
+        _isPlanReported = true;
+        _early.ForEach(run.Add);
+        IsNamesake = !_isSkipped && guard.RefuseNamesake();
+        _isSkipped |= IsNamesake;
+        if (Deletes && !_isSkipped && run.Options.Guard.FindRefusal(plan.Versions, plan.VersionsOnlyInTarget) is { } refusal)
         {
             Deletes = false;
-            Report("The source bucket is empty, so nothing was deleted from Cairn. Empty the bucket there too, or pass --no-delete.");
+            Report(run.Options.Explain(
+                "Only Cairn has objects in this bucket.", $"{char.ToUpperInvariant(refusal[0])}{refusal[1..]}, or pass --no-delete."));
         }
 
-        return sum;
+        if (_deletedKeyCount > 0)
+        {
+            run.Add(FindingKind.Note, $"bucket {target.Name}", "A deleted object with versions still hides the keys below its name. "
+                + $"This bucket has {_deletedKeyCount:N0}, such as {string.Join(", ", _deletedKeys)}. "
+                + "If one of these names is also a prefix, migrate from MinIO's drives.");
+        }
+
+        string? change = null;
+        await TryAsync(async () => change = await guard.FindChangeAsync(_exists, cancellationToken));
+        return change;
     }
 
     public Task CopyAsync(CancellationToken cancellationToken) => TryAsync(async () =>
     {
         await settings.PrepareAsync(cancellationToken);
+        if (run.IsPreview)
+        {
+            return;
+        }
+
+        _exists = true;
+        await guard.BeginAsync(cancellationToken);
         if (_hasDifferences)
         {
             await SyncAsync(compares: false, cancellationToken);
         }
     });
 
+    /// <summary>Compares every version. A preview also decides here what it would copy and delete.</summary>
     public Task CompareAsync(CancellationToken cancellationToken) => TryAsync(async () =>
     {
         MigrationReport before = run.Report;
         await SyncAsync(compares: true, cancellationToken);
         long late = run.Report.CopiedVersions - before.CopiedVersions + run.Report.DeletedVersions - before.DeletedVersions;
-        if (late > 0)
+        if (late > 0 && !run.IsPreview)
         {
-            Report($"The comparison still had versions to copy or delete ({late}). Stop all writes to the source and migrate again.");
+            Report(run.Options.Explain(
+                $"The comparison still had versions to copy or delete ({late}).", "Stop all writes to the source and migrate again."));
         }
 
         _areObjectsEqual = run.Report.ObjectProblems == before.ObjectProblems;
+        if (!run.IsPreview)
+        {
+            await guard.RecordObjectsAsync(_areObjectsEqual, cancellationToken);
+        }
     });
 
-    public Task FinishAsync(CancellationToken cancellationToken) =>
-        TryAsync(() => settings.FinishAsync(_areObjectsEqual, cancellationToken));
+    public Task FinishAsync(CancellationToken cancellationToken) => TryAsync(async () =>
+    {
+        await settings.FinishAsync(_areObjectsEqual, cancellationToken);
+        if (!run.IsPreview)
+        {
+            await guard.RecordSettingsAsync(cancellationToken);
+        }
+    });
 
     public async Task<KeyPair> RefreshAsync(KeyPair pair, CancellationToken cancellationToken) => new(
         await source.RefreshAsync(target.Name, pair.Source, cancellationToken),
-        await target.Listing.ListKeyAsync(pair.Source.Key, cancellationToken));
+        _exists ? await target.Listing.ListKeyAsync(pair.Source.Key, cancellationToken) : pair.Target);
 
     public async Task<KeyPlan> PlanKeyAsync(KeyPair pair, CancellationToken cancellationToken) =>
         new(VersionPlan.PlanAll(pair.Source, await HasLockedNullVersionAsync(pair.Source, cancellationToken)), pair.Target);
@@ -104,17 +162,17 @@ internal sealed class BucketMigration(IMigrationSource source, TargetBucket targ
         }
     }
 
-    private IAsyncEnumerable<KeyPair> ListAsync(bool targetExists, CancellationToken cancellationToken) => KeyPair.MergeAsync(
+    private IAsyncEnumerable<KeyPair> ListAsync(CancellationToken cancellationToken) => KeyPair.MergeAsync(
         source.ListKeysAsync(target.Name, cancellationToken).Select(key =>
         {
             Deletes &= key.Problems.Count == 0;
             return key;
         }),
-        targetExists ? target.Listing.ListKeysAsync(cancellationToken) : AsyncEnumerable.Empty<SourceKey>(),
+        _exists ? target.Listing.ListKeysAsync(cancellationToken) : AsyncEnumerable.Empty<SourceKey>(),
         cancellationToken);
 
     private Task SyncAsync(bool compares, CancellationToken cancellationToken) => Parallel.ForEachAsync(
-        ListAsync(targetExists: true, cancellationToken),
+        ListAsync(cancellationToken),
         new ParallelOptions { MaxDegreeOfParallelism = run.Options.Concurrency, CancellationToken = cancellationToken },
         async (pair, token) => await new KeySync(this, pair, run).RunAsync(compares, token));
 
@@ -122,14 +180,28 @@ internal sealed class BucketMigration(IMigrationSource source, TargetBucket targ
     {
         try
         {
-            await (_hasFailed ? Task.CompletedTask : pass());
+            if (!_isSkipped)
+            {
+                await pass();
+            }
         }
         catch (Exception failure) when (failure is InvalidDataException or S3Exception { Status: < HttpStatusCode.InternalServerError })
         {
-            _hasFailed = true;
+            _isSkipped = true;
             Report($"The bucket was not migrated completely. {(failure is S3Exception ? "Cairn returned " : "")}{failure.Message}");
         }
     }
 
-    private void Report(string message) => run.Add(FindingKind.ObjectProblem, $"bucket {target.Name}", message);
+    private void Report(string message)
+    {
+        var finding = new Finding(FindingKind.ObjectProblem, $"bucket {target.Name}", message);
+        if (_isPlanReported)
+        {
+            run.Add(finding);
+        }
+        else
+        {
+            _early.Add(finding);
+        }
+    }
 }

@@ -20,6 +20,10 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
 
     private readonly List<Finding> _findings = [];
     private readonly HashSet<string> _failedIds = [];
+
+    /// <summary>The IDs of the target's versions that this attempt has written or deleted, or that a preview would have.</summary>
+    private readonly HashSet<string> _changedIds = [];
+
     private KeyPair _pair = pair;
     private int _attempt;
 
@@ -38,6 +42,7 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
             {
                 _findings.Clear();
                 _failedIds.Clear();
+                _changedIds.Clear();
                 _pair = await bucket.RefreshAsync(_pair, cancellationToken);
             }
         }
@@ -46,7 +51,7 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
     private async Task AttemptAsync(bool compares, CancellationToken cancellationToken)
     {
         KeyPlan plan = await bucket.PlanKeyAsync(_pair, cancellationToken);
-        if (plan.Extra.Count > 0 || (compares && plan.HasDifferences))
+        if (plan.Extra.Count > 0 || (compares && plan.HasDifferences && !run.IsPreview))
         {
             _pair = await bucket.RefreshAsync(_pair, cancellationToken);
             plan = await bucket.PlanKeyAsync(_pair, cancellationToken);
@@ -54,44 +59,46 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
 
         foreach (VersionPlan version in plan.Missing)
         {
-            var sync = new VersionSync(bucket.Target, version, run);
-            bool isListed = plan.FindListed(version) is not null;
-            await TryAsync(version.Source.Id, () => sync.CopyAsync(isListed, cancellationToken), cancellationToken);
+            await TryAsync(version.Source.Id, () => CopyAsync(version), cancellationToken);
         }
 
         await DeleteExtraAsync(plan, cancellationToken);
-        if (compares)
+        if (!compares)
         {
-            SourceKey copies = plan.HasDifferences ? await bucket.Target.Listing.ListKeyAsync(Key, cancellationToken) : _pair.Target;
-            await CompareAsync(new KeyPlan(plan.Versions, copies), cancellationToken);
+            return;
+        }
+
+        SourceKey copies = _pair.Target with { Versions = [.. _pair.Target.Versions.Where(copy => !_changedIds.Contains(copy.Id))] };
+        if (plan.HasDifferences && !run.IsPreview)
+        {
+            copies = await bucket.Target.Listing.ListKeyAsync(Key, cancellationToken);
+        }
+
+        await CompareAsync(new KeyPlan(plan.Versions, copies), cancellationToken);
+        bucket.Guard.Result.Add(copies);
+
+        async Task CopyAsync(VersionPlan version)
+        {
+            if (await new VersionSync(bucket.Target, version, run).CopyAsync(plan.FindListed(version), cancellationToken))
+            {
+                _changedIds.Add(version.Id);
+            }
         }
     }
 
     // Versions go before delete markers. A marker stays as long as it hides a version that stays.
     private async Task DeleteExtraAsync(KeyPlan plan, CancellationToken cancellationToken)
     {
-        bool keepsVersions = false;
+        List<SourceVersion> kept = [];
         foreach (SourceVersion extra in plan.Extra.OrderBy(version => version.IsDeleteMarker))
         {
-            await TryAsync(extra.Id, () => DeleteAsync(extra), cancellationToken);
+            await TryAsync(extra.Id, () => DeleteOrKeepAsync(extra), cancellationToken);
         }
 
-        async Task DeleteAsync(SourceVersion extra)
+        SourceVersion? latest = _pair.Target.Versions.FirstOrDefault(version => !_changedIds.Contains(version.Id));
+        foreach (SourceVersion extra in kept)
         {
-            bool mayBeCopy = extra.Id == SourceVersion.NullId || VersionPlan.IsUuid(extra.Id);
-            TargetVersion? copy = mayBeCopy ? await bucket.Target.FindAsync(Key, extra.Id, cancellationToken) : null;
-            bool isOwn = extra.IsDeleteMarker ? VersionPlan.IsUuid(extra.Id) && !keepsVersions : copy is { IsUntouchedCopy: true };
-            if (isOwn && bucket.Deletes && _pair.Source.Problems.Count == 0 && _failedIds.Count == 0)
-            {
-                await (copy is null
-                    ? bucket.Target.DeleteMarkerAsync(Key, extra.Id, cancellationToken)
-                    : bucket.Target.DeleteAsync(copy, cancellationToken));
-                run.Count(sum => sum with { DeletedVersions = sum.DeletedVersions + 1 });
-                return;
-            }
-
-            keepsVersions |= !extra.IsDeleteMarker;
-            if (extra == _pair.Target.Versions[0] && plan.Versions is [.., { Source.IsDeleteMarker: false } current]
+            if (extra == latest && plan.Versions is [.., { Source.IsDeleteMarker: false } current]
                 && extra.Modified.ToUnixTimeSeconds() >= current.Modified.ToUnixTimeSeconds())
             {
                 Add(FindingKind.ObjectProblem, extra.Id, "It exists only in Cairn and hides the source's current version. It was kept.");
@@ -101,6 +108,44 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
                 Add(FindingKind.Note, extra.Id, "It exists only in Cairn and was kept.");
             }
         }
+
+        async Task DeleteOrKeepAsync(SourceVersion extra)
+        {
+            bool mayBeCopy = extra.Id == SourceVersion.NullId || VersionPlan.IsUuid(extra.Id);
+            TargetVersion? copy = mayBeCopy ? await bucket.Target.FindAsync(Key, extra.Id, cancellationToken) : null;
+            bool isOwn = extra.IsDeleteMarker
+                ? VersionPlan.IsUuid(extra.Id) && kept.TrueForAll(version => version.IsDeleteMarker)
+                : copy is { IsUntouchedCopy: true };
+            if (isOwn && bucket.Deletes && _pair.Source.Problems.Count == 0 && _failedIds.Count == 0)
+            {
+                await DeleteAsync(extra.Id, copy, cancellationToken);
+            }
+            else
+            {
+                kept.Add(extra);
+            }
+        }
+    }
+
+    private async Task DeleteAsync(string id, TargetVersion? copy, CancellationToken cancellationToken)
+    {
+        if (copy is { Properties.IsProtected: true })
+        {
+            throw new InvalidDataException("The source no longer has this version, but object lock protects its copy, which was kept.");
+        }
+
+        if (!run.IsPreview && copy is null)
+        {
+            await bucket.Target.DeleteMarkerAsync(Key, id, cancellationToken);
+        }
+        else if (!run.IsPreview)
+        {
+            await bucket.Target.DeleteAsync(copy!, cancellationToken);
+        }
+
+        _changedIds.Add(id);
+        run.CountChange(sum => sum with { DeletedVersions = sum.DeletedVersions + 1 });
+        run.AddVersionChange($"{bucket.Target.Name}/{Key}", id, "deletes this copy, because the source no longer has the version");
     }
 
     private async Task CompareAsync(KeyPlan plan, CancellationToken cancellationToken)
@@ -113,7 +158,8 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
 
         if (!plan.IsInOrder && _failedIds.Count == 0)
         {
-            Add(FindingKind.ObjectProblem, id: null, "The versions are in another order in Cairn. Delete them there and migrate again.");
+            Add(FindingKind.ObjectProblem, id: null, run.Options.Explain(
+                "The versions are in another order in Cairn.", "Delete them there and migrate again with --after-switch."));
         }
 
         foreach (string problem in _pair.Source.Problems)
@@ -133,7 +179,8 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
         async Task CompareVersionAsync(VersionPlan version)
         {
             var sync = new VersionSync(bucket.Target, version, run);
-            foreach (string note in await sync.CompareAsync(plan.FindListed(version), cancellationToken))
+            bool isPredicted = run.IsPreview && _changedIds.Contains(version.Id);
+            foreach (string note in isPredicted ? [] : await sync.CompareAsync(plan.FindListed(version), cancellationToken))
             {
                 Add(FindingKind.Note, version.Source.Id, note);
             }
@@ -143,7 +190,7 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
                 Add(FindingKind.ReplacedId, version.Source.Id, $"Its version ID in Cairn is {version.Id}.", version.Id);
             }
 
-            equal++;
+            equal += isPredicted && run.IsWithheld ? 0 : 1;
         }
     }
 

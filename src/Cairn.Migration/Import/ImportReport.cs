@@ -1,5 +1,6 @@
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Migration.History;
 
 namespace Cairn.Migration.Import;
 
@@ -7,9 +8,34 @@ namespace Cairn.Migration.Import;
 /// <param name="write">Receives the outcome, the item's name and an explanation. The name or the explanation may be empty.</param>
 public sealed class ImportReport(Action<ImportOutcome, string, string> write)
 {
+    private MigrationHistory? _history;
+    private bool _hasNotedMissingHistory;
+
+    /// <summary>Whether an item is imported again although someone removed it from Cairn after an earlier run.</summary>
+    public bool AllowsRunAfterSwitch { get; init; }
+
+    /// <summary>Whether the outcomes are only reported.</summary>
+    internal bool IsDryRun { get; init; }
+
+    /// <summary>A clause that names the first change in Cairn that the run has noticed, or null if there is none.</summary>
+    internal string? ChangeInTarget { get; set; }
+
     public int Imported { get; private set; }
 
     public int Refused { get; private set; }
+
+    /// <summary>Reads the history that covers the following items: a bucket's, or that of the identities. The caller saves it.</summary>
+    public async Task<MigrationHistory> OpenHistoryAsync(AdminClient admin, string? bucket, CancellationToken cancellationToken)
+    {
+        _history = await MigrationHistory.ReadAsync(admin, bucket, cancellationToken);
+        if (!_history.IsAvailable && !_hasNotedMissingHistory)
+        {
+            _hasNotedMissingHistory = true;
+            Note(MigrationHistory.Unavailable);
+        }
+
+        return _history;
+    }
 
     /// <summary>Imports one item.</summary>
     /// <param name="name">A name for people, such as "user alice".</param>
@@ -21,13 +47,26 @@ public sealed class ImportReport(Action<ImportOutcome, string, string> write)
     {
         try
         {
-            if (isPresent is not null && await isPresent())
+            bool exists = isPresent is not null && await isPresent();
+            Observe(name, exists);
+            if (exists)
             {
                 write(ImportOutcome.Present, name, "");
                 return true;
             }
 
-            await act();
+            if (_history?.Contains(name) == true && !AllowsRunAfterSwitch)
+            {
+                Refuse(name, "An earlier run imported this, and it was later undone in Cairn. To import it again, pass --after-switch.");
+                return false;
+            }
+
+            if (!IsDryRun)
+            {
+                await act();
+            }
+
+            _history?.Add(name);
             Imported++;
             write(ImportOutcome.Imported, name, "");
             foreach (string note in notes ?? [])
@@ -51,10 +90,25 @@ public sealed class ImportReport(Action<ImportOutcome, string, string> write)
 
     public void Note(string sentence) => write(ImportOutcome.Note, "", sentence);
 
+    public void Note(string name, string sentence) => write(ImportOutcome.Note, name, sentence);
+
     public void Refuse(string name, string reason)
     {
         Refused++;
         write(ImportOutcome.Refused, name, reason);
+    }
+
+    /// <summary>Records that the target has an item, or notices that it has lost one.</summary>
+    internal void Observe(string name, bool isPresent)
+    {
+        if (isPresent)
+        {
+            _history?.Add(name);
+        }
+        else if (_history?.Contains(name) == true)
+        {
+            ChangeInTarget ??= $"the entry '{name}' was removed";
+        }
     }
 
     private static bool IsConflict(Exception failure) =>

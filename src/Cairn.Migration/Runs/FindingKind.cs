@@ -13,4 +13,7 @@ public enum FindingKind
 
     /// <summary>Something was adapted or kept, and nothing was lost.</summary>
     Note,
+
+    /// <summary>The run deletes a copy or changes an identity. After the switch, every change is reported.</summary>
+    Change,
 }

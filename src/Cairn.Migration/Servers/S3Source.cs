@@ -11,6 +11,8 @@ namespace Cairn.Migration.Servers;
 /// <remarks>Invariant: it sends only GET and HEAD requests.</remarks>
 public sealed class S3Source(S3ClientOptions server, MigrationOptions options) : IMigrationSource, IDisposable
 {
+    private const string HiddenKeys = "MinIO does not list a key a/b while the key a has any version, even if a was deleted.";
+
     private readonly ServerReader _reader = new(server with { MaxConnections = 2 * options.Concurrency }, options.RetryDelay);
     private readonly Dictionary<string, ServerBucket> _buckets = [];
 
@@ -33,7 +35,7 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
         key = await _buckets[bucket].ListKeyAsync(listed.Key, cancellationToken);
         return key.Versions.Count > 0 ? key : key with
         {
-            Problems = ["The source does not list this object, but may still have it. MinIO hides a/b while an object named a exists."],
+            Problems = [$"The source does not list this object, but may still have it. {HiddenKeys}"],
         };
     }
 
@@ -69,7 +71,7 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
             RootUser = export is not null && IsRoot(export) ? server.AccessKey : null,
             Unreadable = unreadable,
             Notes = isMinio
-                ? ["MinIO does not list a key a/b while an object named a exists. To copy such keys, migrate from MinIO's drives."]
+                ? [$"{HiddenKeys} To copy such keys, migrate from MinIO's drives."]
                 : ["Users, access keys, quotas and ACLs are not copied from this server. Create them in Cairn."],
         };
     }
@@ -118,7 +120,8 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
         }
         catch (InvalidDataException refusal)
         {
-            return ServerReader.StatusOf(refusal) != HttpStatusCode.NotFound;
+            return ServerReader.StatusOf(refusal) != HttpStatusCode.NotFound
+                || await _buckets[bucket].MayHideVersionsAsync(key, cancellationToken);
         }
     }
 
@@ -159,12 +162,13 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
         }
 
         mayHaveVersions |= settings.ContainsKey(SettingDocument.Versioning);
-        _buckets[name] = new ServerBucket(_reader, name, mayHaveVersions) { MayHideTags = !isMinio };
+        _buckets[name] = new ServerBucket(_reader, name, mayHaveVersions) { MayHideTags = !isMinio, HidesNestedKeys = isMinio };
 
         // AWS changes a bucket's creation date when its settings change. Its bucket names are unique anyway.
         return new SourceBucket(name, IsAws ? DateTimeOffset.UnixEpoch : created, settings)
         {
             HasMinioPolicy = isMinio,
+            HidesNestedKeys = isMinio,
             IsPolicyUnknown = isPolicyUnknown,
         };
     }

@@ -24,6 +24,9 @@ internal sealed class ServerBucket(ServerReader reader, string name, bool hasVer
     /// <summary>Whether an object may have tags although its HEAD response has no tag count.</summary>
     public bool MayHideTags { get; set; }
 
+    /// <summary>See <see cref="SourceBucket.HidesNestedKeys"/>.</summary>
+    public bool HidesNestedKeys { get; init; }
+
     public S3Request CreateRequest(HttpMethod method, string key, string id) =>
         new S3Request(method, name, key).With("versionId", hasVersions ? id : null);
 
@@ -49,6 +52,11 @@ internal sealed class ServerBucket(ServerReader reader, string name, bool hasVer
 
     public async Task<SourceKey> ListKeyAsync(string key, CancellationToken cancellationToken) => Group(
         key, await ListAsync(key, KeyPageSize, cancellationToken).TakeWhile(version => version.Key == key).ToListAsync(cancellationToken));
+
+    /// <summary>Whether a key that is neither listed nor readable may still have versions behind a delete marker.</summary>
+    public async Task<bool> MayHideVersionsAsync(string key, CancellationToken cancellationToken) =>
+        HidesNestedKeys && hasVersions && key.LastIndexOf('/') is > 0 and int end && end < key.Length - 1
+        && (await ListKeyAsync(key[..end], cancellationToken)).Versions.Count > 0;
 
     // Some servers list delete markers apart from versions. A server may also repeat versions if the one that ended a page was deleted.
     private static SourceKey Group(string key, List<ServerVersion> versions) => new(

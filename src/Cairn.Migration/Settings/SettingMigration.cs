@@ -24,7 +24,20 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
     private readonly Dictionary<string, string> _documents = bucket.Settings.Where(setting => HasContent(setting.Value))
         .ToDictionary(setting => setting.Key, setting => Encoding.UTF8.GetString(setting.Value));
 
+    /// <summary>The documents that a preview would have written.</summary>
+    private readonly Dictionary<string, string> _previewed = [];
+
+    /// <summary>Whether a preview would have created the bucket.</summary>
+    private bool _isBucketPreviewed;
+
     public bool HasLock => _documents.ContainsKey(ObjectLock);
+
+    /// <summary>The settings that the source has and that a migration copies.</summary>
+    public IEnumerable<string> SourceSettings => Names.Where(_documents.ContainsKey);
+
+    /// <summary>Whether the target has a setting. For object lock, only a default retention can be removed.</summary>
+    public async Task<bool> HasAsync(string setting, CancellationToken cancellationToken) =>
+        await FindAsync(setting, cancellationToken) is { } present && !(setting == ObjectLock && AreEquivalent(present, EnabledLock));
 
     /// <summary>Prepares the bucket for its objects.</summary>
     /// <exception cref="S3Exception">The target cannot create the bucket.</exception>
@@ -32,7 +45,13 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
     {
         if (!await client.HasBucketAsync(bucket.Name, cancellationToken))
         {
-            await client.CreateBucketAsync(bucket.Name, cancellationToken);
+            _isBucketPreviewed = run.IsPreview;
+            if (!run.IsPreview)
+            {
+                await client.CreateBucketAsync(bucket.Name, cancellationToken);
+            }
+
+            NameChange($"bucket {bucket.Name}", "creates this bucket");
         }
 
         if (HasLock)
@@ -72,7 +91,7 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
     public async Task<bool> IsUnprotectedAsync(CancellationToken cancellationToken)
     {
         bool mayDeny = bucket.IsPolicyUnknown || HasDeny(_documents.GetValueOrDefault(Policy, ""));
-        if (!mayDeny || !(await client.ListBucketsAsync(cancellationToken)).Any(listed => listed.Name == bucket.Name))
+        if (!mayDeny || !(_isBucketPreviewed || (await client.ListBucketsAsync(cancellationToken)).Any(found => found.Name == bucket.Name)))
         {
             return false;
         }
@@ -117,8 +136,9 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
         if (!isAllowed)
         {
             Report(FindingKind.SettingProblem, setting, run.Options.Rules == RuleActivation.Never
-                ? "It is not applied yet. Run the last migration without --rules never."
-                : "It is not applied yet, because the bucket's objects differ. To apply it anyway, pass --rules always.");
+                ? run.Options.Explain("It is not applied yet.", "Run the last migration without --rules never.")
+                : run.Options.Explain(
+                    "It is not applied yet, because the bucket's objects differ.", "To apply it anyway, pass --rules always."));
         }
         else if (present is null || run.Options.OverwritesSettings || (setting == ObjectLock && AreEquivalent(present, EnabledLock)))
         {
@@ -130,7 +150,8 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
         }
         else
         {
-            Report(FindingKind.SettingProblem, setting, "It has another value in Cairn. To replace that value, pass --overwrite-settings.");
+            Report(FindingKind.SettingProblem, setting, run.Options.Explain(
+                "It has another value in Cairn.", "To replace that value, pass --overwrite-settings."));
         }
     }
 
@@ -154,12 +175,35 @@ internal sealed class SettingMigration(SourceBucket bucket, S3Client client, Adm
     }
 
     private async Task<string?> FindAsync(string setting, CancellationToken cancellationToken) =>
-        setting != Quota ? await client.FindBucketSettingAsync(bucket.Name, setting, cancellationToken)
+        _previewed.TryGetValue(setting, out string? previewed) || _isBucketPreviewed ? previewed
+        : setting != Quota ? await client.FindBucketSettingAsync(bucket.Name, setting, cancellationToken)
         : (await admin.GetQuotaAsync(bucket.Name, cancellationToken)).Size is > 0 and long size
             ? size.ToString(CultureInfo.InvariantCulture)
             : null;
 
-    private Task PutAsync(string setting, string document, CancellationToken cancellationToken) => setting == Quota
+    private async Task PutAsync(string setting, string document, CancellationToken cancellationToken)
+    {
+        if (run.IsPreview)
+        {
+            _previewed[setting] = document;
+        }
+        else
+        {
+            await WriteAsync(setting, document, cancellationToken);
+        }
+
+        NameChange($"{setting} of bucket {bucket.Name}", "copies this setting from the source");
+    }
+
+    private void NameChange(string item, string action)
+    {
+        if (run.IsAfterSwitch)
+        {
+            run.AddSettingChange(item, action);
+        }
+    }
+
+    private Task WriteAsync(string setting, string document, CancellationToken cancellationToken) => setting == Quota
         ? admin.SetQuotaAsync(bucket.Name, long.Parse(document, CultureInfo.InvariantCulture), cancellationToken)
         : client.PutBucketSettingAsync(bucket.Name, setting, Encoding.UTF8.GetBytes(document), cancellationToken);
 

@@ -57,6 +57,10 @@ internal sealed class VersionProperties
 
     public bool IsLocked => IsHeld || _headers.ContainsKey(LockMode);
 
+    /// <summary>Whether a legal hold or a retention forbids deleting the version at this moment.</summary>
+    public bool IsProtected => IsHeld || (_headers.TryGetValue(RetainUntil, out string? until)
+        && DateTimeOffset.Parse(until, CultureInfo.InvariantCulture) > DateTimeOffset.UtcNow);
+
     // Cairn returns user metadata that is not ASCII as an encoded word (RFC 2047).
     private IEnumerable<(string Name, string Value)> Comparable =>
         from header in _headers

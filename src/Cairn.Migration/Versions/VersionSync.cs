@@ -16,19 +16,21 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
 {
     private const int BlockBytes = 128 << 10;
 
-    private const string Conflict = "Cairn has different data, which this migration did not write or which a client has changed. "
-        + "That data was kept. To copy the source's version, delete the version in Cairn and migrate again.";
+    private string Conflict => run.Options.Explain(
+        "Cairn has different data, which this migration did not write or which a client has changed. That data was kept.",
+        "To copy the source's version, delete the version in Cairn and migrate again with --after-switch.");
 
-    /// <summary>Writes the version unless the target has it.</summary>
-    /// <param name="isListed">Whether the target's listing showed a version with the same ID.</param>
+    /// <summary>Writes the version unless the target has it, and returns whether it did. A preview predicts that.</summary>
+    /// <param name="listed">The version with the same ID in the target's listing, if there is one.</param>
     /// <param name="cancellationToken">The version may or may not be written.</param>
-    public async Task CopyAsync(bool isListed, CancellationToken cancellationToken)
+    public async Task<bool> CopyAsync(SourceVersion? listed, CancellationToken cancellationToken)
     {
         // The listing may be minutes old, and a write would replace a null version that a client has created since.
-        TargetVersion? present = isListed || plan.IsNull ? await target.FindAsync(plan.Key, plan.Id, cancellationToken) : null;
+        bool mayExist = listed is not null || (plan.IsNull && !run.IsPreview);
+        TargetVersion? present = mayExist ? await target.FindAsync(plan.Key, plan.Id, cancellationToken) : null;
         if (present?.Mark?.Content == CopyMark.ComputeContent(plan.Source))
         {
-            return;
+            return false;
         }
 
         if (present is { IsUntouchedCopy: false })
@@ -39,18 +41,21 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
         VersionProperties? properties = plan.Source.IsDeleteMarker ? null : new(await plan.Source.DescribeAsync(cancellationToken));
 
         // The target replaces only a null version, and only with a newer one.
-        bool isWritten = (present is null || plan.IsNull) && await TryWriteAsync(properties, cancellationToken);
+        bool isWritten = (present is null || plan.IsNull) && await TryWriteAsync(properties, listed, cancellationToken);
         if (!isWritten && present is not null)
         {
             await DeleteOutdatedAsync(present, cancellationToken);
-            isWritten = await TryWriteAsync(properties, cancellationToken);
+            isWritten = await TryWriteAsync(properties, listed: null, cancellationToken);
         }
 
         if (isWritten)
         {
-            run.Count(sum => sum with { CopiedVersions = sum.CopiedVersions + 1, CopiedBytes = sum.CopiedBytes + plan.Source.Size });
+            run.CountChange(sum => sum with { CopiedVersions = sum.CopiedVersions + 1, CopiedBytes = sum.CopiedBytes + plan.Source.Size });
             run.Advance(MigrationPhase.Copying, versions: 1, bytes: 0);
+            NameChange(present is null ? "copies this version from the source" : "replaces the copy with the source's version");
         }
+
+        return isWritten;
     }
 
     /// <summary>Compares the version with its copy, and updates the copy's metadata, tags and locks if the source changed them.</summary>
@@ -67,7 +72,11 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
         if (copy.Mark is not null && copy.Mark.Content != CopyMark.ComputeContent(plan.Source))
         {
             // The object was written twice within one second, which the target's listing cannot show.
-            await CopyAsync(isListed: true, cancellationToken);
+            if (await CopyAsync(listed, cancellationToken) && run.IsPreview)
+            {
+                return [];
+            }
+
             copy = await ReadCopyAsync(cancellationToken);
         }
 
@@ -78,9 +87,7 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
 
         if (copy.Properties.Digest != wanted.Digest && copy.IsUntouchedCopy)
         {
-            await target.UpdateAsync(plan, copy, wanted, cancellationToken);
-            run.Count(sum => sum with { UpdatedVersions = sum.UpdatedVersions + 1 });
-            copy = await ReadCopyAsync(cancellationToken);
+            copy = await UpdateAsync(copy, wanted, cancellationToken);
         }
 
         if (copy.Properties.Digest != wanted.Digest)
@@ -91,15 +98,41 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
         }
 
         return run.Options.ComparesContent && !await HasSameContentAsync(listed, cancellationToken)
-            ? throw new InvalidDataException("The content differs. Delete the version in Cairn and migrate again.")
+            ? throw new InvalidDataException(
+                run.Options.Explain("The content differs.", "Delete the version in Cairn and migrate again with --after-switch."))
             : [.. DescribeChanges(wanted, copy)];
     }
 
     private async Task<TargetVersion> ReadCopyAsync(CancellationToken cancellationToken) =>
         await target.FindAsync(plan.Key, plan.Id, cancellationToken) ?? throw new InvalidDataException("It was deleted from Cairn.");
 
-    private async Task<bool> TryWriteAsync(VersionProperties? properties, CancellationToken cancellationToken)
+    private async Task<TargetVersion> UpdateAsync(TargetVersion copy, VersionProperties wanted, CancellationToken cancellationToken)
     {
+        if (!run.IsPreview)
+        {
+            await target.UpdateAsync(plan, copy, wanted, cancellationToken);
+        }
+
+        run.CountChange(sum => sum with { UpdatedVersions = sum.UpdatedVersions + 1 });
+        NameChange($"takes these properties from the source: {wanted.NameDifferences(copy.Properties)}");
+        return run.IsPreview ? copy with { Properties = wanted } : await ReadCopyAsync(cancellationToken);
+    }
+
+    private void NameChange(string action)
+    {
+        if (run.IsAfterSwitch)
+        {
+            run.AddVersionChange($"{target.Name}/{plan.Key}", plan.Source.Id, action);
+        }
+    }
+
+    private async Task<bool> TryWriteAsync(VersionProperties? properties, SourceVersion? listed, CancellationToken cancellationToken)
+    {
+        if (run.IsPreview)
+        {
+            return listed is null || (plan.IsNull && listed.Modified < plan.Modified);
+        }
+
         try
         {
             await (properties is null
@@ -114,11 +147,20 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
         }
     }
 
-    private Task DeleteOutdatedAsync(TargetVersion copy, CancellationToken cancellationToken) =>
-        copy.Modified > plan.Modified || !run.Options.Deletes
-            ? throw new InvalidDataException(
-                "Cairn has another copy with this version ID, which may be newer. To replace it, delete it and migrate again.")
-            : target.DeleteAsync(copy, cancellationToken);
+    private async Task DeleteOutdatedAsync(TargetVersion copy, CancellationToken cancellationToken)
+    {
+        if (copy.Modified > plan.Modified || !run.Options.Deletes)
+        {
+            throw new InvalidDataException(run.Options.Explain(
+                "Cairn has another copy with this version ID, which may be newer.",
+                "To replace it, delete it and migrate again with --after-switch."));
+        }
+
+        if (!run.IsPreview)
+        {
+            await target.DeleteAsync(copy, cancellationToken);
+        }
+    }
 
     private IEnumerable<string> DescribeChanges(VersionProperties wanted, TargetVersion copy)
     {

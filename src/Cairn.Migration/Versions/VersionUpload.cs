@@ -17,10 +17,11 @@ internal sealed class VersionUpload(TargetBucket target, VersionPlan plan, Versi
     /// <summary>Above this size, an extra round trip costs less than sending a body that the target rejects.</summary>
     private const long LargeBodyBytes = 1 << 20;
 
-    private const string Mismatch = "The content does not match the source's own ETag or checksum, so it may be damaged. "
-        + "If the source's ETags are not MD5 digests, run cairn migrate with --ignore-etags.";
-
     private static readonly TimeSpan AbortTimeout = TimeSpan.FromSeconds(5);
+
+    private string Mismatch => run.Options.Explain(
+        "The content does not match the source's own ETag or checksum, so it may be damaged.",
+        "If the source's ETags are not MD5 digests, run cairn migrate with --ignore-etags.");
 
     private bool ChecksETag => run.Options.ChecksETags && properties.Encryption is null;
 

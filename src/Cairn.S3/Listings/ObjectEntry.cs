@@ -19,7 +19,7 @@ internal static class ObjectEntry
     {
         xml.Open("Contents"u8);
         encoding.Element(xml, "Key"u8, entry.Key);
-        xml.Element("LastModified"u8, entry.LastModified);
+        RenderDate(xml, entry);
         RenderContent(xml, entry, metadata);
         if (owner is not null)
         {
@@ -27,6 +27,20 @@ internal static class ObjectEntry
         }
 
         xml.Close("Contents"u8);
+    }
+
+    /// <summary>Writes whole seconds like AWS, so that the date equals the Last-Modified header.</summary>
+    /// <remarks>A version from another store keeps its milliseconds. Otherwise its original would always look newer.</remarks>
+    public static void RenderDate(XmlOutput xml, ObjectDescription entry)
+    {
+        if (entry.Origin is null)
+        {
+            xml.Element("LastModified"u8, entry.LastModified);
+        }
+        else
+        {
+            xml.PreciseDate("LastModified"u8, entry.LastModified);
+        }
     }
 
     /// <summary>What a version and a current object have in common.</summary>

@@ -119,7 +119,7 @@ internal static class ListObjectVersions
         encoding.Element(xml, "Key"u8, version.Key);
         xml.Element("VersionId"u8, version.VersionName);
         xml.Element("IsLatest"u8, version.IsLatest);
-        xml.Element("LastModified"u8, version.LastModified);
+        ObjectEntry.RenderDate(xml, version);
         if (!version.IsDeleteMarker)
         {
             ObjectEntry.RenderContent(xml, version, metadata);

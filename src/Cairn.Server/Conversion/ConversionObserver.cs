@@ -13,9 +13,6 @@ internal sealed class ConversionObserver(Node node, TextWriter report, ILogger l
     /// <summary>A wrong key causes a problem for every object, and the first few are enough to show the cause.</summary>
     private const int MaxLoggedProblems = 20;
 
-    /// <summary>This advice is for cairn migrate. A node has no such flag.</summary>
-    private const string CommandAdvice = " To apply it anyway, pass --rules always.";
-
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(5);
 
     private readonly Stopwatch _sinceShown = new();
@@ -51,7 +48,6 @@ internal sealed class ConversionObserver(Node node, TextWriter report, ILogger l
     public void OnFinding(Finding finding)
     {
         bool isProblem = finding.Kind is FindingKind.ObjectProblem or FindingKind.SettingProblem;
-        finding = finding with { Message = finding.Message.Replace(CommandAdvice, "", StringComparison.Ordinal) };
         string text = SafeText.Of(finding.ToString());
         report.WriteLine($"{(isProblem ? "PROBLEM" : "note"),-8} {text}");
         if (isProblem && ++_problems <= MaxLoggedProblems)

@@ -156,6 +156,8 @@ internal sealed class ConversionRun(ServerModel model, RootCredential credential
             // The removal of MinIO's files relies on this comparison.
             ComparesContent = true,
             OverwritesSettings = true,
+            IsConversion = true,
+            ConversionRemedy = model.Conversion == ConversionMode.Partial ? "" : $"To continue anyway, set {Variable}=partial.",
             Rules = model.Conversion == ConversionMode.Partial ? RuleActivation.Always : RuleActivation.Auto,
         };
         try

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Cairn.Client.Copying;
 using Cairn.Client.S3;
 using Cairn.Migration.Runs;
 
@@ -38,18 +39,25 @@ internal sealed class MigrateArguments
     };
 
     private readonly Option<bool> _insecure = Flag("--source-insecure", "Accept any TLS certificate from the source.");
-    private readonly Option<bool> _dryRun = Flag("--dry-run", "Show the plan and change nothing.");
+    private readonly Option<bool> _dryRun = Flag("--dry-run", "Report what the run would do, and change nothing.");
     private readonly Option<bool> _content = Flag("--compare-content", "Also download every version from both sides to compare it.");
     private readonly Option<bool> _noDelete = Flag("--no-delete", "Keep the copies of versions that were deleted from the source.");
     private readonly Option<bool> _noIdentities = Flag("--no-identities", "Do not copy users, groups, policies and access keys.");
     private readonly Option<bool> _overwrite = Flag("--overwrite-settings", "Replace bucket settings that have another value in Cairn.");
     private readonly Option<bool> _ignoreETags = Flag("--ignore-etags", "Copy content even if it does not match the source's ETag.");
+    private readonly Option<bool> _emptySource = Flag(DeletionGuard.EmptySourceOption, DeletionGuard.EmptySourceHelp);
+
+    private readonly Option<bool> _afterSwitch = Flag(
+        "--after-switch", "Run although Cairn is in use. This brings back objects, settings and access keys that were removed there.");
 
     public MigrateArguments(Command command)
     {
         command.Add(Source);
         Option[] options =
-            [_dryRun, _buckets, _rules, _content, _noDelete, _noIdentities, _overwrite, _ignoreETags, _concurrency, _region, _insecure];
+        [
+            _dryRun, _buckets, _rules, _content, _noDelete, _emptySource, _afterSwitch, _noIdentities, _overwrite, _ignoreETags,
+            _concurrency, _region, _insecure,
+        ];
         Array.ForEach([.. options, Json], command.Add);
     }
 
@@ -76,6 +84,8 @@ internal sealed class MigrateArguments
             IsDryRun = parsed.GetValue(_dryRun),
             ComparesContent = parsed.GetValue(_content),
             Deletes = !parsed.GetValue(_noDelete),
+            Guard = new DeletionGuard(parsed.GetValue(_emptySource)),
+            AllowsRunAfterSwitch = parsed.GetValue(_afterSwitch),
             CopiesIdentities = !parsed.GetValue(_noIdentities),
             OverwritesSettings = parsed.GetValue(_overwrite),
             ChecksETags = !parsed.GetValue(_ignoreETags),

@@ -20,7 +20,7 @@ public static class MigrateCommand
             "migrate",
             "Copies buckets, versions, settings and users from MinIO or another S3 server, and then compares both sides.",
             [
-                new("Show the plan", $"cairn migrate http://old:9000 {Target} --dry-run"),
+                new("Show what the run would do", $"cairn migrate http://old:9000 {Target} --dry-run"),
                 new("Copy everything, or what changed since the last run", $"cairn migrate http://old:9000 {Target}"),
                 new("Copy one bucket from Garage", $"cairn migrate http://old:3900 --source-region garage --bucket photos {Target}"),
                 new("Read the drives of a stopped MinIO", $"cairn migrate '/mnt/minio{{1...4}}' {Target}"),
@@ -30,6 +30,7 @@ public static class MigrateCommand
                 Set SOURCE_ACCESS_KEY_ID and SOURCE_SECRET_ACCESS_KEY (and SOURCE_SESSION_TOKEN, if needed) for a source server.
                 For drives, set MINIO_ROOT_USER, MINIO_ROOT_PASSWORD and MINIO_KMS_SECRET_KEY to the values that MinIO used.
                 The source is never changed, and objects that clients wrote to Cairn are kept. To resume, run the command again.
+                Once clients or administrators have changed Cairn, a run changes nothing unless you pass --after-switch.
                 The exit code is 0 if everything arrived, 4 if the report lists problems, and 3 if the run could not continue.
                 """,
         };

@@ -64,10 +64,12 @@ internal sealed class MigrationOutput(bool isJson) : IMigrationObserver, IDispos
     public void OnFinding(Finding finding)
     {
         bool isProblem = finding.Kind is FindingKind.ObjectProblem or FindingKind.SettingProblem;
-        bool isShown = isJson || isProblem || finding.VersionId is null || ++_versionNotes <= MaxVersionNotes;
+        bool isChange = finding.Kind == FindingKind.Change;
+        bool isShown = isJson || isProblem || isChange || finding.VersionId is null || ++_versionNotes <= MaxVersionNotes;
         if (isShown && !TryWriteJson("finding", finding, MigrationJson.Default.Finding))
         {
-            Console.WriteLine($"{(isProblem ? "PROBLEM" : "note"),-8} {SafeText.Of(finding.ToString())}");
+            string label = isChange ? "change" : "note";
+            Console.WriteLine($"{(isProblem ? "PROBLEM" : label),-8} {SafeText.Of(finding.ToString())}");
         }
     }
 
@@ -75,12 +77,6 @@ internal sealed class MigrationOutput(bool isJson) : IMigrationObserver, IDispos
     {
         if (TryWriteJson("summary", report, MigrationJson.Default.MigrationReport))
         {
-            return;
-        }
-
-        if (isDryRun)
-        {
-            Console.WriteLine("This was a dry run. Nothing was changed.");
             return;
         }
 
@@ -92,6 +88,12 @@ internal sealed class MigrationOutput(bool isJson) : IMigrationObserver, IDispos
         Console.WriteLine(
             $"Versions: {report.CopiedVersions:N0} copied ({ByteSize.Format(report.CopiedBytes)}), {report.UpdatedVersions:N0} updated, "
             + $"{report.DeletedVersions:N0} deleted, {report.EqualVersions:N0} equal on both sides, {report.ReplacedIds:N0} with a new ID");
+        if (isDryRun)
+        {
+            Console.WriteLine("This was a dry run. Nothing was changed.");
+            return;
+        }
+
         Console.WriteLine(report.IsComplete
             ? "The migration is complete."
             : $"The migration is not complete. Problems with objects: {report.ObjectProblems:N0}. "

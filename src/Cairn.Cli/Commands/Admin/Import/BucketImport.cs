@@ -1,5 +1,6 @@
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Migration.History;
 using Cairn.Migration.Import;
 
 namespace Cairn.Cli.Commands.Admin.Import;
@@ -29,7 +30,8 @@ internal sealed class BucketImport(S3Client client, AdminClient admin, ImportRep
         foreach (IGrouping<string, KeyValuePair<string, byte[]>> exported in files.Buckets)
         {
             string bucket = exported.Key;
-            if (!await report.TryAsync($"bucket {bucket}", () => client.CreateBucketAsync(bucket, cancellationToken)))
+            MigrationHistory history = await report.OpenHistoryAsync(admin, bucket, cancellationToken);
+            if (!await CreateAsync(bucket, history, cancellationToken))
             {
                 continue;
             }
@@ -74,9 +76,37 @@ internal sealed class BucketImport(S3Client client, AdminClient admin, ImportRep
             {
                 report.Refuse($"{file} of bucket {bucket}", "Cairn does not support this setting.");
             }
+
+            await history.SaveAsync(cancellationToken);
         }
 
         report.Note("By default, MinIO allows CORS requests from any origin and Cairn allows none. If browser applications use these "
             + "buckets, start the nodes with --cors-allow-origin (or MINIO_API_CORS_ALLOW_ORIGIN), or give each bucket CORS rules.");
+    }
+
+    /// <summary>Returns whether the bucket exists afterward and may receive the exported settings.</summary>
+    private async Task<bool> CreateAsync(string bucket, MigrationHistory history, CancellationToken cancellationToken)
+    {
+        string item = $"bucket {bucket}";
+        bool exists;
+        try
+        {
+            // Only the versions from another store have UUIDs.
+            exists = await client.HasBucketAsync(bucket, cancellationToken);
+            if (exists && history.Record.Created is null && !report.AllowsRunAfterSwitch
+                && await client.ListVersionsAsync(bucket, "", 1, cancellationToken).FirstOrDefaultAsync(cancellationToken) is { } first
+                && !Guid.TryParseExact(first.Id, "D", out _))
+            {
+                report.Refuse(item, "Cairn has a bucket of this name with objects of its own. To change it anyway, pass --after-switch.");
+                return false;
+            }
+        }
+        catch (S3Exception refusal)
+        {
+            report.Refuse(item, refusal.Message);
+            return false;
+        }
+
+        return await report.TryAsync(item, () => client.CreateBucketAsync(bucket, cancellationToken), () => Task.FromResult(exists));
     }
 }

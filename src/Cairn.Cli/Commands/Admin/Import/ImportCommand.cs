@@ -21,8 +21,9 @@ internal static class ImportCommand
             ])
         {
             Notes = """
-                Existing items are not changed, so it is safe to run the command again. If an item cannot be imported, the command
-                lists it with the reason, and the exit code is 4.
+                Existing items are not changed, and items that were removed from Cairn after an earlier import stay removed, so it is
+                safe to run the command again. If an item cannot be imported, the command lists it with the reason, and the exit
+                code is 4.
                 The archives contain secret keys, so delete them afterward.
                 """,
         };
@@ -31,18 +32,23 @@ internal static class ImportCommand
             Arity = ArgumentArity.OneOrMore,
             Description = "An archive exported by MinIO's client.",
         };
+        var afterSwitch = new Option<bool>("--after-switch")
+        {
+            Description = "Also import what was removed from Cairn after an earlier import, and add settings to Cairn's own buckets.",
+        };
         command.Add(files);
+        command.Add(afterSwitch);
         AdminAction.Set(command, "admin import", async (parsed, target, cancellationToken) =>
         {
             // All are read before anything is changed.
             ExportedFiles[] archives = [.. parsed.GetRequiredValue(files).Select(ExportedFiles.Read)];
-            var report = new ImportReport(Print);
+            var report = new ImportReport(Print) { AllowsRunAfterSwitch = parsed.GetValue(afterSwitch) };
             using var admin = new AdminClient(target);
             using var s3 = new S3Client(target);
             foreach (ExportedFiles archive in archives)
             {
                 await (archive.HasIdentities
-                    ? new IdentityImport(admin, report).RunAsync(archive, cancellationToken)
+                    ? new IdentityImport(target, admin, report).RunAsync(archive, cancellationToken)
                     : new BucketImport(s3, admin, report).RunAsync(archive, cancellationToken));
             }
 
