@@ -62,6 +62,13 @@ public sealed class ImportTests(ClientNode node) : ClientSession(node)
         using GetObjectResponse read = await app.GetObjectAsync(Bucket, "k");
         Assert.Equal(1, read.ContentLength);
         await Assert.ThrowsAsync<AmazonS3Exception>(() => app.DeleteObjectAsync(Bucket, "k"));
+
+        // A revoked key comes back only on request.
+        await AdministerAsync("key", "remove", "import-app");
+        Assert.Contains("REFUSED  access key import-app", (await AdministerAsync("import", archive)).Output, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<AmazonS3Exception>(() => app.GetObjectAsync(Bucket, "k"));
+        ProgramResult forced = await AdministerAsync("import", archive, "--after-switch");
+        Assert.Contains("imported access key import-app", forced.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -82,6 +89,15 @@ public sealed class ImportTests(ClientNode node) : ClientSession(node)
         GetObjectLockConfigurationResponse locked = await root.GetObjectLockConfigurationAsync(
             new GetObjectLockConfigurationRequest { BucketName = Bucket });
         Assert.Equal(ObjectLockEnabled.Enabled, locked.ObjectLockConfiguration.ObjectLockEnabled);
+
+        await root.DeleteBucketTaggingAsync(Bucket);
+        Assert.Contains($"REFUSED  tagging of bucket {Bucket}", (await AdministerAsync("import", archive)).Output, StringComparison.Ordinal);
+
+        string own = $"{Bucket}-own";
+        await root.PutBucketAsync(own);
+        await root.PutObjectAsync(new PutObjectRequest { BucketName = own, Key = "k", ContentBody = "x" });
+        Assert.Equal(Findings, (await AdministerAsync("import", Write("own.zip", ($"{own}/object-lock.xml", locking)))).ExitCode);
+        Assert.NotEqual(VersionStatus.Enabled, (await root.GetBucketVersioningAsync(own)).VersioningConfig.Status);
 
         await AdministerAsync("import", Write("quota.zip", ($"{Bucket}/quota.json", """{"quota":2048,"quotatype":"hard"}""")));
         Assert.Equal("2.0 KiB", (await AdministerAsync("quota", "show", Bucket)).Output.Trim());

@@ -131,7 +131,7 @@ def check_four_drives(folder: Path) -> None:
     with store.run_cairn({"CAIRN_CONVERT_MINIO": "keep"}):
         assert connect(store.url).list_objects_v2(Bucket="plain", Prefix="copied")["KeyCount"] == 0
         store.workspace.environment |= {"CAIRN_ROOT_USER": ROOT_USER, "CAIRN_ROOT_PASSWORD": ROOT_PASSWORD}
-        store.workspace.cairn("migrate", store.drives, "--no-delete", "--bucket", "plain", "--endpoint", store.url)
+        store.workspace.cairn("migrate", store.drives, "--no-delete", "--after-switch", "--bucket", "plain", "--endpoint", store.url)
         assert connect(store.url).head_object(Bucket="plain", Key="after-rollback")["ContentLength"] == 7
 
 

@@ -163,7 +163,8 @@ def check_drives(workspace: Workspace, new: str) -> None:
     """A run from the stopped MinIO's drives must recognize the copies that came from its API."""
     workspace.environment |= VARIABLES
     connect(new).delete_object(Bucket="plain", Key="copied")
-    summary = migrate(workspace, "minio{1...2}", new, "--no-identities")
+    assert migrate(workspace, "minio{1...2}", new, "--no-identities", exit_code=FINDINGS)["problems"] == ["plain/copied"]
+    summary = migrate(workspace, "minio{1...2}", new, "--no-identities", "--after-switch")
     assert [summary[name] for name in ["copiedVersions", "updatedVersions", "deletedVersions"]] == [1, 0, 0], summary
 
 
