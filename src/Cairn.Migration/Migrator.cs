@@ -129,9 +129,9 @@ public static class Migrator
 
         // Clients usually switch together, so a change in one bucket protects the others too.
         string? change = null;
-        foreach ((BucketMigration bucket, BucketPlan sum) in buckets.Zip(plan.Buckets))
+        foreach (BucketMigration bucket in buckets)
         {
-            string? found = await bucket.ReviewAsync(sum, cancellationToken);
+            string? found = await bucket.ReviewAsync(cancellationToken);
             change ??= found;
         }
 

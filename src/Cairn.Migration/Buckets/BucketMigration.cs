@@ -15,12 +15,8 @@ internal sealed class BucketMigration(
     /// <summary>Enough to recognize a pattern among the keys that may hide others.</summary>
     private const int MaxNamedKeys = 10;
 
-    /// <summary>The findings of the planning pass, which must follow the plan in the report.</summary>
-    private readonly List<Finding> _early = [];
-
     private readonly List<string> _deletedKeys = [];
     private long _deletedKeyCount;
-    private bool _isPlanReported;
     private bool _exists;
     private bool _isSkipped;
     private bool _hasDifferences;
@@ -66,24 +62,24 @@ internal sealed class BucketMigration(
                 run.Advance(MigrationPhase.Planning, key.Versions.Count, bytes);
             }
         });
-        return sum;
-    }
 
-    /// <summary>Reports what the plan has shown, and decides whether the bucket may be changed or emptied.</summary>
-    /// <returns>A clause that says what was changed in Cairn since the last run, or null if nothing shows a change.</returns>
-    public async Task<string?> ReviewAsync(BucketPlan plan, CancellationToken cancellationToken)
-    {
-        _isPlanReported = true;
-        _early.ForEach(run.Add);
-        IsNamesake = !_isSkipped && guard.RefuseNamesake();
-        _isSkipped |= IsNamesake;
-        if (Deletes && !_isSkipped && run.Options.Guard.FindRefusal(plan.Versions, plan.VersionsOnlyInTarget) is { } refusal)
+        if (Deletes && !_isSkipped && !guard.Survey.IsNamesake
+            && run.Options.Guard.FindRefusal(sum.Versions, sum.VersionsOnlyInTarget) is { } refusal)
         {
             Deletes = false;
             Report(run.Options.Explain(
                 "Only Cairn has objects in this bucket.", $"{char.ToUpperInvariant(refusal[0])}{refusal[1..]}, or pass --no-delete."));
         }
 
+        return sum;
+    }
+
+    /// <summary>Reports what the plan has shown, and decides whether the bucket may be changed.</summary>
+    /// <returns>A clause that says what was changed in Cairn since the last run, or null if nothing shows a change.</returns>
+    public async Task<string?> ReviewAsync(CancellationToken cancellationToken)
+    {
+        IsNamesake = !_isSkipped && guard.RefuseNamesake();
+        _isSkipped |= IsNamesake;
         if (_deletedKeyCount > 0)
         {
             run.Add(FindingKind.Note, $"bucket {target.Name}", "A deleted object with versions still hides the keys below its name. "
@@ -192,16 +188,5 @@ internal sealed class BucketMigration(
         }
     }
 
-    private void Report(string message)
-    {
-        var finding = new Finding(FindingKind.ObjectProblem, $"bucket {target.Name}", message);
-        if (_isPlanReported)
-        {
-            run.Add(finding);
-        }
-        else
-        {
-            _early.Add(finding);
-        }
-    }
+    private void Report(string message) => run.Add(FindingKind.ObjectProblem, $"bucket {target.Name}", message);
 }
