@@ -5,6 +5,7 @@ using Cairn.Backup.Runs;
 using Cairn.Cli.Backup.Buckets;
 using Cairn.Cli.Output;
 using Cairn.Client.S3;
+using Cairn.Client.Settings;
 
 namespace Cairn.Cli.Backup;
 
@@ -40,15 +41,17 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         Dictionary<string, string> present = exists ? await target.ReadSettingsAsync(cancellationToken) : [];
 
         // Versioning that a run first saw may have been enabled at any time since the run before.
-        bool needsVersioning = options.WithVersions && (settings.ContainsKey(RestoredSettings.Versioning)
-            || run.Settings.FirstOrDefault(saved => saved.From > options.Time)?.Documents.ContainsKey(RestoredSettings.Versioning) == true);
+        bool needsVersioning = options.WithVersions && (settings.ContainsKey(BucketSettingTable.Versioning)
+            || run.Settings.FirstOrDefault(saved => saved.From > options.Time)?.Documents
+                .ContainsKey(BucketSettingTable.Versioning) == true);
         if (needsVersioning && !setsUp && !RestoredSettings.HasVersioning(present))
         {
             throw new BackupException($"{target.Name} is not versioned. Enable versioning, add --settings, or omit --versions.");
         }
 
-        _hasLocks = present.ContainsKey(RestoredSettings.ObjectLock) || (setsUp && settings.ContainsKey(RestoredSettings.ObjectLock));
-        if (!_hasLocks && settings.ContainsKey(RestoredSettings.ObjectLock))
+        _hasLocks = present.ContainsKey(BucketSettingTable.ObjectLock)
+            || (setsUp && settings.ContainsKey(BucketSettingTable.ObjectLock));
+        if (!_hasLocks && settings.ContainsKey(BucketSettingTable.ObjectLock))
         {
             progress.Tell($"{target.Name} has no object lock, so retention and legal holds are skipped. "
                 + "Add --settings to enable object lock.");
@@ -65,12 +68,10 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             await DoAsync($"create   bucket {target.Name}", () => target.CreateAsync(cancellationToken));
         }
 
-        Dictionary<string, string> first = RestoredSettings.ForObjects(settings, needsVersioning);
-        await SetAsync(setsUp ? RestoredSettings.BeforeObjects : [], first, cancellationToken);
-        if (progress.FailureCount > 0)
+        RestoredSettings restored = new(settings, present, target, target.Name == archive.Bucket, progress, DoAsync);
+        if (setsUp)
         {
-            throw new BackupException("No objects were restored because a bucket setting could not be applied. Fix the cause, or "
-                + "run the same command without --settings: the bucket now exists, so its settings will be left unchanged.");
+            await restored.PrepareAsync(needsVersioning, cancellationToken);
         }
 
         IAsyncEnumerable<KeyPair> pairs = KeyPair.JoinAsync(
@@ -81,14 +82,9 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
             cancellationToken);
         await Parallel.ForEachAsync(pairs, BackupWorkers.InParallel(cancellationToken), RestoreAsync);
 
-        await SetAsync(setsUp ? [.. settings.Keys.Where(name => settings[name] != first[name])] : [], settings, cancellationToken);
-        if (setsUp && target.Name == archive.Bucket)
+        if (setsUp)
         {
-            await SetAsync(RestoredSettings.AfterObjects, settings, cancellationToken);
-        }
-        else if (setsUp && RestoredSettings.AfterObjects.Where(settings.ContainsKey).ToArray() is [_, ..] left)
-        {
-            progress.Tell($"These settings are not restored to a bucket with a different name: {string.Join(", ", left)}.");
+            await restored.FinishAsync(cancellationToken);
         }
     }
 
@@ -117,21 +113,6 @@ internal sealed class BucketRestore(BucketArchive archive, IBucket target, Resto
         }
 
         return problem is null ? settings : throw new BackupException($"The backup of this bucket {problem}");
-    }
-
-    private async Task SetAsync(string[] names, Dictionary<string, string> settings, CancellationToken cancellationToken)
-    {
-        foreach (string name in names.Where(settings.ContainsKey))
-        {
-            try
-            {
-                await DoAsync($"set      {name}", () => target.PutSettingAsync(name, settings[name], cancellationToken));
-            }
-            catch (RefusedException refused)
-            {
-                progress.Fail($"setting {name}", refused.Message);
-            }
-        }
     }
 
     private async ValueTask RestoreAsync(KeyPair pair, CancellationToken cancellationToken)

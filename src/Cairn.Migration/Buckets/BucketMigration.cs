@@ -62,6 +62,7 @@ internal sealed class BucketMigration(IMigrationSource source, TargetBucket targ
         await settings.PrepareAsync(cancellationToken);
         if (_hasDifferences)
         {
+            await settings.AdmitWritesAsync(cancellationToken);
             await SyncAsync(compares: false, cancellationToken);
         }
     });

@@ -28,8 +28,7 @@ public sealed class ImportReport(Action<ImportOutcome, string, string> write)
             }
 
             await act();
-            Imported++;
-            write(ImportOutcome.Imported, name, "");
+            Add(ImportOutcome.Imported, name, "");
             foreach (string note in notes ?? [])
             {
                 write(ImportOutcome.Note, name, note);
@@ -51,10 +50,13 @@ public sealed class ImportReport(Action<ImportOutcome, string, string> write)
 
     public void Note(string sentence) => write(ImportOutcome.Note, "", sentence);
 
-    public void Refuse(string name, string reason)
+    public void Refuse(string name, string reason) => Add(ImportOutcome.Refused, name, reason);
+
+    internal void Add(ImportOutcome outcome, string name, string text)
     {
-        Refused++;
-        write(ImportOutcome.Refused, name, reason);
+        Imported += outcome == ImportOutcome.Imported ? 1 : 0;
+        Refused += outcome == ImportOutcome.Refused ? 1 : 0;
+        write(outcome, name, text);
     }
 
     private static bool IsConflict(Exception failure) =>

@@ -1,61 +1,33 @@
 using System.Text;
 using System.Text.Json;
-using System.Xml;
 using System.Xml.Linq;
+using Cairn.Client.Settings;
 
 namespace Cairn.Migration.Import;
 
 /// <summary>Inspects the XML and JSON documents of bucket settings and policies.</summary>
 public static class SettingDocument
 {
-    internal const string Versioning = "versioning";
-    internal const string ObjectLock = "object-lock";
-    internal const string Policy = "policy";
-    internal const string Lifecycle = "lifecycle";
-    internal const string Notification = "notification";
-    internal const string Replication = "replication";
-    internal const string Quota = "quota";
-
-    /// <summary>The settings that a migration reads. The policy comes last, because it may deny the other changes.</summary>
-    internal static readonly string[] Names =
-    [
-        Versioning, ObjectLock, "encryption", "tagging", "cors", "website", Lifecycle, Notification, Quota, Replication,
-        "publicAccessBlock", Policy,
-    ];
-
     /// <summary>Whether a document sets anything. For an unused setting, MinIO returns an empty element or a quota of 0.</summary>
     public static bool HasContent(byte[] document)
     {
         string text = Encoding.UTF8.GetString(document).Trim();
         if (text.StartsWith('{'))
         {
-            return text.Any(character => character is >= '1' and <= '9');
+            return text.Contains("\"Effect\"", StringComparison.OrdinalIgnoreCase)
+                || text.Any(character => character is >= '1' and <= '9');
         }
 
-        try
-        {
-            return XDocument.Parse(text).Root!.HasElements;
-        }
-        catch (XmlException)
-        {
-            // The target explains what is wrong with the document.
-            return text.Length > 0;
-        }
+        // If the document is malformed, the target explains what is wrong with it.
+        return SettingXml.TryParse(text)?.HasElements ?? text.Length > 0;
     }
 
     /// <summary>Compares two documents, ignoring order, formatting, rule IDs and elements that only state a default.</summary>
     internal static bool AreEquivalent(string left, string right) => Normalize(left) == Normalize(right);
 
-    /// <summary>Removes children of the root element.</summary>
-    internal static string Without(string document, params string[] names)
-    {
-        XElement root = XElement.Parse(document);
-        root.Elements().Where(element => names.Contains(element.Name.LocalName)).Remove();
-        return root.ToString(SaveOptions.DisableFormatting);
-    }
-
-    private static string Normalize(string document) =>
-        document.TrimStart().StartsWith('<') ? NormalizeChildren(XElement.Parse(document)) : Normalize(JsonElement.Parse(document));
+    private static string Normalize(string document) => SettingXml.TryParse(document) is { } root
+        ? NormalizeChildren(root)
+        : Normalize(JsonElement.Parse(document.TrimStart('\uFEFF')));
 
     private static string NormalizeChildren(XElement parent) => Join(
         from element in parent.Elements()
@@ -68,8 +40,9 @@ public static class SettingDocument
     {
         "Date" => value.Split('T')[0],
         "Name" => value.ToLowerInvariant(),
-        not ("Key" or "Value" or "Prefix") when value == "false" => "",
-        _ => value,
+        "Key" or "Value" or "Prefix" => value,
+        _ when value == "false" => "",
+        _ => value.Trim(),
     };
 
     private static string Normalize(JsonElement element) => element.ValueKind switch

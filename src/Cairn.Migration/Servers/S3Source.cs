@@ -1,6 +1,7 @@
 using System.Net;
 using System.Xml.Linq;
 using Cairn.Client.S3;
+using Cairn.Client.Settings;
 using Cairn.Migration.Import;
 using Cairn.Migration.Runs;
 using Cairn.Migration.Sources;
@@ -131,11 +132,17 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
     {
         (string name, DateTimeOffset created) = bucket;
         Dictionary<string, byte[]> settings = [];
-        bool mayHaveVersions = false;
-        bool isPolicyUnknown = false;
-        foreach (string setting in SettingDocument.Names.Where(setting => isMinio || setting != SettingDocument.Quota))
+        List<string> unknown = [];
+        foreach (BucketSettingKind kind in BucketSettingTable.All)
         {
-            S3Request request = setting == SettingDocument.Quota
+            // Only MinIO has quotas, and it responds with fixed documents for the settings that it lacks.
+            string setting = kind.Name;
+            if (isMinio ? kind.Phase == SettingPhase.Unsupported : setting == BucketSettingTable.Quota)
+            {
+                continue;
+            }
+
+            S3Request request = setting == BucketSettingTable.Quota
                 ? CreateAdminRequest("get-bucket-quota").With("bucket", name)
                 : new S3Request(HttpMethod.Get, name).With(setting, "");
             try
@@ -147,25 +154,32 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
                     settings[setting] = document;
                 }
             }
+            catch (Exception failure) when (kind.IsOptional && failure.InnerException is S3Exception response)
+            {
+                if (response.Status == HttpStatusCode.Forbidden || response.IsTransient)
+                {
+                    unknown.Add(setting);
+                }
+            }
             catch (InvalidDataException refusal)
             {
                 if (ServerReader.StatusOf(refusal) != HttpStatusCode.NotFound && !ServerReader.IsUnsupported(refusal))
                 {
                     unreadable.Add(new($"{setting} of bucket {name}", refusal.Message));
-                    mayHaveVersions |= setting == SettingDocument.Versioning;
-                    isPolicyUnknown |= setting == SettingDocument.Policy;
+                    unknown.Add(setting);
                 }
             }
         }
 
-        mayHaveVersions |= settings.ContainsKey(SettingDocument.Versioning);
+        bool mayHaveVersions = settings.Keys.Concat(unknown).Contains(BucketSettingTable.Versioning);
         _buckets[name] = new ServerBucket(_reader, name, mayHaveVersions) { MayHideTags = !isMinio };
 
         // AWS changes a bucket's creation date when its settings change. Its bucket names are unique anyway.
         return new SourceBucket(name, IsAws ? DateTimeOffset.UnixEpoch : created, settings)
         {
             HasMinioPolicy = isMinio,
-            IsPolicyUnknown = isPolicyUnknown,
+            IsPolicyUnknown = unknown.Contains(BucketSettingTable.Policy),
+            UnknownSettings = unknown,
         };
     }
 }

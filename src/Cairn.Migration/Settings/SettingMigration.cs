@@ -1,168 +1,306 @@
-using System.Globalization;
-using System.Text;
 using System.Text.Json;
 using System.Xml;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Client.Settings;
+using Cairn.Migration.Adaptation;
 using Cairn.Migration.Import;
 using Cairn.Migration.Runs;
 using Cairn.Migration.Sources;
-using static Cairn.Migration.Import.SettingDocument;
+using static Cairn.Client.Settings.BucketSettingTable;
 
 namespace Cairn.Migration.Settings;
 
 /// <summary>Creates one bucket in the target and copies its settings.</summary>
 /// <remarks>
-/// Only versioning and object lock are enabled before the objects arrive. Lifecycle rules would act on incomplete histories, a quota or
-/// a policy could reject copies, and event rules would announce old objects as new.
+/// Only versioning and object lock are enabled before the objects arrive, because default encryption would change the
+/// copies. While the bucket's rules wait for a later run, its policy exempts root, so that it cannot deny that run.
 /// </remarks>
-internal sealed class SettingMigration(SourceBucket bucket, S3Client client, AdminClient admin, RunState run)
+internal sealed class SettingMigration
 {
-    private const string EnabledVersioning = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
-    private const string EnabledLock = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>";
+    private readonly SourceBucket _bucket;
+    private readonly S3Client _client;
+    private readonly MigrationOptions _options;
+    private readonly Action<SettingOutcome, string, string> _report;
+    private readonly SourceSettings _source;
+    private readonly BucketSettingClient _target;
+    private readonly SettingAdapter _adapter;
+    private bool _isNew;
+    private bool _hadFinalPolicy;
 
-    private readonly Dictionary<string, string> _documents = bucket.Settings.Where(setting => HasContent(setting.Value))
-        .ToDictionary(setting => setting.Key, setting => Encoding.UTF8.GetString(setting.Value));
+    public SettingMigration(SourceBucket bucket, S3Client client, AdminClient admin, RunState run)
+        : this(bucket, client, admin, run.Options, (outcome, name, text) => Add(run, bucket, outcome, name, text))
+    {
+    }
 
-    public bool HasLock => _documents.ContainsKey(ObjectLock);
+    public SettingMigration(
+        SourceBucket bucket,
+        S3Client client,
+        AdminClient admin,
+        MigrationOptions options,
+        Action<SettingOutcome, string, string> report)
+    {
+        _bucket = bucket;
+        _client = client;
+        _options = options;
+        _report = report;
+        _source = new SourceSettings(bucket);
+        _target = new BucketSettingClient(client, admin, bucket.Name);
+        _adapter = new SettingAdapter(bucket.Name, _target.PutAsync);
+    }
+
+    public bool HasLock => _source.Documents.ContainsKey(ObjectLock);
 
     /// <summary>Prepares the bucket for its objects.</summary>
     /// <exception cref="S3Exception">The target cannot create the bucket.</exception>
     public async Task PrepareAsync(CancellationToken cancellationToken)
     {
-        if (!await client.HasBucketAsync(bucket.Name, cancellationToken))
+        _isNew = !await _client.HasBucketAsync(_bucket.Name, cancellationToken);
+        if (_isNew)
         {
-            await client.CreateBucketAsync(bucket.Name, cancellationToken);
+            await _client.CreateBucketAsync(_bucket.Name, cancellationToken);
         }
 
-        if (HasLock)
+        await CopyAsync([Versioning], _ => null, cancellationToken);
+        if (HasLock && await _target.FindAsync(ObjectLock, cancellationToken) is null)
         {
-            _documents.TryAdd(Versioning, EnabledVersioning);
-        }
-
-        await TryCopyAsync(Versioning, isAllowed: true, cancellationToken);
-        if (HasLock && await FindAsync(ObjectLock, cancellationToken) is null)
-        {
-            await PutAsync(ObjectLock, EnabledLock, cancellationToken);
+            await _target.PutAsync(ObjectLock, EnabledLock, cancellationToken);
         }
     }
 
-    /// <summary>Copies the remaining settings after the comparison.</summary>
-    public async Task FinishAsync(bool areObjectsEqual, CancellationToken cancellationToken)
+    /// <summary>Exempts root from a policy that an earlier run has copied, until this run finishes.</summary>
+    public async Task AdmitWritesAsync(CancellationToken cancellationToken)
     {
-        bool activatesRules = run.Options.Rules == RuleActivation.Always || (run.Options.Rules == RuleActivation.Auto && areObjectsEqual);
-        foreach (string setting in Names.Except([Versioning, Replication]))
-        {
-            bool isRule = setting is ObjectLock or Lifecycle or Notification or Quota;
-            await TryCopyAsync(setting, activatesRules || !isRule, cancellationToken);
-        }
-
-        foreach (string setting in _documents.Keys.Except(Names))
-        {
-            Report(FindingKind.SettingProblem, setting, "A migration does not copy this setting.");
-        }
-
-        if (_documents.ContainsKey(Replication) && await FindAsync(Replication, cancellationToken) is null)
-        {
-            Report(FindingKind.SettingProblem, Replication, "The rules refer to the source's remote targets. Set up replication in Cairn.");
-        }
-    }
-
-    /// <summary>Whether the source's bucket policy may deny something, while nothing takes its place in the target.</summary>
-    public async Task<bool> IsUnprotectedAsync(CancellationToken cancellationToken)
-    {
-        bool mayDeny = bucket.IsPolicyUnknown || HasDeny(_documents.GetValueOrDefault(Policy, ""));
-        if (!mayDeny || !(await client.ListBucketsAsync(cancellationToken)).Any(listed => listed.Name == bucket.Name))
-        {
-            return false;
-        }
-
-        return await FindAsync(Policy, cancellationToken) is not { } present
-            || (_documents.TryGetValue(Policy, out string? original) && HasDeny(Translate(Policy, original).Document) && !HasDeny(present));
-    }
-
-    private static bool HasDeny(string policy) => policy.Contains("\"Deny\"", StringComparison.Ordinal);
-
-    private async Task TryCopyAsync(string setting, bool isAllowed, CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (_documents.TryGetValue(setting, out string? document))
-            {
-                await CopyAsync(setting, document, isAllowed, cancellationToken);
-            }
-            else if (await FindAsync(setting, cancellationToken) is not null)
-            {
-                Report(FindingKind.Note, setting, "The source does not have this setting. Remove it from Cairn if you no longer need it.");
-            }
-        }
-        catch (Exception failure) when (failure is S3Exception or AdminException or FormatException or XmlException or JsonException)
-        {
-            if (_documents.ContainsKey(setting))
-            {
-                Report(FindingKind.SettingProblem, setting, failure.Message);
-            }
-        }
-    }
-
-    private async Task CopyAsync(string setting, string original, bool isAllowed, CancellationToken cancellationToken)
-    {
-        (string wanted, IReadOnlyList<string> notes) = Translate(setting, original);
-        string? present = await FindAsync(setting, cancellationToken);
-        if (present is not null && AreEquivalent(present, wanted))
+        if (!_source.Documents.TryGetValue(Policy, out string? policy) || PolicyStatements.ExemptRoot(policy) == policy)
         {
             return;
         }
 
-        if (!isAllowed)
+        Dictionary<string, string> present =
+            await ReadAsync([PublicAccessBlock, Policy], (_, _) => { }, cancellationToken);
+        if (present.TryGetValue(Policy, out string? copy) && await IsCopyAsync(Policy, policy, copy, cancellationToken))
         {
-            Report(FindingKind.SettingProblem, setting, run.Options.Rules == RuleActivation.Never
-                ? "It is not applied yet. Run the last migration without --rules never."
-                : "It is not applied yet, because the bucket's objects differ. To apply it anyway, pass --rules always.");
+            _hadFinalPolicy = await new SettingWriter(present, _target.PutAsync, (_, _) => { })
+                .TryExemptRootAsync(cancellationToken);
         }
-        else if (present is null || run.Options.OverwritesSettings || (setting == ObjectLock && AreEquivalent(present, EnabledLock)))
+
+        if (_hadFinalPolicy)
         {
-            await PutAsync(setting, wanted, cancellationToken);
-            foreach (string note in notes)
+            _report(SettingOutcome.Note, Policy, "It exempts root until the changed objects have been copied.");
+        }
+    }
+
+    /// <summary>Copies the remaining settings after the comparison.</summary>
+    public Task FinishAsync(bool areObjectsEqual, CancellationToken cancellationToken)
+    {
+        string? wait = _options.Rules switch
+        {
+            RuleActivation.Never => "It is not applied yet. Run the last migration without --rules never.",
+            RuleActivation.Auto when !areObjectsEqual =>
+                "It is not applied yet, because the bucket's objects differ. To apply it anyway, pass --rules always.",
+            _ => null,
+        };
+        return CopyAsync([.. _source.Names.Except([Versioning])], FindObstacle, cancellationToken);
+
+        string? FindObstacle(string name) => name switch
+        {
+            Replication => "The rules refer to the source's remote targets. Set up replication in Cairn.",
+            Policy when _hadFinalPolicy => null,
+            _ when name is ObjectLock or Policy || Find(name)?.Phase == SettingPhase.Rules => wait,
+            _ => null,
+        };
+    }
+
+    /// <summary>Copies all settings at once, except those for which a reason is returned.</summary>
+    public Task CopyAllAsync(Func<string, string?> findObstacle, CancellationToken cancellationToken) =>
+        CopyAsync([.. _source.Names], findObstacle, cancellationToken);
+
+    /// <summary>Whether the source's policy may deny something, while nothing takes its place in the target.</summary>
+    public async Task<bool> IsUnprotectedAsync(CancellationToken cancellationToken)
+    {
+        // The text is searched, because a policy that cannot be parsed may deny something too.
+        bool hasDeny = _source.Documents.GetValueOrDefault(Policy, "").Contains("\"Deny\"", StringComparison.Ordinal);
+        if (!(hasDeny || _bucket.IsPolicyUnknown)
+            || !(await _client.ListBucketsAsync(cancellationToken)).Any(listed => listed.Name == _bucket.Name))
+        {
+            return false;
+        }
+
+        return await _target.FindAsync(Policy, cancellationToken) is not { } present
+            || (hasDeny && !PolicyStatements.HasDeny(present)
+                && !await IsCopyAsync(Policy, _source.Documents[Policy], present, cancellationToken));
+    }
+
+    private static void Add(RunState run, SourceBucket bucket, SettingOutcome outcome, string name, string text)
+    {
+        if (outcome is not (SettingOutcome.Copied or SettingOutcome.Equal))
+        {
+            bool isProblem = outcome is SettingOutcome.Different or SettingOutcome.NotCopied;
+            bool isRetention = name == ObjectLock && outcome != SettingOutcome.OnlyInTarget;
+            string item = $"{(isRetention ? "default retention" : name)} of bucket {bucket.Name}";
+            run.Add(isProblem ? FindingKind.SettingProblem : FindingKind.Note, item, text);
+        }
+    }
+
+    private async Task CopyAsync(
+        string[] names, Func<string, string?> findObstacle, CancellationToken cancellationToken)
+    {
+        HashSet<string> failed = [];
+        Dictionary<string, string> wanted = new(_source.Documents);
+        if (_bucket.UnknownSettings.Contains(PublicAccessBlock))
+        {
+            wanted[PublicAccessBlock] = BlockFlags.Strictest;
+        }
+
+        Dictionary<string, string> present = await ReadAsync(names.Union([Versioning]), Fail, cancellationToken);
+        List<string> managed = [];
+        foreach (string name in names.Except(failed))
+        {
+            if (await PlanAsync(name, wanted, present, findObstacle(name), cancellationToken))
             {
-                Report(FindingKind.Note, setting, note);
+                managed.Add(name);
             }
         }
-        else
+
+        string[] changed = [.. managed.Where(name => present.GetValueOrDefault(name) != wanted[name])];
+        await new SettingWriter(present, _adapter.PutAsync, Fail).ApplyAsync(wanted, managed, cancellationToken);
+        foreach (string name in managed.Except(failed))
         {
-            Report(FindingKind.SettingProblem, setting, "It has another value in Cairn. To replace that value, pass --overwrite-settings.");
+            bool isCopied = changed.Contains(name);
+            _report(isCopied ? SettingOutcome.Copied : SettingOutcome.Equal, name, "");
+            foreach (string note in _source.GetNotes(name).Where(_ => isCopied).Concat(_adapter.GetNotes(name)))
+            {
+                _report(SettingOutcome.Note, name, note);
+            }
+        }
+
+        void Fail(string name, Exception failure)
+        {
+            if (failed.Add(name) && names.Contains(name) && _source.Documents.ContainsKey(name))
+            {
+                _report(SettingOutcome.NotCopied, name, failure.Message);
+            }
         }
     }
 
-    private (string Document, IReadOnlyList<string> Notes) Translate(string setting, string document)
+    /// <summary>Returns whether the run may write a setting, and reports why if it may not.</summary>
+    private async Task<bool> PlanAsync(
+        string name,
+        Dictionary<string, string> wanted,
+        Dictionary<string, string> present,
+        string? obstacle,
+        CancellationToken cancellationToken)
     {
-        switch (setting)
+        string? current = present.GetValueOrDefault(name);
+        if (!_source.Documents.TryGetValue(name, out string? document))
         {
-            case Policy when bucket.HasMinioPolicy:
-                (byte[] policy, IReadOnlyList<string> notes) = MinioPolicy.Rewrite(bucket.Settings[Policy]);
-                return (Encoding.UTF8.GetString(policy), notes);
-            case Versioning:
-                string plain = Without(document, "ExcludedPrefixes", "ExcludeFolders", "MfaDelete");
-                return (plain, AreEquivalent(plain, document) ? [] : ["Only the status was copied, without exclusions or MFA delete."]);
-            case Lifecycle:
-                return (Without(document, "ExpiryUpdatedAt"), []);
-            case Quota:
-                return (MinioQuota.Parse(bucket.Settings[Quota]).ToString(CultureInfo.InvariantCulture), []);
-            default:
-                return (document, []);
+            ReportAbsent(name, current);
+            return false;
+        }
+
+        if (current is not null && await IsCopyAsync(name, document, current, cancellationToken))
+        {
+            present[name] = document;
+            return true;
+        }
+
+        if (current is not null && name is Replication or Acl)
+        {
+            // These refer to the target's own remote targets and accounts, so they cannot be compared.
+            _report(SettingOutcome.Equal, name, "");
+            return false;
+        }
+
+        // A policy does not wait, because the bucket would lack its Deny statements.
+        if ((_source.FindProblem(name) ?? (name == Policy ? null : obstacle)) is { } problem)
+        {
+            _report(SettingOutcome.NotCopied, name, problem);
+            return false;
+        }
+
+        if (current is not null
+            && !_options.OverwritesSettings
+            && !await IsProvisionalAsync(name, document, current, cancellationToken))
+        {
+            _report(
+                SettingOutcome.Different,
+                name,
+                "It has another value in Cairn. To replace that value, pass --overwrite-settings.");
+            return false;
+        }
+
+        if (obstacle is not null && PolicyStatements.ExemptRoot(document) is var exempting && exempting != document)
+        {
+            wanted[name] = exempting;
+            _report(SettingOutcome.NotCopied, name, $"A form that exempts root stands in for it. {obstacle}");
+        }
+
+        return true;
+    }
+
+    private void ReportAbsent(string name, string? current)
+    {
+        if (_bucket.UnknownSettings.Contains(name))
+        {
+            // The source's catalog reports the other settings that could not be read.
+            if (Find(name) is { IsOptional: true })
+            {
+                _report(SettingOutcome.Note, name, "The source did not reveal whether the bucket has this setting.");
+            }
+        }
+        else if (current is not null && name is not (Ownership or Replication or Acl))
+        {
+            _report(
+                SettingOutcome.OnlyInTarget,
+                name,
+                "The source does not have this setting. Remove it from Cairn if you no longer need it.");
         }
     }
 
-    private async Task<string?> FindAsync(string setting, CancellationToken cancellationToken) =>
-        setting != Quota ? await client.FindBucketSettingAsync(bucket.Name, setting, cancellationToken)
-        : (await admin.GetQuotaAsync(bucket.Name, cancellationToken)).Size is > 0 and long size
-            ? size.ToString(CultureInfo.InvariantCulture)
-            : null;
+    /// <summary>Whether the target's value is a default, or a step that an earlier run has left behind.</summary>
+    private async Task<bool> IsProvisionalAsync(
+        string name, string document, string current, CancellationToken cancellationToken) => name switch
+        {
+            ObjectLock => SettingDocument.AreEquivalent(current, EnabledLock),
+            Ownership => _isNew || SettingXml.Has(current, "ObjectOwnership", "BucketOwnerEnforced"),
+            PublicAccessBlock => SettingDocument.AreEquivalent(current, BlockFlags.AdmitPolicy(document)),
+            Policy => await IsCopyAsync(name, PolicyStatements.ExemptRoot(document), current, cancellationToken),
+            _ => false,
+        };
 
-    private Task PutAsync(string setting, string document, CancellationToken cancellationToken) => setting == Quota
-        ? admin.SetQuotaAsync(bucket.Name, long.Parse(document, CultureInfo.InvariantCulture), cancellationToken)
-        : client.PutBucketSettingAsync(bucket.Name, setting, Encoding.UTF8.GetBytes(document), cancellationToken);
+    private async Task<bool> IsCopyAsync(
+        string name, string document, string current, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _adapter.IsCopyAsync(name, document, current, cancellationToken);
+        }
+        catch (Exception failure) when (failure is S3Exception or XmlException or JsonException)
+        {
+            // The source's document is malformed, or the target refuses to validate policies.
+            return false;
+        }
+    }
 
-    private void Report(FindingKind kind, string setting, string message) =>
-        run.Add(kind, $"{(setting == ObjectLock && HasLock ? "default retention" : setting)} of bucket {bucket.Name}", message);
+    private async Task<Dictionary<string, string>> ReadAsync(
+        IEnumerable<string> names, Action<string, Exception> onFailure, CancellationToken cancellationToken)
+    {
+        Dictionary<string, string> present = [];
+        foreach (string name in names.Intersect(Supported.Select(kind => kind.Name)))
+        {
+            try
+            {
+                if (await _target.FindAsync(name, cancellationToken) is { } document)
+                {
+                    present[name] = document;
+                }
+            }
+            catch (Exception failure) when (failure is S3Exception or AdminException)
+            {
+                onFailure(name, failure);
+            }
+        }
+
+        return present;
+    }
 }

@@ -4,8 +4,8 @@ namespace Cairn.Migration.Sources;
 /// <param name="Name">The bucket's name.</param>
 /// <param name="Created">Distinguishes the bucket from others with the same name, so it must be the same in every run.</param>
 /// <param name="Settings">
-/// S3's documents, by the name of the subresource: versioning, object-lock, encryption, tagging, policy, cors, website, lifecycle,
-/// notification and replication. The entry quota holds MinIO's JSON. Empty documents are ignored, and unknown names are reported.
+/// S3's documents, by their names in <see cref="Client.Settings.BucketSettingTable"/>. The entry quota holds MinIO's
+/// JSON. Empty documents are ignored, and unknown names are reported.
 /// </param>
 public sealed record SourceBucket(string Name, DateTimeOffset Created, IReadOnlyDictionary<string, byte[]> Settings)
 {
@@ -14,4 +14,7 @@ public sealed record SourceBucket(string Name, DateTimeOffset Created, IReadOnly
 
     /// <summary>Whether the bucket may have a policy that the source could not read.</summary>
     public bool IsPolicyUnknown { get; init; }
+
+    /// <summary>The names of the settings that the bucket may have, but that the source could not read.</summary>
+    public IReadOnlyCollection<string> UnknownSettings { get; init; } = [];
 }

@@ -9,7 +9,8 @@ namespace Cairn.Operator.Buckets;
 /// <summary>Reads the settings of a Bucket, and refuses those that reach beyond the bucket without the store owner's consent.</summary>
 /// <remarks>
 /// Purpose: the operator applies settings as an administrator, so the store itself would accept all of them.
-/// Invariants: the checks see the same canonical values as the planner. A setting that this class does not know is refused.
+/// Invariants: the checks see the same canonical values as the planner. Unless the table of settings calls a setting
+/// self-contained, it is refused if this class does not know it.
 /// </remarks>
 internal sealed class TenantSettings(BucketClaim claim, NamespaceAccess access)
 {
@@ -88,7 +89,7 @@ internal sealed class TenantSettings(BucketClaim claim, NamespaceAccess access)
         switch (name)
         {
             // Replication rules can name only the bucket's own targets, and "anonymous" has been expanded to a policy.
-            case "encryption" or "versioning" or "quota" or "lifecycle" or "cors" or "publicAccessBlock" or "replication" or "anonymous":
+            case "replication" or "anonymous":
                 break;
             case "objectLock":
                 RequireConsent(_rule.AllowObjectLock, name, "allowObjectLock");
@@ -109,6 +110,8 @@ internal sealed class TenantSettings(BucketClaim claim, NamespaceAccess access)
                 break;
             case "replicationTargets":
                 CheckTargets(value.AsArray());
+                break;
+            case var _ when BucketDeclaration.FindSetting(name) is { IsSelfContained: true }:
                 break;
             default:
                 throw ResourceException.Invalid($"{Path}.{name}", name == "seed" ? NoFiles : "A resource cannot have this setting.");

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Cairn.Client.Settings;
 using Cairn.Provisioning.Schema;
 using Cairn.Provisioning.Yaml;
 
@@ -24,6 +25,12 @@ public sealed class BucketDeclaration
 
     /// <summary>The settings in one spelling, with all shorthands expanded. Changing them changes the declaration.</summary>
     public JsonObject Settings => Declaration.Items[0].Values;
+
+    /// <summary>Returns the bucket setting that a field declares, or null if it declares something else.</summary>
+    public static BucketSettingKind? FindSetting(string field) =>
+        BucketSettings.All.FirstOrDefault(setting => setting.Name == field) is { } found
+            ? BucketSettingTable.Find(found.Resource)
+            : null;
 
     private static SourceNode Convert(JsonNode? node, Location at) => node switch
     {

@@ -1,5 +1,7 @@
+using System.Runtime.ExceptionServices;
 using System.Text.Json.Nodes;
 using Cairn.Client.Admin;
+using Cairn.Client.Settings;
 using Cairn.Provisioning.Declarations;
 using Cairn.Provisioning.Schema;
 using Cairn.Provisioning.Stores;
@@ -20,11 +22,16 @@ internal sealed class BucketPlanner(StoreConnection store, DeclaredItem bucket, 
             await PlanTargetAsync(declaration, target!.AsObject(), cancellationToken);
         }
 
-        List<(BucketSetting Setting, JsonNode? Value, bool IsEarly)> writes = [];
+        List<string> managed = [];
+        Dictionary<string, string> present = [];
+        Dictionary<string, string> declared = [];
+        bool differs = false;
         foreach (BucketSetting setting in BucketSettings.All)
         {
+            // Removing the metadata tables deletes their rows, so it must be declared.
+            bool isPruned = prunes && exists && !setting.IsPermanent && setting != BucketSettings.MetadataTables;
             bool isManaged = bucket.Values.ContainsKey(setting.Name)
-                || (prunes && exists && !setting.IsPermanent && await store.IsVisibleAsync(bucket.Name, setting, cancellationToken));
+                || (isPruned && await store.IsVisibleAsync(bucket.Name, setting, cancellationToken));
             if (!isManaged)
             {
                 continue;
@@ -39,19 +46,38 @@ internal sealed class BucketPlanner(StoreConnection store, DeclaredItem bucket, 
             }
 
             JsonNode? wanted = FindWanted(setting, current);
-            if (_change.Compare(setting.Name, current, wanted))
+            bool isChanged = _change.Compare(setting.Name, current, wanted);
+            differs |= isChanged;
+            managed.Add(setting.Resource);
+            if (current is not null)
             {
-                // An old ACL can forbid the new ownership, and an old public access block can forbid the new policy or ACL.
-                writes.Add((setting, wanted, wanted is null || (setting == BucketSettings.PublicAccessBlock && current is not null)));
+                present[setting.Resource] = StoreConnection.ToDocument(setting, current);
+            }
+
+            if (wanted is not null)
+            {
+                declared[setting.Resource] = StoreConnection.ToDocument(setting, isChanged ? wanted : current!);
             }
         }
 
-        foreach ((BucketSetting setting, JsonNode? value, _) in writes.OrderByDescending(write => write.IsEarly))
+        if (differs)
         {
-            _change.Add(bucket.At(setting.Name), token => store.WriteAsync(bucket.Name, setting, value, token));
+            SettingWriter writer =
+                new(present, (name, document, token) => store.WriteAsync(bucket.Name, name, document, token), Throw);
+            _change.Add(bucket.Source.At, token => writer.ApplyAsync(declared, managed, token));
         }
 
         return _change;
+    }
+
+    private void Throw(string resource, Exception failure)
+    {
+        if ((failure is InvalidOperationException ? failure.Message : Step.FindRefusal(failure)) is { } refusal)
+        {
+            throw bucket.At(BucketSettings.All.Single(setting => setting.Resource == resource).Name).Error(refusal);
+        }
+
+        ExceptionDispatchInfo.Throw(failure);
     }
 
     private JsonNode? FindWanted(BucketSetting setting, JsonNode? current)

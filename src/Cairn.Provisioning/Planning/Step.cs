@@ -16,11 +16,18 @@ internal sealed class Step(Location at, Func<CancellationToken, Task> sendAsync)
         {
             await sendAsync(cancellationToken);
         }
-        catch (Exception failure) when (failure
-            is S3Exception { IsTransient: false, Code: not ("OperationAborted" or "ConditionalRequestConflict") }
-            or AdminException { Status: < HttpStatusCode.TooManyRequests or HttpStatusCode.NotImplemented, Code: not "Conflict" })
+        catch (Exception failure) when (FindRefusal(failure) is { } refusal)
         {
-            throw at.Error($"The store refused the request with {failure.Message}");
+            throw at.Error(refusal);
         }
+    }
+
+    /// <summary>Describes a failure that a retry would not fix, and returns null for any other.</summary>
+    public static string? FindRefusal(Exception failure)
+    {
+        bool isRefusal = failure
+            is S3Exception { IsTransient: false, Code: not ("OperationAborted" or "ConditionalRequestConflict") }
+            or AdminException { Status: < HttpStatusCode.TooManyRequests or HttpStatusCode.NotImplemented, Code: not "Conflict" };
+        return isRefusal ? $"The store refused the request with {failure.Message}" : null;
     }
 }

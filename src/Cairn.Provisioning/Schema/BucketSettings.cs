@@ -1,8 +1,9 @@
 using static Cairn.Provisioning.Schema.Field;
+using Table = Cairn.Client.Settings.BucketSettingTable;
 
 namespace Cairn.Provisioning.Schema;
 
-/// <summary>All settings of a bucket. The fields of rules have the names that the AWS CLI uses.</summary>
+/// <summary>The field for each setting in the table. The fields of rules have the names of the AWS CLI.</summary>
 internal static class BucketSettings
 {
     private static readonly Field Status = Choice("status", "Enabled", "Disabled");
@@ -11,12 +12,13 @@ internal static class BucketSettings
     private static readonly Field Protocol = Choice("protocol", "http", "https");
 
     public static readonly BucketSetting Versioning = new(
-        "versioning", Choice("versioning", "Enabled", "Suspended", "Disabled").At("VersioningConfiguration/Status"))
+        Table.Versioning,
+        Choice("versioning", "Enabled", "Suspended", "Disabled").At("VersioningConfiguration/Status"))
     {
         IsPermanent = true,
     };
 
-    public static readonly BucketSetting ObjectLock = new("object-lock", Group(
+    public static readonly BucketSetting ObjectLock = new(Table.ObjectLock, Group(
         "objectLock",
         Choice("status", "Enabled").At("ObjectLockEnabled") with { Default = "Enabled" },
         Choice("mode", "GOVERNANCE", "COMPLIANCE").At("Rule/DefaultRetention/Mode"),
@@ -27,30 +29,30 @@ internal static class BucketSettings
     };
 
     public static readonly BucketSetting Ownership = new(
-        "ownershipControls",
+        Table.Ownership,
         Choice("ownership", "BucketOwnerEnforced", "BucketOwnerPreferred", "ObjectWriter").At("OwnershipControls/Rule/ObjectOwnership"))
     {
         IsPermanent = true,
     };
 
-    public static readonly BucketSetting Quota = new("quota", new Field("quota", FieldKind.Size).OrNone());
+    public static readonly BucketSetting Quota = new(Table.Quota, new Field("quota", FieldKind.Size).OrNone());
 
-    public static readonly BucketSetting Policy = new("policy", new Field("policy", FieldKind.Policy).OrNone());
+    public static readonly BucketSetting Policy = new(Table.Policy, new Field("policy", FieldKind.Policy).OrNone());
 
-    public static readonly BucketSetting Acl = new("acl", Group(
+    public static readonly BucketSetting Acl = new(Table.Acl, Group(
         "acl",
         Text("grantee").Required(),
         Choice("permission", "READ", "WRITE", "READ_ACP", "WRITE_ACP", "FULL_CONTROL").Required())
         .ListOf("AccessControlList/Grant").OrNone());
 
-    public static readonly BucketSetting PublicAccessBlock = new("publicAccessBlock", Group(
+    public static readonly BucketSetting PublicAccessBlock = new(Table.PublicAccessBlock, Group(
         "publicAccessBlock",
         Flag("blockPublicAcls") with { Default = "false" },
         Flag("ignorePublicAcls") with { Default = "false" },
         Flag("blockPublicPolicy") with { Default = "false" },
         Flag("restrictPublicBuckets") with { Default = "false" }).At("PublicAccessBlockConfiguration").OrNone());
 
-    public static readonly BucketSetting Notifications = new("notification", Group(
+    public static readonly BucketSetting Notifications = new(Table.Notification, Group(
         "notifications",
         Text("id"),
         Text("queueArn").At("Queue").Required(),
@@ -58,23 +60,31 @@ internal static class BucketSettings
         Group("filter", Group("key", Group("filterRules", Text("name"), Text("value")).ListOf("FilterRule")).At("S3Key")))
         .ListOf("NotificationConfiguration/QueueConfiguration").OrNone());
 
-    /// <summary>The settings in the order in which a new bucket receives them.</summary>
+    public static readonly BucketSetting MetadataTables = new(Table.MetadataTables, Group(
+        "metadataTables",
+        Choice("inventory", "ENABLED", "DISABLED").At("InventoryTableConfiguration/ConfigurationState")
+            with { Default = "ENABLED" },
+        Number("journalDays").At("JournalTableConfiguration/RecordExpiration/Days"))
+        .At("MetadataConfiguration").OrNone());
+
+    /// <summary>The settings in the order in which a file and a diff show them.</summary>
     public static readonly BucketSetting[] All =
     [
-        new("encryption", Encryption.OrNone()),
+        new(Table.Encryption, Encryption.OrNone()),
         Versioning,
         ObjectLock,
         Quota,
-        new("tagging", new Field("tags", FieldKind.Tags).At("Tagging/TagSet/Tag").OrNone()),
-        new("lifecycle", Lifecycle.OrNone()),
-        new("cors", Cors.OrNone()),
-        new("website", Website.OrNone()),
+        new(Table.Tagging, new Field("tags", FieldKind.Tags).At("Tagging/TagSet/Tag").OrNone()),
+        new(Table.Lifecycle, Lifecycle.OrNone()),
+        new(Table.Cors, Cors.OrNone()),
+        new(Table.Website, Website.OrNone()),
         Notifications,
-        new("replication", Replication.OrNone()),
+        new(Table.Replication, Replication.OrNone()),
         Ownership,
         Acl,
         Policy,
         PublicAccessBlock,
+        MetadataTables,
     ];
 
     private static Field Encryption => Group(

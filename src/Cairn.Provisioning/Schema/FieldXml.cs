@@ -1,8 +1,7 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json.Nodes;
-using System.Xml;
 using System.Xml.Linq;
+using Cairn.Client.Settings;
 
 namespace Cairn.Provisioning.Schema;
 
@@ -11,20 +10,12 @@ internal static class FieldXml
 {
     private static readonly XNamespace S3 = "http://s3.amazonaws.com/doc/2006-03-01/";
 
-    private static readonly XmlWriterSettings Exact = new() { OmitXmlDeclaration = true, NewLineHandling = NewLineHandling.Entitize };
-
     /// <exception cref="ArgumentException">A value contains a character that XML cannot represent.</exception>
     public static string Write(Field setting, JsonNode value)
     {
         XDocument document = new();
         Add(document, setting, value);
-        StringBuilder text = new();
-        using (XmlWriter writer = XmlWriter.Create(text, Exact))
-        {
-            document.Save(writer);
-        }
-
-        return text.ToString();
+        return SettingXml.Write(document.Root!);
     }
 
     /// <exception cref="ProvisioningException">The document has an element that would be lost.</exception>

@@ -1,8 +1,9 @@
+using System.Globalization;
 using System.Net;
-using System.Text;
 using System.Text.Json.Nodes;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Client.Settings;
 using Cairn.Provisioning.Schema;
 
 namespace Cairn.Provisioning.Stores;
@@ -16,15 +17,28 @@ internal sealed class StoreConnection(S3ClientOptions options) : IDisposable
 
     public string AccessKey => options.AccessKey;
 
-    /// <summary>Returns false for a quota that the caller may not read. Tenants can never read or change their quotas.</summary>
+    /// <summary>Returns the document that <see cref="WriteAsync"/> takes for a value.</summary>
+    public static string ToDocument(BucketSetting setting, JsonNode value) => setting.Resource switch
+    {
+        BucketSettingTable.Quota => SizeText.ToLimit((string?)value).ToString(CultureInfo.InvariantCulture),
+        BucketSettingTable.Policy or BucketSettingTable.Acl => PolicyJson.Write(value),
+        _ => FieldXml.Write(setting.Field, value),
+    };
+
+    /// <summary>Returns false for a quota or for metadata tables that the caller may not read.</summary>
     public async Task<bool> IsVisibleAsync(string bucket, BucketSetting setting, CancellationToken cancellationToken)
     {
         try
         {
-            await (setting == BucketSettings.Quota ? Admin.GetQuotaAsync(bucket, cancellationToken) : Task.CompletedTask);
+            if (setting == BucketSettings.Quota || setting == BucketSettings.MetadataTables)
+            {
+                await ReadAsync(bucket, setting, cancellationToken);
+            }
+
             return true;
         }
-        catch (AdminException failure) when (failure.Code == "AccessDenied")
+        catch (Exception failure) when (
+            failure is AdminException { Code: "AccessDenied" } or S3Exception { Code: "AccessDenied" })
         {
             return false;
         }
@@ -32,15 +46,14 @@ internal sealed class StoreConnection(S3ClientOptions options) : IDisposable
 
     public async Task<JsonNode?> ReadAsync(string bucket, BucketSetting setting, CancellationToken cancellationToken)
     {
-        if (setting == BucketSettings.Quota)
-        {
-            return SizeText.FromLimit((await Admin.GetQuotaAsync(bucket, cancellationToken)).Size);
-        }
-
         string? document;
         try
         {
-            document = await S3.FindBucketSettingAsync(bucket, setting.Resource, cancellationToken);
+            // A declaration can also list an ACL that grants only to the owner.
+            Task<string?> read = setting == BucketSettings.Acl
+                ? S3.FindBucketSettingAsync(bucket, setting.Resource, cancellationToken)
+                : new BucketSettingClient(S3, Admin, bucket).FindAsync(setting.Resource, cancellationToken);
+            document = await read;
         }
         catch (S3Exception failure) when (failure.Status == HttpStatusCode.NotImplemented)
         {
@@ -50,36 +63,23 @@ internal sealed class StoreConnection(S3ClientOptions options) : IDisposable
 
         // A bucket whose ownership controls were deleted behaves like ObjectWriter.
         return document is null ? (setting == BucketSettings.Ownership ? "ObjectWriter" : null)
+            : setting == BucketSettings.Quota ? SizeText.FromLimit(long.Parse(document, CultureInfo.InvariantCulture))
             : setting == BucketSettings.Policy ? JsonNode.Parse(document.TrimStart('\uFEFF'))
             : setting == BucketSettings.Acl ? AclGrants.Read(document)
             : FieldXml.Read(setting.Field, document);
     }
 
-    public async Task WriteAsync(string bucket, BucketSetting setting, JsonNode? value, CancellationToken cancellationToken)
+    /// <summary>Replaces or removes a setting. An ACL is given as the JSON of its grants.</summary>
+    public async Task WriteAsync(string bucket, string name, string? document, CancellationToken cancellationToken)
     {
-        if (setting == BucketSettings.Quota)
+        if (name == BucketSettingTable.Acl)
         {
-            await Admin.SetQuotaAsync(bucket, SizeText.ToLimit((string?)value), cancellationToken);
-        }
-        else if (setting == BucketSettings.Acl)
-        {
-            string current = await S3.FindBucketSettingAsync(bucket, setting.Resource, cancellationToken)
+            string current = await S3.FindBucketSettingAsync(bucket, name, cancellationToken)
                 ?? throw new ProvisioningException($"The bucket {bucket} was removed while its settings were being changed.");
-            await PutAsync(AclGrants.Replace(current, value));
-        }
-        else if (value is null && setting != BucketSettings.Notifications)
-        {
-            await S3.DeleteBucketSettingAsync(bucket, setting.Resource, cancellationToken);
-        }
-        else
-        {
-            // S3 has no request that deletes notifications. An empty list of rules does that.
-            value ??= new JsonArray();
-            await PutAsync(setting == BucketSettings.Policy ? PolicyJson.Write(value) : FieldXml.Write(setting.Field, value));
+            document = AclGrants.Replace(current, document is null ? null : JsonNode.Parse(document));
         }
 
-        Task PutAsync(string document) =>
-            S3.PutBucketSettingAsync(bucket, setting.Resource, Encoding.UTF8.GetBytes(document), cancellationToken);
+        await new BucketSettingClient(S3, Admin, bucket).PutAsync(name, document, cancellationToken);
     }
 
     /// <summary>Checks a secret key by signing a request with it, because no API returns secrets.</summary>

@@ -5,7 +5,7 @@ namespace Cairn.Cli.Backup.Buckets;
 
 /// <summary>A bucket of a store, as backup and restore use it. This is the seam at which tests replace the store.</summary>
 /// <remarks>
-/// Failure: a <see cref="RefusedException"/> concerns one version or setting, and the rest goes on. Anything else ends the command.
+/// Failure: a <see cref="RefusedException"/> concerns one version, and the rest goes on. Anything else ends the command.
 /// </remarks>
 internal interface IBucket
 {
@@ -20,7 +20,8 @@ internal interface IBucket
     /// <summary>The documents of all settings that somebody has made.</summary>
     Task<Dictionary<string, string>> ReadSettingsAsync(CancellationToken cancellationToken);
 
-    Task PutSettingAsync(string name, string document, CancellationToken cancellationToken);
+    /// <summary>A null document removes the setting. A refusal is passed on as the client's own exception.</summary>
+    Task PutSettingAsync(string name, string? document, CancellationToken cancellationToken);
 
     /// <summary>By key, and the newest version of each key first. Where few entries are wanted, the first page is small.</summary>
     IAsyncEnumerable<S3ListedVersion> ListAsync(string prefix, bool isFewWanted, CancellationToken cancellationToken);

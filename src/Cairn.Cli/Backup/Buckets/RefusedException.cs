@@ -1,4 +1,4 @@
 namespace Cairn.Cli.Backup.Buckets;
 
-/// <summary>The store has refused a request for one version or one setting.</summary>
+/// <summary>The store has refused a request for one version.</summary>
 internal sealed class RefusedException(string message) : Exception(message);

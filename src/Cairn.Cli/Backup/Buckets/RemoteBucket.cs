@@ -1,13 +1,12 @@
 using System.Buffers;
-using System.Globalization;
 using System.Net;
 using System.Runtime.CompilerServices;
-using System.Text;
 using Cairn.Backup;
 using Cairn.Cli.Output;
 using Cairn.Cli.Remote;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
+using Cairn.Client.Settings;
 
 namespace Cairn.Cli.Backup.Buckets;
 
@@ -17,8 +16,6 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
 {
     /// <summary>This is above the minimum part size of S3, so that a block can be restored as a part.</summary>
     private const int BlockBytes = 8 << 20;
-
-    private const string Quota = "quota";
 
     private static readonly string[] KeptPrefixes = ["x-amz-meta-", "x-amz-object-lock-"];
 
@@ -31,6 +28,7 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     private readonly TagReader _tags = new(client, bucket, tell);
     private readonly PermissionProbe _retentions = CreateProbe(bucket, "Retention periods", "s3:GetObjectRetention", tell);
     private readonly PermissionProbe _holds = CreateProbe(bucket, "Legal holds", "s3:GetObjectLegalHold", tell);
+    private readonly BucketSettingClient _settings = new(client, admin, bucket);
     private bool _hasObjectLock;
 
     public string Name => bucket;
@@ -49,13 +47,21 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
     public async Task<Dictionary<string, string>> ReadSettingsAsync(CancellationToken cancellationToken)
     {
         Dictionary<string, string> documents = [];
-        foreach (string name in RestoredSettings.All)
+        foreach (BucketSettingKind kind in BucketSettingTable.Supported)
         {
             try
             {
-                if (await FindSettingAsync(name, cancellationToken).WaitAsync(RemoteCall.Timeout, cancellationToken) is { } document)
+                Task<string?> read = _settings.FindAsync(kind.Name, cancellationToken);
+                if (await read.WaitAsync(RemoteCall.Timeout, cancellationToken) is { } document)
                 {
-                    documents[name] = document;
+                    documents[kind.Name] = document;
+                }
+            }
+            catch (S3Exception refusal) when (kind.IsOptional && !refusal.IsTransient)
+            {
+                if (refusal.Status == HttpStatusCode.Forbidden)
+                {
+                    tell($"The setting {kind.Name} of {bucket} is skipped, because this access key may not read it.");
                 }
             }
             catch (Exception lacking) when (lacking is S3Exception { Status: HttpStatusCode.NotImplemented }
@@ -65,16 +71,14 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
             }
         }
 
-        _hasObjectLock = documents.ContainsKey(RestoredSettings.ObjectLock);
+        _hasObjectLock = documents.ContainsKey(BucketSettingTable.ObjectLock);
         return documents;
     }
 
-    public async Task PutSettingAsync(string name, string document, CancellationToken cancellationToken)
+    public async Task PutSettingAsync(string name, string? document, CancellationToken cancellationToken)
     {
         using CancellationTokenSource limit = RemoteCall.StartTimeout(cancellationToken);
-        await AwaitWriteAsync(name == Quota
-            ? admin.SetQuotaAsync(bucket, long.Parse(document, CultureInfo.InvariantCulture), limit.Token)
-            : client.PutBucketSettingAsync(bucket, name, Encoding.UTF8.GetBytes(document), limit.Token));
+        await _settings.PutAsync(name, document, limit.Token);
     }
 
     public async IAsyncEnumerable<S3ListedVersion> ListAsync(
@@ -213,12 +217,6 @@ internal sealed class RemoteBucket(S3Client client, AdminClient admin, string bu
             throw new RefusedException(refused.Message);
         }
     }
-
-    private async Task<string?> FindSettingAsync(string name, CancellationToken cancellationToken) => name != Quota
-        ? await client.FindBucketSettingAsync(bucket, name, cancellationToken)
-        : (await admin.GetQuotaAsync(bucket, cancellationToken)).Size is > 0 and var size
-            ? size.ToString(CultureInfo.InvariantCulture)
-            : null;
 
     private async Task<Dictionary<string, string>> ReadHeadersAsync(
         S3ListedVersion version, Dictionary<string, string> all, CancellationToken cancellationToken)

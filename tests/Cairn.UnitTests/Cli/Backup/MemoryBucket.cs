@@ -92,8 +92,8 @@ internal sealed class MemoryBucket(KillSwitch kill, string name = "photos") : IB
 
     public Task<Dictionary<string, string>> ReadSettingsAsync(CancellationToken cancellationToken) => Do(() => Settings.ToDictionary());
 
-    public Task PutSettingAsync(string setting, string document, CancellationToken cancellationToken) =>
-        Do(() => Settings[setting] = document);
+    public Task PutSettingAsync(string setting, string? document, CancellationToken cancellationToken) =>
+        Do(() => Settings[setting] = document!);
 
     public IAsyncEnumerable<S3ListedVersion> ListAsync(string prefix, bool isFewWanted, CancellationToken cancellationToken)
     {

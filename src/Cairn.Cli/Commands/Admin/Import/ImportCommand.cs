@@ -3,6 +3,7 @@ using Cairn.Cli.Output;
 using Cairn.Client.Admin;
 using Cairn.Client.S3;
 using Cairn.Migration.Import;
+using Cairn.Migration.Settings;
 
 namespace Cairn.Cli.Commands.Admin.Import;
 
