@@ -38,7 +38,9 @@ internal sealed class RestoredSettings
         _isOriginalName = isOriginalName;
         _progress = progress;
         _adapter = new SettingAdapter(target.Name, (name, document, token) =>
-            doAsync($"set      {name}", () => target.PutSettingAsync(name, document, token)));
+            doAsync(
+                $"{(document is null ? "suspend" : "set"),-8} {name}",
+                () => target.PutSettingAsync(name, document, token)));
         _writer = new SettingWriter(present, _adapter.PutAsync, Fail);
     }
 
@@ -81,8 +83,14 @@ internal sealed class RestoredSettings
             _progress.Tell($"note     setting {Policy}: It exempts root until a restore with --settings has finished.");
         }
 
-        await _writer.ApplyAsync(
-            first, GetNames(SettingPhase.Storage, SettingPhase.Neutral).Intersect(first.Keys), cancellationToken);
+        List<string> names = [.. GetNames(SettingPhase.Storage, SettingPhase.Neutral).Intersect(first.Keys)];
+        if (_isOriginalName && _present.ContainsKey(Quota) && first.Remove(Quota))
+        {
+            // A bucket that was full when it was saved would reject the objects that an earlier attempt has missed.
+            names.Add(Quota);
+        }
+
+        await _writer.ApplyAsync(first, names, cancellationToken);
         if (_lacksStorage)
         {
             throw new BackupException(

@@ -255,6 +255,33 @@ public sealed class MigrationTests(S3Server server, OldStore old) : IClassFixtur
     }
 
     [Fact]
+    public async Task Foreign_parts_and_settings_are_named_in_every_run()
+    {
+        Dictionary<string, string> documents = new()
+        {
+            ["tagging"] = Tags.Replace("<Tag>", "<Tag><Key>aws:a</Key><Value/></Tag><Tag>", StringComparison.Ordinal),
+            ["policy"] = $$"""
+                {"Statement":{"Effect":"Deny","Principal":"*","Action":["s3:Teleport","s3:GetObjectAcl"],
+                "Resource":"arn:aws:s3:::{{_bucket}}/*"} }
+                """,
+            ["inventory"] = "<ListInventoryConfigurationsResult><A><Id>x</Id></A></ListInventoryConfigurationsResult>",
+            ["metrics"] = "<ListMetricsConfigurationsResult><IsTruncated/></ListMetricsConfigurationsResult>",
+            ["accelerate"] = "<AccelerateConfiguration><Status>Suspended</Status></AccelerateConfiguration>",
+        };
+        old.Handler = context => context.Request.Query.Keys.FirstOrDefault(documents.ContainsKey) is { } name
+            ? context.Response.WriteAsync(documents[name])
+            : old.ForwardAsync(context);
+        for (int run = 0; run < 2; run++)
+        {
+            await MigrateAsync();
+            Assert.Equal(
+                ["Note policy", "Note tagging", "SettingProblem inventory"],
+                _findings.Where(finding => finding.Item.EndsWith(_bucket, StringComparison.Ordinal))
+                    .Select(finding => $"{finding.Kind} {finding.Item.Split(' ')[0]}").Order());
+        }
+    }
+
+    [Fact]
     public async Task The_mark_is_hidden_from_other_clients()
     {
         const string Mark = "x-cairn-migration";

@@ -43,6 +43,7 @@ public sealed class TenantSettingsTests
 
     [Theory]
     [InlineData("{'Seed': 'samples'}", "seed")]
+    [InlineData("{'metadataTables': {}}", "metadataTables")]
     [InlineData("{'policy': {'file': 'policy.json'}}", "policy")]
     [InlineData("{'tags': {'Cairn.Storage/uid': '2'}}", "tags")]
     [InlineData("{'policy': {'Statement': [{'Effect': 'Allow', 'Action': 's3:*'}]}}", "policy")]
