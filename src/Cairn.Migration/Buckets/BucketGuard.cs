@@ -1,5 +1,4 @@
-using Cairn.Client.Admin;
-using Cairn.Client.S3;
+using Cairn.Client.Settings;
 using Cairn.Migration.History;
 using Cairn.Migration.Runs;
 using Cairn.Migration.Settings;
@@ -12,6 +11,8 @@ namespace Cairn.Migration.Buckets;
 internal sealed class BucketGuard(
     SourceBucket original, TargetBucket target, SettingMigration settings, MigrationHistory history, RunState run)
 {
+    private readonly SettingHistory _settings = new(original.Name, settings, history);
+
     private string Item => $"bucket {original.Name}";
 
     public BucketSurvey Survey { get; } = new(target, history.Record);
@@ -28,7 +29,7 @@ internal sealed class BucketGuard(
     public bool RefuseNamesake()
     {
         // The policy of one source would apply to the objects of the other.
-        bool isNamesake = Survey.IsNamesake || (HasOtherSource && settings.SourceSettings.Contains("policy"));
+        bool isNamesake = Survey.IsNamesake || (HasOtherSource && settings.SourceNames.Contains(BucketSettingTable.Policy));
         if (!run.Options.IsConversion && isNamesake && !(run.Options.AllowsRunAfterSwitch && run.Options.Buckets.Count > 0))
         {
             run.Add(FindingKind.ObjectProblem, Item, run.Options.Explain(
@@ -53,15 +54,13 @@ internal sealed class BucketGuard(
             return history.Contains(Item) ? $"the {Item} was removed" : null;
         }
 
-        foreach (string setting in settings.SourceSettings.Where(setting => history.Contains($"{setting} of {Item}")))
+        if (await _settings.FindRemovedAsync(cancellationToken) is [string removed, ..])
         {
-            if (await HasAsync(setting, cancellationToken) == false)
-            {
-                return $"the setting {setting} of the {Item} was removed";
-            }
+            return $"the setting {removed} of the {Item} was removed";
         }
 
-        return Survey.FindChange(hasLifecycle: await HasAsync("lifecycle", cancellationToken) == true);
+        bool? hasLifecycle = await _settings.HasAsync(BucketSettingTable.Lifecycle, cancellationToken);
+        return Survey.FindChange(hasLifecycle == true);
     }
 
     /// <summary>Withdraws the digest of the listing, so that an interrupted run's own writes do not look like a client's.</summary>
@@ -90,32 +89,9 @@ internal sealed class BucketGuard(
 
     public async Task RecordSettingsAsync(CancellationToken cancellationToken)
     {
-        bool hasChanged = false;
-        foreach (string setting in settings.SourceSettings.Where(setting => !history.Contains($"{setting} of {Item}")))
-        {
-            if (await HasAsync(setting, cancellationToken) == true)
-            {
-                history.Add($"{setting} of {Item}");
-                hasChanged = true;
-            }
-        }
-
-        if (hasChanged)
+        if (await _settings.RecordAsync(cancellationToken))
         {
             await history.SaveAsync(cancellationToken);
-        }
-    }
-
-    private async Task<bool?> HasAsync(string setting, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await settings.HasAsync(setting, cancellationToken);
-        }
-        catch (Exception refusal) when (refusal is S3Exception { IsTransient: false } or AdminException)
-        {
-            // Copying the setting runs into the same refusal and reports it.
-            return null;
         }
     }
 }

@@ -95,14 +95,18 @@ internal sealed class BucketMigration(
     public Task CopyAsync(CancellationToken cancellationToken) => TryAsync(async () =>
     {
         await settings.PrepareAsync(cancellationToken);
-        if (run.IsPreview)
+        if (!run.IsPreview)
         {
-            return;
+            _exists = true;
+            await guard.BeginAsync(cancellationToken);
         }
 
-        _exists = true;
-        await guard.BeginAsync(cancellationToken);
         if (_hasDifferences)
+        {
+            await settings.AdmitWritesAsync(cancellationToken);
+        }
+
+        if (_hasDifferences && !run.IsPreview)
         {
             await SyncAsync(compares: false, cancellationToken);
         }

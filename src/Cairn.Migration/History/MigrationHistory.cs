@@ -11,7 +11,7 @@ namespace Cairn.Migration.History;
 /// Failure: an older node keeps no record, and the credentials may lack the permission. The history then starts empty.
 /// See: docs/formats/migration-mark.md.
 /// </remarks>
-public sealed class MigrationHistory
+internal sealed class MigrationHistory
 {
     /// <summary>The note for a run that has no record.</summary>
     public const string Unavailable = "Cairn keeps no record of this run, so a later run cannot notice what was removed "

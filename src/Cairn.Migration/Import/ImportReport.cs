@@ -25,7 +25,7 @@ public sealed class ImportReport(Action<ImportOutcome, string, string> write)
     public int Refused { get; private set; }
 
     /// <summary>Reads the history that covers the following items: a bucket's, or that of the identities. The caller saves it.</summary>
-    public async Task<MigrationHistory> OpenHistoryAsync(AdminClient admin, string? bucket, CancellationToken cancellationToken)
+    internal async Task<MigrationHistory> OpenHistoryAsync(AdminClient admin, string? bucket, CancellationToken cancellationToken)
     {
         _history = await MigrationHistory.ReadAsync(admin, bucket, cancellationToken);
         if (!_history.IsAvailable && !_hasNotedMissingHistory)
@@ -57,7 +57,7 @@ public sealed class ImportReport(Action<ImportOutcome, string, string> write)
 
             if (_history?.Contains(name) == true && !AllowsRunAfterSwitch)
             {
-                Refuse(name, "An earlier run imported this, and it was later undone in Cairn. To import it again, pass --after-switch.");
+                RefuseUndone(name);
                 return false;
             }
 
@@ -67,8 +67,7 @@ public sealed class ImportReport(Action<ImportOutcome, string, string> write)
             }
 
             _history?.Add(name);
-            Imported++;
-            write(ImportOutcome.Imported, name, "");
+            Add(ImportOutcome.Imported, name, "");
             foreach (string note in notes ?? [])
             {
                 write(ImportOutcome.Note, name, note);
@@ -92,10 +91,16 @@ public sealed class ImportReport(Action<ImportOutcome, string, string> write)
 
     public void Note(string name, string sentence) => write(ImportOutcome.Note, name, sentence);
 
-    public void Refuse(string name, string reason)
+    public void Refuse(string name, string reason) => Add(ImportOutcome.Refused, name, reason);
+
+    internal void RefuseUndone(string name) =>
+        Refuse(name, "An earlier run imported this, and it was later undone in Cairn. To import it again, pass --after-switch.");
+
+    internal void Add(ImportOutcome outcome, string name, string text)
     {
-        Refused++;
-        write(ImportOutcome.Refused, name, reason);
+        Imported += outcome == ImportOutcome.Imported ? 1 : 0;
+        Refused += outcome == ImportOutcome.Refused ? 1 : 0;
+        write(outcome, name, text);
     }
 
     /// <summary>Records that the target has an item, or notices that it has lost one.</summary>

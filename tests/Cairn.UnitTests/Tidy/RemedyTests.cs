@@ -21,6 +21,7 @@ public sealed partial class RemedyTests
         ("src/Cairn.Cli/Mirror/", ["mirror"]),
         ("src/Cairn.Cli/Transfers/", ["cp", "mv", "rm", "sync", "diff", "mirror"]),
         ("src/Cairn.Cli/", []),
+        ("src/Cairn.Migration/Settings/BucketImport.cs", ["admin", "server"]),
         ("src/Cairn.Migration/", ["migrate"]),
         ("src/Cairn.MinioDrives/", ["server"]),
         ("src/Cairn.Backup/", ["backup", "server"]),
@@ -46,12 +47,13 @@ public sealed partial class RemedyTests
             select $"{file.At(mention.Token.SpanStart)} names {mention.Option}, which is no option of {string.Join(", ", commands)}");
     }
 
-    /// <summary>A conversion reads no server, and it allows every import, so it prints nothing from the two excluded places.</summary>
+    /// <summary>A conversion reads no server, and it allows every import, so it prints nothing from the excluded files.</summary>
     [Fact]
     public void The_migration_names_options_only_in_remedies_that_a_conversion_replaces() => TidyAssert.None(
         from file in Repository.ProductSources
         where file.Path.StartsWith("src/Cairn.Migration/", StringComparison.Ordinal)
-        where !file.Path.Contains("/Servers/", StringComparison.Ordinal) && !file.Path.EndsWith("/ImportReport.cs", StringComparison.Ordinal)
+        where !file.Path.Contains("/Servers/", StringComparison.Ordinal)
+        where Path.GetFileName(file.Path) is not ("ImportReport.cs" or "BucketImport.cs")
         from mention in FindOptions(file)
         where !mention.Token.Parent!.Ancestors().OfType<ArgumentSyntax>().Any(IsRemedy)
         select $"{file.At(mention.Token.SpanStart)} names {mention.Option}: pass the sentence to MigrationOptions.Explain as the remedy");
