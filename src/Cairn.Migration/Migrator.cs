@@ -15,7 +15,8 @@ namespace Cairn.Migration;
 /// <remarks>
 /// Purpose: a run (1) plans, (2) copies the versions whose listings differ, (3) compares every version, and (4) copies the bucket
 /// settings and then the identities, so that no user gets access before a bucket policy that restricts it is in place.
-/// Invariants: a run keeps no state outside the target, so the next run continues after any interruption. If the plan shows that
+/// Invariants: a run keeps no state outside the target, so the next run continues after any interruption. If the plan
+/// shows that
 /// someone has changed the target since the last run, the run writes nothing unless the user has allowed that.
 /// See: docs/operating/migrate.md.
 /// </remarks>
@@ -62,7 +63,8 @@ public static class Migrator
         {
             // Both products listen on the same port by default, and MinIO would accept the writes.
             throw new IOException(
-                options.Explain($"The target {target.Endpoint} is a MinIO server.", "Set --endpoint to the URL of Cairn."));
+                options.Explain(
+                    $"The target {target.Endpoint} is a MinIO server.", "Set --endpoint to the URL of Cairn."));
         }
 
         SourceCatalog catalog = await source.ReadCatalogAsync(cancellationToken);
@@ -74,10 +76,9 @@ public static class Migrator
             var copy = new TargetBucket(bucket, client, reader);
             var settings = new SettingMigration(bucket, client, admin, run);
             MigrationHistory history = await MigrationHistory.ReadAsync(admin, bucket.Name, cancellationToken);
-            buckets.Add(new BucketMigration(source, bucket, copy, settings, new BucketGuard(bucket, copy, settings, history, run), run)
-            {
-                Deletes = options.Deletes && catalog.Unreadable.Count == 0,
-            });
+            var guard = new BucketGuard(bucket, copy, settings, history, run);
+            bool deletes = options.Deletes && catalog.Unreadable.Count == 0;
+            buckets.Add(new BucketMigration(source, bucket, copy, settings, guard, run) { Deletes = deletes });
         }
 
         run.Begin(MigrationPhase.Planning, 0, 0); // (1)
@@ -112,14 +113,19 @@ public static class Migrator
 
     /// <summary>Reports what the plan has shown, and decides whether the run comes after the switch.</summary>
     private static async Task ReviewAsync(
-        MigrationPlan plan, List<BucketMigration> buckets, IdentityMigration? identities, RunState run, CancellationToken cancellationToken)
+        MigrationPlan plan,
+        List<BucketMigration> buckets,
+        IdentityMigration? identities,
+        RunState run,
+        CancellationToken cancellationToken)
     {
         MigrationOptions options = run.Options;
         bool isEmpty = plan is { Buckets.Count: 0, Users: 0, Groups: 0, AccessKeys: 0 };
         if (isEmpty && options is { Buckets.Count: 0, IsConversion: false, Guard.AllowsEmptySource: false })
         {
             run.Add(FindingKind.ObjectProblem, "source", options.Explain(
-                "It has no buckets and no users.", "Check its address and credentials. If it is empty, pass --allow-empty-source."));
+                "It has no buckets and no users.",
+                "Check its address and credentials. If it is empty, pass --allow-empty-source."));
         }
 
         if (!buckets.TrueForAll(bucket => bucket.Guard.HasHistory))
@@ -144,24 +150,30 @@ public static class Migrator
         if (run.IsWithheld)
         {
             run.Add(FindingKind.Note, "Cairn", options.Explain(
-                $"It is in use: since an earlier run, {change}. This run changes nothing, because it could undo such work.",
-                "To make the changes listed below anyway, pass --after-switch. To migrate only what has not been switched, "
-                + "pass --bucket and --no-identities."));
+                $"It is in use: since an earlier run, {change}. This run changes nothing, because it could "
+                + "undo such work.",
+                "To make the changes listed below anyway, pass --after-switch. To migrate only what has not "
+                + "been switched, pass --bucket and --no-identities."));
         }
         else if (run.IsAfterSwitch)
         {
-            run.Add(FindingKind.Note, "Cairn", $"It is in use: since an earlier run, {change}. This run lists each of its changes.");
+            run.Add(
+                FindingKind.Note,
+                "Cairn",
+                $"It is in use: since an earlier run, {change}. This run lists each of its changes.");
         }
     }
 
-    private static async Task<bool> AreProtectedAsync(List<BucketMigration> buckets, RunState run, CancellationToken cancellationToken)
+    private static async Task<bool> AreProtectedAsync(
+        List<BucketMigration> buckets, RunState run, CancellationToken cancellationToken)
     {
         foreach (BucketMigration bucket in buckets)
         {
             if (await bucket.Settings.IsUnprotectedAsync(cancellationToken))
             {
                 run.Add(FindingKind.SettingProblem, "users and policies", run.Options.Explain(
-                    $"They were not copied, because the bucket {bucket.Target.Name} lacks its policy, which may deny access.",
+                    $"They were not copied, because the bucket {bucket.Target.Name} lacks its policy, which may "
+                    + "deny access.",
                     "Give the bucket a policy with the same Deny statements in Cairn, and migrate again."));
                 return false;
             }

@@ -11,7 +11,9 @@ namespace Cairn.Admin.Operations;
 /// <remarks>A record is not a bucket setting, because it must outlive the removal of its bucket.</remarks>
 internal static class MigrationRecords
 {
-    /// <summary>The limit of S3's oldest buckets. A source may have names that Cairn rejects, and they have no record.</summary>
+    /// <summary>
+    /// The limit of S3's oldest buckets. A run reads the record even if Cairn would reject the name.
+    /// </summary>
     private const int MaxBucketNameLength = 255;
 
     public static async Task<S3Error?> GetAsync(AdminCall call)

@@ -98,7 +98,8 @@ internal sealed class KeyCapture(IBucket bucket, PackWriter packs, DateTimeOffse
 
     /// <summary>Older releases list a version from another store without its milliseconds.</summary>
     private static bool IsSameDate(DateTimeOffset saved, DateTimeOffset listed) => saved == listed
-        || (saved.ToUnixTimeSeconds() == listed.ToUnixTimeSeconds() && (saved.Millisecond == 0 || listed.Millisecond == 0));
+        || (saved.ToUnixTimeSeconds() == listed.ToUnixTimeSeconds()
+            && (saved.Millisecond == 0 || listed.Millisecond == 0));
 
     /// <summary>The times of the changes, by their kind and by the version id that S3 shows.</summary>
     /// <remarks>The log knows a version from another store by an internal id, which ends with the last 16 digits of its UUID.</remarks>

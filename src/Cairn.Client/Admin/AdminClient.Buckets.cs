@@ -52,14 +52,16 @@ public sealed partial class AdminClient
 
     /// <summary>Reads the record of a bucket, or that of the identities if the bucket is null.</summary>
     /// <remarks>The bucket need not exist. Requires admin:ImportIAM.</remarks>
-    public Task<MigrationRecord> GetMigrationRecordAsync(string? bucket, CancellationToken cancellationToken) => SendAsync(
-        Request(HttpMethod.Get, AdminPaths.MigrationRecord).With("bucket", bucket),
-        AdminJson.Default.MigrationRecord,
-        cancellationToken);
+    public Task<MigrationRecord> GetMigrationRecordAsync(string? bucket, CancellationToken cancellationToken) =>
+        SendAsync(
+            Request(HttpMethod.Get, AdminPaths.MigrationRecord).With("bucket", bucket),
+            AdminJson.Default.MigrationRecord,
+            cancellationToken);
 
     /// <summary>Replaces the record of a bucket, or that of the identities if the bucket is null.</summary>
     /// <remarks>The record is durable on return. Requires admin:ImportIAM.</remarks>
-    public async Task PutMigrationRecordAsync(string? bucket, MigrationRecord record, CancellationToken cancellationToken)
+    public async Task PutMigrationRecordAsync(
+        string? bucket, MigrationRecord record, CancellationToken cancellationToken)
     {
         byte[] body = JsonSerializer.SerializeToUtf8Bytes(record, AdminJson.Default.MigrationRecord);
         using HttpResponseMessage response = await SendAsync(

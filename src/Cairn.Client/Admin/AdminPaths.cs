@@ -60,7 +60,9 @@ public static class AdminPaths
     /// <summary>GET and PUT with ?bucket=: <see cref="QuotaSetting"/>.</summary>
     public const string Quota = "quota";
 
-    /// <summary>GET and PUT with ?bucket=, or without it for the identities: <see cref="Admin.MigrationRecord"/>.</summary>
+    /// <summary>
+    /// GET and PUT with ?bucket=, or without it for the identities: <see cref="Admin.MigrationRecord"/>.
+    /// </summary>
     public const string MigrationRecord = "migration-record";
 
     /// <summary>GET: an array of <see cref="LimitReport"/>. POST: <see cref="LimitRequest"/>.</summary>

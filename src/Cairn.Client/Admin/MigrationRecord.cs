@@ -13,7 +13,9 @@ public sealed record MigrationRecord
     /// <summary>The creation time of the source bucket, or null if no migration has copied objects.</summary>
     public DateTimeOffset? SourceCreated { get; init; }
 
-    /// <summary>A digest of the bucket's versions at the end of the last run. It is null while a run is unfinished.</summary>
+    /// <summary>
+    /// A digest of the bucket's versions at the end of the last run. It is null while a run is unfinished.
+    /// </summary>
     public string? Listing { get; init; }
 
     /// <summary>All of the source's versions up to this date have arrived. It is null if that is not known.</summary>

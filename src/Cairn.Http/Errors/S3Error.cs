@@ -216,8 +216,8 @@ public sealed record S3Error(string Code, int Status, string Message)
     public static readonly S3Error KmsKeyNotFound = new(
         "KMS.NotFoundException",
         400,
-        "This node has no master key with the requested name. Name a key that 'cairn admin encryption status' lists, or add "
-        + "the output of 'cairn admin encryption create-key NAME' to the master key file of every node.");
+        "This node has no master key with the requested name. Name a key that 'cairn admin encryption status' "
+        + "lists, or add the output of 'cairn admin encryption create-key NAME' to every node's master key file.");
 
     public static readonly S3Error NoSuchPublicAccessBlock = new(
         "NoSuchPublicAccessBlockConfiguration", 404, "The public access block configuration was not found");

@@ -126,10 +126,12 @@ public sealed class XmlOutput : IDisposable
     }
 
     /// <summary>A date as S3's documents have it: to the second, written to the millisecond.</summary>
-    public void Element(ReadOnlySpan<byte> name, DateTimeOffset time) => Date(name, time, "yyyy-MM-dd'T'HH:mm:ss'.000Z'");
+    public void Element(ReadOnlySpan<byte> name, DateTimeOffset time) =>
+        Date(name, time, "yyyy-MM-dd'T'HH:mm:ss'.000Z'");
 
     /// <summary>A date that keeps its milliseconds.</summary>
-    public void PreciseDate(ReadOnlySpan<byte> name, DateTimeOffset time) => Date(name, time, "yyyy-MM-dd'T'HH:mm:ss.fff'Z'");
+    public void PreciseDate(ReadOnlySpan<byte> name, DateTimeOffset time) =>
+        Date(name, time, "yyyy-MM-dd'T'HH:mm:ss.fff'Z'");
 
     /// <summary>An ETag, in its quotes.</summary>
     public void ETag(ReadOnlySpan<char> etag)

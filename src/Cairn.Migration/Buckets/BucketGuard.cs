@@ -7,7 +7,9 @@ using Cairn.Migration.Versions;
 
 namespace Cairn.Migration.Buckets;
 
-/// <summary>Decides from a bucket's history whether a run may change the bucket, and keeps that history current.</summary>
+/// <summary>
+/// Decides from a bucket's history whether a run may change the bucket, and keeps that history current.
+/// </summary>
 internal sealed class BucketGuard(
     SourceBucket original, TargetBucket target, SettingMigration settings, MigrationHistory history, RunState run)
 {
@@ -25,12 +27,16 @@ internal sealed class BucketGuard(
     private bool HasOtherSource => history.Record.SourceCreated is { } created
         && created.ToUnixTimeSeconds() != original.Created.ToUnixTimeSeconds();
 
-    /// <summary>Reports a bucket that only shares its name with the source's, and returns whether the run must skip it.</summary>
+    /// <summary>
+    /// Reports a bucket that only shares its name with the source's, and returns whether the run must skip it.
+    /// </summary>
     public bool RefuseNamesake()
     {
         // The policy of one source would apply to the objects of the other.
-        bool isNamesake = Survey.IsNamesake || (HasOtherSource && settings.SourceNames.Contains(BucketSettingTable.Policy));
-        if (!run.Options.IsConversion && isNamesake && !(run.Options.AllowsRunAfterSwitch && run.Options.Buckets.Count > 0))
+        bool isNamesake = Survey.IsNamesake
+            || (HasOtherSource && settings.SourceNames.Contains(BucketSettingTable.Policy));
+        if (!run.Options.IsConversion && isNamesake
+            && !(run.Options.AllowsRunAfterSwitch && run.Options.Buckets.Count > 0))
         {
             run.Add(FindingKind.ObjectProblem, Item, run.Options.Explain(
                 "Cairn has another bucket of this name, which was left unchanged.",
@@ -46,7 +52,9 @@ internal sealed class BucketGuard(
         return false;
     }
 
-    /// <summary>Returns a clause that says what was changed in Cairn since the last run, or null if nothing shows a change.</summary>
+    /// <summary>
+    /// Returns a clause that says what was changed in Cairn since the last run, or null if nothing shows a change.
+    /// </summary>
     public async Task<string?> FindChangeAsync(bool exists, CancellationToken cancellationToken)
     {
         if (!exists)
@@ -63,7 +71,9 @@ internal sealed class BucketGuard(
         return Survey.FindChange(hasLifecycle == true);
     }
 
-    /// <summary>Withdraws the digest of the listing, so that an interrupted run's own writes do not look like a client's.</summary>
+    /// <summary>
+    /// Withdraws the digest of the listing, so that an interrupted run's own writes do not look like a client's.
+    /// </summary>
     public async Task BeginAsync(CancellationToken cancellationToken)
     {
         history.Add(Item);

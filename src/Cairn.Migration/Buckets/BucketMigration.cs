@@ -10,7 +10,12 @@ namespace Cairn.Migration.Buckets;
 /// <summary>The three passes over one bucket. Each pass merges the listings of both sides, so memory does not grow with the keys.</summary>
 /// <remarks>Failure: a bucket that cannot be listed or created is reported, and its remaining passes are skipped.</remarks>
 internal sealed class BucketMigration(
-    IMigrationSource source, SourceBucket original, TargetBucket target, SettingMigration settings, BucketGuard guard, RunState run)
+    IMigrationSource source,
+    SourceBucket original,
+    TargetBucket target,
+    SettingMigration settings,
+    BucketGuard guard,
+    RunState run)
 {
     /// <summary>Enough to recognize a pattern among the keys that may hide others.</summary>
     private const int MaxNamedKeys = 10;
@@ -31,7 +36,9 @@ internal sealed class BucketMigration(
     /// <summary>Whether copies may be deleted. It turns false if part of the source is unreadable, which looks like a deletion.</summary>
     public required bool Deletes { get; set; }
 
-    /// <summary>Whether the target's bucket only shares its name with the source's, so that the run leaves it alone.</summary>
+    /// <summary>
+    /// Whether the target's bucket only shares its name with the source's, so that the run leaves it alone.
+    /// </summary>
     public bool IsNamesake { get; private set; }
 
     public async Task<BucketPlan> PlanAsync(CancellationToken cancellationToken)
@@ -53,7 +60,8 @@ internal sealed class BucketMigration(
                     sum.VersionsOnlyInTarget + key.Extra.Count);
                 _hasDifferences |= key.HasDifferences;
                 await guard.Survey.ObserveAsync(pair, key, cancellationToken);
-                if (original.HidesNestedKeys && pair.Source is { Versions: [{ IsDeleteMarker: true }, ..], Key: [.., not '/'] }
+                if (original.HidesNestedKeys
+                    && pair.Source is { Versions: [{ IsDeleteMarker: true }, ..], Key: [.., not '/'] }
                     && ++_deletedKeyCount <= MaxNamedKeys)
                 {
                     _deletedKeys.Add(pair.Source.Key);
@@ -68,21 +76,27 @@ internal sealed class BucketMigration(
         {
             Deletes = false;
             Report(run.Options.Explain(
-                "Only Cairn has objects in this bucket.", $"{char.ToUpperInvariant(refusal[0])}{refusal[1..]}, or pass --no-delete."));
+                "Only Cairn has objects in this bucket.",
+                $"{char.ToUpperInvariant(refusal[0])}{refusal[1..]}, or pass --no-delete."));
         }
 
         return sum;
     }
 
     /// <summary>Reports what the plan has shown, and decides whether the bucket may be changed.</summary>
-    /// <returns>A clause that says what was changed in Cairn since the last run, or null if nothing shows a change.</returns>
+    /// <returns>
+    /// A clause that says what was changed in Cairn since the last run, or null if nothing shows a change.
+    /// </returns>
     public async Task<string?> ReviewAsync(CancellationToken cancellationToken)
     {
         IsNamesake = !_isSkipped && guard.RefuseNamesake();
         _isSkipped |= IsNamesake;
         if (_deletedKeyCount > 0)
         {
-            run.Add(FindingKind.Note, $"bucket {target.Name}", "A deleted object with versions still hides the keys below its name. "
+            run.Add(
+                FindingKind.Note,
+                $"bucket {target.Name}",
+                "A deleted object with versions still hides the keys below its name. "
                 + $"This bucket has {_deletedKeyCount:N0}, such as {string.Join(", ", _deletedKeys)}. "
                 + "If one of these names is also a prefix, migrate from MinIO's drives.");
         }
@@ -121,7 +135,8 @@ internal sealed class BucketMigration(
         if (late > 0 && !run.IsPreview)
         {
             Report(run.Options.Explain(
-                $"The comparison still had versions to copy or delete ({late}).", "Stop all writes to the source and migrate again."));
+                $"The comparison still had versions to copy or delete ({late}).",
+                "Stop all writes to the source and migrate again."));
         }
 
         _areObjectsEqual = run.Report.ObjectProblems == before.ObjectProblems;

@@ -4,9 +4,12 @@ using Cairn.Migration.Versions;
 
 namespace Cairn.Migration.Buckets;
 
-/// <summary>Finds out during planning whether a migration filled the target's bucket, and whether clients have used it.</summary>
+/// <summary>
+/// Finds out during planning whether a migration filled the target's bucket, and whether clients have used it.
+/// </summary>
 /// <remarks>
-/// The digest of the last run's listing reveals every write and deletion since then. The dates cover what it cannot: a write
+/// The digest of the last run's listing reveals every write and deletion since then. The dates cover what it cannot: a
+/// write
 /// during that run, a run that was interrupted, and a bucket whose lifecycle rules delete versions too.
 /// </remarks>
 internal sealed class BucketSurvey(TargetBucket target, MigrationRecord record)
@@ -49,13 +52,16 @@ internal sealed class BucketSurvey(TargetBucket target, MigrationRecord record)
             }
         }
 
-        foreach (SourceVersion version in plan.Extra.Concat(plan.Missing.Select(plan.FindListed).OfType<SourceVersion>()))
+        IEnumerable<SourceVersion> different = plan.Missing.Select(plan.FindListed).OfType<SourceVersion>();
+        foreach (SourceVersion version in plan.Extra.Concat(different))
         {
             await ClassifyAsync(key, version, cancellationToken);
         }
     }
 
-    /// <summary>Returns a clause that says how the versions were changed in Cairn, or null if nothing shows a change.</summary>
+    /// <summary>
+    /// Returns a clause that says how the versions were changed in Cairn, or null if nothing shows a change.
+    /// </summary>
     public string? FindChange(bool hasLifecycle)
     {
         if ((_writtenKey ?? (hasLifecycle ? null : _markedKey)) is { } written)

@@ -21,7 +21,9 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
     private readonly List<Finding> _findings = [];
     private readonly HashSet<string> _failedIds = [];
 
-    /// <summary>The IDs of the target's versions that this attempt has written or deleted, or that a preview would have.</summary>
+    /// <summary>
+    /// The IDs of the target's versions that this attempt has written or deleted, or that a preview would have.
+    /// </summary>
     private readonly HashSet<string> _changedIds = [];
 
     private KeyPair _pair = pair;
@@ -68,7 +70,8 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
             return;
         }
 
-        SourceKey copies = _pair.Target with { Versions = [.. _pair.Target.Versions.Where(copy => !_changedIds.Contains(copy.Id))] };
+        SourceKey copies =
+            _pair.Target with { Versions = [.. _pair.Target.Versions.Where(copy => !_changedIds.Contains(copy.Id))] };
         if (plan.HasDifferences && !run.IsPreview)
         {
             copies = await bucket.Target.Listing.ListKeyAsync(Key, cancellationToken);
@@ -79,7 +82,8 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
 
         async Task CopyAsync(VersionPlan version)
         {
-            if (await new VersionSync(bucket.Target, version, run).CopyAsync(plan.FindListed(version), cancellationToken))
+            var sync = new VersionSync(bucket.Target, version, run);
+            if (await sync.CopyAsync(plan.FindListed(version), cancellationToken))
             {
                 _changedIds.Add(version.Id);
             }
@@ -131,7 +135,8 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
     {
         if (copy is { Properties.IsProtected: true })
         {
-            throw new InvalidDataException("The source no longer has this version, but object lock protects its copy, which was kept.");
+            throw new InvalidDataException(
+                "The source no longer has this version, but object lock protects its copy, which was kept.");
         }
 
         if (!run.IsPreview && copy is null)
@@ -145,7 +150,8 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
 
         _changedIds.Add(id);
         run.CountChange(sum => sum with { DeletedVersions = sum.DeletedVersions + 1 });
-        run.AddVersionChange($"{bucket.Target.Name}/{Key}", id, "deletes this copy, because the source no longer has the version");
+        run.AddVersionChange(
+            $"{bucket.Target.Name}/{Key}", id, "deletes this copy, because the source no longer has the version");
     }
 
     private async Task CompareAsync(KeyPlan plan, CancellationToken cancellationToken)
@@ -159,7 +165,8 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
         if (!plan.IsInOrder && _failedIds.Count == 0)
         {
             Add(FindingKind.ObjectProblem, id: null, run.Options.Explain(
-                "The versions are in another order in Cairn.", "Delete them there and migrate again with --after-switch."));
+                "The versions are in another order in Cairn.",
+                "Delete them there and migrate again with --after-switch."));
         }
 
         foreach (string problem in _pair.Source.Problems)
@@ -180,7 +187,8 @@ internal sealed class KeySync(BucketMigration bucket, KeyPair pair, RunState run
         {
             var sync = new VersionSync(bucket.Target, version, run);
             bool isPredicted = run.IsPreview && _changedIds.Contains(version.Id);
-            foreach (string note in isPredicted ? [] : await sync.CompareAsync(plan.FindListed(version), cancellationToken))
+            SourceVersion? listed = plan.FindListed(version);
+            foreach (string note in isPredicted ? [] : await sync.CompareAsync(listed, cancellationToken))
             {
                 Add(FindingKind.Note, version.Source.Id, note);
             }

@@ -14,7 +14,8 @@ namespace Cairn.Migration.History;
 internal sealed class MigrationHistory
 {
     /// <summary>The note for a run that has no record.</summary>
-    public const string Unavailable = "Cairn keeps no record of this run, so a later run cannot notice what was removed "
+    public const string Unavailable =
+        "Cairn keeps no record of this run, so a later run cannot notice what was removed "
         + "from Cairn. The record requires upgraded nodes and the permission admin:ImportIAM.";
 
     private readonly AdminClient _admin;
@@ -36,7 +37,8 @@ internal sealed class MigrationHistory
     public MigrationRecord Record { get; set; }
 
     /// <summary>Reads the history of a bucket, or that of the identities if the bucket is null.</summary>
-    public static async Task<MigrationHistory> ReadAsync(AdminClient admin, string? bucket, CancellationToken cancellationToken)
+    public static async Task<MigrationHistory> ReadAsync(
+        AdminClient admin, string? bucket, CancellationToken cancellationToken)
     {
         try
         {

@@ -7,10 +7,16 @@ using Cairn.Migration.Runs;
 
 namespace Cairn.Migration.Import;
 
-/// <summary>Compares the exported identities with those that the target has, and finds out which of them came from the source.</summary>
+/// <summary>
+/// Compares the exported identities with those that the target has, and finds out which of them came from the source.
+/// </summary>
 /// <remarks>An existing secret or policy is never replaced, because an administrator may have changed it in the target.</remarks>
 internal sealed class IdentityComparison(
-    ExportedFiles files, TargetIdentities present, MigrationHistory history, ImportReport report, MigrationOptions options)
+    ExportedFiles files,
+    TargetIdentities present,
+    MigrationHistory history,
+    ImportReport report,
+    MigrationOptions options)
 {
     /// <summary>The actions that MinIO's built-in policies allow, unless an administrator has redefined them.</summary>
     private static readonly Dictionary<string, string[]> StockActions = new()
@@ -22,10 +28,14 @@ internal sealed class IdentityComparison(
         ["diagnostics"] = ["admin:ConsoleLog", "admin:Prometheus", "admin:ServerInfo", "admin:ServerTrace"],
     };
 
-    /// <summary>The items that mean something else in the target, such as "user alice". Nothing is granted through them.</summary>
+    /// <summary>
+    /// The items that mean something else in the target, such as "user alice". Nothing is granted through them.
+    /// </summary>
     public HashSet<string> Conflicts { get; } = [];
 
-    /// <summary>The target's items that are not known to come from the source. They are never changed or attached.</summary>
+    /// <summary>
+    /// The target's items that are not known to come from the source. They are never changed or attached.
+    /// </summary>
     public HashSet<string> Namesakes { get; } = [];
 
     /// <summary>Whether the files hold all identities of the source. An archive may be one of several.</summary>
@@ -63,7 +73,9 @@ internal sealed class IdentityComparison(
             ? value
             : null;
 
-    /// <summary>No API returns a secret key, so this signs a request. It returns null for a key that cannot sign.</summary>
+    /// <summary>
+    /// No API returns a secret key, so this signs a request. It returns null for a key that cannot sign.
+    /// </summary>
     private static async Task<bool?> HasSecretAsync(
         S3ClientOptions target, string accessKey, JsonElement original, CancellationToken cancellationToken)
     {
@@ -83,8 +95,8 @@ internal sealed class IdentityComparison(
     private async Task ComparePoliciesAsync(AdminClient admin, CancellationToken cancellationToken)
     {
         Dictionary<string, JsonElement> originals = Read("policies.json");
-        HashSet<string> attached =
-            [.. Read("user_mappings.json").Values.Concat(Read("group_mappings.json").Values).SelectMany(IdentityImport.PoliciesOf)];
+        JsonElement[] mappings = [.. Read("user_mappings.json").Values, .. Read("group_mappings.json").Values];
+        HashSet<string> attached = [.. mappings.SelectMany(IdentityImport.PoliciesOf)];
         foreach (PolicyReport policy in present.Policies.Values)
         {
             string item = $"policy {policy.Name}";
@@ -152,7 +164,8 @@ internal sealed class IdentityComparison(
 
             // A group has no secret, so only its members can show where it came from.
             string[] extra = [.. group.Members.Except(IdentityImport.MembersOf(original))];
-            bool hasOwnMembers = group.Members.Count > 0 && !group.Members.Any(member => Namesakes.Contains($"user {member}"));
+            bool hasOwnMembers = group.Members.Count > 0
+                && !group.Members.Any(member => Namesakes.Contains($"user {member}"));
             Identify(item, group.Created, hasOwnMembers && extra.Length == 0 && history.Record.Created is null);
             CompareStatus(item, group.IsEnabled, original);
             CompareAttachments(item, group.Policies, mappings.GetValueOrDefault(group.Name));
@@ -174,7 +187,10 @@ internal sealed class IdentityComparison(
             bool? hasSecret = await HasSecretAsync(target, key.AccessKey, original, cancellationToken);
             Identify(item, key.Created, hasSecret == true);
             CompareStatus(item, key.IsEnabled, original);
-            Expect(IsSamePolicy(Find(original, "sessionPolicy", JsonValueKind.Object), key.Policy), item, "has another policy");
+            Expect(
+                IsSamePolicy(Find(original, "sessionPolicy", JsonValueKind.Object), key.Policy),
+                item,
+                "has another policy");
             Expect(
                 IdentityImport.ExpiryOf(original)?.ToUnixTimeSeconds() == key.Expires?.ToUnixTimeSeconds(),
                 item,
@@ -183,7 +199,8 @@ internal sealed class IdentityComparison(
         }
     }
 
-    private JsonElement? FindOriginal(Dictionary<string, JsonElement> originals, string name, string item, DateTimeOffset created)
+    private JsonElement? FindOriginal(
+        Dictionary<string, JsonElement> originals, string name, string item, DateTimeOffset created)
     {
         if (originals.TryGetValue(name, out JsonElement original))
         {
@@ -206,7 +223,8 @@ internal sealed class IdentityComparison(
 
     private void Identify(string item, DateTimeOffset created, bool isRecognized)
     {
-        bool isRecorded = history.Contains(TargetIdentities.Describe(item, created)) || history.Contains(IdentityImport.Claim(item));
+        bool isRecorded = history.Contains(TargetIdentities.Describe(item, created))
+            || history.Contains(IdentityImport.Claim(item));
         if (!isRecorded && !isRecognized && !options.IsConversion)
         {
             Namesakes.Add(item);
@@ -240,7 +258,8 @@ internal sealed class IdentityComparison(
         {
             Conflicts.Add(item);
             report.Refuse(item, options.Explain(
-                $"It {difference} in Cairn.", "Change it there, or remove it and run the command again with --after-switch."));
+                $"It {difference} in Cairn.",
+                "Change it there, or remove it and run the command again with --after-switch."));
         }
     }
 

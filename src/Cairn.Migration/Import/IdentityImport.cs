@@ -10,8 +10,10 @@ namespace Cairn.Migration.Import;
 
 /// <summary>Imports users, groups, policies and access keys, so that applications can keep their secret keys.</summary>
 /// <remarks>
-/// Invariant: an item of the target that only shares its name with an exported one is never changed, and nothing is attached to it.
-/// Failure: the names are claimed in the history before they are created, so the next run recognizes what an interrupted one left.
+/// Invariant: an item of the target that only shares its name with an exported one is never changed, and nothing is
+/// attached to it.
+/// Failure: the names are claimed in the history before they are created, so the next run recognizes what an
+/// interrupted one left.
 /// </remarks>
 /// <param name="target">The address of the target, for requests that are signed with the exported keys.</param>
 /// <param name="client">The target.</param>
@@ -21,20 +23,26 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
     /// <summary>The key with which MinIO's sites call each other. It has root's permissions, and no application uses it.</summary>
     private const string SiteReplicator = "site-replicator-0";
 
-    /// <summary>The items that exist or that this run has created. A dry run cannot ask the target for the latter.</summary>
+    /// <summary>
+    /// The items that exist or that this run has created. A dry run cannot ask the target for the latter.
+    /// </summary>
     private readonly HashSet<string> _existing = [];
 
     private HashSet<string> _conflicts = [];
     private HashSet<string> _namesakes = [];
     private TargetIdentities _present = new([], [], [], []);
 
-    /// <summary>The name of MinIO's root user, whose keys go to Cairn's root. If it is null, those keys are refused.</summary>
+    /// <summary>
+    /// The name of MinIO's root user, whose keys go to Cairn's root. If it is null, those keys are refused.
+    /// </summary>
     internal string? RootUser { get; init; }
 
     /// <summary>The options of the migration that this import is part of, or null if it runs alone.</summary>
     internal MigrationOptions? Migration { get; init; }
 
-    /// <summary>The buckets of the target that only share their names with the source's. No policy that names one is attached.</summary>
+    /// <summary>
+    /// The buckets of the target that only share their names with the source's. No policy that names one is attached.
+    /// </summary>
     internal IReadOnlyList<string> NamesakeBuckets { get; init; } = [];
 
     private MigrationOptions Options => Migration ?? new MigrationOptions();
@@ -45,7 +53,8 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
         _present = await TargetIdentities.ReadAsync(client, cancellationToken);
         _existing.UnionWith(_present.Holders.Select(holder => holder.Item));
         _existing.UnionWith(_present.Policies.Keys.Select(name => $"policy {name}"));
-        var comparison = new IdentityComparison(files, _present, history, report, Options) { IsWholeSource = Migration is not null };
+        var comparison =
+            new IdentityComparison(files, _present, history, report, Options) { IsWholeSource = Migration is not null };
         await comparison.RunAsync(client, target, cancellationToken);
         _conflicts = comparison.Conflicts;
         _namesakes = comparison.Namesakes;
@@ -55,7 +64,8 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
             return;
         }
 
-        HashSet<string> exported = [.. Name("user", "users.json"), .. Name("group", "groups.json"), .. Name("access key", "svcaccts.json")];
+        HashSet<string> exported =
+            [.. Name("user", "users.json"), .. Name("group", "groups.json"), .. Name("access key", "svcaccts.json")];
         foreach (string item in exported.Except(_existing))
         {
             history.Add(Claim(item));
@@ -63,7 +73,8 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
 
         await history.SaveAsync(cancellationToken);
         await ImportAsync(files, history, cancellationToken);
-        foreach ((string item, DateTimeOffset created) in (await TargetIdentities.ReadAsync(client, cancellationToken)).Holders)
+        TargetIdentities result = await TargetIdentities.ReadAsync(client, cancellationToken);
+        foreach ((string item, DateTimeOffset created) in result.Holders)
         {
             if (exported.Contains(item) && _existing.Contains(item) && !_namesakes.Contains(item))
             {
@@ -78,7 +89,8 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
 
         await history.SaveAsync(cancellationToken);
 
-        IEnumerable<string> Name(string kind, string file) => files.ReadIdentities(file).Select(entry => $"{kind} {entry.Name}");
+        IEnumerable<string> Name(string kind, string file) =>
+            files.ReadIdentities(file).Select(entry => $"{kind} {entry.Name}");
     }
 
     internal static string Claim(string item) => $"{item} is being created";
@@ -114,9 +126,12 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
             await AddPolicyAsync(policy.Name, policy.Value.GetRawText(), history, cancellationToken);
         }
 
-        foreach (JsonProperty group in files.ReadIdentities("groups.json"))
+        IReadOnlyList<JsonProperty> groups = files.ReadIdentities("groups.json");
+        foreach (JsonProperty group in groups)
         {
-            await CreateAsync($"group {group.Name}", () => client.AddGroupAsync(new GroupRequest { Name = group.Name }, cancellationToken));
+            await CreateAsync(
+                $"group {group.Name}",
+                () => client.AddGroupAsync(new GroupRequest { Name = group.Name }, cancellationToken));
         }
 
         SpreadConflicts(files);
@@ -125,7 +140,7 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
             await AddUserAsync(user.Name, user.Value, cancellationToken);
         }
 
-        foreach (JsonProperty group in files.ReadIdentities("groups.json").Where(group => _existing.Contains($"group {group.Name}")))
+        foreach (JsonProperty group in groups.Where(group => _existing.Contains($"group {group.Name}")))
         {
             await FillGroupAsync(group.Name, group.Value, cancellationToken);
         }
@@ -145,7 +160,8 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
         }
     }
 
-    private async Task AddPolicyAsync(string name, string text, MigrationHistory history, CancellationToken cancellationToken)
+    private async Task AddPolicyAsync(
+        string name, string text, MigrationHistory history, CancellationToken cancellationToken)
     {
         string item = $"policy {name}";
         if (!_existing.Contains(item))
@@ -164,7 +180,8 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
         }
 
         bool IsNamed(string bucket) => text.Contains($":::{bucket}\"", StringComparison.Ordinal)
-            || text.Contains($":::{bucket}/", StringComparison.Ordinal) || text.Contains($":::{bucket}*", StringComparison.Ordinal);
+            || text.Contains($":::{bucket}/", StringComparison.Ordinal)
+            || text.Contains($":::{bucket}*", StringComparison.Ordinal);
     }
 
     private async Task CreateAsync(string item, Func<Task> create, IReadOnlyList<string>? notes = null)
@@ -175,7 +192,14 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
         }
 
         bool exists = await report.TryAsync(item, create, () => Task.FromResult(_existing.Contains(item)), notes);
-        (exists ? _existing : _conflicts).Add(item);
+        if (exists)
+        {
+            _existing.Add(item);
+        }
+        else
+        {
+            _conflicts.Add(item);
+        }
     }
 
     /// <summary>Makes a change that involves other items, unless one of them is missing or is a namesake.</summary>
@@ -186,7 +210,9 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
         {
             if (!isPresent)
             {
-                report.Refuse(name, $"The {namesake} in Cairn may be unrelated. If it is the same, make this change there yourself.");
+                report.Refuse(
+                    name,
+                    $"The {namesake} in Cairn may be unrelated. If it is the same, make this change there yourself.");
             }
 
             return isPresent;
@@ -218,7 +244,8 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
             {
                 string item = $"group {group.Name}";
                 Spread([item], $"user {member}");
-                if (_namesakes.Contains(item) && !_present.Groups[group.Name].Members.Contains(member) && _conflicts.Add($"user {member}"))
+                if (_namesakes.Contains(item) && !_present.Groups[group.Name].Members.Contains(member)
+                    && _conflicts.Add($"user {member}"))
                 {
                     report.Refuse($"permissions of user {member}", Options.Explain(
                         $"They depend on the {item}, which may be unrelated in Cairn.",
@@ -231,7 +258,8 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
         {
             if (dependencies.FirstOrDefault(_conflicts.Contains) is { } cause && _conflicts.Add(item))
             {
-                string message = Options.Explain($"They depend on {cause}.", "Fix its problem and run the command again.");
+                string message =
+                    Options.Explain($"They depend on {cause}.", "Fix its problem and run the command again.");
                 report.Refuse($"permissions of {item}", message);
             }
         }
@@ -252,7 +280,8 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
         if (_existing.Contains(item) && IsDisabled(user))
         {
             bool isPresent = _present.Users.GetValueOrDefault(name) is { IsEnabled: false };
-            await ChangeAsync($"{item} is disabled", isPresent, () => client.DisableUserAsync(name, cancellationToken), [item]);
+            await ChangeAsync(
+                $"{item} is disabled", isPresent, () => client.DisableUserAsync(name, cancellationToken), [item]);
         }
     }
 
@@ -270,7 +299,8 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
             {
                 report.Observe(membership, isPresent);
             }
-            else if (!await ChangeAsync(membership, isPresent, () => client.SetGroupMembersAsync(request, cancellationToken), [item, user]))
+            else if (!await ChangeAsync(
+                membership, isPresent, () => client.SetGroupMembersAsync(request, cancellationToken), [item, user]))
             {
                 _conflicts.Add(user);
             }
@@ -279,7 +309,8 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
         if (IsDisabled(group))
         {
             bool isPresent = copy is { IsEnabled: false };
-            await ChangeAsync($"{item} is disabled", isPresent, () => client.DisableGroupAsync(name, cancellationToken), [item]);
+            await ChangeAsync(
+                $"{item} is disabled", isPresent, () => client.DisableGroupAsync(name, cancellationToken), [item]);
         }
     }
 
@@ -319,15 +350,19 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
         }
 
         string[] owner = request.User.Length == 0 ? [] : [$"user {parent}"];
-        notes = owner.Length == 0 ? [.. notes, "It belonged to MinIO's root user, so it belongs to Cairn's root."] : notes;
+        notes = owner.Length == 0
+            ? [.. notes, "It belonged to MinIO's root user, so it belongs to Cairn's root."]
+            : notes;
         string[] involved = copy is null ? owner : [item, .. owner];
-        if (await ChangeAsync(owned, copy is not null, () => client.CreateKeyAsync(request, cancellationToken), involved, notes))
+        if (await ChangeAsync(
+            owned, copy is not null, () => client.CreateKeyAsync(request, cancellationToken), involved, notes))
         {
             _existing.Add(item);
             if (IsDisabled(key))
             {
                 bool isPresent = copy is { IsEnabled: false };
-                await ChangeAsync($"{item} is disabled", isPresent, () => client.DisableKeyAsync(name, cancellationToken), [item]);
+                await ChangeAsync(
+                    $"{item} is disabled", isPresent, () => client.DisableKeyAsync(name, cancellationToken), [item]);
             }
         }
     }
@@ -336,7 +371,9 @@ public sealed class IdentityImport(S3ClientOptions target, AdminClient client, I
     {
         if (copy is not null)
         {
-            return copy.User == request.User ? null : "Cairn already has an access key of this name, which belongs to another user.";
+            return copy.User == request.User
+                ? null
+                : "Cairn already has an access key of this name, which belongs to another user.";
         }
 
         if (request.Expires <= DateTimeOffset.UtcNow)

@@ -11,21 +11,28 @@ public sealed class ImportReport(Action<ImportOutcome, string, string> write)
     private MigrationHistory? _history;
     private bool _hasNotedMissingHistory;
 
-    /// <summary>Whether an item is imported again although someone removed it from Cairn after an earlier run.</summary>
+    /// <summary>
+    /// Whether an item is imported again although someone removed it from Cairn after an earlier run.
+    /// </summary>
     public bool AllowsRunAfterSwitch { get; init; }
 
     /// <summary>Whether the outcomes are only reported.</summary>
     internal bool IsDryRun { get; init; }
 
-    /// <summary>A clause that names the first change in Cairn that the run has noticed, or null if there is none.</summary>
+    /// <summary>
+    /// A clause that names the first change in Cairn that the run has noticed, or null if there is none.
+    /// </summary>
     internal string? ChangeInTarget { get; set; }
 
     public int Imported { get; private set; }
 
     public int Refused { get; private set; }
 
-    /// <summary>Reads the history that covers the following items: a bucket's, or that of the identities. The caller saves it.</summary>
-    internal async Task<MigrationHistory> OpenHistoryAsync(AdminClient admin, string? bucket, CancellationToken cancellationToken)
+    /// <summary>
+    /// Reads the history that covers the following items: a bucket's, or that of the identities. The caller saves it.
+    /// </summary>
+    internal async Task<MigrationHistory> OpenHistoryAsync(
+        AdminClient admin, string? bucket, CancellationToken cancellationToken)
     {
         _history = await MigrationHistory.ReadAsync(admin, bucket, cancellationToken);
         if (!_history.IsAvailable && !_hasNotedMissingHistory)
@@ -94,7 +101,9 @@ public sealed class ImportReport(Action<ImportOutcome, string, string> write)
     public void Refuse(string name, string reason) => Add(ImportOutcome.Refused, name, reason);
 
     internal void RefuseUndone(string name) =>
-        Refuse(name, "An earlier run imported this, and it was later undone in Cairn. To import it again, pass --after-switch.");
+        Refuse(
+            name,
+            "An earlier run imported this, and it was later undone in Cairn. To import it again, pass --after-switch.");
 
     internal void Add(ImportOutcome outcome, string name, string text)
     {

@@ -15,7 +15,8 @@ internal sealed record TargetIdentities(
     [
         .. Users.Values.Select(user => ($"user {user.Name}", user.Created)),
         .. Groups.Values.Select(group => ($"group {group.Name}", group.Created)),
-        .. Keys.Values.Where(key => key.AccessKey != key.User).Select(key => ($"access key {key.AccessKey}", key.Created)),
+        .. Keys.Values.Where(key => key.AccessKey != key.User)
+            .Select(key => ($"access key {key.AccessKey}", key.Created)),
     ];
 
     public static async Task<TargetIdentities> ReadAsync(AdminClient admin, CancellationToken cancellationToken) => new(

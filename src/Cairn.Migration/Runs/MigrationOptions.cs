@@ -23,13 +23,19 @@ public sealed record MigrationOptions
     /// <summary>Decides whether an empty source may empty the target.</summary>
     public DeletionGuard Guard { get; init; }
 
-    /// <summary>Whether the run may change a target that clients or administrators have changed since the last run.</summary>
+    /// <summary>
+    /// Whether the run may change a target that clients or administrators have changed since the last run.
+    /// </summary>
     public bool AllowsRunAfterSwitch { get; init; }
 
-    /// <summary>Whether a node converts its own drives. Its store has never served clients, so all of it came from the source.</summary>
+    /// <summary>
+    /// Whether a node converts its own drives. Its store has never served clients, so all of it came from the source.
+    /// </summary>
     public bool IsConversion { get; init; }
 
-    /// <summary>The sentence that a conversion shows instead of the remedies of <c>cairn migrate</c>. It may be empty.</summary>
+    /// <summary>
+    /// The sentence that a conversion shows instead of the remedies of <c>cairn migrate</c>. It may be empty.
+    /// </summary>
     public string ConversionRemedy { get; init; } = "";
 
     /// <summary>Whether unencrypted content must match an ETag that looks like an MD5 digest.</summary>
@@ -48,8 +54,11 @@ public sealed record MigrationOptions
 
     /// <summary>Joins the cause of a problem with a remedy that works for the running command.</summary>
     /// <param name="cause">Complete sentences.</param>
-    /// <param name="remedy">The remedy for <c>cairn migrate</c>. A conversion has none of its options, and accepts no client.</param>
-    internal string Explain(string cause, string remedy) => $"{cause} {(IsConversion ? ConversionRemedy : remedy)}".TrimEnd();
+    /// <param name="remedy">
+    /// The remedy for <c>cairn migrate</c>. A conversion has none of its options, and accepts no client.
+    /// </param>
+    internal string Explain(string cause, string remedy) =>
+        $"{cause} {(IsConversion ? ConversionRemedy : remedy)}".TrimEnd();
 
     internal bool Includes(string bucket) => Buckets.Count == 0 || Buckets.Contains(bucket);
 }

@@ -13,7 +13,9 @@ internal sealed class RunState(MigrationOptions options, IMigrationObserver obse
     /// <summary>Whether Cairn was changed since the last run. It is set before anything is written.</summary>
     public bool IsAfterSwitch { get; set; }
 
-    /// <summary>Whether the run lacks the permission to change anything, so that each pending change is a problem.</summary>
+    /// <summary>
+    /// Whether the run lacks the permission to change anything, so that each pending change is a problem.
+    /// </summary>
     public bool IsWithheld => IsAfterSwitch && !options.AllowsRunAfterSwitch;
 
     /// <summary>Whether the run takes all of its decisions, but writes nothing.</summary>
@@ -62,8 +64,11 @@ internal sealed class RunState(MigrationOptions options, IMigrationObserver obse
     public void AddVersionChange(string item, string id, string action) =>
         Add(DescribeChange(FindingKind.ObjectProblem, item, action) with { VersionId = id });
 
-    /// <summary>Names a change to a bucket, a setting or an identity. The action continues the words "The run".</summary>
-    public void AddSettingChange(string item, string action) => Add(DescribeChange(FindingKind.SettingProblem, item, action));
+    /// <summary>
+    /// Names a change to a bucket, a setting or an identity. The action continues the words "The run".
+    /// </summary>
+    public void AddSettingChange(string item, string action) =>
+        Add(DescribeChange(FindingKind.SettingProblem, item, action));
 
     public void Add(FindingKind kind, string item, string message) => Add(new Finding(kind, item, message));
 
@@ -83,6 +88,7 @@ internal sealed class RunState(MigrationOptions options, IMigrationObserver obse
     }
 
     private Finding DescribeChange(FindingKind problem, string item, string action) => IsWithheld
-        ? new Finding(problem, item, options.Explain("It was left unchanged.", $"With --after-switch, the run {action}."))
+        ? new Finding(
+            problem, item, options.Explain("It was left unchanged.", $"With --after-switch, the run {action}."))
         : new Finding(FindingKind.Change, item, $"The run {action}.");
 }

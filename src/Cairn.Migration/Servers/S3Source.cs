@@ -12,7 +12,8 @@ namespace Cairn.Migration.Servers;
 /// <remarks>Invariant: it sends only GET and HEAD requests.</remarks>
 public sealed class S3Source(S3ClientOptions server, MigrationOptions options) : IMigrationSource, IDisposable
 {
-    private const string HiddenKeys = "MinIO does not list a key a/b while the key a has any version, even if a was deleted.";
+    private const string HiddenKeys =
+        "MinIO does not list a key a/b while the key a has any version, even if a was deleted.";
 
     private readonly ServerReader _reader = new(server with { MaxConnections = 2 * options.Concurrency }, options.RetryDelay);
     private readonly Dictionary<string, ServerBucket> _buckets = [];
@@ -175,7 +176,8 @@ public sealed class S3Source(S3ClientOptions server, MigrationOptions options) :
         }
 
         bool mayHaveVersions = settings.Keys.Concat(unknown).Contains(BucketSettingTable.Versioning);
-        _buckets[name] = new ServerBucket(_reader, name, mayHaveVersions) { MayHideTags = !isMinio, HidesNestedKeys = isMinio };
+        _buckets[name] =
+            new ServerBucket(_reader, name, mayHaveVersions) { MayHideTags = !isMinio, HidesNestedKeys = isMinio };
 
         // AWS changes a bucket's creation date when its settings change. Its bucket names are unique anyway.
         return new SourceBucket(name, IsAws ? DateTimeOffset.UnixEpoch : created, settings)

@@ -53,7 +53,9 @@ internal sealed class ServerBucket(ServerReader reader, string name, bool hasVer
     public async Task<SourceKey> ListKeyAsync(string key, CancellationToken cancellationToken) => Group(
         key, await ListAsync(key, KeyPageSize, cancellationToken).TakeWhile(version => version.Key == key).ToListAsync(cancellationToken));
 
-    /// <summary>Whether a key that is neither listed nor readable may still have versions behind a delete marker.</summary>
+    /// <summary>
+    /// Whether a key that is neither listed nor readable may still have versions behind a delete marker.
+    /// </summary>
     public async Task<bool> MayHideVersionsAsync(string key, CancellationToken cancellationToken) =>
         HidesNestedKeys && hasVersions && key.LastIndexOf('/') is > 0 and int end && end < key.Length - 1
         && (await ListKeyAsync(key[..end], cancellationToken)).Versions.Count > 0;

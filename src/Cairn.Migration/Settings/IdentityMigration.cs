@@ -7,9 +7,12 @@ using Cairn.Migration.Runs;
 namespace Cairn.Migration.Settings;
 
 /// <summary>Runs the import of identities as part of a migration, and turns its outcomes into findings.</summary>
-internal sealed class IdentityMigration(ExportedFiles files, string? rootUser, S3ClientOptions target, AdminClient admin, RunState run)
+internal sealed class IdentityMigration(
+    ExportedFiles files, string? rootUser, S3ClientOptions target, AdminClient admin, RunState run)
 {
-    /// <summary>Returns a clause that says what was changed in Cairn since the last run, or null if nothing shows a change.</summary>
+    /// <summary>
+    /// Returns a clause that says what was changed in Cairn since the last run, or null if nothing shows a change.
+    /// </summary>
     public async Task<string?> FindChangeAsync(CancellationToken cancellationToken)
     {
         var report = new ImportReport((_, _, _) => { }) { IsDryRun = true, AllowsRunAfterSwitch = true };

@@ -253,7 +253,8 @@ internal sealed class SettingMigration
             _report(
                 SettingOutcome.Different,
                 name,
-                _options.Explain("It has another value in Cairn.", "To replace that value, pass --overwrite-settings."));
+                _options.Explain(
+                    "It has another value in Cairn.", "To replace that value, pass --overwrite-settings."));
             return false;
         }
 

@@ -12,7 +12,9 @@ public sealed record SourceBucket(string Name, DateTimeOffset Created, IReadOnly
     /// <summary>Whether the policy follows MinIO's rules instead of those of AWS, so that it must be rewritten.</summary>
     public bool HasMinioPolicy { get; init; } = true;
 
-    /// <summary>Whether listings omit the key a/b while the key a has a version or a delete marker, as those of MinIO do.</summary>
+    /// <summary>
+    /// Whether listings omit the key a/b while the key a has a version or a delete marker, as those of MinIO do.
+    /// </summary>
     public bool HidesNestedKeys { get; init; }
 
     /// <summary>Whether the bucket may have a policy that the source could not read.</summary>

@@ -17,10 +17,13 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
     private const int BlockBytes = 128 << 10;
 
     private string Conflict => run.Options.Explain(
-        "Cairn has different data, which this migration did not write or which a client has changed. That data was kept.",
+        "Cairn has different data, which this migration did not write or which a client has changed. That "
+        + "data was kept.",
         "To copy the source's version, delete the version in Cairn and migrate again with --after-switch.");
 
-    /// <summary>Writes the version unless the target has it, and returns whether it did. A preview predicts that.</summary>
+    /// <summary>
+    /// Writes the version unless the target has it, and returns whether it did. A preview predicts that.
+    /// </summary>
     /// <param name="listed">The version with the same ID in the target's listing, if there is one.</param>
     /// <param name="cancellationToken">The version may or may not be written.</param>
     public async Task<bool> CopyAsync(SourceVersion? listed, CancellationToken cancellationToken)
@@ -50,9 +53,16 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
 
         if (isWritten)
         {
-            run.CountChange(sum => sum with { CopiedVersions = sum.CopiedVersions + 1, CopiedBytes = sum.CopiedBytes + plan.Source.Size });
+            run.CountChange(sum => sum with
+            {
+                CopiedVersions = sum.CopiedVersions + 1,
+                CopiedBytes = sum.CopiedBytes + plan.Source.Size,
+            });
             run.Advance(MigrationPhase.Copying, versions: 1, bytes: 0);
-            NameChange(present is null ? "copies this version from the source" : "replaces the copy with the source's version");
+            NameChange(
+                present is null
+                    ? "copies this version from the source"
+                    : "replaces the copy with the source's version");
         }
 
         return isWritten;
@@ -99,14 +109,16 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
 
         return run.Options.ComparesContent && !await HasSameContentAsync(listed, cancellationToken)
             ? throw new InvalidDataException(
-                run.Options.Explain("The content differs.", "Delete the version in Cairn and migrate again with --after-switch."))
+                run.Options.Explain(
+                    "The content differs.", "Delete the version in Cairn and migrate again with --after-switch."))
             : [.. DescribeChanges(wanted, copy)];
     }
 
     private async Task<TargetVersion> ReadCopyAsync(CancellationToken cancellationToken) =>
         await target.FindAsync(plan.Key, plan.Id, cancellationToken) ?? throw new InvalidDataException("It was deleted from Cairn.");
 
-    private async Task<TargetVersion> UpdateAsync(TargetVersion copy, VersionProperties wanted, CancellationToken cancellationToken)
+    private async Task<TargetVersion> UpdateAsync(
+        TargetVersion copy, VersionProperties wanted, CancellationToken cancellationToken)
     {
         if (!run.IsPreview)
         {
@@ -126,7 +138,8 @@ internal sealed class VersionSync(TargetBucket target, VersionPlan plan, RunStat
         }
     }
 
-    private async Task<bool> TryWriteAsync(VersionProperties? properties, SourceVersion? listed, CancellationToken cancellationToken)
+    private async Task<bool> TryWriteAsync(
+        VersionProperties? properties, SourceVersion? listed, CancellationToken cancellationToken)
     {
         if (run.IsPreview)
         {

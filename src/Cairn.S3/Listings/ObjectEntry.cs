@@ -30,7 +30,9 @@ internal static class ObjectEntry
     }
 
     /// <summary>Writes whole seconds like AWS, so that the date equals the Last-Modified header.</summary>
-    /// <remarks>A version from another store keeps its milliseconds. Otherwise its original would always look newer.</remarks>
+    /// <remarks>
+    /// A version from another store keeps its milliseconds. Otherwise its original would always look newer.
+    /// </remarks>
     public static void RenderDate(XmlOutput xml, ObjectDescription entry)
     {
         if (entry.Origin is null)

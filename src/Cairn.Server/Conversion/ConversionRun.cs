@@ -157,7 +157,9 @@ internal sealed class ConversionRun(ServerModel model, RootCredential credential
             ComparesContent = true,
             OverwritesSettings = true,
             IsConversion = true,
-            ConversionRemedy = model.Conversion == ConversionMode.Partial ? "" : $"To continue anyway, set {Variable}=partial.",
+            ConversionRemedy = model.Conversion == ConversionMode.Partial
+                ? ""
+                : $"To continue anyway, set {Variable}=partial.",
             Rules = model.Conversion == ConversionMode.Partial ? RuleActivation.Always : RuleActivation.Auto,
         };
         try

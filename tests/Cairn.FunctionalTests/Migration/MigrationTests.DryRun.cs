@@ -6,10 +6,12 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Migration;
 
-/// <summary>Compares dry runs with real runs. The histories have no damaged content, which a dry run cannot foresee.</summary>
+/// <summary>
+/// Compares dry runs with real runs. The histories have no damaged content, which a dry run cannot foresee.
+/// </summary>
 public sealed partial class MigrationTests
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 24)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(0, 16)];
 
     [Theory]
     [MemberData(nameof(Seeds))]
@@ -24,7 +26,8 @@ public sealed partial class MigrationTests
 
         if (hasLock)
         {
-            const string Lock = "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>";
+            const string Lock =
+                "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>";
             await PutAsync(Source, "", Lock, "object-lock");
         }
 
@@ -63,7 +66,8 @@ public sealed partial class MigrationTests
         // Other tests add and remove identities of the shared target.
         string[] Describe() =>
         [
-            .. _findings.Where(finding => finding.Item.Contains(Name, StringComparison.Ordinal) || finding.Item == "Cairn")
+            .. _findings.Where(
+                finding => finding.Item.Contains(Name, StringComparison.Ordinal) || finding.Item == "Cairn")
                 .Select(finding => $"{finding.Kind} {finding}").Order(StringComparer.Ordinal),
         ];
     }

@@ -12,11 +12,15 @@ using Xunit;
 
 namespace Cairn.FunctionalTests.Migration;
 
-/// <summary>Runs that follow changes in the target, and items of the target that only share a name with the source's.</summary>
+/// <summary>
+/// Runs that follow changes in the target, and items of the target that only share a name with the source's.
+/// </summary>
 public sealed partial class MigrationTests
 {
-    private const string ReadPolicy =
-        """{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"s3:GetObjectAcl","Resource":"arn:aws:s3:::BUCKET/*"}]}""";
+    private const string ReadPolicy = """
+        {"Version":"2012-10-17",
+        "Statement":[{"Effect":"Allow","Action":"s3:PutObjectTagging","Resource":"arn:aws:s3:::BUCKET/*"}]}
+        """;
 
     private static readonly MigrationOptions AfterSwitch = new() { AllowsRunAfterSwitch = true };
 
@@ -42,7 +46,8 @@ public sealed partial class MigrationTests
     [InlineData("remove member", "in group")]
     [InlineData("detach", "policy ")]
     [InlineData("enable", "is disabled")]
-    public async Task After_any_change_in_the_target_a_run_needs_the_option_and_names_its_changes(string change, string named)
+    public async Task After_any_change_in_the_target_a_run_needs_the_option_and_names_its_changes(
+        string change, string named)
     {
         using var admin = new AdminClient(Connect(server.Address));
         await FillAsync("kept", "cleaned");
@@ -205,7 +210,8 @@ public sealed partial class MigrationTests
         old.ServeIdentities(etag: null, ("policies.json", "{}"));
         await ExpectAsync(copied: 2);
 
-        // The proxy hides the nested key as MinIO does. Its copy must survive, although HEAD finds only a delete marker.
+        // The proxy hides the nested key as MinIO does. Its copy must survive, although HEAD finds only a delete
+        // marker.
         await DeleteAsync(Source, "was-a-file");
         await DeleteAsync(Source, "was-a-file/hidden");
         RequestDelegate minio = old.Handler!;
@@ -224,7 +230,8 @@ public sealed partial class MigrationTests
         };
         Assert.Equal(0, (await MigrateAsync()).DeletedVersions);
         Assert.Equal(["was-a-file/hidden"], Problems.Distinct());
-        Assert.Contains(_findings, finding => finding.Message.Contains("such as was-a-file.", StringComparison.Ordinal));
+        Assert.Contains(
+            _findings, finding => finding.Message.Contains("such as was-a-file.", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -233,7 +240,8 @@ public sealed partial class MigrationTests
         const string Rule = "<Rule><Filter/><Status>Enabled</Status><Expiration><Days>9</Days></Expiration></Rule>";
         await PutAsync(Source, "", $"<LifecycleConfiguration>{Rule}</LifecycleConfiguration>", "lifecycle");
         await FillAsync("bad");
-        old.Handler = context => old.ForwardAsync(context, body => IsDownload(context, "bad") ? [7, .. body[1..]] : body);
+        old.Handler = context =>
+            old.ForwardAsync(context, body => IsDownload(context, "bad") ? [7, .. body[1..]] : body);
         await MigrateAsync(new() { IsConversion = true, ConversionRemedy = "Do this." });
         Assert.Equal(2, _findings.Count(finding => finding.Message.EndsWith(". Do this.", StringComparison.Ordinal)));
         Assert.DoesNotContain(_findings, finding => finding.Message.Contains("--", StringComparison.Ordinal));
@@ -249,7 +257,11 @@ public sealed partial class MigrationTests
         await Target.SendAsync(new RawRequest("PUT", $"/{_bucket}/a")
         {
             Query = "versionId=null",
-            Headers = [("x-minio-source-replication-request", "true"), ("x-minio-source-mtime", "2024-05-06T07:08:09.123456Z")],
+            Headers =
+            [
+                ("x-minio-source-replication-request", "true"),
+                ("x-minio-source-mtime", "2024-05-06T07:08:09.123456Z"),
+            ],
         });
         await PutAsync(Target, "b", "client");
         string[] dates =
@@ -261,15 +273,22 @@ public sealed partial class MigrationTests
         Assert.EndsWith(".000Z", dates[1], StringComparison.Ordinal);
     }
 
-    /// <summary>Exports a user with a policy, a group and a service account. Without a status, the user itself is left out.</summary>
-    private void ExportIdentities(string groupStatus = "enabled", string? userStatus = "enabled", string keyStatus = "on") =>
+    /// <summary>
+    /// Exports a user with a policy, a group and a service account. Without a status, the user itself is left out.
+    /// </summary>
+    private void ExportIdentities(
+        string groupStatus = "enabled", string? userStatus = "enabled", string keyStatus = "on") =>
         old.ServeIdentities(
             etag: null,
             ("policies.json", $$"""{"{{Name}}":{{ReadPolicy.Replace("BUCKET", _bucket, StringComparison.Ordinal)}}}"""),
-            ("users.json", userStatus is null ? "{}" : $$$"""{"{{{Name}}}":{"secretKey":"user-secret","status":"{{{userStatus}}}"}}"""),
+            ("users.json", userStatus is null ? "{}" : $$$"""
+                {"{{{Name}}}":{"secretKey":"user-secret","status":"{{{userStatus}}}"}}
+                """),
             ("user_mappings.json", $$$"""{"{{{Name}}}":{"policy":"{{{Name}}}"}}"""),
             ("groups.json", $$$"""{"{{{Name}}}":{"status":"{{{groupStatus}}}","members":["{{{Name}}}"]}}"""),
-            ("svcaccts.json", $$$"""{"{{{KeyName}}}":{"parent":"{{{Name}}}","secretKey":"key-secret","status":"{{{keyStatus}}}"}}"""));
+            ("svcaccts.json", $$$"""
+                {"{{{KeyName}}}":{"parent":"{{{Name}}}","secretKey":"key-secret","status":"{{{keyStatus}}}"}}
+                """));
 
     /// <summary>Describes the exported user, group, key and policy as the target has them.</summary>
     private async Task<string[]> DescribeIdentitiesAsync()
@@ -280,13 +299,17 @@ public sealed partial class MigrationTests
             string.Concat(
                 from user in await admin.ListUsersAsync(Token)
                 where user.Name == Name
-                select $"{user.IsEnabled} {string.Join(',', [.. user.Policies, "|", .. user.Groups, "|", .. user.AccessKeys])}"),
+                let names = user.Policies.Append("|").Concat(user.Groups).Append("|").Concat(user.AccessKeys)
+                select $"{user.IsEnabled} {string.Join(',', names)}"),
             string.Concat(
                 from found in await admin.ListGroupsAsync(Token)
                 where found.Name == Name
                 select $"{found.IsEnabled} {string.Join(',', [.. found.Policies, "|", .. found.Members])}"),
-            string.Concat((await admin.ListKeysAsync(Token)).Where(key => key.AccessKey == KeyName).Select(key => key.IsEnabled)),
-            string.Concat((await admin.ListPoliciesAsync(Token)).Where(policy => policy.Name == Name).Select(policy => policy.Users.Count)),
+            string.Concat(
+                (await admin.ListKeysAsync(Token)).Where(key => key.AccessKey == KeyName).Select(key => key.IsEnabled)),
+            string.Concat(
+                (await admin.ListPoliciesAsync(Token)).Where(policy => policy.Name == Name)
+                    .Select(policy => policy.Users.Count)),
         ];
     }
 

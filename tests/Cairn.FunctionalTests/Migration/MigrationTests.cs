@@ -9,7 +9,8 @@ using Xunit;
 namespace Cairn.FunctionalTests.Migration;
 
 /// <summary>Migrates between two Cairn stores. The interop script pull.py covers MinIO, its identities, and Garage.</summary>
-public sealed partial class MigrationTests(S3Server server, OldStore old) : IClassFixture<OldStore>, IAsyncLifetime, IMigrationObserver
+public sealed partial class MigrationTests(S3Server server, OldStore old)
+    : IClassFixture<OldStore>, IAsyncLifetime, IMigrationObserver
 {
     private const string Versioning = "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>";
     private const string Tags = "<Tagging><TagSet><Tag><Key>a b</Key><Value>c+d=e</Value></Tag></TagSet></Tagging>";

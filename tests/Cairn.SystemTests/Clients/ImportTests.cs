@@ -65,7 +65,10 @@ public sealed class ImportTests(ClientNode node) : ClientSession(node)
 
         // A revoked key comes back only on request.
         await AdministerAsync("key", "remove", "import-app");
-        Assert.Contains("REFUSED  access key import-app", (await AdministerAsync("import", archive)).Output, StringComparison.Ordinal);
+        Assert.Contains(
+            "REFUSED  access key import-app",
+            (await AdministerAsync("import", archive)).Output,
+            StringComparison.Ordinal);
         await Assert.ThrowsAsync<AmazonS3Exception>(() => app.GetObjectAsync(Bucket, "k"));
         ProgramResult forced = await AdministerAsync("import", archive, "--after-switch");
         Assert.Contains("imported access key import-app", forced.Output, StringComparison.Ordinal);
@@ -91,12 +94,17 @@ public sealed class ImportTests(ClientNode node) : ClientSession(node)
         Assert.Equal(ObjectLockEnabled.Enabled, locked.ObjectLockConfiguration.ObjectLockEnabled);
 
         await root.DeleteBucketTaggingAsync(Bucket);
-        Assert.Contains($"REFUSED  tagging of bucket {Bucket}", (await AdministerAsync("import", archive)).Output, StringComparison.Ordinal);
+        Assert.Contains(
+            $"REFUSED  tagging of bucket {Bucket}",
+            (await AdministerAsync("import", archive)).Output,
+            StringComparison.Ordinal);
 
         string own = $"{Bucket}-own";
         await root.PutBucketAsync(own);
         await root.PutObjectAsync(new PutObjectRequest { BucketName = own, Key = "k", ContentBody = "x" });
-        Assert.Equal(Findings, (await AdministerAsync("import", Write("own.zip", ($"{own}/object-lock.xml", locking)))).ExitCode);
+        Assert.Equal(
+            Findings,
+            (await AdministerAsync("import", Write("own.zip", ($"{own}/object-lock.xml", locking)))).ExitCode);
         Assert.NotEqual(VersionStatus.Enabled, (await root.GetBucketVersioningAsync(own)).VersioningConfig.Status);
 
         await AdministerAsync("import", Write("quota.zip", ($"{Bucket}/quota.json", """{"quota":2048,"quotatype":"hard"}""")));

@@ -34,20 +34,25 @@ public sealed partial class RemedyTests
     {
         RootCommand root = CairnCommandLine.BuildRoot(NodeCommands.All, []);
         Dictionary<string, HashSet<string>> options = root.Subcommands.ToDictionary(
-            command => command.Name, command => OptionsOf(command).Concat(root.Options.Select(option => option.Name)).ToHashSet());
+            command => command.Name,
+            command => OptionsOf(command).Concat(root.Options.Select(option => option.Name)).ToHashSet());
         TidyAssert.None(
             from file in Repository.ProductSources
             let scope = Array.Find(Scopes, scope => file.Path.StartsWith(scope.Folder, StringComparison.Ordinal))
             where scope.Folder is not null
             from mention in FindOptions(file)
-            let text = mention.Token.Parent!.AncestorsAndSelf().First(node => node is StatementSyntax or MemberDeclarationSyntax).ToString()
+            let text = mention.Token.Parent!.AncestorsAndSelf().First(
+                node => node is StatementSyntax or MemberDeclarationSyntax).ToString()
             let commands = options.Keys.Where(name => scope.Commands.Length == 0 || scope.Commands.Contains(name)
                 || text.Contains($"cairn {name} ", StringComparison.Ordinal))
             where !commands.Any(name => options[name].Contains(mention.Option))
-            select $"{file.At(mention.Token.SpanStart)} names {mention.Option}, which is no option of {string.Join(", ", commands)}");
+            select $"{file.At(mention.Token.SpanStart)} names {mention.Option}, which is no option of "
+                + $"{string.Join(", ", commands)}");
     }
 
-    /// <summary>A conversion reads no server, and it allows every import, so it prints nothing from the excluded files.</summary>
+    /// <summary>
+    /// A conversion reads no server, and it allows every import, so it prints nothing from the excluded files.
+    /// </summary>
     [Fact]
     public void The_migration_names_options_only_in_remedies_that_a_conversion_replaces() => TidyAssert.None(
         from file in Repository.ProductSources
@@ -56,14 +61,17 @@ public sealed partial class RemedyTests
         where Path.GetFileName(file.Path) is not ("ImportReport.cs" or "BucketImport.cs")
         from mention in FindOptions(file)
         where !mention.Token.Parent!.Ancestors().OfType<ArgumentSyntax>().Any(IsRemedy)
-        select $"{file.At(mention.Token.SpanStart)} names {mention.Option}: pass the sentence to MigrationOptions.Explain as the remedy");
+        select $"{file.At(mention.Token.SpanStart)} names {mention.Option}: pass the sentence to "
+            + "MigrationOptions.Explain as the remedy");
 
     private static bool IsRemedy(ArgumentSyntax argument) =>
         argument.Parent is ArgumentListSyntax { Parent: InvocationExpressionSyntax call } list
-        && call.Expression.ToString().EndsWith(".Explain", StringComparison.Ordinal) && list.Arguments.IndexOf(argument) == 1;
+        && call.Expression.ToString().EndsWith(".Explain", StringComparison.Ordinal)
+        && list.Arguments.IndexOf(argument) == 1;
 
     private static IEnumerable<string> OptionsOf(Command command) =>
-        command.Options.SelectMany(option => option.Aliases.Append(option.Name)).Concat(command.Subcommands.SelectMany(OptionsOf));
+        command.Options.SelectMany(option => option.Aliases.Append(option.Name)).Concat(
+            command.Subcommands.SelectMany(OptionsOf));
 
     // A text without a space declares an option, or passes one to another program.
     private static IEnumerable<(SyntaxToken Token, string Option)> FindOptions(SourceFile file) =>

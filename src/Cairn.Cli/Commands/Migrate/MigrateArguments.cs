@@ -48,15 +48,16 @@ internal sealed class MigrateArguments
     private readonly Option<bool> _emptySource = Flag(DeletionGuard.EmptySourceOption, DeletionGuard.EmptySourceHelp);
 
     private readonly Option<bool> _afterSwitch = Flag(
-        "--after-switch", "Run although Cairn is in use. This brings back objects, settings and access keys that were removed there.");
+        "--after-switch",
+        "Run although Cairn is in use. This brings back objects, settings and access keys that were removed there.");
 
     public MigrateArguments(Command command)
     {
         command.Add(Source);
         Option[] options =
         [
-            _dryRun, _buckets, _rules, _content, _noDelete, _emptySource, _afterSwitch, _noIdentities, _overwrite, _ignoreETags,
-            _concurrency, _region, _insecure,
+            _dryRun, _buckets, _rules, _content, _noDelete, _emptySource, _afterSwitch, _noIdentities, _overwrite,
+            _ignoreETags, _concurrency, _region, _insecure,
         ];
         Array.ForEach([.. options, Json], command.Add);
     }

@@ -65,7 +65,8 @@ internal sealed class MigrationOutput(bool isJson) : IMigrationObserver, IDispos
     {
         bool isProblem = finding.Kind is FindingKind.ObjectProblem or FindingKind.SettingProblem;
         bool isChange = finding.Kind == FindingKind.Change;
-        bool isShown = isJson || isProblem || isChange || finding.VersionId is null || ++_versionNotes <= MaxVersionNotes;
+        bool isShown = isJson || isProblem || isChange || finding.VersionId is null
+            || ++_versionNotes <= MaxVersionNotes;
         if (isShown && !TryWriteJson("finding", finding, MigrationJson.Default.Finding))
         {
             string label = isChange ? "change" : "note";

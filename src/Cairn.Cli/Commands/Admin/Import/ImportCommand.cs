@@ -22,9 +22,9 @@ internal static class ImportCommand
             ])
         {
             Notes = """
-                Existing items are not changed, and items that were removed from Cairn after an earlier import stay removed, so it is
-                safe to run the command again. If an item cannot be imported, the command lists it with the reason, and the exit
-                code is 4.
+                Existing items are not changed, and items that were removed from Cairn after an earlier import stay
+                removed, so it is safe to run the command again. If an item cannot be imported, the command lists it
+                with the reason, and the exit code is 4.
                 The archives contain secret keys, so delete them afterward.
                 """,
         };
@@ -35,7 +35,8 @@ internal static class ImportCommand
         };
         var afterSwitch = new Option<bool>("--after-switch")
         {
-            Description = "Also import what was removed from Cairn after an earlier import, and add settings to Cairn's own buckets.",
+            Description = "Also import what was removed from Cairn after an earlier import, and add settings to "
+                + "Cairn's own buckets.",
         };
         command.Add(files);
         command.Add(afterSwitch);
