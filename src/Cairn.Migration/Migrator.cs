@@ -16,8 +16,7 @@ namespace Cairn.Migration;
 /// Purpose: a run (1) plans, (2) copies the versions whose listings differ, (3) compares every version, and (4) copies the bucket
 /// settings and then the identities, so that no user gets access before a bucket policy that restricts it is in place.
 /// Invariants: a run keeps no state outside the target, so the next run continues after any interruption. If the plan
-/// shows that
-/// someone has changed the target since the last run, the run writes nothing unless the user has allowed that.
+/// shows that someone has changed the target since the last run, the run writes nothing unless the user allows it.
 /// See: docs/operating/migrate.md.
 /// </remarks>
 public static class Migrator

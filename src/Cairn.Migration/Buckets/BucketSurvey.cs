@@ -9,8 +9,7 @@ namespace Cairn.Migration.Buckets;
 /// </summary>
 /// <remarks>
 /// The digest of the last run's listing reveals every write and deletion since then. The dates cover what it cannot: a
-/// write
-/// during that run, a run that was interrupted, and a bucket whose lifecycle rules delete versions too.
+/// write during that run, a run that was interrupted, and a bucket whose lifecycle rules delete versions too.
 /// </remarks>
 internal sealed class BucketSurvey(TargetBucket target, MigrationRecord record)
 {
