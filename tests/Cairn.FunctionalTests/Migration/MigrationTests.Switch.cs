@@ -237,7 +237,7 @@ public sealed partial class MigrationTests
     [Fact]
     public async Task A_conversion_names_no_option_of_the_command()
     {
-        const string Rule = "<Rule><Filter/><Status>Enabled</Status><Expiration><Days>9</Days></Expiration></Rule>";
+        const string Rule = "<Rule><Filter/><Status>Enabled</Status><Expiration><Days>9000</Days></Expiration></Rule>";
         await PutAsync(Source, "", $"<LifecycleConfiguration>{Rule}</LifecycleConfiguration>", "lifecycle");
         await FillAsync("bad");
         old.Handler = context =>

@@ -203,7 +203,7 @@ public sealed partial class MigrationTests(S3Server server, OldStore old)
     [Fact]
     public async Task Damaged_content_is_reported_and_lifecycle_rules_wait_until_it_has_arrived()
     {
-        const string Rule = "<Rule><Filter/><Status>Enabled</Status><Expiration><Days>9</Days></Expiration></Rule>";
+        const string Rule = "<Rule><Filter/><Status>Enabled</Status><Expiration><Days>9000</Days></Expiration></Rule>";
         await PutAsync(Source, "", $"<LifecycleConfiguration>{Rule}</LifecycleConfiguration>", "lifecycle");
         await FillAsync("bad", "good");
         await UploadAsync("parts");
@@ -217,7 +217,7 @@ public sealed partial class MigrationTests(S3Server server, OldStore old)
         RequestDelegate damage = old.Handler;
         old.Handler = null;
         await ExpectAsync(copied: 2);
-        Assert.Contains("<Days>9</Days>", await ReadAsync("", "lifecycle"), StringComparison.Ordinal);
+        Assert.Contains("<Days>9000</Days>", await ReadAsync("", "lifecycle"), StringComparison.Ordinal);
 
         old.Handler = damage;
         await MigrateAsync(new() { ComparesContent = true });
