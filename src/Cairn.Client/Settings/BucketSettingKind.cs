@@ -10,15 +10,13 @@ public sealed record BucketSettingKind(string Name, SettingPhase Phase)
     /// <summary>Whether a bucket can have several configurations, each with an ID, which a GET lists.</summary>
     public bool IsList { get; init; }
 
-    /// <summary>
-    /// Whether a copy may proceed without reading the setting. Many servers lack it, and many access keys may not read it.
-    /// </summary>
+    /// <summary>Whether a copy may proceed if it cannot read the setting, which many servers lack.</summary>
     public bool IsOptional { get; init; }
 
     /// <summary>Whether no value can grant access, lock objects, or use anything outside the bucket.</summary>
     public bool IsSelfContained { get; init; }
 
-    /// <summary>Recognizes a document that sets something, where servers also return one for an unused setting.</summary>
+    /// <summary>Recognizes a document that sets something, since servers also return empty ones.</summary>
     internal Func<XElement, bool> IsInUse { get; init; } = static root => root.HasElements;
 
     /// <summary>Converts a server's response to the document that would create the setting.</summary>

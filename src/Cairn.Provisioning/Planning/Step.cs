@@ -27,7 +27,8 @@ internal sealed class Step(Location at, Func<CancellationToken, Task> sendAsync)
     {
         bool isRefusal = failure
             is S3Exception { IsTransient: false, Code: not ("OperationAborted" or "ConditionalRequestConflict") }
-            or AdminException { Status: < HttpStatusCode.TooManyRequests or HttpStatusCode.NotImplemented, Code: not "Conflict" };
+            or AdminException { Status: < HttpStatusCode.TooManyRequests or HttpStatusCode.NotImplemented }
+                and not AdminException { Code: "Conflict" };
         return isRefusal ? $"The store refused the request with {failure.Message}" : null;
     }
 }

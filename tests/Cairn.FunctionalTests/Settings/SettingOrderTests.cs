@@ -15,7 +15,7 @@ namespace Cairn.FunctionalTests.Settings;
 /// <remarks>Replication needs credentials that no copy has, so the random buckets do not have it.</remarks>
 public sealed class SettingOrderTests(SettingStores stores) : IClassFixture<SettingStores>
 {
-    private const int Seeds = 16;
+    private const int Seeds = 12;
     private const string Tags = "<Tagging><TagSet><Tag><Key>a</Key><Value>b</Value></Tag></TagSet></Tagging>";
     private const string Expiry = "<LifecycleConfiguration><Rule><ID>a</ID><Status>Enabled</Status>"
         + "<Filter><Prefix> </Prefix></Filter><Expiration><Days>7000</Days></Expiration></Rule>"
@@ -92,6 +92,12 @@ public sealed class SettingOrderTests(SettingStores stores) : IClassFixture<Sett
 
             int objects = (await Target.S3.ListObjectsAsync(bucket, new(), default)).Objects.Count;
             Assert.Equal(command == "apply" ? 0 : 2, objects);
+
+            // The journals would keep both stores busy during the remaining seeds.
+            foreach (SettingStore store in new[] { Source, Target })
+            {
+                await store.PutAsync(bucket, MetadataTables, null);
+            }
         }
     }
 

@@ -42,8 +42,8 @@ public sealed class SettingStore : IAsyncLifetime, IEventTarget
             }
 
             context.Response.StatusCode = status;
-            await context.Response.WriteAsync(
-                $"<Error><Code>{(status == 501 ? "NotImplemented" : "Injected")}</Code></Error>");
+            string code = status switch { 403 => "AccessDenied", 501 => "NotImplemented", _ => "Injected" };
+            await context.Response.WriteAsync($"<Error><Code>{code}</Code></Error>");
         });
         Watched = new() { Endpoint = watched, AccessKey = S3Server.AccessKey, SecretKey = S3Server.SecretKey };
         S3 = new(Watched with { Endpoint = Server.Address });

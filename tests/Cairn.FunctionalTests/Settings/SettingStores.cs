@@ -104,14 +104,14 @@ public sealed class SettingStores : IAsyncLifetime, IMigrationObserver
         return [.. lines.Where(line => line.StartsWith("FAILED", StringComparison.Ordinal))];
     }
 
-    /// <summary>Applies the bucket's part of an export.</summary>
+    /// <summary>An export omits the buckets that it may not read, so this applies only the given one.</summary>
     public async Task<string[]> ExportAndApplyAsync(string bucket)
     {
+        bool IsOther(string path) =>
+            path.StartsWith("/copy-", StringComparison.Ordinal) && !path.Contains(bucket, StringComparison.Ordinal);
+        Source.Refuse = request => Task.FromResult(IsOther(request.Path.ToString()) ? 403 : 0);
         using Provisioner source = new(Source.Watched);
-        IEnumerable<string> lines = (await source.ExportAsync(default)).Split('\n')
-            .SkipWhile(line => !line.Contains(bucket, StringComparison.Ordinal))
-            .TakeWhile((line, index) => index == 0 || line.StartsWith("    ", StringComparison.Ordinal));
-        return await ApplyAsync($"buckets:\n{string.Join('\n', lines)}", prunes: false);
+        return await ApplyAsync(await source.ExportAsync(default), prunes: false);
     }
 
     public async Task<string[]> ApplyAsync(string yaml, bool prunes)
@@ -123,7 +123,7 @@ public sealed class SettingStores : IAsyncLifetime, IMigrationObserver
             await target.ApplyAsync(await target.PlanAsync(declaration, prunes, default), default);
             return [];
         }
-        catch (ProvisioningException failure)
+        catch (Exception failure) when (failure is ProvisioningException or AdminException)
         {
             return [failure.Message];
         }

@@ -5,7 +5,7 @@ namespace Cairn.Cli.Backup.Buckets;
 
 /// <summary>A bucket of a store, as backup and restore use it. This is the seam at which tests replace the store.</summary>
 /// <remarks>
-/// Failure: a <see cref="RefusedException"/> concerns one version, and the rest goes on. Anything else ends the command.
+/// Failure: a <see cref="RefusedException"/> concerns one version. Anything else ends the command.
 /// </remarks>
 internal interface IBucket
 {
