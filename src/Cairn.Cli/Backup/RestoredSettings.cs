@@ -127,8 +127,9 @@ internal sealed class RestoredSettings
     private void Fail(string name, Exception failure)
     {
         // Cairn reports this ownership for every bucket, and it only turns off ACLs, which a new bucket does not have.
+        // MinIO takes the request for a malformed CreateBucket.
         if (name == Ownership
-            && failure is S3Exception { Code: "NotImplemented" }
+            && failure is S3Exception { Code: "NotImplemented" or "MethodNotAllowed" or "MalformedXML" }
             && SettingXml.Has(_saved[name], "ObjectOwnership", "BucketOwnerEnforced"))
         {
             _progress.Tell($"note     setting {name}: The target has no ownership controls.");
