@@ -17,7 +17,7 @@ internal sealed partial class BucketList
         int Count(DriveSet set, Func<Drive, HashSet<string>, bool> condition) =>
             set.Drives.Count(drive => tops[drive] is { } names && condition(drive, names));
 
-        if (deployment.Sets.Any(set => set.IsListable && Count(set, (drive, _) => !drive.IsHealing) < set.Half))
+        if (deployment.Sets.Any(set => set.IsListable && !set.CanList([.. set.Drives.Where(drive => tops[drive] is not null)])))
         {
             Unreadable.Add(new UnreadableItem("the list of buckets", "Too few drives can be listed. Check their permissions."));
         }

@@ -145,17 +145,22 @@ internal sealed class Deployment
         {
             ErasureSet set = new(Array.FindAll(pool, drive => members.Contains(drive.Id)), members.Length);
             Sets.Add(set);
-            int complete = set.Drives.Count(drive => !drive.IsHealing);
+            int present = set.Drives.Count;
             string name = $"erasure set {index + 1} of the pool with {pool[0].Root}";
             if (!set.IsListable)
             {
                 Gaps.Add(new UnreadableItem(
-                    name, $"It has only {complete} of its {set.Size} drives, so its objects cannot be read. Add the missing drives."));
+                    name, $"It has only {present} of its {set.Size} drives, so its objects cannot be read. Add the missing drives."));
             }
-            else if (complete < set.Size)
+            else if (present < set.Size)
             {
-                Warnings.Add($"In {name}, {complete} of {set.Size} drives are present and healed. Parity replaces the others if it can.");
+                Warnings.Add($"In {name}, {present} of {set.Size} drives are present. Parity replaces the others if it can.");
             }
+        }
+
+        foreach (Drive drive in pool.Where(drive => drive.IsHealing))
+        {
+            Warnings.Add($"MinIO may not have healed all of the drive {drive.Root}. Parity replaces what it lacks if it can.");
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed record Drive(string Root, string SystemFolder, Guid DeploymentId
     /// <summary>The index of the drive in its set.</summary>
     public int Position => Sets.Max(set => Array.IndexOf(set, Id));
 
-    /// <summary>Whether MinIO was still rebuilding the drive. If so, the absence of a file means nothing.</summary>
+    /// <summary>Whether MinIO's rebuild of the drive may be incomplete. If so, a missing file means nothing.</summary>
     public bool IsHealing { get; private init; }
 
     public static Drive Read(string root)
@@ -44,7 +44,21 @@ internal sealed record Drive(string Root, string SystemFolder, Guid DeploymentId
         Guid id = layout.GetProperty("this").GetGuid();
         Guid[][] sets = [.. layout.GetItems("sets").Select(set => set.EnumerateArray().Select(member => member.GetGuid()).ToArray())];
         return sets.Sum(set => set.Count(id)) == 1 && sets.All(set => set.Length is > 0 and <= ErasureScheme.MaxShards)
-            ? this with { Id = id, Sets = sets, IsHealing = DriveFiles.IsFile(Path.Join(Root, SystemFolder, "buckets", ".healing.bin")) }
+            ? this with { Id = id, Sets = sets, IsHealing = !IsHealed() }
             : throw new FormatException();
+    }
+
+    private bool IsHealed()
+    {
+        try
+        {
+            string path = Path.Join(Root, SystemFolder, "buckets", HealingTracker.FileName);
+            return DriveFiles.Find(path) is not { } tracker || HealingTracker.IsComplete(tracker.Content);
+        }
+        catch (Exception error) when (Decoding.IsReadFailure(error))
+        {
+            // The shards on the drive have their own hashes, so they are still usable.
+            return false;
+        }
     }
 }

@@ -5,8 +5,7 @@ namespace Cairn.MinioDrives.Storage;
 
 /// <summary>Drives that hold the same keys. This class lists the keys, and its subclasses read them.</summary>
 /// <remarks>
-/// Invariants: MinIO acknowledges a write only when more than half of a set has it. So a listing is complete if at least half of the
-/// drives contribute to it, and it reports a problem otherwise.
+/// Invariants: a listing reports a problem unless enough drives contribute to it. See <see cref="CanList"/>.
 /// </remarks>
 /// <param name="drives">The drives that are present.</param>
 /// <param name="size">The number of drives including the missing ones.</param>
@@ -31,7 +30,15 @@ internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
     public int Half => (size + 1) / 2;
 
     /// <summary>Whether enough drives are present to know which keys exist.</summary>
-    public bool IsListable => drives.Count(drive => !drive.IsHealing) >= Half;
+    public bool IsListable => CanList(drives);
+
+    /// <summary>Whether each key that MinIO could serve is on at least one of these drives.</summary>
+    /// <remarks>
+    /// MinIO reads a key only from at least half of a set, so any majority is enough. It acknowledges a write only when
+    /// a majority has it, so half of the set is enough too, unless one of those drives has been replaced since.
+    /// </remarks>
+    public bool CanList(IReadOnlyCollection<Drive> readable) =>
+        readable.Count > size / 2 || readable.Count(drive => !drive.IsHealing) >= Half;
 
     /// <summary>Reads the metadata of a key. The versions are in no particular order.</summary>
     public abstract StoredKey Read(string bucket, string key);
@@ -81,7 +88,7 @@ internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
     private string? ReadPage(string folder, Step? after, SortedSet<Step> page, int pageSize)
     {
         page.Clear();
-        int listed = 0;
+        List<Drive> listed = [];
         string? failure = null;
         foreach (Drive drive in drives)
         {
@@ -95,7 +102,7 @@ internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
                     }
                 }
 
-                listed += drive.IsHealing ? 0 : 1;
+                listed.Add(drive);
             }
             catch (Exception error) when (Decoding.IsReadFailure(error))
             {
@@ -103,7 +110,7 @@ internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
             }
         }
 
-        return listed < Half ? failure : null;
+        return CanList(listed) ? null : failure;
     }
 
     // A name that is not valid UTF-8 is listed with replacement characters, and cannot be opened under that name.

@@ -16,7 +16,7 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
     {
         StoredKey result = new(key);
         List<VersionCopy> copies = [];
-        int unknown = Size;
+        List<Drive> readable = [];
         string failure = "";
         foreach (Drive drive in Drives)
         {
@@ -24,7 +24,7 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
             try
             {
                 copies.AddRange(ReadCopies(folder, drive.Position));
-                unknown -= drive.IsHealing ? 0 : 1;
+                readable.Add(drive);
             }
             catch (Exception error) when (Decoding.IsReadFailure(error))
             {
@@ -32,7 +32,8 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
             }
         }
 
-        if (failure != "" && (copies.Count == 0 || Size - unknown < Half))
+        int unknown = Size - readable.Count(drive => !drive.IsHealing);
+        if (failure != "" && (copies.Count == 0 || !CanList(readable)))
         {
             (unknown >= Half ? result.Problems : result.Notes).Add($"Too few drives have readable metadata for this key.{failure}");
         }

@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using Cairn.Migration.Sources;
 using Cairn.MinioDrives;
+using MessagePack;
 using Xunit;
 using static Cairn.UnitTests.MinioDrives.MinioSample;
 
@@ -42,14 +43,38 @@ public sealed class DamagedDriveTests : IDisposable
             (await source.ReadCatalogAsync(Token)).Unreadable.Select(item => item.Name));
     }
 
-    [Fact]
-    public async Task A_drive_that_is_still_healing_does_not_prove_that_a_key_was_deleted()
+    [Theory]
+    [InlineData("""{"ItemsFailed":0,"Finished":true}""", true)]
+    [InlineData("""{"ItemsFailed":2,"Finished":true}""", false)]
+    [InlineData("""{"ItemsFailed":0,"Finished":false}""", false)]
+    [InlineData("""{"ObjectsFailed":0}""", false)]
+    [InlineData("""["damaged"]""", false)]
+    [InlineData("", false)]
+    public async Task Replaced_drives_are_read_but_only_a_complete_heal_proves_a_deletion(string json, bool isComplete)
     {
-        Array.ForEach(ThreeDrives, drive => Directory.Delete(_sample.At($"{drive}/plain/blocks"), recursive: true));
-        Assert.Matches("leftover", Assert.Single((await _sample.Open().ListKeysAsync("plain", Token).FirstAsync(Token)).Notes));
+        byte[] tracker = json == "" ? [] : MessagePackSerializer.ConvertFromJson(json, cancellationToken: Token);
+        Array.ForEach(ThreeDrives, drive => File.WriteAllBytes(_sample.At($"{drive}/.minio.sys/buckets/.healing.bin"), tracker));
+        SourceCatalog catalog = await _sample.Open().ReadCatalogAsync(Token);
 
-        File.WriteAllBytes(_sample.At("d1/.minio.sys/buckets/.healing.bin"), []);
-        Assert.Equal(["plain/blocks"], (await _sample.CompareAsync(_sample.Open())).Keys);
+        Assert.Empty(catalog.Unreadable);
+        Assert.Equal(isComplete ? 0 : 3, catalog.Notes.Count);
+        Assert.Contains("user_mappings.json", catalog.Identities);
+        Assert.Empty(await _sample.CompareAsync(_sample.Open()));
+
+        Array.ForEach(ThreeDrives, drive => Directory.Delete(_sample.At($"{drive}/plain/blocks"), recursive: true));
+        SourceKey key = await _sample.Open().ListKeysAsync("plain", Token).FirstAsync(Token);
+        Assert.Matches(isComplete ? "leftover" : "lost", Assert.Single(isComplete ? key.Notes : key.Problems));
+    }
+
+    [Fact]
+    public async Task Half_of_a_set_is_not_enough_if_it_is_still_healing()
+    {
+        using MinioSample pools = new("pools");
+        Assert.Empty((await pools.Open("d1 d3 d5").ReadCatalogAsync(Token)).Unreadable);
+
+        File.WriteAllBytes(pools.At("d3/.minio.sys/buckets/.healing.bin"), []);
+        SourceCatalog catalog = await pools.Open("d1 d3 d5").ReadCatalogAsync(Token);
+        Assert.StartsWith("erasure set 2", catalog.Unreadable[0].Name, StringComparison.Ordinal);
     }
 
     [Fact]
