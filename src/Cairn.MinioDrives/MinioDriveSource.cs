@@ -20,12 +20,12 @@ public sealed class MinioDriveSource : IMigrationSource
     private readonly MinioSecrets _secrets;
     private readonly KmsKey? _masterKey;
 
-    private MinioDriveSource(IReadOnlyList<string> paths, MinioSecrets secrets)
+    private MinioDriveSource(IReadOnlyList<string> paths, MinioSecrets secrets, DriveFiles? files)
     {
         _secrets = secrets;
         _masterKey = string.IsNullOrEmpty(secrets.KmsSecretKey) ? null : KmsKey.TryParse(secrets.KmsSecretKey)
             ?? throw new InvalidDataException("MINIO_KMS_SECRET_KEY must consist of a name, a colon and 32 bytes in Base64.");
-        _deployment = new Deployment(paths);
+        _deployment = new Deployment(paths, files);
         _buckets = new BucketList(_deployment);
     }
 
@@ -44,7 +44,8 @@ public sealed class MinioDriveSource : IMigrationSource
 
     /// <summary>Opens the drives of all pools. A path that is absent, empty or unreadable counts as a missing drive.</summary>
     /// <exception cref="InvalidDataException">The paths are not drives of one deployment, or the KMS key is malformed.</exception>
-    public static MinioDriveSource Open(IReadOnlyList<string> paths, MinioSecrets secrets) => new(paths, secrets);
+    public static MinioDriveSource Open(IReadOnlyList<string> paths, MinioSecrets secrets, DriveFiles? files = null) =>
+        new(paths, secrets, files);
 
     public async Task<SourceCatalog> ReadCatalogAsync(CancellationToken cancellationToken)
     {

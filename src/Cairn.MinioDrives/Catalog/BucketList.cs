@@ -53,7 +53,7 @@ internal sealed partial class BucketList
     {
         try
         {
-            return [.. from top in DriveFiles.List(drive.Root) where top.IsFolder && BucketName().IsMatch(top.Name) select top.Name];
+            return [.. from top in drive.Files.List(drive.Root) where top.IsFolder && BucketName().IsMatch(top.Name) select top.Name];
         }
         catch (Exception error) when (Decoding.IsReadFailure(error))
         {

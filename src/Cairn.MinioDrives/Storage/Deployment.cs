@@ -16,14 +16,14 @@ internal sealed class Deployment
 
     private readonly Drive _first;
 
-    public Deployment(IReadOnlyList<string> paths)
+    public Deployment(IReadOnlyList<string> paths, DriveFiles? files = null)
     {
-        List<Drive> drives = ReadDrives(paths);
+        List<Drive> drives = ReadDrives(paths, files ?? DriveFiles.Local);
         _first = drives[0];
         Drive[][] pools = [.. drives.GroupBy(drive => string.Concat(drive.Sets.SelectMany(set => set)), (_, pool) => pool.ToArray())];
         Array.ForEach(pools, AddPool);
         CheckPoolCount(pools.Length, paths.Count);
-        if (SystemFolder == Drive.RustFsFolder && Directory.Exists(Path.Join(_first.Root, Drive.MinioFolder)))
+        if (SystemFolder == Drive.RustFsFolder && _first.Files.IsVisible(Path.Join(_first.Root, Drive.MinioFolder)))
         {
             Warnings.Add($"RustFS took these drives over from MinIO. The older settings and users in {Drive.MinioFolder} are ignored.");
         }
@@ -72,7 +72,8 @@ internal sealed class Deployment
         }
 
         // An unmounted drive looks like an empty one, so the listing is only valid if the drives are still there.
-        if (Sets.SelectMany(set => set.Drives).FirstOrDefault(drive => !Path.Exists(Path.Join(drive.Root, drive.SystemFolder))) is { } gone)
+        if (Sets.SelectMany(set => set.Drives)
+            .FirstOrDefault(drive => !drive.Files.IsVisible(Path.Join(drive.Root, drive.SystemFolder))) is { } gone)
         {
             throw new IOException($"The drive {gone.Root} disappeared during the migration. Mount it and try again.");
         }
@@ -102,14 +103,14 @@ internal sealed class Deployment
         return content;
     }
 
-    private List<Drive> ReadDrives(IReadOnlyList<string> paths)
+    private List<Drive> ReadDrives(IReadOnlyList<string> paths, DriveFiles files)
     {
         List<Drive> drives = [];
         foreach (string path in paths)
         {
             try
             {
-                drives.Add(Drive.Read(path));
+                drives.Add(Drive.Read(path, files));
             }
             catch (Exception error) when (Decoding.IsReadFailure(error))
             {

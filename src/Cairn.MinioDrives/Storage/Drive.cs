@@ -4,7 +4,7 @@ using Cairn.MinioDrives.Formats;
 namespace Cairn.MinioDrives.Storage;
 
 /// <summary>A drive, as its file format.json describes it.</summary>
-internal sealed record Drive(string Root, string SystemFolder, Guid DeploymentId)
+internal sealed record Drive(string Root, string SystemFolder, Guid DeploymentId, DriveFiles Files)
 {
     public const string MinioFolder = ".minio.sys";
     public const string RustFsFolder = ".rustfs.sys";
@@ -20,19 +20,19 @@ internal sealed record Drive(string Root, string SystemFolder, Guid DeploymentId
     /// <summary>Whether MinIO was still rebuilding the drive. If so, the absence of a file means nothing.</summary>
     public bool IsHealing { get; private init; }
 
-    public static Drive Read(string root)
+    public static Drive Read(string root, DriveFiles files)
     {
         // A drive that RustFS took over from MinIO has both folders, and only that of RustFS is current.
-        string system = DriveFiles.IsFile(Path.Join(root, RustFsFolder, "format.json")) ? RustFsFolder : MinioFolder;
-        byte[] content = DriveFiles.Find(Path.Join(root, system, "format.json"))?.Content
+        string system = files.IsFile(Path.Join(root, RustFsFolder, "format.json")) ? RustFsFolder : MinioFolder;
+        byte[] content = files.Find(Path.Join(root, system, "format.json"))?.Content
             ?? throw new InvalidDataException($"It has no file {system}/format.json.");
         return Decoding.Run($"The file {system}/format.json", () =>
         {
             JsonElement format = JsonElement.Parse(content);
-            Drive drive = new(root, system, format.Find("id")?.GetGuid() ?? Guid.Empty);
+            Drive drive = new(root, system, format.Find("id")?.GetGuid() ?? Guid.Empty, files);
             return (format.GetText("version"), format.GetText("format"), format.Find("xl")?.GetText("version")) switch
             {
-                ("1", "fs", _) => drive,
+                ("1", "fs", _) when files == DriveFiles.Local => drive,
                 ("1", "xl" or "xl-single", "3") => drive.WithSets(format.GetProperty("xl")),
                 _ => throw new InvalidDataException("Cairn does not know the format of this drive. Migrate from a running server."),
             };
@@ -44,7 +44,7 @@ internal sealed record Drive(string Root, string SystemFolder, Guid DeploymentId
         Guid id = layout.GetProperty("this").GetGuid();
         Guid[][] sets = [.. layout.GetItems("sets").Select(set => set.EnumerateArray().Select(member => member.GetGuid()).ToArray())];
         return sets.Sum(set => set.Count(id)) == 1 && sets.All(set => set.Length is > 0 and <= ErasureScheme.MaxShards)
-            ? this with { Id = id, Sets = sets, IsHealing = DriveFiles.IsFile(Path.Join(Root, SystemFolder, "buckets", ".healing.bin")) }
+            ? this with { Id = id, Sets = sets, IsHealing = Files.IsFile(Path.Join(Root, SystemFolder, "buckets", ".healing.bin")) }
             : throw new FormatException();
     }
 }

@@ -1,26 +1,53 @@
-using System.IO.Enumeration;
-using Microsoft.Win32.SafeHandles;
+using Cairn.MinioDrives.Formats;
 
 namespace Cairn.MinioDrives.Storage;
 
-/// <summary>Opens and lists the files of a drive, and only ever for reading.</summary>
-/// <remarks>Failure: only a path that does not exist counts as absent. Any other error, such as a denied permission, throws.</remarks>
-internal static class DriveFiles
+/// <summary>Opens and lists the files of MinIO's drives, and only ever for reading.</summary>
+/// <remarks>
+/// Purpose: the drives may be on other nodes, so the reader reaches their files only through this class.
+/// Failure: only a path that does not exist counts as absent. Any other error, such as a denied permission, throws.
+/// </remarks>
+public abstract class DriveFiles
 {
     /// <summary>Enough for an xl.meta with 15,000 versions that all have inline data of the default maximum size.</summary>
     private const int MaxMetadataBytes = 256 << 20;
 
-    private static readonly EnumerationOptions AllEntries = new() { AttributesToSkip = 0, IgnoreInaccessible = false };
+    /// <summary>The files of this machine.</summary>
+    public static DriveFiles Local { get; } = new LocalFiles();
 
-    public static bool IsFile(string path) => Stat(path) is { } attributes && !attributes.HasFlag(FileAttributes.Directory);
+    public abstract PathKind Stat(string path);
 
-    public static bool IsFolder(string path) => Stat(path) is { } attributes && attributes.HasFlag(FileAttributes.Directory);
+    public abstract IEnumerable<FolderEntry> List(string folder);
 
-    /// <summary>Opens a file. If the listing saw a modification time, the file must still have it.</summary>
-    public static SafeFileHandle Open(string path, DateTime? modified = null)
+    public abstract DriveFile Open(string path);
+
+    /// <summary>Announces that these folders are about to be listed, and that their xl.meta files are about to be read.</summary>
+    public virtual void Prefetch(IEnumerable<string> folders)
     {
-        SafeFileHandle file = File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        if (modified is not null && modified != File.GetLastWriteTimeUtc(file))
+    }
+
+    internal bool IsFile(string path) => Stat(path) == PathKind.File;
+
+    internal bool IsFolder(string path) => Stat(path) == PathKind.Folder;
+
+    /// <summary>Returns false both if the path is absent and if it cannot be examined.</summary>
+    internal bool IsVisible(string path)
+    {
+        try
+        {
+            return Stat(path) != PathKind.Absent;
+        }
+        catch (Exception error) when (Decoding.IsReadFailure(error))
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Opens a file, which must still have the modification time that the listing saw.</summary>
+    internal DriveFile Open(string path, DateTime modified)
+    {
+        DriveFile file = Open(path);
+        if (modified != file.Modified)
         {
             file.Dispose();
             throw new InvalidDataException($"{path} changed during the migration. Stop MinIO and try again.");
@@ -30,36 +57,22 @@ internal static class DriveFiles
     }
 
     /// <summary>Reads a whole metadata file, or returns null if there is none.</summary>
-    public static (byte[] Content, DateTime Modified)? Find(string path)
+    internal (byte[] Content, DateTime Modified)? Find(string path)
     {
         if (!IsFile(path))
         {
             return null;
         }
 
-        using SafeFileHandle file = Open(path);
-        long size = RandomAccess.GetLength(file);
-        byte[] content = size <= MaxMetadataBytes
-            ? new byte[size]
-            : throw new InvalidDataException($"{path} is larger than {MaxMetadataBytes >> 20} MiB, the limit for a metadata file.");
-        Fill(file, content, 0);
-        return (content, File.GetLastWriteTimeUtc(file));
-    }
-
-    public static void Fill(SafeFileHandle file, Span<byte> buffer, long offset)
-    {
-        for (int filled = 0; filled < buffer.Length;)
+        using DriveFile file = Open(path);
+        long size = file.SizeBytes;
+        if (size > MaxMetadataBytes)
         {
-            int size = RandomAccess.Read(file, buffer[filled..], offset + filled);
-            filled += size > 0 ? size : throw new InvalidDataException("The file is truncated.");
+            throw new InvalidDataException($"{path} is larger than {MaxMetadataBytes >> 20} MiB, the limit for a metadata file.");
         }
+
+        byte[] content = new byte[size];
+        file.Fill(content, 0);
+        return (content, file.Modified);
     }
-
-    public static IEnumerable<FolderEntry> List(string folder) => new FileSystemEnumerable<FolderEntry>(
-        folder,
-        (ref entry) => new FolderEntry(entry.FileName.ToString(), entry.IsDirectory, entry.Attributes.HasFlag(FileAttributes.ReparsePoint)),
-        AllEntries);
-
-    private static FileAttributes? Stat(string path) =>
-        new FileInfo(path).Attributes is var attributes and not (FileAttributes)(-1) ? attributes : null;
 }

@@ -12,6 +12,9 @@ namespace Cairn.MinioDrives.Storage;
 /// <param name="size">The number of drives including the missing ones.</param>
 internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
 {
+    /// <summary>A key takes two steps, so one request to another node fetches the metadata of 64 keys.</summary>
+    private const int StepsPerPrefetch = 128;
+
     private static readonly Comparer<Step> StepOrder = Comparer<Step>.Create(
         (left, right) => KeyOrder.Compare(left.Name, right.Name) is not 0 and int order ? order : left.Kind - right.Kind);
 
@@ -52,9 +55,17 @@ internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
                 yield return after is null ? new StoredKey(prefix) { Problems = { problem } } : throw new IOException(problem);
             }
 
-            foreach (StoredKey key in page.SelectMany(step => Visit(bucket, prefix + step.Name, step.Kind, pageSize)))
+            foreach (Step[] steps in page.Chunk(StepsPerPrefetch))
             {
-                yield return key;
+                drives[0].Files.Prefetch(
+                    from drive in drives
+                    from step in steps
+                    where step.Kind is StepKind.Key or StepKind.Folder
+                    select Path.Join(drive.Root, bucket, prefix + step.Name));
+                foreach (StoredKey key in steps.SelectMany(step => Visit(bucket, prefix + step.Name, step.Kind, pageSize)))
+                {
+                    yield return key;
+                }
             }
         }
         while (page.Count == pageSize);
@@ -67,15 +78,15 @@ internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
     {
         StepKind.Key => [Read(bucket, key)],
         StepKind.Folder => List(bucket, key, pageSize),
-        StepKind.Shards when drives.Any(drive => HasMetadata(Path.Join(drive.Root, bucket, key))) => [],
-        StepKind.Shards when drives.Count(drive => Directory.Exists(Path.Join(drive.Root, bucket, key))) >= Half =>
+        StepKind.Shards when drives.Any(drive => HasMetadata(drive.Files, Path.Join(drive.Root, bucket, key))) => [],
+        StepKind.Shards when drives.Count(drive => drive.Files.IsVisible(Path.Join(drive.Root, bucket, key))) >= Half =>
             [new StoredKey(key) { Problems = { "The xl.meta of these shards is missing. Restore it, or move them off the drives." } }],
         StepKind.Shards => [new StoredKey(key) { Notes = { "The folder holds shards without an xl.meta, so they belong to no object." } }],
         _ => [new StoredKey(key) { Problems = { "This file or link is not an object of MinIO. Move it off the drives." } }],
     };
 
-    private static bool HasMetadata(string dataFolder) =>
-        File.Exists(Path.Join(dataFolder, "..", XlMeta.FileName)) || File.Exists(Path.Join(dataFolder, XlMeta.LegacyFileName));
+    private static bool HasMetadata(DriveFiles files, string dataFolder) =>
+        files.IsVisible(Path.Join(dataFolder, "..", XlMeta.FileName)) || files.IsVisible(Path.Join(dataFolder, XlMeta.LegacyFileName));
 
     /// <summary>Fills the page with the next steps of a folder. Returns a reason if failures may hide some of them.</summary>
     private string? ReadPage(string folder, Step? after, SortedSet<Step> page, int pageSize)
@@ -87,7 +98,7 @@ internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
         {
             try
             {
-                foreach (Step step in ListSteps(Path.Join(drive.Root, folder)))
+                foreach (Step step in ListSteps(drive.Files, Path.Join(drive.Root, folder)))
                 {
                     if ((after is null || StepOrder.Compare(step, after.Value) > 0) && page.Add(step) && page.Count > pageSize)
                     {
@@ -107,8 +118,8 @@ internal abstract class DriveSet(IReadOnlyList<Drive> drives, int size)
     }
 
     // A name that is not valid UTF-8 is listed with replacement characters, and cannot be opened under that name.
-    private IEnumerable<Step> ListSteps(string folder) => !DriveFiles.IsFolder(folder) ? [] : DriveFiles.List(folder).SelectMany(entry =>
-        (entry.IsLink && entry.IsFolder) || (entry.Name.Contains('\uFFFD') && !Path.Exists(Path.Join(folder, entry.Name)))
+    private IEnumerable<Step> ListSteps(DriveFiles files, string folder) => !files.IsFolder(folder) ? [] : files.List(folder).SelectMany(
+        entry => (entry.IsLink && entry.IsFolder) || (entry.Name.Contains('\uFFFD') && !files.IsVisible(Path.Join(folder, entry.Name)))
             ? [new Step(entry.Name, StepKind.ForeignFile)]
             : Plan(entry));
 

@@ -23,7 +23,7 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
             string folder = Path.Join(drive.Root, bucket, key.EndsWith('/') ? key[..^1] + FolderSuffix : key);
             try
             {
-                copies.AddRange(ReadCopies(folder, drive.Position));
+                copies.AddRange(ReadCopies(drive, folder));
                 unknown -= drive.IsHealing ? 0 : 1;
             }
             catch (Exception error) when (Decoding.IsReadFailure(error))
@@ -55,16 +55,16 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
         _ => [new(entry.Name, StepKind.ForeignFile)],
     };
 
-    private List<VersionCopy> ReadCopies(string folder, int position)
+    private List<VersionCopy> ReadCopies(Drive drive, string folder)
     {
-        if (DriveFiles.Find(Path.Join(folder, XlMeta.FileName)) is { } file)
+        if (drive.Files.Find(Path.Join(folder, XlMeta.FileName)) is { } file)
         {
             return XlMeta.Parse(file.Content).ConvertAll(entry => entry.IsDeleteMarker || entry.Scheme.TotalShards == Size
-                ? new VersionCopy(entry, folder, file.Modified, position)
+                ? new VersionCopy(entry, folder, file.Modified, drive.Position, drive.Files)
                 : throw new InvalidDataException("The file xl.meta belongs to a set with a different number of drives."));
         }
 
-        return DriveFiles.IsFile(Path.Join(folder, XlMeta.LegacyFileName)) ? throw new InvalidDataException(XlMeta.LegacyReason) : [];
+        return drive.Files.IsFile(Path.Join(folder, XlMeta.LegacyFileName)) ? throw new InvalidDataException(XlMeta.LegacyReason) : [];
     }
 
     /// <summary>Finds the newest write of one version id that enough drives have. Every overwrite reuses the id "null".</summary>

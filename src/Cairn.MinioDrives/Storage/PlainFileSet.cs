@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using Cairn.MinioDrives.Formats;
 using Cairn.Primitives.Memory;
-using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.MinioDrives.Storage;
 
@@ -21,13 +20,13 @@ internal sealed class PlainFileSet(Drive drive) : DriveSet([drive], 1)
         string path = Path.Join(drive.Root, bucket, key);
         try
         {
-            if (key.EndsWith('/') && !DriveFiles.List(path).Any())
+            if (key.EndsWith('/') && !DriveFiles.Local.List(path).Any())
             {
                 VersionEntry entry = new() { ModifiedNs = ToNanoseconds(Directory.GetLastWriteTimeUtc(path)) };
                 entry.Headers["etag"] = EmptyETag;
                 result.Versions.Add(new StoredVersion(entry, _ => []));
             }
-            else if (DriveFiles.IsFile(path))
+            else if (DriveFiles.Local.IsFile(path))
             {
                 result.Versions.Add(ReadFile(path, Path.Join(drive.Root, drive.SystemFolder, "buckets", bucket, key, "fs.json")));
             }
@@ -47,7 +46,7 @@ internal sealed class PlainFileSet(Drive drive) : DriveSet([drive], 1)
     {
         // The file is not opened yet, because opening a named pipe would block.
         FileInfo file = File.ResolveLinkTarget(path, returnFinalTarget: true) as FileInfo ?? new FileInfo(path);
-        byte[] json = DriveFiles.Find(metadataPath)?.Content ?? [.. "{}"u8];
+        byte[] json = DriveFiles.Local.Find(metadataPath)?.Content ?? [.. "{}"u8];
         VersionEntry entry = Decoding.Run(metadataPath, () => ParseEntry(JsonElement.Parse(json), file));
         return new StoredVersion(
             entry, part => ReadBlocks(file, entry.Parts.TakeWhile(other => other != part).Sum(other => other.StoredSize), part.StoredSize));
@@ -78,12 +77,12 @@ internal sealed class PlainFileSet(Drive drive) : DriveSet([drive], 1)
 
     private static IEnumerable<ReadOnlyMemory<byte>> ReadBlocks(FileInfo file, long start, long size)
     {
-        using SafeFileHandle handle = DriveFiles.Open(file.FullName, file.LastWriteTimeUtc);
+        using DriveFile handle = DriveFiles.Local.Open(file.FullName, file.LastWriteTimeUtc);
         using PooledBuffer<byte> buffer = BufferPool.Rent((int)Math.Min(size, BlockSize));
         for (long offset = 0; offset < size; offset += BlockSize)
         {
             Memory<byte> block = buffer.Memory[..(int)Math.Min(size - offset, BlockSize)];
-            DriveFiles.Fill(handle, block.Span, start + offset);
+            handle.Fill(block.Span, start + offset);
             yield return block;
         }
     }

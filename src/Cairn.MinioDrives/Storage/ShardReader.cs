@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using Cairn.MinioDrives.Formats;
 using Cairn.Primitives.Erasure;
 using Cairn.Primitives.Memory;
-using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.MinioDrives.Storage;
 
@@ -18,7 +17,7 @@ internal sealed class ShardReader : IDisposable
     private readonly VersionCopy[] _copies;
     private readonly StoredPart _part;
     private readonly ErasureScheme _scheme;
-    private readonly (SafeFileHandle File, long Start)?[] _files;
+    private readonly (DriveFile File, long Start)?[] _files;
 
     private ShardReader(VersionCopy[] copies, StoredPart part)
     {
@@ -29,7 +28,7 @@ internal sealed class ShardReader : IDisposable
         // come from another drive. If most do, MinIO has overwritten the claims, and it goes by the position as well.
         VersionCopy[] confirmed = Array.FindAll(copies, copy => copy.ShardIndex == copy.Entry.ClaimedShard);
         _copies = [.. (confirmed.Length >= _scheme.DataShards ? confirmed : copies).OrderBy(copy => copy.ShardIndex)];
-        _files = new (SafeFileHandle, long)?[_copies.Length];
+        _files = new (DriveFile, long)?[_copies.Length];
     }
 
     public static IEnumerable<ReadOnlyMemory<byte>> ReadBlocks(VersionCopy[] copies, StoredPart part)
@@ -79,11 +78,11 @@ internal sealed class ShardReader : IDisposable
 
     private void ReadShard(int copy, Span<byte> shard, long offset)
     {
-        (SafeFileHandle file, long start) = _files[copy] ??= _copies[copy].OpenShards(_part);
+        (DriveFile file, long start) = _files[copy] ??= _copies[copy].OpenShards(_part);
         Span<byte> stored = stackalloc byte[HighwayHash.Size];
         Span<byte> computed = stackalloc byte[HighwayHash.Size];
-        DriveFiles.Fill(file, stored, start + offset);
-        DriveFiles.Fill(file, shard, start + offset + stored.Length);
+        file.Fill(stored, start + offset);
+        file.Fill(shard, start + offset + stored.Length);
         HighwayHash.Compute(shard, computed);
         if (!stored.SequenceEqual(computed))
         {

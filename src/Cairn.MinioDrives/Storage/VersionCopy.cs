@@ -1,5 +1,4 @@
 using Cairn.MinioDrives.Formats;
-using Microsoft.Win32.SafeHandles;
 
 namespace Cairn.MinioDrives.Storage;
 
@@ -8,19 +7,20 @@ namespace Cairn.MinioDrives.Storage;
 /// <param name="Folder">The folder of that file.</param>
 /// <param name="Modified">The modification time of that file, which shows whether the offset of an inline shard is still valid.</param>
 /// <param name="Position">The drive's position in its set.</param>
-internal sealed record VersionCopy(VersionEntry Entry, string Folder, DateTime Modified, int Position)
+/// <param name="Files">The access to the drive's files.</param>
+internal sealed record VersionCopy(VersionEntry Entry, string Folder, DateTime Modified, int Position, DriveFiles Files)
 {
     public int ShardIndex => Entry.Distribution[Position];
 
     /// <summary>Opens the file with this drive's shards of a part, and returns the offset at which they start.</summary>
-    public (SafeFileHandle File, long Start) OpenShards(StoredPart part)
+    public (DriveFile File, long Start) OpenShards(StoredPart part)
     {
         string path = Path.Join(Folder, Entry.DataFolder.ToString(), $"part.{part.Number}");
 
         // Old releases did not mark inline data, and could leave outdated inline data beside a part file.
         return Entry.InlineOffset is { } offset
-            && (Entry.Id == "null" || Entry.Internal.ContainsKey("inline-data") || !DriveFiles.IsFile(path))
-                ? (DriveFiles.Open(Path.Join(Folder, XlMeta.FileName), Modified), offset)
-                : (DriveFiles.Open(path), 0);
+            && (Entry.Id == "null" || Entry.Internal.ContainsKey("inline-data") || !Files.IsFile(path))
+                ? (Files.Open(Path.Join(Folder, XlMeta.FileName), Modified), offset)
+                : (Files.Open(path), 0);
     }
 }
