@@ -63,6 +63,11 @@ public static class Migrator
         }
 
         SourceCatalog catalog = await source.ReadCatalogAsync(cancellationToken);
+        if (options.CopiesIdentities)
+        {
+            catalog = DisabledGroups.Apply(catalog);
+        }
+
         var identities = ExportedFiles.OfIdentities(catalog.Identities.Where(_ => options.CopiesIdentities));
         BucketMigration[] buckets =
         [

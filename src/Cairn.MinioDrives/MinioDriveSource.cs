@@ -49,14 +49,14 @@ public sealed class MinioDriveSource : IMigrationSource
 
     public async Task<SourceCatalog> ReadCatalogAsync(CancellationToken cancellationToken)
     {
-        List<UnreadableItem> unreadable = [.. _deployment.Gaps, .. _buckets.Unreadable];
-        string[] passwords = _secrets.RootPassword is [_, ..] password ? [$"{_secrets.RootUser}:{password}", password] : [];
+        IdentityReader reader = new(_deployment, _masterKey, _secrets);
+        Dictionary<string, byte[]> identities = await reader.ReadAsync(cancellationToken);
         return new SourceCatalog(_buckets.Buckets)
         {
-            Identities = await new IdentityReader(_deployment, _masterKey, passwords).ReadAsync(unreadable, cancellationToken),
+            Identities = identities,
             RootUser = _secrets.RootUser,
-            Unreadable = unreadable,
-            Notes = Warnings,
+            Unreadable = [.. _deployment.Gaps, .. _buckets.Unreadable, .. reader.Unreadable],
+            Notes = [.. Warnings, .. reader.Notes],
         };
     }
 
@@ -69,7 +69,7 @@ public sealed class MinioDriveSource : IMigrationSource
             yield return new SourceKey(key.Key, key.Versions.ConvertAll(version => new DriveVersion(bucket, key.Key, version, _masterKey)))
             {
                 Problems = key.Problems,
-                Notes = key.Notes,
+                Notes = [.. key.Notes, .. key.Versions.SelectMany(DriveVersion.ListOmissions)],
             };
         }
     }

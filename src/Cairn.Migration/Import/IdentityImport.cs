@@ -73,7 +73,7 @@ public sealed class IdentityImport(AdminClient client, ImportReport report, stri
         }
     }
 
-    private static IEnumerable<string> MembersOf(JsonElement group) =>
+    internal static IEnumerable<string> MembersOf(JsonElement group) =>
         group.TryGetProperty("members", out JsonElement members) && members.ValueKind == JsonValueKind.Array
             ? members.EnumerateArray().Select(member => member.GetString() ?? "")
             : [];

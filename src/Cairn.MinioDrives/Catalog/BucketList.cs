@@ -65,12 +65,15 @@ internal sealed partial class BucketList
     private SourceBucket Read(string name)
     {
         Dictionary<string, byte[]> settings = [];
+        SourceBucket bucket = new(name, DateTimeOffset.UnixEpoch, settings);
+        bool isConverted = false;
         try
         {
-            // A bucket that was created with mkdir has no such file.
+            // A bucket that was created with mkdir, or by a release before May 2020, has no such file.
             if (_deployment.FindDocument($"buckets/{name}/.metadata.bin") is { } file)
             {
-                return BucketMetadata.Parse(name, file);
+                bucket = BucketMetadata.Parse(name, file);
+                isConverted = bucket.Created != DateTimeOffset.MinValue;
             }
         }
         catch (Exception error) when (Decoding.IsReadFailure(error))
@@ -78,10 +81,10 @@ internal sealed partial class BucketList
             settings["versioning"] = BucketMetadata.VersioningEnabled.ToArray();
             Unreadable.Add(new UnreadableItem(
                 $"settings of bucket {name}", $"{error.Message} The bucket gets no settings except versioning, which keeps all versions."));
-            return new SourceBucket(name, DateTimeOffset.UnixEpoch, settings) { IsPolicyUnknown = true };
+            return bucket with { IsPolicyUnknown = true };
         }
 
-        return new SourceBucket(name, DateTimeOffset.UnixEpoch, settings);
+        return LegacySettings.Apply(bucket, isConverted, _deployment, Unreadable);
     }
 
     /// <summary>The names that MinIO serves, which are more than it lets clients create.</summary>

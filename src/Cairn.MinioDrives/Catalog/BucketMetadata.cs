@@ -8,7 +8,7 @@ internal static class BucketMetadata
 {
     public static ReadOnlySpan<byte> VersioningEnabled => "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>"u8;
 
-    private static ReadOnlySpan<byte> LockEnabled =>
+    public static ReadOnlySpan<byte> LockEnabled =>
         "<ObjectLockConfiguration><ObjectLockEnabled>Enabled</ObjectLockEnabled></ObjectLockConfiguration>"u8;
 
     public static SourceBucket Parse(string bucket, byte[] file) => Decoding.Run("The file .metadata.bin", () =>
@@ -21,7 +21,7 @@ internal static class BucketMetadata
             // Fields that only RustFS has are passed on too, so that the migration applies or reports them.
             if (field.ToLowerInvariant().Split("config") is [var name and not "buckettargets", "xml" or "json"] && !value.Bytes.IsEmpty)
             {
-                settings[name == "objectlock" ? "object-lock" : name] = value.Bytes.ToArray();
+                settings[ToSettingName(name)] = value.Bytes.ToArray();
             }
         }
 
@@ -33,4 +33,11 @@ internal static class BucketMetadata
 
         return new SourceBucket(bucket, fields["Created"].Time, settings);
     });
+
+    private static string ToSettingName(string field) => field switch
+    {
+        "objectlock" => "object-lock",
+        "publicaccessblock" => "publicAccessBlock",
+        _ => field,
+    };
 }

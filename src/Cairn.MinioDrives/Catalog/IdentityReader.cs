@@ -8,49 +8,133 @@ namespace Cairn.MinioDrives.Catalog;
 
 /// <summary>Reads and decrypts the users, groups, policies and service accounts. Temporary credentials are left out.</summary>
 /// <remarks>
-/// Failure: an unreadable policy, group or attachment may have denied something. No policy is attached then, so that damage never
-/// gives a user more permissions.
+/// Invariants: nobody gets more permissions than MinIO gave them, and the report names everything that was withheld.
+/// Failure: an unreadable policy, group or attachment may have denied something. No policy is attached then.
 /// </remarks>
 /// <param name="deployment">The drives.</param>
 /// <param name="masterKey">The key with which MinIO encrypts these files if it has a KMS.</param>
-/// <param name="passwords">The passwords with which older releases of MinIO, or RustFS, may have encrypted them.</param>
-internal sealed class IdentityReader(Deployment deployment, KmsKey? masterKey, IReadOnlyList<string> passwords)
+/// <param name="secrets">The root credentials, with which older releases of MinIO, or RustFS, encrypt them.</param>
+internal sealed class IdentityReader(Deployment deployment, KmsKey? masterKey, MinioSecrets secrets)
 {
     private const string Folder = "config/iam/";
 
-    public async Task<Dictionary<string, byte[]>> ReadAsync(List<UnreadableItem> unreadable, CancellationToken cancellationToken)
+    private readonly IdentityExport _export = new(secrets.RootPassword);
+    private bool _mayLackDenials;
+
+    public List<UnreadableItem> Unreadable { get; } = [];
+
+    public List<string> Notes { get; } = [];
+
+    /// <summary>Returns the files of an IAM export. Call it only once.</summary>
+    public async Task<Dictionary<string, byte[]>> ReadAsync(CancellationToken cancellationToken)
     {
-        IdentityExport export = new();
-        bool mayLackDenials = false;
         foreach (StoredKey key in deployment.List(deployment.SystemFolder, Folder))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            string path = key.Key[Folder.Length..];
-            string kind = path.Split('/')[0];
-            try
-            {
-                if (kind is not ("sts" or "format.json") && Deployment.ReadDocument(key) is { } file && !path.EndsWith('/'))
-                {
-                    export.Add(path, await DecryptAsync(key.Key, file, cancellationToken));
-                }
-            }
-            catch (Exception error) when (Decoding.IsReadFailure(error))
-            {
-                unreadable.Add(new UnreadableItem($"identities in {deployment.SystemFolder}/{key.Key}", error.Message));
-                mayLackDenials |= kind is "" or "policies" or "groups" or "policydb"
-                    && path.Split('/') is not ["policydb", "sts-users" or "service-accounts", ..];
-            }
+            await AddAsync(key, cancellationToken);
         }
 
-        if (mayLackDenials && export.RemoveAttachments())
+        foreach (string setting in await ReadConfigurationAsync(cancellationToken))
         {
-            unreadable.Add(new UnreadableItem(
-                "policy attachments",
-                "No policy is attached to any user or group, because an unreadable file may have restricted their permissions. "
-                + "Attach the policies with cairn admin policy attach."));
+            ApplyServerSetting(setting);
         }
 
-        return export.ToFiles();
+        foreach (string accessKey in _export.RemoveExpiredKeys(DateTimeOffset.UtcNow))
+        {
+            Notes.Add($"The access key {accessKey} has expired, so it is not copied.");
+        }
+
+        if (_mayLackDenials && _export.RemoveAttachments())
+        {
+            Unreadable.Add(new UnreadableItem(
+                "policy attachments",
+                "No policy is attached to any user or group, because a file or setting that was not copied may have "
+                + "restricted their permissions. Attach the policies with cairn admin policy attach."));
+        }
+
+        return _export.ToFiles();
+    }
+
+    private async Task AddAsync(StoredKey key, CancellationToken cancellationToken)
+    {
+        string path = key.Key[Folder.Length..];
+        string[] segments = path.Split('/');
+        try
+        {
+            // The listing is sorted, so the format comes before the users, and "policydb" comes before "sts".
+            if (segments is ["format.json", ..])
+            {
+                _export.HasFormatFile |= key.Versions.Count + key.Problems.Count > 0;
+            }
+            else if (segments is ["sts", var accessKey, ..])
+            {
+                _export.RemoveTemporaryAttachment(accessKey);
+            }
+            else if (Deployment.ReadDocument(key) is { } file && !path.EndsWith('/'))
+            {
+                _export.Add(path, await DecryptAsync(key.Key, file, cancellationToken));
+            }
+        }
+        catch (Exception error) when (Decoding.IsReadFailure(error))
+        {
+            Unreadable.Add(new UnreadableItem($"identities in {deployment.SystemFolder}/{key.Key}", error.Message));
+            _mayLackDenials |= segments is ["" or "policies" or "groups" or "policydb", ..]
+                and not ["policydb", "sts-users" or "service-accounts", ..];
+        }
+    }
+
+    private async Task<List<string>> ReadConfigurationAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (deployment.FindDocument(ServerConfiguration.Key) is { } file)
+            {
+                byte[] plain = await DecryptAsync(ServerConfiguration.Key, file, cancellationToken);
+                return ServerConfiguration.ListUsed(plain);
+            }
+        }
+        catch (Exception error) when (Decoding.IsReadFailure(error))
+        {
+            Notes.Add($"The server's configuration cannot be read, so its settings are not listed. {error.Message}");
+        }
+
+        return [];
+    }
+
+    private void ApplyServerSetting(string setting)
+    {
+        if (ServerConfiguration.OverridesPolicies(setting))
+        {
+            _mayLackDenials = true;
+            Unreadable.Add(new UnreadableItem(
+                $"server setting {setting}",
+                "It controlled access in MinIO, and is not copied. Replace it with users and policies in Cairn."));
+            DisableRootKeys(setting);
+            return;
+        }
+
+        Notes.Add($"The server setting \"{setting}\" is not copied. Set Cairn's own variables if you still need it.");
+        if (setting == ServerConfiguration.Ldap && _export.RemoveUsers() is [_, ..] users)
+        {
+            Unreadable.Add(new UnreadableItem(
+                $"users {string.Join(", ", users)}",
+                "MinIO ignores its own users while it uses LDAP, so they are not copied. "
+                + "Create those that you need in Cairn."));
+        }
+
+        if (setting == ServerConfiguration.NoRootAccess)
+        {
+            DisableRootKeys(setting);
+        }
+    }
+
+    /// <summary>These keys need no attached policy, so they would have full access in Cairn.</summary>
+    private void DisableRootKeys(string setting)
+    {
+        foreach (string accessKey in _export.DisableKeysOf(secrets.RootUser))
+        {
+            Notes.Add($"Root's access key {accessKey} is copied as disabled, because \"{setting}\" restricted it.");
+        }
     }
 
     private async Task<byte[]> DecryptAsync(string key, byte[] file, CancellationToken cancellationToken)
@@ -62,8 +146,9 @@ internal sealed class IdentityReader(Deployment deployment, KmsKey? masterKey, I
         }
 
         // Each password costs a run of Argon2, so they are not tried on a file with the header of the KMS.
-        foreach (string password in file is [1, _, _, 0, 0, (byte)'{', ..] ? [] : passwords)
+        if (secrets.RootPassword is [_, ..] password && file is not [1, _, _, 0, 0, (byte)'{', ..])
         {
+            plain ??= await SealedBody.OpenAsync(file, $"{secrets.RootUser}:{password}", cancellationToken);
             plain ??= await SealedBody.OpenAsync(file, password, cancellationToken);
         }
 

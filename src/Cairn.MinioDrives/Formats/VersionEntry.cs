@@ -41,12 +41,19 @@ internal sealed class VersionEntry
     /// <summary>Whether the version was deleted, and only waits for MinIO to clean a tier or to replicate the deletion.</summary>
     public bool IsPurged => Internal.ContainsKey("free-version") || GetInternal("purgestatus") != "";
 
+    /// <summary>The ETag as it is stored. Releases before May 2017 called it md5Sum.</summary>
+    public string StoredETag => Headers.GetValueOrDefault("md5sum") ?? GetHeader("etag");
+
+    public bool HasShards => Parts.Any(part => part.StoredSize > 0);
+
     public string GetHeader(string name) => Headers.GetValueOrDefault(name, "");
 
     public string GetInternal(string name) => Encoding.UTF8.GetString(Internal.GetValueOrDefault(name, []));
 
     public void AddMetadata(string name, ReadOnlySpan<byte> value, bool isInternal)
     {
+        // An entry can have a header in two spellings. MinIO then reads and updates the one in lower case.
+        bool isPreferred = !name.Any(char.IsAsciiLetterUpper);
         name = name.ToLowerInvariant();
         if (name.StartsWith(RustFsPrefix, StringComparison.Ordinal))
         {
@@ -60,7 +67,7 @@ internal sealed class VersionEntry
         {
             Internal.TryAdd(name, value.ToArray());
         }
-        else
+        else if (isPreferred || !Headers.ContainsKey(name))
         {
             // MinIO stores the bytes of a header as it received them, and some clients send Latin-1.
             Headers[name] = (Utf8.IsValid(value) ? Encoding.UTF8 : Encoding.Latin1).GetString(value);

@@ -36,6 +36,12 @@ internal sealed class DriveVersion : SourceVersion
 
     private ObjectContent Content => _content ?? throw new InvalidDataException(_failure);
 
+    /// <summary>Names the metadata that MinIO returns to clients, but that S3 has no place for.</summary>
+    public static IEnumerable<string> ListOmissions(StoredVersion version) =>
+        from name in version.Entry.Headers.Keys
+        where name.StartsWith("x-minio-meta-", StringComparison.Ordinal)
+        select $"The header {name} of version {version.Entry.Id} is not copied, because it is not S3 metadata.";
+
     public override Task<VersionDetails> DescribeAsync(CancellationToken cancellationToken)
     {
         // MinIO removes a retention by storing empty values.

@@ -33,7 +33,7 @@ internal sealed class ObjectContent
         Key = key;
         Parts = [.. entry.Parts.Select(part => new SourcePart(part.Number, ComputePlainSize(part)))];
         Size = Parts.All(part => part.Size >= 0) ? Parts.Sum(part => part.Size) : throw new FormatException();
-        ETag = key?.UnsealETag(entry.GetHeader("etag")) ?? entry.GetHeader("etag");
+        ETag = key?.UnsealETag(entry.StoredETag) ?? entry.StoredETag;
     }
 
     public ObjectKey? Key { get; }

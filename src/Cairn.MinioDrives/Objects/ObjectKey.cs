@@ -36,7 +36,8 @@ internal sealed class ObjectKey(byte[] key, bool isKms, bool isMultipart)
         byte[] dataKey = masterKey?.Unwrap(Decode("s3-kms-sealed-key"), context) ?? throw new InvalidDataException(
             $"The object is encrypted with the KMS key \"{entry.GetInternal(Prefix + "s3-kms-key-id")}\", but MINIO_KMS_SECRET_KEY "
             + (masterKey is null ? "is not set" : "does not decrypt it")
-            + ". Set it to the value that MinIO used. If MinIO used an external KMS, migrate from a running MinIO.");
+            + ". Set it to the value that MinIO used. If MinIO used an external KMS, MINIO_KMS_MASTER_KEY or "
+            + "MINIO_SSE_MASTER_KEY, migrate from a running MinIO.");
         byte[] label = [.. Decode("iv"), .. Encoding.UTF8.GetBytes((isKms ? "SSE-KMS" : "SSE-S3") + SealAlgorithm + path)];
         byte[] key = Dare.Decrypt(Decode(isKms ? "kms-sealed-key" : "s3-sealed-key"), HMACSHA256.HashData(dataKey, label));
         bool isMultipart = entry.Internal.ContainsKey("encrypted-multipart") && entry.GetHeader("etag").Length != ETagLength;

@@ -81,8 +81,11 @@ internal sealed class Deployment
 
     /// <summary>Reads an object from the system folder. Returns null only if it is certain that there is none.</summary>
     public byte[]? FindDocument(string key) =>
-        ReadDocument(StoredKey.Merge(key, Sets.ConvertAll(set => set.Read(SystemFolder, key))))
+        ReadDocument(ReadSystemKey(key))
             ?? (Gaps.Count == 0 ? null : throw new InvalidDataException("The file may be on the missing drives."));
+
+    public StoredKey ReadSystemKey(string key) =>
+        StoredKey.Merge(key, Sets.ConvertAll(set => set.Read(SystemFolder, key)));
 
     public static byte[]? ReadDocument(StoredKey key)
     {

@@ -71,25 +71,28 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
     /// <summary>Finds the newest write of one version id that enough drives have. Every overwrite reuses the id "null".</summary>
     private void Decide(StoredKey result, IEnumerable<VersionCopy> copies, int unknown, string failure)
     {
-        IEnumerable<VersionCopy[]> writes =
-            from copy in copies
-            let entry = copy.Entry
-            let layout = (entry.DataFolder, entry.Scheme, string.Join(',', entry.Distribution), string.Concat(entry.Parts))
-            orderby entry.ModifiedNs descending
-            group copy by (entry.ModifiedNs, entry.IsDeleteMarker, layout) into write
-            select write.ToArray();
+        List<VersionCopy[]> writes = Group(copies, entry => (entry.ModifiedNs, entry.DataFolder));
+        if (!writes.Exists(IsReadable))
+        {
+            // MinIO also serves an object whose copies have different times or data folders, if their ETags agree.
+            writes = Group(copies.DistinctBy(copy => copy.Position), IdentifyContent);
+        }
+
+        bool hasQuorum = writes.Exists(IsReadable);
         foreach (VersionCopy[] write in writes)
         {
             VersionEntry entry = write[0].Entry;
-            int required = entry.Parts.Any(part => part.StoredSize > 0) ? entry.Scheme.DataShards : Half;
+            int required = CountRequired(entry);
             if (write.Length >= required)
             {
                 Accept(result, write);
                 return;
             }
 
+            // If no write can be read, drives that hold another write of this version do not show that it was deleted.
+            int holders = hasQuorum ? write.Length : copies.Count();
             string count = $"Version {entry.Id} is on only {write.Length} of {Size} drives";
-            if (write.Length + unknown >= Half && !entry.IsPurged)
+            if (holders + unknown >= Half && !entry.IsPurged)
             {
                 result.Problems.Add($"{count}, but needs {required}. It is lost, or was deleted.{failure} Add any missing drives.");
             }
@@ -99,6 +102,26 @@ internal sealed class ErasureSet(IReadOnlyList<Drive> drives, int size) : DriveS
             }
         }
     }
+
+    private int CountRequired(VersionEntry entry) => entry.HasShards ? entry.Scheme.DataShards : Half;
+
+    private bool IsReadable(VersionCopy[] write) => write.Length >= CountRequired(write[0].Entry);
+
+    /// <summary>Each encrypted write has its own IV, and its shards cannot be combined with those of another.</summary>
+    private static string IdentifyContent(VersionEntry entry) => entry.StoredETag == ""
+        ? $"{entry.ModifiedNs}"
+        : $"{entry.StoredETag} {entry.GetInternal("compression")} {entry.GetInternal("server-side-encryption-iv")}";
+
+    /// <summary>Groups the copies that have the same identity and whose shards fit together, newest first.</summary>
+    private static List<VersionCopy[]> Group<T>(IEnumerable<VersionCopy> copies, Func<VersionEntry, T> identify) =>
+    [
+        .. from copy in copies
+           let entry = copy.Entry
+           let layout = (entry.Scheme, string.Join(',', entry.Distribution), string.Concat(entry.Parts))
+           orderby entry.ModifiedNs descending
+           group copy by (identify(entry), entry.IsDeleteMarker, entry.HasShards ? layout : default) into write
+           select write.ToArray(),
+    ];
 
     /// <summary>Takes the metadata that most drives have, because tags and locks change without a new modification time.</summary>
     private static void Accept(StoredKey result, VersionCopy[] write)

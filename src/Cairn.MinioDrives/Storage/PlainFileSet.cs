@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using Cairn.MinioDrives.Formats;
 using Cairn.Primitives.Memory;
+using Cairn.Provisioning.Files;
 
 namespace Cairn.MinioDrives.Storage;
 
@@ -24,6 +25,7 @@ internal sealed class PlainFileSet(Drive drive) : DriveSet([drive], 1)
             {
                 VersionEntry entry = new() { ModifiedNs = ToNanoseconds(Directory.GetLastWriteTimeUtc(path)) };
                 entry.Headers["etag"] = EmptyETag;
+                entry.Headers["content-type"] = "application/octet-stream";
                 result.Versions.Add(new StoredVersion(entry, _ => []));
             }
             else if (DriveFiles.Local.IsFile(path))
@@ -46,10 +48,30 @@ internal sealed class PlainFileSet(Drive drive) : DriveSet([drive], 1)
     {
         // The file is not opened yet, because opening a named pipe would block.
         FileInfo file = File.ResolveLinkTarget(path, returnFinalTarget: true) as FileInfo ?? new FileInfo(path);
-        byte[] json = DriveFiles.Local.Find(metadataPath)?.Content ?? [.. "{}"u8];
-        VersionEntry entry = Decoding.Run(metadataPath, () => ParseEntry(JsonElement.Parse(json), file));
+        VersionEntry entry = ReadEntry(file, metadataPath);
+        if (entry.GetHeader("content-type") == "")
+        {
+            // MinIO derives the type from the name, without a character set.
+            entry.Headers["content-type"] = ContentTypes.Guess(path).Split(';')[0];
+        }
+
         return new StoredVersion(
             entry, part => ReadBlocks(file, entry.Parts.TakeWhile(other => other != part).Sum(other => other.StoredSize), part.StoredSize));
+    }
+
+    private static VersionEntry ReadEntry(FileInfo file, string metadataPath)
+    {
+        byte[] json = DriveFiles.Local.Find(metadataPath)?.Content ?? [.. "{}"u8];
+        try
+        {
+            return Decoding.Run("Its fs.json", () => ParseEntry(JsonElement.Parse(json), file));
+        }
+        catch (InvalidDataException error)
+        {
+            // The file may be compressed or encrypted, so only the user can decide to take it as it is.
+            throw new InvalidDataException(
+                $"{error.Message} To copy the file without its metadata, delete {metadataPath}.");
+        }
     }
 
     private static VersionEntry ParseEntry(JsonElement json, FileInfo file)

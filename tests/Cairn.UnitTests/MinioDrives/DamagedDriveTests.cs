@@ -78,6 +78,34 @@ public sealed class DamagedDriveTests : IDisposable
     }
 
     [Fact]
+    public async Task Copies_with_different_times_or_data_folders_are_one_object_if_their_ETags_agree()
+    {
+        for (byte drive = 1; drive <= 5; drive++)
+        {
+            string folder = Directory.GetDirectories(_sample.At($"d{drive}/plain/blocks")).Single();
+            byte[] id = Guid.Parse(Path.GetFileName(folder)).ToByteArray(bigEndian: true);
+            id[0] = drive;
+            Directory.Move(folder, _sample.At($"d{drive}/plain/blocks/{new Guid(id, bigEndian: true)}"));
+            ChangeField(drive, "DDir"u8, 2, drive);
+            ChangeField(drive, "MTime"u8, 8, drive);
+        }
+
+        Assert.Empty(await _sample.CompareAsync(_sample.Open()));
+    }
+
+    [Fact]
+    public async Task A_key_with_a_different_write_on_each_drive_is_named_as_lost()
+    {
+        for (byte drive = 1; drive <= 5; drive++)
+        {
+            ChangeField(drive, "etag"u8, 2, (byte)('0' + drive));
+            ChangeField(drive, "MTime"u8, 8, drive);
+        }
+
+        Assert.Matches("lost", (await _sample.CompareAsync(_sample.Open()))["plain/blocks"]);
+    }
+
+    [Fact]
     public async Task Bitrot_is_repaired_for_each_block_until_one_block_has_too_few_shards()
     {
         string Shards(int drive) => _sample.Find($"d{drive}/plain/blocks", "part.1")[0];
@@ -176,5 +204,15 @@ public sealed class DamagedDriveTests : IDisposable
 
         Array.ForEach(ThreeDrives, drive => Directory.Move(_sample.At(drive), _sample.At($"{drive}-gone")));
         await Assert.ThrowsAsync<IOException>(async () => await source.ListKeysAsync("plain", Token).ToListAsync(Token));
+    }
+
+    /// <summary>Sets one byte of a field's encoded value in the xl.meta of the key "blocks".</summary>
+    private void ChangeField(int drive, ReadOnlySpan<byte> field, int offset, byte value)
+    {
+        string path = _sample.At($"d{drive}/plain/blocks/xl.meta");
+        byte[] file = File.ReadAllBytes(path);
+        file[file.AsSpan().IndexOf(field) + field.Length + offset] = value;
+        FormatFuzzTests.CorrectChecksum(file);
+        File.WriteAllBytes(path, file);
     }
 }

@@ -33,13 +33,7 @@ public sealed class FormatFuzzTests : IDisposable
         ["kms/headers", "s3/CRC32", "s3/one-part", "clear/SHA1", "clear/checksum.log"],
         key => Fuzz(File.ReadAllBytes(_sample.At($"d1/plain/{key}/xl.meta")), file =>
         {
-            const int BlockAt = 13;
-            if (file.Length > BlockAt && BinaryPrimitives.ReadInt32BigEndian(file.AsSpan(9)) is > 0 and int size && size < file.Length - 17)
-            {
-                ulong checksum = XxHash64.HashToUInt64(file.AsSpan(BlockAt, size));
-                BinaryPrimitives.WriteUInt32BigEndian(file.AsSpan(BlockAt + size + 1), (uint)checksum);
-            }
-
+            CorrectChecksum(file);
             foreach (VersionEntry entry in XlMeta.Parse(file))
             {
                 StoredVersion version = Find("plain", key) with { Entry = entry };
@@ -94,11 +88,33 @@ public sealed class FormatFuzzTests : IDisposable
             Fuzz(encrypted, file => Assert.Equal(plain, Decrypt(file)));
             Fuzz(plain, file =>
             {
-                IdentityExport export = new();
+                IdentityExport export = new("root-password");
                 export.Add(path, file);
+                export.RemoveExpiredKeys(DateTimeOffset.MinValue);
                 Assert.Equal(-1, export.ToFiles().Single().Value.AsSpan().IndexOf("\"sessionPolicy\":null"u8));
             });
         });
+
+    [Fact]
+    public void The_server_configuration_and_the_healing_tracker_are_read_or_refused()
+    {
+        byte[] encrypted = _deployment.FindDocument(ServerConfiguration.Key)!;
+        byte[] legacy = [.. """{"version":"33","worm":"on","policy":{"opa":{"url":"a"}}}"""u8];
+        byte[] current = Key.DecryptFile(encrypted, [new(".minio.sys", $".minio.sys/{ServerConfiguration.Key}")])!;
+        Assert.All([legacy, current], original => Fuzz(original, file => ServerConfiguration.ListUsed(file)));
+        Fuzz([0x82, 0xAB, .. "ItemsFailed"u8, 0, 0xA8, .. "Finished"u8, 0xC3], file => HealingTracker.IsComplete(file));
+    }
+
+    internal static void CorrectChecksum(byte[] xlMeta)
+    {
+        const int BlockAt = 13;
+        int size = xlMeta.Length > BlockAt ? BinaryPrimitives.ReadInt32BigEndian(xlMeta.AsSpan(9)) : 0;
+        if (size > 0 && size < xlMeta.Length - 17)
+        {
+            ulong checksum = XxHash64.HashToUInt64(xlMeta.AsSpan(BlockAt, size));
+            BinaryPrimitives.WriteUInt32BigEndian(xlMeta.AsSpan(BlockAt + size + 1), (uint)checksum);
+        }
+    }
 
     internal static byte[] Mutate(byte[] original, Random random)
     {

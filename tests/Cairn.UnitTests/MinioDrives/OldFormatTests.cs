@@ -41,6 +41,33 @@ public sealed class OldFormatTests : IDisposable
         Assert.Empty(await keys[0].Versions[0].ListPartsAsync(Token));
     }
 
+    [Theory]
+    [InlineData(null, "image/png", "00000000000000000000000000000000-1")]
+    [InlineData("""{"version":"1.0.0","meta":{"md5Sum":"ab"}}""", "image/png", "ab")]
+    [InlineData("""{"meta":{"etag":"cd","content-type":"a/b","Content-Type":"c/d"}}""", "a/b", "cd")]
+    [InlineData("""{"meta":{"etag":"cd","Content-Type":"c/d","content-type":"a/b"}}""", "a/b", "cd")]
+    public async Task A_plain_file_has_the_type_and_ETag_that_MinIO_served(string? json, string type, string etag)
+    {
+        using PlainDrive drive = new();
+        drive.Write("photos/a.png", "image");
+        if (json is not null)
+        {
+            drive.Write(".minio.sys/buckets/photos/a.png/fs.json", json);
+        }
+
+        SourceVersion version = (await drive.Open().ListKeysAsync("photos", Token).SingleAsync(Token)).Versions[0];
+        Assert.Equal((type, etag), ((await version.DescribeAsync(Token)).Headers["content-type"], version.ETag));
+    }
+
+    [Fact]
+    public async Task Metadata_with_the_prefix_of_MinIO_is_named()
+    {
+        Write(MetadataPath, """{"meta":{"X-Minio-Meta-A":"b"}}"""u8);
+        SourceKey key = await _sample.Open("fs").ListKeysAsync("photos", Token).SingleAsync(Token);
+
+        Assert.Matches("x-minio-meta-a", Assert.Single(key.Notes));
+    }
+
     [Fact]
     public async Task A_file_with_mutated_metadata_is_listed_whole_or_named()
     {
