@@ -67,7 +67,10 @@ public static class Migrator
         }
 
         SourceCatalog catalog = await source.ReadCatalogAsync(cancellationToken);
-        var files = ExportedFiles.OfIdentities(catalog.Identities.Where(_ => options.CopiesIdentities));
+        List<string> notes = [.. catalog.Notes];
+        ExportedFiles files = DisabledGroups.Apply(
+            ExportedFiles.OfIdentities(catalog.Identities.Where(_ => options.CopiesIdentities)), notes.Add);
+        catalog = catalog with { Notes = notes };
         IdentityMigration? identities = files.HasIdentities ? new(files, catalog.RootUser, target, admin, run) : null;
         List<BucketMigration> buckets = [];
         foreach (SourceBucket bucket in catalog.Buckets.Where(bucket => options.Includes(bucket.Name)))

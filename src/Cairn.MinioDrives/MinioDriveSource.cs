@@ -20,12 +20,12 @@ public sealed class MinioDriveSource : IMigrationSource
     private readonly MinioSecrets _secrets;
     private readonly KmsKey? _masterKey;
 
-    private MinioDriveSource(IReadOnlyList<string> paths, MinioSecrets secrets)
+    private MinioDriveSource(IReadOnlyList<string> paths, MinioSecrets secrets, DriveFiles? files)
     {
         _secrets = secrets;
         _masterKey = string.IsNullOrEmpty(secrets.KmsSecretKey) ? null : KmsKey.TryParse(secrets.KmsSecretKey)
             ?? throw new InvalidDataException("MINIO_KMS_SECRET_KEY must consist of a name, a colon and 32 bytes in Base64.");
-        _deployment = new Deployment(paths);
+        _deployment = new Deployment(paths, files);
         _buckets = new BucketList(_deployment);
     }
 
@@ -44,18 +44,19 @@ public sealed class MinioDriveSource : IMigrationSource
 
     /// <summary>Opens the drives of all pools. A path that is absent, empty or unreadable counts as a missing drive.</summary>
     /// <exception cref="InvalidDataException">The paths are not drives of one deployment, or the KMS key is malformed.</exception>
-    public static MinioDriveSource Open(IReadOnlyList<string> paths, MinioSecrets secrets) => new(paths, secrets);
+    public static MinioDriveSource Open(IReadOnlyList<string> paths, MinioSecrets secrets, DriveFiles? files = null) =>
+        new(paths, secrets, files);
 
     public async Task<SourceCatalog> ReadCatalogAsync(CancellationToken cancellationToken)
     {
-        List<UnreadableItem> unreadable = [.. _deployment.Gaps, .. _buckets.Unreadable];
-        string[] passwords = _secrets.RootPassword is [_, ..] password ? [$"{_secrets.RootUser}:{password}", password] : [];
+        IdentityReader reader = new(_deployment, _masterKey, _secrets);
+        Dictionary<string, byte[]> identities = await reader.ReadAsync(cancellationToken);
         return new SourceCatalog(_buckets.Buckets)
         {
-            Identities = await new IdentityReader(_deployment, _masterKey, passwords).ReadAsync(unreadable, cancellationToken),
+            Identities = identities,
             RootUser = _secrets.RootUser,
-            Unreadable = unreadable,
-            Notes = Warnings,
+            Unreadable = [.. _deployment.Gaps, .. _buckets.Unreadable, .. reader.Unreadable],
+            Notes = [.. Warnings, .. reader.Notes],
         };
     }
 
@@ -68,7 +69,7 @@ public sealed class MinioDriveSource : IMigrationSource
             yield return new SourceKey(key.Key, key.Versions.ConvertAll(version => new DriveVersion(bucket, key.Key, version, _masterKey)))
             {
                 Problems = key.Problems,
-                Notes = key.Notes,
+                Notes = [.. key.Notes, .. key.Versions.SelectMany(DriveVersion.ListOmissions)],
             };
         }
     }

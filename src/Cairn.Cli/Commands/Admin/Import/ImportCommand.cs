@@ -49,9 +49,15 @@ internal static class ImportCommand
             using var s3 = new S3Client(target);
             foreach (ExportedFiles archive in archives)
             {
-                await (archive.HasIdentities
-                    ? new IdentityImport(target, admin, report).RunAsync(archive, cancellationToken)
-                    : new BucketImport(s3, admin, report).RunAsync(archive, cancellationToken));
+                if (archive.HasIdentities)
+                {
+                    ExportedFiles identities = DisabledGroups.Apply(archive, note => Print(ImportOutcome.Note, "", note));
+                    await new IdentityImport(target, admin, report).RunAsync(identities, cancellationToken);
+                }
+                else
+                {
+                    await new BucketImport(s3, admin, report).RunAsync(archive, cancellationToken);
+                }
             }
 
             Console.WriteLine($"{report.Imported} imported, {report.Refused} refused");
